@@ -29,7 +29,10 @@ TABLE = ROOT / "node" / "api" / "meanings.json"
 # First digit of a code: what it is about, and the rooms that may raise it.
 RANGES: dict[str, tuple[str, set[str]]] = {
     "0": ("primitives", {"primitives"}),
-    "1": ("envelopes", {"primitives", "exchange", "node", "client"}),
+    "1": (
+        "envelopes, private payments",
+        {"primitives", "exchange", "privacy", "node", "client", "cli"},
+    ),
     "2": ("exchange", {"exchange"}),
     "3": ("consensus", {"primitives", "consensus"}),
     "4": ("node, API, client, command line", {"node", "client", "cli"}),

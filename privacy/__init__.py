@@ -1,0 +1,1 @@
+"""Private payments: statements, their prover, and what a wallet does with notes."""
