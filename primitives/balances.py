@@ -16,8 +16,8 @@ before, by ascending index:
     20 bytes  the owner, if it changed
     varint    the units, for each token whose units changed
 
-An account that is not there yet has no owner and no units, and gets the next index. Nothing else
-is in there, and there is one encoding of all that changed.
+An account that is not there yet has no owner and no units, and gets the next index. There is one
+encoding of all that changed. Only an annex can follow (`primitives.annex`).
 
 RemoteFault
   ChangesInvalid  E005  the published changes do not continue these balances
@@ -27,8 +27,9 @@ from collections.abc import Iterable
 from operator import ne
 from typing import TypeAlias
 
-from outcry.primitives import varint
+from outcry.primitives import keccak_tree, varint
 from outcry.primitives.anchors import keccak, word
+from outcry.primitives.annex import MARK, Annex, Annexed, decode_annex
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.keccak_tree import KeccakTree
 
@@ -68,13 +69,23 @@ def encode_changes(accounts: Iterable[tuple[int, Leaf, Leaf]]) -> bytes:
     return bytes(out)
 
 
+def balance_root(accounts_root: bytes, annex: Annex | None) -> bytes:
+    """What a rollup block signs, given the root over its accounts."""
+    return accounts_root if annex is None else keccak_tree.root([accounts_root, annex.leaf()])
+
+
 class Balances:
-    """All leaves and their tree after one rollup block; none before the first."""
+    """All leaves and their tree after one rollup block; none before the first.
+
+    `annex` is that of the same rollup block, and `entries` is the pool's log up to it.
+    """
 
     def __init__(self, tokens: int) -> None:
         self._nothing: Leaf = (b"", (0,) * tokens)
         self._leaves: list[Leaf] = []
         self._tree = KeccakTree()
+        self.annex: Annex | None = None
+        self.entries: list[bytes] = []
 
     def __len__(self) -> int:
         return len(self._leaves)
@@ -82,6 +93,11 @@ class Balances:
     @property
     def root(self) -> bytes:
         """The `balance_root` of that rollup block."""
+        return balance_root(self._tree.root, self.annex)
+
+    @property
+    def accounts_root(self) -> bytes:
+        """The root over the accounts alone, which proves the annex."""
         return self._tree.root
 
     def apply(self, changes: bytes) -> bytes:
@@ -90,12 +106,15 @@ class Balances:
         Errors: `ChangesInvalid`; then nothing changed.
         """
         try:
-            leaves = self._read(changes)
+            leaves, annexed = self._read(changes)
         except ValueError as error:
             raise ChangesInvalid(str(error)) from None
         for index, leaf in leaves.items():
             self._leaves[index : index + 1] = [leaf]  # the next one is appended
-        return self._tree.update({index: balance_leaf(index, *leaves[index]) for index in leaves})
+        self._tree.update({index: balance_leaf(index, *leaves[index]) for index in leaves})
+        self.annex = None if annexed is None else annexed.annex
+        self.entries += [] if annexed is None else annexed.entries
+        return self.root
 
     def leaf(self, index: int) -> Leaf:
         """Who may take what of the account with this index. Errors: IndexError."""
@@ -107,13 +126,15 @@ class Balances:
 
     def proof(self, index: int) -> list[bytes]:
         """The siblings of an account's leaf, lowest first. Errors: IndexError."""
-        return self._tree.proof(index)
+        return self._tree.proof(index) + ([] if self.annex is None else [self.annex.leaf()])
 
-    def _read(self, changes: bytes) -> dict[int, Leaf]:
-        """The leaves that are others now. Errors: ValueError."""
+    def _read(self, changes: bytes) -> tuple[dict[int, Leaf], Annexed | None]:
+        """The leaves that are others now, and what follows them. Errors: ValueError."""
         leaves: dict[int, Leaf] = {}
         at, index, count = 0, -1, len(self)
         while at < len(changes):
+            if changes.startswith(MARK, at):
+                return leaves, decode_annex(changes[at:])
             skipped, at = varint.decode(changes, at)
             mask, at = varint.decode(changes, at)
             index += skipped + 1
@@ -131,7 +152,7 @@ class Balances:
             if not mask or mask != _changed(before, leaves[index]) or len(owner) != OWNER_BYTES:
                 raise ValueError(f"the entry of account {index} is not that of a change")
             count = max(count, index + 1)
-        return leaves
+        return leaves, None
 
 
 def _changed(before: Leaf, now: Leaf) -> int:

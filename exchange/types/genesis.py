@@ -12,6 +12,7 @@ import msgspec
 
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
+from outcry.primitives.notes.keys import VerifyingKeys
 
 PPM: Final = 1_000_000
 TOKENS_ITEMS_MAX = 16
@@ -219,6 +220,18 @@ class StakingGenesis(Record):
     unbonding_epochs: Annotated[int, msgspec.Meta(ge=1, le=UNBONDING_EPOCHS_MAX)]
 
 
+class PoolTerms(Record):
+    """On what terms the pool of private notes is open; see `exchange.notes`. Lists are by token.
+
+    fee_units  what the network takes for each shielding and each proof
+    day_units  so much may leave the pool in a day even if that is more than a quarter of it
+    """
+
+    keys: VerifyingKeys
+    fee_units: Annotated[list[Unsigned], msgspec.Meta(max_length=TOKENS_ITEMS_MAX)]
+    day_units: Annotated[list[Unsigned], msgspec.Meta(max_length=TOKENS_ITEMS_MAX)]
+
+
 class ExchangeGenesis(Record):
     """Everything that the exchange's first state depends on.
 
@@ -227,10 +240,11 @@ class ExchangeGenesis(Record):
     `rollup_interval_ms` is the shortest block time between two rollup blocks. Without `staking`
     the set of validators never changes. `fee_account` is that of the company that runs the
     exchange. `funding_ms` is the minute of perpetual markets, whose hour has sixty of them; only a
-    development chain can have another one.
+    development chain can have another one. Only from `vault_version` 2 on can the vault pay private
+    notes; their `pool` is open from the start, or when the validators resolve that.
     """
 
-    later = 1
+    later = 3
 
     chain_id: Unsigned
     tokens: Annotated[list[Token], msgspec.Meta(min_length=2, max_length=TOKENS_ITEMS_MAX)]
@@ -242,6 +256,8 @@ class ExchangeGenesis(Record):
     fees: FeeRules = FeeRules()
     storage: StorageRules = StorageRules()
     funding_ms: Annotated[int, msgspec.Meta(ge=FUNDING_MS_MIN, le=AMOUNT_MAX // 120)] = MINUTE_MS
+    vault_version: Annotated[int, msgspec.Meta(ge=1, le=2)] = 1
+    pool: PoolTerms | None = None
 
     def holders(self) -> list[bytes] | None:
         """Who holds the places in the first set; None where that does not matter."""

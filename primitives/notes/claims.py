@@ -1,0 +1,120 @@
+"""What proofs claim in public: the inputs of each statement, in the order of its verifying key.
+
+    claim = TransactionClaim(root, token, out, *nullifiers, *leaves, blank, told, context)
+    groth16.verify(keys.transaction, proof, claim)
+
+All are scalars. A `context` binds a proof to what no circuit looks at: who is paid, and where. The
+vault's contexts differ from the exchange's, because the vault makes no new notes: there a payment
+that was meant for the exchange would burn its payee's money.
+"""
+
+from typing import Annotated, Final, NamedTuple
+
+import msgspec
+
+from outcry.primitives import codec
+from outcry.primitives.anchors import keccak, word
+from outcry.primitives.bn254.field import from_word
+from outcry.primitives.hashing import digest
+from outcry.primitives.notes.keys import VerifyingKeys
+
+PROOF_BYTES: Final = 128
+
+_PAYMENT: Final = "outcry/notes/payment/1"
+_EXIT: Final = b"outcry/notes/exit/1"
+
+Proof = Annotated[bytes, msgspec.Meta(min_length=PROOF_BYTES, max_length=PROOF_BYTES)]
+
+
+class TransactionClaim(NamedTuple):
+    """Two notes and a position have become two notes, that position, and `out` public units.
+
+    The fields behind `context` are for loans; as they stand, they say that no position changed.
+    `lent` and `debt` may be below 0, and are written modulo the order.
+    """
+
+    root: int
+    token: int
+    out: int
+    nullifier_0: int
+    nullifier_1: int
+    position_nullifier: int
+    note_0: int
+    note_1: int
+    position: int
+    blank: int
+    told: int
+    context: int
+    gains: int = 1
+    lent: int = 0
+    debt: int = 0
+    limit: int = 0
+    slot_0: int = 0
+    slot_1: int = 0
+    slot_2: int = 0
+    slot_3: int = 0
+    price_0: int = 0
+    price_1: int = 0
+    price_2: int = 0
+    price_3: int = 0
+
+
+class LiquidationClaim(NamedTuple):
+    """A position that is not covered has lost what is due, which the hidden sums have gained."""
+
+    root: int
+    nullifier: int
+    position: int
+    sums_before: int
+    sums_after: int
+    limit: int
+    factor: int
+    context: int
+    price_0: int
+    price_1: int
+    price_2: int
+    price_3: int
+
+
+class OpeningClaim(NamedTuple):
+    """A position holds this; and if `mine` is 1, it is the prover's. For the vault."""
+
+    root: int
+    nullifier: int
+    mine: int
+    context: int
+    pledge_0: int
+    pledge_1: int
+    pledge_2: int
+    pledge_3: int
+    debt: int
+
+
+class AssociationClaim(NamedTuple):
+    """The origin in the `blank` of a transaction is in the set of accounts with this `root`."""
+
+    root: int
+    blank: int
+    context: int
+
+
+def vault_keys_hash(keys: VerifyingKeys) -> bytes:
+    """32 bytes by which the vault knows the two keys that it needs."""
+    return keccak(keccak(keys.transaction) + keccak(keys.opening))
+
+
+def payment_context(
+    network: bytes, carrier: bytes, recipient: bytes, fee: int, last_valid: int, box: bytes
+) -> int:
+    """The context of a transaction in the exchange."""
+    told = codec.encode([carrier, recipient, fee, last_valid, box])
+    return _scalar(digest(_PAYMENT, network, told))
+
+
+def exit_context(chain_id: int, pool: bytes, recipient: bytes, fee: int) -> int:
+    """The context of a proof for the vault's contract `pool`, whose caller gets the `fee`."""
+    return _scalar(keccak(keccak(_EXIT) + b"".join(map(word, (chain_id, pool, recipient, fee)))))
+
+
+def _scalar(hashed: bytes) -> int:
+    return from_word(hashed) >> 8
