@@ -1,0 +1,102 @@
+"""The pool of private notes: its terms, its log, and who carries proofs to it.
+
+Nothing here names an owner of notes, and no request for it does.
+"""
+
+import msgspec
+
+from outcry.answers.accounts import RootSignatureView
+from outcry.answers.texts import Hex, Hex20, Hex32, Number
+
+
+class PoolTokenView(msgspec.Struct, frozen=True):
+    """What the pool has of one token, in units.
+
+    `hidden` is in all notes together, and `may_leave` of it can still be withdrawn today. The
+    network takes `fee` for each shielding and each proof.
+    """
+
+    token: Number
+    symbol: str
+    hidden: Number
+    may_leave: Number
+    fee: Number
+
+
+class PoolKeysView(msgspec.Struct, frozen=True):
+    """The keys by which proofs are checked.
+
+    `verifying` is the msgpack of all verifying keys, whose digest the validators sign with the log.
+    `proving` is the SHA-256 of the file with the proving keys; if `is_served`, this node has it at
+    /v1/pool/keys. `ceremony` is null for development keys, with which anybody can forge.
+    """
+
+    verifying: Hex
+    proving: Hex32
+    ceremony: Hex32 | None
+    is_served: bool
+
+
+class CarrierView(msgspec.Struct, frozen=True):
+    """The account with which this node brings the proofs of others.
+
+    `fees` has the lowest `fee` of a spend for each token, the network's part included. A spend must
+    be valid for at least `heights_min` more heights when it arrives.
+    """
+
+    account: Hex20
+    fees: list[Number]
+    heights_min: Number
+
+
+class PoolView(msgspec.Struct, frozen=True):
+    """The pool after the block at `height`, as this node tells it.
+
+    The log has `entries`, which have made the `leaves` of the tree with this `root`. `keys` is null
+    while the pool is not open, `carrier` if this node carries nothing at present.
+    """
+
+    is_open: bool
+    height: Number
+    time_ms: Number
+    entries: Number
+    leaves: Number
+    root: Hex32
+    tokens: list[PoolTokenView]
+    keys: PoolKeysView | None
+    carrier: CarrierView | None
+
+
+class PoolPage(msgspec.Struct, frozen=True):
+    """The entries of the log from number `first` on, each as its bytes; the log has `total`."""
+
+    first: Number
+    total: Number
+    entries: list[bytes]
+
+
+class SignedPoolView(msgspec.Struct, frozen=True):
+    """The state at `height`, and signatures of it by more than two thirds of the power of `epoch`.
+
+    `counters` is a msgpack array. Its item ["notes", entries, running hash, root, hidden, digest of
+    the keys] binds the log. The state root is the digest, under "outcry/state/1" and the network, of
+    `accounts_root`, `history` and `counters`; it is signed as for the proof of an account.
+    """
+
+    height: Number
+    accounts_root: Hex32
+    history: Hex32
+    counters: Hex
+    epoch: Number
+    signatures: list[RootSignatureView]
+
+
+class Carried(msgspec.Struct, frozen=True):
+    """A spend is on its way as the action at `position` of `envelope`.
+
+    That envelope is executed up to the height `last_valid`, or never.
+    """
+
+    envelope: Hex32
+    position: Number
+    last_valid: Number
