@@ -1,11 +1,13 @@
-"""Which keys an account has, proven: no node can name others.
+"""Which keys an account has, and what else the state root binds, proven: no node can make it up.
 
 A node shows the account's part of the exchange's state, its path to the state root, and the
 validators' signatures under that. The validators are proven as for sealed orders.
 """
 
 from collections.abc import Awaitable, Callable
-from typing import Final
+from typing import Any, Final
+
+import msgspec
 
 from outcry.answers.accounts import SignedProofView
 from outcry.client._http import Nodes
@@ -34,11 +36,10 @@ async def proven_keys(
 
     Errors: `AccountUnproven`, `KeysUnproven`, `RefusedByNode`, `NodeUnreachable`, `NodeMisbehaved`.
     """
-    path = f"/v1/accounts/{checksum_address(account)}/signed-proof"
     fault = None
     for _ in tuple(nodes.endpoints):
         try:
-            told = await nodes.get(path, SignedProofView)
+            told = await nodes.get(_path(account), SignedProofView)
         except RefusedByNode as refused:
             if refused.status == _NOT_FOUND:
                 return None
@@ -54,6 +55,20 @@ async def proven_keys(
         nodes.demote(nodes.endpoints[0])
     assert fault is not None, "there is an endpoint"
     raise fault
+
+
+async def proven_counter(
+    nodes: Nodes, genesis: NetworkGenesis, validators: Validators, tag: str
+) -> list[Any] | None:
+    """What the counters of a signed state have behind this tag; None if they have no such item.
+
+    Errors: ValueError if the node does not prove them; `KeysUnproven`, `RefusedByNode`,
+    `NodeUnreachable`, `NodeMisbehaved`.
+    """
+    told = await nodes.get(_path(genesis.exchange.fee_account), SignedProofView)  # is always there
+    _check_signed(told, await validators(), genesis.network_id())
+    counters = msgspec.msgpack.decode(_bytes(told.proof.counters))
+    return next((item[1:] for item in counters if type(item) is list and item[:1] == [tag]), None)
 
 
 def founders(genesis: NetworkGenesis) -> ValidatorSet:
@@ -74,12 +89,22 @@ def _checked(
     path = [[_bytes(sibling) for sibling in level] for level in proof.path]
     if not verify(accounts, proof.index, leaf_of(network, content), path):
         raise ValueError("the account is not in that state")
-    root = digest(_STATE, network, accounts, _bytes(proof.history), _bytes(proof.counters))
-    said = statement(told.epoch, proof.height, root)
+    _check_signed(told, known, network)
+    return keys_in(content)
+
+
+def _check_signed(told: SignedProofView, known: ValidatorSet, network: bytes) -> None:
+    """Errors: ValueError unless these validators have signed the parts of the root."""
+    proof = told.proof
+    parts = map(_bytes, (proof.accounts_root, proof.history, proof.counters))
+    said = statement(told.epoch, proof.height, digest(_STATE, network, *parts))
     signatures = {one.place: _bytes(one.signature) for one in told.signatures}
     if not have_signed(known, digest(CHECKPOINT_DOMAIN, network, said), signatures):
         raise ValueError("the validators signed another state")
-    return keys_in(content)
+
+
+def _path(account: bytes) -> str:
+    return f"/v1/accounts/{checksum_address(account)}/signed-proof"
 
 
 def _bytes(text: str) -> bytes:
