@@ -5,7 +5,6 @@ Nothing here names an owner of notes, and no request for it does.
 
 import msgspec
 
-from outcry.answers.accounts import RootSignatureView
 from outcry.answers.texts import Hex, Hex20, Hex32, Number
 
 
@@ -75,23 +74,7 @@ class PoolPage(msgspec.Struct, frozen=True):
     entries: list[bytes]
 
 
-class SignedPoolView(msgspec.Struct, frozen=True):
-    """The state at `height`, and signatures of it by more than two thirds of the power of `epoch`.
-
-    `counters` is a msgpack array. Its item ["notes", entries, running hash, root, hidden, digest of
-    the keys] binds the log. The state root is the digest, under "outcry/state/1" and the network, of
-    `accounts_root`, `history` and `counters`; it is signed as for the proof of an account.
-    """
-
-    height: Number
-    accounts_root: Hex32
-    history: Hex32
-    counters: Hex
-    epoch: Number
-    signatures: list[RootSignatureView]
-
-
-class Carried(msgspec.Struct, frozen=True):
+class CarriedView(msgspec.Struct, frozen=True):
     """A spend is on its way as the action at `position` of `envelope`.
 
     That envelope is executed up to the height `last_valid`, or never.
