@@ -185,6 +185,7 @@ LightOption = Annotated[
 FollowOption = Annotated[
     bool, typer.Option("--follow", help="Keep printing updates until you press Ctrl-C.")
 ]
+YesOption = Annotated[bool, typer.Option("--yes", help="Do not ask for confirmation.")]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of text.")]
 WaitOption = Annotated[
     bool,

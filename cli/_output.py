@@ -24,6 +24,13 @@ def say(message: str) -> None:
     typer.echo(f"  {message}", err=True)
 
 
+def confirm(question: str) -> None:
+    """Go on only if the user agrees. Errors: Abort; BadParameter if there is no terminal."""
+    if not sys.stdin.isatty():
+        raise typer.BadParameter("there is no terminal to ask for confirmation; add --yes")
+    typer.confirm(question, abort=True, err=True)
+
+
 def explain(fault: Fault) -> str:
     """A fault as the terminal shows it: what went wrong, and what to do next."""
     sentence, advice = map(harmless, fault.told())

@@ -40,6 +40,7 @@ _EXITS = {
     "E462": EXIT_WRONG_USE,  # not a wallet file
     "E463": EXIT_WRONG_USE,  # not a key or an address
     "E464": EXIT_WRONG_USE,  # no EVM endpoint given
+    "E180": EXIT_WRONG_USE,  # not a recovery phrase
     "E932": EXIT_WRONG_USE,  # not a market
 }
 

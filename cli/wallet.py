@@ -1,6 +1,5 @@
 """`outcry wallet`: wallet files, trading keys, deposits and withdrawals."""
 
-import sys
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -17,22 +16,20 @@ from outcry.cli._options import (
     AccountOption,
     EvmOption,
     JsonOption,
-    LightOption,
     NodeOption,
     TokenArgument,
     WaitOption,
     WalletOption,
     is_number,
-    passphrase,
-    wallet_passphrase,
 )
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.api_key import api_key
-from outcry.cli.wallet_secrets import change_passphrase, export_key
+from outcry.cli.wallet_files import import_key, new, new_key, recover, show
+from outcry.cli.wallet_secrets import change_passphrase, export_key, show_phrase
 
 if TYPE_CHECKING:
-    from outcry.client import Trader, Wallet
+    from outcry.client import Trader
     from outcry.exchange.envelope import Scope
 
 app = typer.Typer(
@@ -40,11 +37,19 @@ app = typer.Typer(
     no_args_is_help=True,
     epilog="Example: outcry wallet new",
 )
+app.command("new", epilog="Example: outcry wallet new --wallet alice.json")(new)
+app.command("import", epilog="Example: outcry wallet import --wallet alice.json < key.hex")(
+    import_key
+)
+app.command("recover", epilog="Example: outcry wallet recover --wallet alice.json")(recover)
+app.command("new-key", epilog="Example: outcry wallet new-key --wallet copy.json")(new_key)
+app.command("show", epilog="Example: outcry wallet show --wallet alice.json --json")(show)
 app.command("api-key", epilog="Example: outcry wallet api-key bot.json --subaccount 2")(api_key)
 app.command("passphrase", epilog="Example: outcry wallet passphrase --wallet alice.json")(
     change_passphrase
 )
 app.command("export-key", epilog="Example: outcry wallet export-key --yes > key.hex")(export_key)
+app.command("phrase", epilog="Example: outcry wallet phrase --wallet alice.json")(show_phrase)
 
 SCOPES_DEFAULT = "trade,transfer,withdraw,chat"
 SCOPES_OF_BROKERS = "trade,chat"
@@ -57,83 +62,6 @@ _WITHDRAWAL_STATES = {
     "payable": "payable: validators send it, or outcry wallet claim",
     "paid": "paid",
 }
-_KEY_CHARS_MAX = 200  # longer input is no private key
-
-ReplaceOption = Annotated[
-    bool, typer.Option("--replace", help="Overwrite an existing wallet file and its keys.")
-]
-
-
-@app.command("new", epilog="Example: outcry wallet new --wallet alice.json")
-def new(
-    wallet: WalletOption = WALLET_DEFAULT,
-    replace: ReplaceOption = False,
-    light: LightOption = False,
-    as_json: JsonOption = False,
-) -> None:
-    """Create a wallet file with a new EVM key and a new trading key."""
-    from outcry.client import Wallet
-
-    _store(Wallet.create(), wallet, replace=replace, light=light, as_json=as_json)
-
-
-@app.command("import", epilog="Example: outcry wallet import --wallet alice.json < key.hex")
-def import_key(
-    wallet: WalletOption = WALLET_DEFAULT,
-    replace: ReplaceOption = False,
-    light: LightOption = False,
-    as_json: JsonOption = False,
-) -> None:
-    """Create a wallet file from an EVM private key, read from standard input or from a prompt."""
-    from outcry.client import Wallet
-
-    if sys.stdin.isatty():
-        key = str(typer.prompt("Private key (hex)", hide_input=True, err=True))
-    else:
-        key = sys.stdin.readline(_KEY_CHARS_MAX)
-    _store(Wallet.from_hex(key), wallet, replace=replace, light=light, as_json=as_json)
-
-
-@app.command("new-key", epilog="Example: outcry wallet new-key --wallet copy.json")
-def new_key(wallet: WalletOption = WALLET_DEFAULT, as_json: JsonOption = False) -> None:
-    """Give this copy of a wallet its own trading key. Private rooms need one on each machine.
-
-    Then run: outcry wallet authorize. Other copies can use the old key until you revoke it.
-    """
-    from outcry.client import Wallet
-
-    given = wallet_passphrase()
-    made = Wallet.load(wallet, given).with_new_trading_key()
-    with progress("encrypting the keys"):
-        made.save(wallet, given, replace=True)
-    _describe(made, wallet, as_json=as_json)
-
-
-def _store(made: "Wallet", path: Path, *, replace: bool, light: bool, as_json: bool) -> None:
-    from outcry.client import WalletExists
-
-    if path.exists() and not replace:
-        raise WalletExists(path)
-    given = passphrase(confirm=True)
-    with progress("encrypting the keys"):
-        made.save(path, given, replace=replace, light=light)
-    _describe(made, path, as_json=as_json)
-
-
-def _describe(wallet: "Wallet", path: Path, *, as_json: bool) -> None:
-    told = {"file": str(path), "address": wallet.address}
-    told["trading_key"] = "0x" + wallet.trading.public.hex()
-    if as_json:
-        print_json(told)
-    else:
-        for name, value in told.items():
-            typer.echo(f"{name:<12} {value}")
-
-
-@app.command("show", epilog="Example: outcry wallet show --wallet alice.json --json")
-def show(wallet: WalletOption = WALLET_DEFAULT, as_json: JsonOption = False) -> None:
-    """Show the wallet's address and the public part of its trading key."""
-    _describe(open_wallet(wallet), wallet, as_json=as_json)
 
 
 @app.command("balance", epilog="Example: outcry wallet balance --evm http://127.0.0.1:8545")

@@ -1,7 +1,4 @@
-"""`outcry wallet passphrase` and `outcry wallet export-key`: what protects a wallet's file."""
-
-import sys
-from typing import Annotated
+"""`outcry wallet passphrase`, `export-key` and `phrase`: the secrets of a wallet's file."""
 
 import typer
 
@@ -11,9 +8,12 @@ from outcry.cli._options import (
     JsonOption,
     LightOption,
     WalletOption,
+    YesOption,
     new_passphrase,
 )
-from outcry.cli._output import print_json, progress, say
+from outcry.cli._output import confirm, print_json, progress, say
+
+_WORDS_IN_LINE = 4
 
 
 def change_passphrase(
@@ -43,18 +43,41 @@ def change_passphrase(
 
 def export_key(
     wallet: WalletOption = WALLET_DEFAULT,
-    yes: Annotated[bool, typer.Option("--yes", help="Do not ask for confirmation.")] = False,
+    yes: YesOption = False,
     as_json: JsonOption = False,
 ) -> None:
     """Print the wallet's EVM private key. With it, outcry wallet import makes the wallet again."""
     say("warning: anyone with this key can take all money of the wallet, and nobody can stop it")
     if not yes:
-        if not sys.stdin.isatty():
-            raise typer.BadParameter("there is no terminal to ask for confirmation; add --yes")
-        typer.confirm("Print it?", abort=True, err=True)
+        confirm("Print it?")
     opened = open_wallet(wallet)
     key = "0x" + opened.evm.secret.hex()
     if as_json:
         print_json({"address": opened.address, "private_key": key})
     else:
         typer.echo(key)
+
+
+def show_phrase(
+    wallet: WalletOption = WALLET_DEFAULT, yes: YesOption = False, as_json: JsonOption = False
+) -> None:
+    """Print the wallet's recovery phrase, to write it on paper.
+
+    With the phrase alone, outcry wallet recover brings back your accounts and your private notes.
+    """
+    from outcry.client.phrase import phrase_of
+
+    say("warning: anyone with this phrase can take all money of the wallet, private notes included")
+    if not yes:
+        confirm("Print it?")
+    opened = open_wallet(wallet)
+    phrase = phrase_of(opened)
+    if as_json:
+        print_json({"address": opened.address, "phrase": phrase})
+        return
+    mark, *words = phrase.split()
+    cells = [f"{place:>2} {word:<10}" for place, word in enumerate(words, 1)]
+    typer.echo(mark)
+    for first in range(0, len(cells), _WORDS_IN_LINE):
+        typer.echo("".join(cells[first : first + _WORDS_IN_LINE]).rstrip())
+    say(f"write down the word {mark}, too: without it the others are the phrase of another wallet")

@@ -31,6 +31,7 @@ RemoteFault
     UnknownSymbol       E461  the network has no such token or market
     NoPrice             E469  the market has no price to follow
     InvalidKey          E463  not a private key, or not an address
+    InvalidPhrase       E180  not a recovery phrase
 LocalFault
   WalletInvalid         E462  there is no wallet in that file
   WalletExists          E465  a wallet would be overwritten
@@ -408,6 +409,13 @@ class InvalidKey(ClientFault):
 
     code = "E463"
     advice = "copy it again: a key has 64 hex digits, an address 0x and 40"
+
+
+class InvalidPhrase(ClientFault):
+    """The text is not a recovery phrase."""
+
+    code = "E180"
+    advice = "compare it word by word with what you wrote down"
 
 
 class FileUnproven(ClientFault):

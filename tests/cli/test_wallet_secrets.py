@@ -1,5 +1,6 @@
-"""A wallet's owner changes its passphrase and saves its private key."""
+"""A wallet's owner changes its passphrase and saves its private key or its recovery phrase."""
 
+import io
 import json
 import os
 import sys
@@ -86,9 +87,36 @@ def test_an_exported_key_makes_the_wallet_again(outcry, outcry_process, wallet):
     assert told == {"address": wallet.address, "private_key": done.out.strip()}
 
 
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_a_printed_phrase_makes_the_wallet_again(outcry, wallet, monkeypatch, encoding):
+    printed = outcry("wallet", "phrase", "--yes", "--wallet", "alice.json")
+    assert "can take all money" in printed.err
+    saved = printed.out.replace("\n", "\r\n").encode(encoding)
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(saved)))
+    again = outcry("wallet", "recover", "--light", "--wallet", "again.json", "--json")
+    assert json.loads(again.out)["address"] == wallet.address
+
+
+def test_a_phrase_without_its_first_word_is_pointed_out(outcry, wallet, monkeypatch):
+    told = outcry("wallet", "phrase", "--yes", "--json", "--wallet", "alice.json").out
+    words = json.loads(told)["phrase"].removeprefix("outcry ")
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(words.encode())))
+    again = outcry("wallet", "recover", "--light", "--wallet", "again.json")
+    assert wallet.address not in again.out
+    assert "with the word outcry in front" in again.err
+
+
+def test_a_phrase_is_typed_in_as_many_lines_as_it_has(outcry, wallet, monkeypatch):
+    lines = [*outcry("wallet", "phrase", "--yes", "--wallet", "alice.json").out.splitlines(), ""]
+    monkeypatch.setattr(f"{typer.prompt.__module__}.hidden_prompt_func", lambda *_: lines.pop(0))
+    monkeypatch.setattr(sys, "stdin", SimpleNamespace(isatty=lambda: True))
+    assert wallet.address in outcry("wallet", "recover", "--light", "--wallet", "again.json").out
+
+
 @pytest.mark.usefixtures("wallet")
-def test_a_key_is_not_printed_unasked(outcry):
-    done = outcry("wallet", "export-key", "--wallet", "alice.json")
+@pytest.mark.parametrize("command", ["export-key", "phrase"])
+def test_a_secret_is_not_printed_unasked(outcry, command):
+    done = outcry("wallet", command, "--wallet", "alice.json")
     assert (done.code, done.out) == (2, "")
     assert "--yes" in done.err
 

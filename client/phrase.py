@@ -1,0 +1,77 @@
+"""Recovery phrases: a wallet's EVM secret in words that people can write on paper.
+
+    phrase = phrase_of(wallet)               # "outcry", then 24 words
+    wallet = wallet_of(phrase)
+
+The 24 words are those of BIP-39 for the secret itself, so every wallet has a phrase, however it was
+made. Other programs would hash these words into another key; the word in front, which is not on the
+list, makes them refuse the phrase instead. A phrase without it is read as they read it (BIP-44).
+
+No message shows a word of a phrase.
+"""
+
+import re
+from typing import Final
+
+from eth_account.hdaccount import key_from_seed
+from eth_account.hdaccount.mnemonic import VALID_WORD_COUNTS, Mnemonic
+
+from outcry.client.faults import InvalidPhrase
+from outcry.client.wallet import Wallet
+from outcry.primitives.human_text import harmless
+from outcry.primitives.secp256k1 import SECRET_BYTES
+
+MARK: Final = "outcry"
+WORDS: Final = 24  # after the mark
+PHRASE_CHARS_MAX: Final = 4_096  # the rest of a longer text is not read
+
+_WORD: Final = re.compile(r"[^\W\d_]+")
+_WORD_BITS: Final = 11
+_CHECKSUM_BITS: Final = 8
+_PATH: Final = "m/44'/60'/0'/0/{}"
+_ENGLISH: Final = Mnemonic()
+
+
+def phrase_of(wallet: Wallet) -> str:
+    """The words that bring back a wallet's accounts and private notes."""
+    return f"{MARK} {_ENGLISH.to_mnemonic(wallet.evm.secret)}"
+
+
+def wallet_of(phrase: str, *, number: int = 0, passphrase: str = "") -> Wallet:
+    """The wallet of a phrase. Case, numbers and signs between the words do not matter, and four
+    letters of a word suffice.
+
+    The phrase of another program has many accounts, counted by `number`, and may have a
+    `passphrase`. Errors: `InvalidPhrase`.
+    """
+    words = words_in(phrase)
+    if words[:1] != [MARK]:
+        seed = Mnemonic.to_seed(" ".join(_checked(words, VALID_WORD_COUNTS)), passphrase)
+        return Wallet.from_hex(key_from_seed(seed, _PATH.format(number)).hex())
+    if number or passphrase:
+        raise InvalidPhrase(
+            f"a phrase that begins with {MARK} has one wallet and no passphrase; leave these out"
+        )
+    bits = 0
+    for word in _checked(words[1:], [WORDS]):
+        bits = bits << _WORD_BITS | _ENGLISH.wordlist.index(word)
+    return Wallet.from_hex((bits >> _CHECKSUM_BITS).to_bytes(SECRET_BYTES, "big").hex())
+
+
+def words_in(text: str) -> list[str]:
+    """The words of a phrase as somebody wrote it down."""
+    parts = text[:PHRASE_CHARS_MAX].lower().split()
+    return [word for part in parts for word in _WORD.findall(harmless(part))]
+
+
+def _checked(written: list[str], counts: list[int]) -> list[str]:
+    """These words in full, if there are as many as one of `counts`, and their checksum is right."""
+    words = [_ENGLISH.expand_word(word) for word in written]
+    for place, word in enumerate(words, 1):
+        if word not in _ENGLISH.wordlist:
+            raise InvalidPhrase(f"word {place} is not on the English list of BIP-39")
+    if len(words) not in counts:
+        raise InvalidPhrase(f"{len(words)} words are too few or too many for a phrase")
+    if not _ENGLISH.is_mnemonic_valid(" ".join(words)):
+        raise InvalidPhrase("the phrase has a wrong word, or its words are in another order")
+    return words
