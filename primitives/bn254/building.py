@@ -1,0 +1,107 @@
+"""Compiles the kernel: all C files in `c/` become one library for each flavour.
+
+A library is named by the contents of its sources, so an edit or a checkout never runs an older
+one. This imports nothing of Outcry, because the build of a wheel runs it.
+"""
+
+import fcntl
+import hashlib
+import os
+import platform
+import shlex
+import subprocess
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Final, NamedTuple
+
+SOURCES: Final = Path(__file__).resolve().parent / "c"
+FOLDER: Final = SOURCES.parent / "__compiled__"  # like __pycache__, it can be deleted at any time
+
+COMPILER_TIMEOUT_S: Final = 600  # longer: the build has failed
+MESSAGE_CHARACTERS_MAX: Final = 1_500  # of what the compiler says, the beginning is shown
+KEPT_LIBRARIES_MAX: Final = 4  # of a flavour, for those who change between branches
+
+_FLAGS: Final = (
+    *("-std=gnu11", "-O2", "-Wall", "-Wextra", "-shared", "-fPIC", "-fvisibility=hidden"),
+    *("-fno-tree-vectorize", "-ffp-contract=off", "-fstack-protector-strong", "-Wl,-z,defs"),
+)
+
+
+class Flavour(NamedTuple):
+    """A way to compile the kernel, for processors that have all these `features`."""
+
+    name: str
+    flags: tuple[str, ...] = ()
+    features: frozenset[str] = frozenset()
+
+
+PLAIN: Final = Flavour("plain")
+FAST: Final = Flavour(
+    "fast",
+    ("-DKERNEL_FAST", "-mbmi2", "-madx", "-mavx2", "-mfma", "-frounding-math"),
+    frozenset({"bmi2", "adx", "avx2", "fma"}),
+)
+_BY_MACHINE: Final[Mapping[str, tuple[Flavour, ...]]] = {"x86_64": (FAST, PLAIN)}
+
+
+class BuildFailed(Exception):
+    """There is no compiler, it has refused the sources, or the result cannot be written."""
+
+
+def flavours() -> tuple[Flavour, ...]:
+    """Those that can be compiled on this kind of machine, the fastest first."""
+    return _BY_MACHINE.get(platform.machine(), (PLAIN,))
+
+
+def path_of(flavour: Flavour, folder: Path = FOLDER) -> Path:
+    """Where the library is that the present sources give, if it was built."""
+    state = hashlib.sha256(repr((platform.machine(), _FLAGS, flavour.flags)).encode())
+    for source in sorted(SOURCES.glob("[!.]*")):
+        content = source.read_bytes()
+        state.update(f"{source.name} {len(content)}\n".encode() + content)
+    return folder / f"{flavour.name}-{state.hexdigest()[:32]}.so"
+
+
+def build(flavour: Flavour, folder: Path = FOLDER) -> Path:
+    """The library of this flavour, compiled now unless it is there. Raises `BuildFailed`.
+
+    If several processes ask at once, one compiles and the others wait for it.
+    """
+    target = path_of(flavour, folder)
+    if target.exists():
+        return target
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        with (folder / f"{flavour.name}.lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not target.exists():
+                unfinished = folder / f"{flavour.name}.unfinished"
+                _compile(flavour, unfinished)
+                unfinished.replace(target)
+                _remove_old(flavour, folder)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise BuildFailed(str(error)) from error
+    return target
+
+
+def _compile(flavour: Flavour, target: Path) -> None:
+    compiler = shlex.split(os.environ.get("CC") or "cc")
+    done = subprocess.run(
+        [*compiler, *_FLAGS, *flavour.flags, "-o", target, *sorted(SOURCES.glob("[!.]*.c"))],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        errors="replace",
+        timeout=COMPILER_TIMEOUT_S,
+        check=False,
+    )
+    if done.returncode:
+        raise BuildFailed(done.stderr[:MESSAGE_CHARACTERS_MAX].strip() or f"{compiler[0]} failed")
+    with target.open("rb") as written:
+        os.fsync(written.fileno())
+
+
+def _remove_old(flavour: Flavour, folder: Path) -> None:
+    by_age = sorted(folder.glob(f"{flavour.name}-*.so"), key=lambda path: path.stat().st_mtime)
+    for old in by_age[:-KEPT_LIBRARIES_MAX]:
+        old.unlink()

@@ -1,0 +1,38 @@
+/* What all files of the kernel share.
+
+   Python sees what is marked EXPORT, and calls it through `kernel.call`: arguments are pointers
+   and size_t, the result is an int. Numbers cross as words of 32 bytes, the highest first. Nothing
+   here has state, so any number of threads may call at once. Nothing takes constant time. */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define EXPORT __attribute__((visibility("default")))
+#define INLINE static inline __attribute__((always_inline))
+
+enum { WORD_BYTES = 32, CACHE_LINE_BYTES = 64 };
+
+typedef uint8_t u8;
+typedef uint32_t u32;
+typedef uint64_t u64;
+typedef unsigned __int128 u128;
+
+/* Room for `count` items, not cleared, to be given back by free(). If there is none, the process
+   ends: no verdict may depend on how much memory a machine has. */
+static inline void *allocate(size_t count, size_t item_bytes) {
+    size_t bytes;
+    void *room;
+    if (__builtin_mul_overflow(count, item_bytes, &bytes) ||
+        posix_memalign(&room, CACHE_LINE_BYTES, bytes ? bytes : 1)) {
+        fputs("outcry: the kernel for proofs is out of memory\n", stderr);
+        abort();
+    }
+    return room;
+}
+
+INLINE size_t lesser(size_t a, size_t b) { return a < b ? a : b; }
