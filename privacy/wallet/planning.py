@@ -1,0 +1,161 @@
+"""Which notes a transfer spends, and in how many steps.
+
+    found = plan(wallet.notes(), Payment(token, units, payee), fee)
+    found.proofs, found.fees       # for all of it
+    found.step                     # the next one; a merge, unless it is the last
+
+One proof spends two notes and costs one fee. If more notes are needed, the two largest are merged
+first; whoever has seen that in the log plans again.
+
+A withdrawal takes notes of one origin if it can, even for more fees: only then can it be shown to
+come from an association set. Its change keeps that origin. A payment takes the fewest proofs; among
+those it mixes no origins, and spends first what has none.
+"""
+
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from itertools import accumulate
+from typing import Final, NamedTuple, TypeAlias
+
+from outcry.primitives.codec import Bytes20, Record
+from outcry.primitives.notes.entries import NO_RECIPIENT
+from outcry.privacy.wallet.boxes import MEMO_BYTES_MAX, memo_bytes
+from outcry.privacy.wallet.faults import NotEnough, NoTransfer
+from outcry.privacy.wallet.keys import PrivateAddress
+from outcry.privacy.wallet.records import GIVEN_UP, Note, common_origin
+
+NOTES_PER_PROOF: Final = 2
+
+
+class Payment(Record, tag="payment"):
+    """`units` become a note of the `payee`, who also reads the `memo`."""
+
+    token: int
+    units: int
+    payee: PrivateAddress
+    memo: str = ""
+
+
+class Withdrawal(Record, tag="withdrawal"):
+    """`units` leave the pool for the account `recipient`."""
+
+    token: int
+    units: int
+    recipient: Bytes20
+
+
+Transfer: TypeAlias = Payment | Withdrawal
+
+
+class Step(Record):
+    """One proof: the notes at `places` pay the `fee` and the `transfer`; without one they merge.
+
+    Of all attempts at one step the exchange executes at most one, because they spend the same
+    notes. So whoever stores the step before sending can repeat it, and never pays twice.
+    """
+
+    token: int
+    places: list[int]
+    fee: int
+    transfer: Transfer | None = None
+
+
+class Plan(NamedTuple):
+    """The next `step` of a transfer that takes so many `proofs`, for these `fees` in all."""
+
+    step: Step
+    proofs: int
+    fees: int
+
+
+def plan(notes: Iterable[Note], transfer: Transfer, fee: int) -> Plan:
+    """How to make a transfer from unspent notes, if each proof costs `fee`.
+
+    Errors: `NoTransfer`, `MemoTooLong`, `NotEnough`.
+    """
+    check_transfer(transfer)
+    held = _largest_first(notes, transfer.token)
+    by_origin = defaultdict(list)
+    for note in held:
+        by_origin[note.origin].append(note)
+    covers = [_cover(some, transfer.units, fee) for some in (*by_origin.values(), held)]
+    if not any(covers):
+        raise NotEnough(transfer.units, most(held, transfer.token, fee))
+    cost = _cost_of_payment if isinstance(transfer, Payment) else _cost_of_withdrawal
+    chosen = min(filter(None, covers), key=cost)
+    proofs = _proofs(len(chosen))
+    places = [note.place for note in chosen[:NOTES_PER_PROOF]]
+    step = Step(transfer.token, places, fee, transfer if proofs == 1 else None)
+    return Plan(step, proofs, proofs * fee)
+
+
+def most(notes: Iterable[Note], token: int, fee: int) -> int:
+    """The largest transfer of a token that these notes cover, if each proof costs `fee`."""
+    return max([0, *_yields(_largest_first(notes, token), fee)])
+
+
+def exit_steps(notes: Iterable[Note]) -> list[Step]:
+    """All notes in as few proofs as possible, for the vault. In each token the largest come first.
+
+    The tokens take turns, so that many tiny notes of one do not keep another one waiting.
+    """
+    held = list(notes)
+    turns = []
+    for token in {note.token for note in held}:
+        places = [note.place for note in _largest_first(held, token)]
+        for first in range(0, len(places), NOTES_PER_PROOF):
+            turns.append((first, token, places[first : first + NOTES_PER_PROOF]))
+    return [Step(token, places, 0) for _, token, places in sorted(turns)]
+
+
+def check_transfer(transfer: Transfer) -> None:
+    """Errors: `NoTransfer`, `MemoTooLong`."""
+    if transfer.units <= 0:
+        raise NoTransfer(f"{transfer.units} units are nothing to send")
+    if isinstance(transfer, Payment):
+        memo_bytes(transfer.memo, MEMO_BYTES_MAX)
+    elif transfer.recipient == NO_RECIPIENT:
+        raise NoTransfer("nobody has the address of all zeros")
+
+
+def _largest_first(notes: Iterable[Note], token: int) -> list[Note]:
+    return sorted((note for note in notes if note.token == token), key=lambda note: -note.units)
+
+
+def _proofs(notes: int) -> int:
+    return max(1, notes - 1)
+
+
+def _yields(notes: Sequence[Note], fee: int) -> list[int]:
+    """What the first note can send after fees, what the first two can, and so on."""
+    sums = accumulate(note.units for note in notes)
+    return [units - _proofs(count) * fee for count, units in enumerate(sums, 1)]
+
+
+def _cover(notes: Sequence[Note], units: int, fee: int) -> list[Note]:
+    """The fewest of these notes that can send the units, the last one as small as possible.
+
+    The notes come largest first. None are returned if all together are too little.
+    """
+    yields = _yields(notes, fee)
+    count = next((count for count, sent in enumerate(yields, 1) if sent >= units), 0)
+    if not count:
+        return []
+    missing = units - yields[count - 1] + notes[count - 1].units
+    too_small = bisect_left(notes, True, key=lambda note: note.units < missing)
+    return [*notes[: count - 1], notes[too_small - 1]]
+
+
+def _cost_of_payment(notes: list[Note]) -> tuple[int, ...]:
+    origins = {note.origin for note in notes}
+    return _proofs(len(notes)), len(origins), origins != {GIVEN_UP}, _units(notes)
+
+
+def _cost_of_withdrawal(notes: list[Note]) -> tuple[int, ...]:
+    origins = {note.origin for note in notes}
+    return common_origin(notes) == GIVEN_UP, _proofs(len(notes)), len(origins), _units(notes)
+
+
+def _units(notes: list[Note]) -> int:
+    return sum(note.units for note in notes)

@@ -1,0 +1,67 @@
+"""What a wallet finds in the pool's log: notes, and the movements that made and spent them."""
+
+from collections.abc import Iterable
+from enum import StrEnum
+from typing import Final
+
+import msgspec
+
+from outcry.primitives.codec import Bytes20, Bytes32, Record
+from outcry.privacy.wallet.keys import PrivateAddress
+
+GIVEN_UP: Final = bytes(20)
+"""The origin of money that was paid, or was merged with money from elsewhere."""
+
+
+class Note(Record):
+    """The leaf at `place`, made by the log's `entry`. The account `origin` shielded its money."""
+
+    place: int
+    token: int
+    units: int
+    origin: Bytes20
+    randomness: Bytes32
+    nullifier: Bytes32
+    entry: int
+
+
+class Kind(StrEnum):
+    """What a movement did to the wallet."""
+
+    SHIELDED = "shielded"
+    RECEIVED = "received"
+    PAID = "paid"
+    WITHDRAWN = "withdrawn"
+    MERGED = "merged"
+
+
+class Movement(Record):
+    """What an `entry` of the log means to a wallet. One that pays itself is two movements.
+
+    units    what came or left, without the fee; for a merge, what the new note holds
+    fee      what the notes paid for the proof
+    account  that which shielded or got the withdrawal, else empty
+    payee    who was paid; None also if the box was written in a way that this wallet cannot read
+    origin   of the money that came or left
+    spent    the places of the notes that it used
+    made     the places of the wallet's new notes
+    """
+
+    entry: int
+    time_ms: int
+    kind: Kind
+    token: int
+    units: int
+    fee: int = 0
+    account: bytes = b""
+    payee: PrivateAddress | None = None
+    memo: str = ""
+    origin: Bytes20 = GIVEN_UP
+    spent: list[int] = msgspec.field(default_factory=list)
+    made: list[int] = msgspec.field(default_factory=list)
+
+
+def common_origin(notes: Iterable[Note]) -> bytes:
+    """The origin that what is made of these notes may keep."""
+    origins = {note.origin for note in notes}
+    return origins.pop() if len(origins) == 1 else GIVEN_UP

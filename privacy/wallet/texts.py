@@ -1,0 +1,61 @@
+"""How addresses, keys and proofs are written for people who pass them on.
+
+    text = ADDRESS.write(record)                # outcry_5Hq...
+    record = ADDRESS.read(PrivateAddress, text)
+
+A prefix says what it is; the rest is base58check of the prefix' number and the record. So a text
+of one kind never passes for another, and a double click selects all of it.
+"""
+
+from typing import Final, NamedTuple, TypeVar
+
+import base58
+
+from outcry.primitives import codec
+from outcry.privacy.wallet.faults import Mistyped
+
+TEXT_SIGNS_MAX: Final = 1_024  # longer: refused with E170
+
+T = TypeVar("T")
+
+_AROUND: Final = "\ufeff\"'"
+
+
+class Form(NamedTuple):
+    """One kind of text. Its `name` is what a person calls it, with the article."""
+
+    number: int
+    prefix: str
+    name: str
+
+    def write(self, record: codec.Record) -> str:
+        """The text of a record."""
+        data = bytes([self.number]) + codec.encode(record)
+        return f"{self.prefix}_{base58.b58encode_check(data).decode()}"
+
+    def read(self, shape: type[T], text: str) -> T:
+        """The record in a text, which may be quoted or broken into lines.
+
+        Errors: `Mistyped`, which never repeats the text: it may be a secret.
+        """
+        prefix, _, rest = "".join(text.split()).strip(_AROUND).partition("_")
+        found = next((form for form in _FORMS if form.prefix == prefix.lower()), None)
+        if found is None:
+            raise Mistyped(f"this is not {self.name}, which begins with {self.prefix}_")
+        if found != self:
+            raise Mistyped(f"this is {found.name}; use {self.name}, which begins {self.prefix}_")
+        try:
+            data = base58.b58decode_check(rest[:TEXT_SIGNS_MAX])
+            if data[:1] == bytes([self.number]):
+                return codec.decode(shape, data[1:], bytes_max=TEXT_SIGNS_MAX)
+        except (ValueError, codec.Malformed):
+            pass
+        raise Mistyped(f"this begins like {self.name}, but a sign is wrong or missing")
+
+
+ADDRESS: Final = Form(1, "outcry", "a private address")
+VIEWING_KEY: Final = Form(2, "outcryview", "a viewing key")
+DISCLOSURE: Final = Form(3, "outcrypaid", "the proof of a payment")
+ASSOCIATION: Final = Form(4, "outcryfrom", "the proof of an origin")
+
+_FORMS: Final = (ADDRESS, VIEWING_KEY, DISCLOSURE, ASSOCIATION)

@@ -1,0 +1,204 @@
+"""Finds the notes of a viewing key in the pool's log, and what became of them.
+
+    wallet = Wallet(viewing)
+    for movement in wallet.read(next_entries): ...
+    wallet.balances()
+    wallet = Wallet.from_bytes(viewing, wallet.to_bytes())
+
+It tries every entry, so whoever hands them out does not learn which ones are its own. It believes
+what it is given: the caller compares `running` with what validators have signed.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from typing import Final, Self
+
+from nacl.exceptions import CryptoError
+from nacl.secret import Aead
+
+from outcry.primitives import codec
+from outcry.primitives.bn254.field import to_word
+from outcry.primitives.notes.entries import (
+    EMPTY_LOG,
+    PoolEntry,
+    Shielding,
+    Spending,
+    continued,
+    decode_entry,
+    leaves_of,
+)
+from outcry.primitives.notes.formulas import nullifier_of
+from outcry.primitives.notes.tree import NoteTree
+from outcry.privacy.wallet import boxes
+from outcry.privacy.wallet.faults import NoteGone, WalletUnreadable
+from outcry.privacy.wallet.keys import PrivateAddress, ViewingKey
+from outcry.privacy.wallet.records import GIVEN_UP, Kind, Movement, Note, common_origin
+
+_SAVING: Final = "saved wallet/1"
+
+
+class _Saved(codec.Record):
+    entries: int
+    running: bytes
+    tree: bytes
+    unspent: list[Note]
+    history: list[Movement]
+
+
+class Wallet:
+    """What the first `entries` of the log hold for one key. They have the hash `running`."""
+
+    def __init__(self, viewing: ViewingKey) -> None:
+        self.viewing = viewing
+        self.entries = 0
+        self.running = EMPTY_LOG
+        self.history: list[Movement] = []
+        self._tree = NoteTree()
+        self._unspent: dict[bytes, Note] = {}
+
+    @classmethod
+    def from_bytes(cls, viewing: ViewingKey, data: bytes) -> Self:
+        """The wallet that was saved with this key. Errors: `WalletUnreadable`."""
+        try:
+            plain = Aead(viewing.derive(_SAVING)).decrypt(data)
+        except (CryptoError, ValueError):
+            raise WalletUnreadable("the saved notes are damaged, or another wallet's") from None
+        saved = codec.decode(_Saved, plain, bytes_max=len(plain))
+        wallet = cls(viewing)
+        wallet.entries, wallet.running, wallet.history = saved.entries, saved.running, saved.history
+        wallet._tree = NoteTree.from_bytes(saved.tree)
+        wallet._unspent = {note.nullifier: note for note in saved.unspent}
+        return wallet
+
+    def to_bytes(self) -> bytes:
+        """All that it has read, encrypted for its viewing key."""
+        saved = _Saved(
+            self.entries, self.running, self._tree.to_bytes(), self.notes(), self.history
+        )
+        return bytes(Aead(self.viewing.derive(_SAVING)).encrypt(codec.encode(saved)))
+
+    @property
+    def address(self) -> PrivateAddress:
+        """Where it is paid."""
+        return self.viewing.address
+
+    @property
+    def root(self) -> int:
+        """That of the tree of everybody's notes."""
+        return self._tree.root
+
+    @property
+    def leaves(self) -> int:
+        """How many leaves that tree has."""
+        return self._tree.size
+
+    def notes(self, token: int | None = None) -> list[Note]:
+        """Those that are not spent, of one token or of all, oldest first."""
+        return [note for note in self._unspent.values() if token in (None, note.token)]
+
+    def note(self, place: int) -> Note:
+        """The unspent note at a place. Errors: `NoteGone`."""
+        for note in self._unspent.values():
+            if note.place == place:
+                return note
+        raise NoteGone(f"the wallet has no unspent note at place {place}")
+
+    def path(self, note: Note) -> list[tuple[int, int, int]]:
+        """What shows that a note is below the `root`."""
+        return self._tree.path(note.place)
+
+    def balances(self) -> dict[int, int]:
+        """The units in unspent notes, for each token that has some."""
+        held: Counter[int] = Counter()
+        for note in self._unspent.values():
+            held[note.token] += note.units
+        return dict(sorted(held.items()))
+
+    def spender(self, place: int) -> Movement | None:
+        """The movement that has spent the note at a place; None if none has."""
+        return next((moved for moved in reversed(self.history) if place in moved.spent), None)
+
+    def read(self, wires: Iterable[bytes]) -> list[Movement]:
+        """Take the next entries of the log; returns what they add to the `history`.
+
+        Errors: `Malformed`, `Oversized`; the entries before the bad one are read.
+        """
+        known = len(self.history)
+        leaves: list[int] = []
+        try:
+            for wire in wires:
+                entry = decode_entry(wire)
+                made = leaves_of(entry)
+                self.history += self._movements(entry, self._tree.size + len(leaves), made)
+                leaves += made
+                self.entries, self.running = self.entries + 1, continued(self.running, wire)
+        finally:
+            self._tree.append(leaves)
+        return self.history[known:]
+
+    def _movements(self, entry: PoolEntry, place: int, leaves: list[int]) -> Iterator[Movement]:
+        """What an entry means whose `leaves` begin at `place`."""
+        if isinstance(entry, Shielding):
+            if letter := boxes.open_shielding(self.viewing, entry):
+                made = self._keep(place, leaves[0], entry.token, letter, entry.account)
+                yield self._income(entry, Kind.SHIELDED, letter, entry.account, made)
+            return
+        if not self._unspent.keys().isdisjoint(entry.nullifiers):
+            yield self._expense(entry, place, leaves)
+        letter = boxes.open_letter(boxes.payees_channel(self.viewing, entry.box), entry)
+        if letter and (made := self._keep(place, leaves[0], entry.token, letter, GIVEN_UP)):
+            yield self._income(entry, Kind.RECEIVED, letter, GIVEN_UP, made)
+
+    def _income(
+        self, entry: PoolEntry, kind: Kind, letter: boxes.Letter, origin: bytes, made: list[int]
+    ) -> Movement:
+        return Movement(
+            self.entries,
+            entry.time_ms,
+            kind,
+            entry.token,
+            letter.units,
+            account=b"" if origin == GIVEN_UP else origin,
+            memo=letter.memo,
+            origin=origin,
+            made=made,
+        )
+
+    def _expense(self, entry: Spending, place: int, leaves: list[int]) -> Movement:
+        """Give up the notes that an entry spends, and keep its change."""
+        spent = [self._unspent.pop(used) for used in entry.nullifiers if used in self._unspent]
+        change, made, letter = 0, [], None
+        if stub := boxes.open_stub(self.viewing, entry):
+            change = stub.change
+            kept = boxes.Letter(change, "", stub.change_randomness)
+            made = self._keep(place + 1, leaves[1], entry.token, kept, stub.origin)
+            channel = boxes.payers_channel(boxes.ephemeral_secret(stub.seed), stub.payee)
+            letter = boxes.open_letter(channel, entry)
+        left = sum(note.units for note in spent) - change - entry.fee
+        kind = Kind.WITHDRAWN if entry.out > entry.fee else Kind.PAID if left else Kind.MERGED
+        return Movement(
+            self.entries,
+            entry.time_ms,
+            kind,
+            entry.token,
+            left or change,
+            entry.fee,
+            account=entry.recipient if kind is Kind.WITHDRAWN else b"",
+            payee=stub.payee if stub and letter and letter.units else None,
+            memo=letter.memo if letter else "",
+            origin=common_origin(spent),
+            spent=[note.place for note in spent],
+            made=made,
+        )
+
+    def _keep(
+        self, place: int, leaf: int, token: int, letter: boxes.Letter, origin: bytes
+    ) -> list[int]:
+        """Hold a new note unless it is empty; returns the places of what is held."""
+        if not letter.units:
+            return []
+        nullifier = to_word(nullifier_of(self.viewing.reading, leaf, place))
+        self._unspent[nullifier] = Note(
+            place, token, letter.units, origin, to_word(letter.randomness), nullifier, self.entries
+        )
+        return [place]
