@@ -9,6 +9,7 @@ from outcry.answers.accounts import AccountView, BalanceView
 from outcry.answers.chat import RoomView
 from outcry.answers.margin_events import MarginEventView
 from outcry.answers.orders import OfferView, OpenOrderView, ParentOrderView, WaitingOrderView
+from outcry.answers.pool_events import PoolEventView
 from outcry.answers.stake_events import StakeEventView
 from outcry.answers.texts import ALWAYS, Cid, Hex20, Hex32, Number, Side
 
@@ -191,7 +192,8 @@ class RevealedView(msgspec.Struct, frozen=True, tag_field="type", tag="revealed"
 
 class ForfeitedView(msgspec.Struct, frozen=True, tag_field="type", tag="forfeited"):
     """The account lost a bond. `reason`: hidden (the order was not revealed in time), refused (the
-    book did not accept the order), void (a sealed envelope had no actions)."""
+    book did not accept the order), void (a sealed envelope had no actions), proof (it carried a
+    wrong one)."""
 
     envelope: Hex32
     position: Number
@@ -399,6 +401,7 @@ EventView = (
     | OtherView
     | StakeEventView
     | MarginEventView
+    | PoolEventView
 )
 
 EVENT_KINDS: Final[Mapping[str, type[EventView]]] = {

@@ -29,7 +29,7 @@ What an owner is called stands in the leaf of his main account. Which names rest
 `Named`, and which rooms there are from `RoomSet` and `RoomClosed`.
 
 Where there is an oracle, a block is encoded with its price reports. Marks follow from these, and
-margins and positions from their events.
+margins and positions from their events. An open pool of private notes is in the counters.
 """
 
 from collections.abc import Iterable, Sequence
@@ -48,6 +48,7 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.money.withdrawals import WithdrawalQueue
+from outcry.exchange.notes import Notes
 from outcry.exchange.orders.asked import Asked, Handler
 from outcry.exchange.orders.cancellations import Acting, Done, cancel_first
 from outcry.exchange.orders.commitments import Commitments
@@ -74,6 +75,7 @@ from outcry.exchange.types.faults import (
     MalformedEnvelope,
     NoStaking,
     NotPerpetual,
+    PoolClosed,
     SealedWrongly,
 )
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
@@ -85,6 +87,7 @@ from outcry.primitives.merkle import MerkleTree
 
 LIFETIME_HEIGHTS_MAX = 20_000  # an envelope valid further ahead is refused with E110
 NO_DOLLARS = "this network has no dollar token, and so no perpetual markets; trade in spot markets"
+NO_POOL = "this network's vault cannot pay private notes; pay in public"
 
 _STATE = "outcry/state/1"
 _HISTORY = "outcry/history/1"
@@ -151,7 +154,7 @@ class Exchange(Queries):
         self.withdrawals = floor.the(WithdrawalQueue)
         self.inbox, self.fees, self.rollups = floor.the(Inbox), floor.the(Fees), floor.the(Rollups)
         self.staking, self.leases = floor.get(Staking), floor.get(Leases)
-        self.perpetuals = floor.get(Perpetuals)
+        self.perpetuals, self.notes = floor.get(Perpetuals), floor.get(Notes)
         self.triggers, self._owners = floor.the(Triggers), floor.the(Owners)
 
     # ---- blocks -------------------------------------------------------------------------------
@@ -238,6 +241,7 @@ class Exchange(Queries):
                 )
             staking.check(epoch)
         floor.before_ms, floor.height, floor.time_ms = floor.time_ms, block.height, block.time_ms
+        floor.verdicts = block.proofs
         if block.version > self.version:
             self.go_over_to(block.version)
         if epoch is not None:
@@ -433,6 +437,8 @@ class Exchange(Queries):
             self.engine.cancel(account, action)  # type: ignore[arg-type]
         elif kind in self._handlers:
             self._handlers[kind](Asked(account, action, source, position, waited))
+        elif kind in Notes.actions:
+            raise PoolClosed(NO_POOL)
         else:
             raise NotPerpetual(NO_DOLLARS) if kind in Perpetuals.actions else NoStaking
 

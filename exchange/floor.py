@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, TypeVar
 
 from outcry.exchange.matching.engine import Engine
@@ -67,6 +67,8 @@ class Floor:
             number for number, market in enumerate(self.markets) if market.rules.cancels_first
         ]
         self.supply = [0] * len(genesis.tokens)
+        self.verdicts: Mapping[bytes, bool] = {}
+        """On proofs, as far as the block has brought them."""
         self.features: dict[type[Feature], Feature] = {}
         self.act: Callable[[Asked], None] = _nobody
         """Carries out an action now, or lets it wait; whoever has the features sets it."""

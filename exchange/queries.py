@@ -12,6 +12,7 @@ from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.withdrawals import WithdrawalQueue
+from outcry.exchange.notes import Notes
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.offers import Offers, PrivateOffer
@@ -53,6 +54,7 @@ class Queries:
     fees: Fees
     inbox: Inbox
     leases: Leases | None
+    notes: Notes | None
     perpetuals: Perpetuals | None
     rollups: Rollups
     staking: Staking | None

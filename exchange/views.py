@@ -16,6 +16,7 @@ from outcry.exchange.people.leases import LeaseStatistics
 from outcry.exchange.people.rooms import Room
 from outcry.exchange.staking.stakes import StakingStatistics
 from outcry.exchange.types.actions import AtMarket, Conditional, Offer, ParentAction, Place, Side
+from outcry.exchange.types.genesis import PoolTerms
 
 CHECKSUM_LEVELS = 25
 MERGED_LEVELS_MAX = 5_000  # of each side; deeper ones are left out, and `partial` says so
@@ -184,6 +185,26 @@ class RoomView:
     moderators: tuple[bytes, ...]
     since_ms: int
     bond: int
+
+
+@dataclass(frozen=True, slots=True)
+class PoolView:
+    """All that is public of the pool of private notes; it is open if it has `terms`.
+
+    Its log has `entries` with the hash `running`, of which rollup blocks have `published` so many.
+    They made `leaves` under this `root`. By token, `hidden` units are in notes, and `may_leave` of
+    them today. So many `wrong_proofs` have cost a bond.
+    """
+
+    terms: PoolTerms | None
+    entries: int
+    running: bytes
+    leaves: int
+    root: bytes
+    hidden: tuple[int, ...]
+    may_leave: tuple[int, ...]
+    published: int
+    wrong_proofs: int
 
 
 @dataclass(frozen=True, slots=True)

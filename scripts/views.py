@@ -19,11 +19,12 @@ FOLDER = Path(__file__).resolve().parent.parent / "web" / "protocol" / "src" / "
 LINE_CHARS_MAX = 100
 MODULES = (
     "account_events", "accounts", "blocks", "chat", "margin_events", "markets", "node", "orders",
-    "perpetuals", "settlement", "stake_events", "validators",
+    "perpetuals", "pool_events", "settlement", "stake_events", "validators",
 )  # fmt: skip
 UNIONS = {
     "account_events": "EventView",
     "margin_events": "MarginEventView",
+    "pool_events": "PoolEventView",
     "stake_events": "StakeEventView",
 }
 # Python has one type for all integers. These can pass 2^53, and come as text then.

@@ -97,6 +97,11 @@ class Fees(Feature):
         """What owners have traded."""
         return self.floor.the(Volumes)
 
+    def collect(self, token: int, units: int) -> None:
+        """Put a fee into the till that no trade has brought; its units are in no wallet."""
+        self.floor.money.give(self.floor.till, token, units)
+        self.floor.engine.collected[token] += units
+
     # ---- who brought whom ---------------------------------------------------------------------
 
     def standing(self, account: Account) -> StandingView:

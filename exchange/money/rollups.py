@@ -18,6 +18,9 @@ A leaf counts what an account has free, reserved, staked and with custodians, an
 with a later rollup block. So all of them add up to what the vault owes besides. The money of a
 subaccount is its owner's to take, that of accounts that belong to nobody the company's.
 
+What is in private notes is no account's. From the first of them on, each rollup block has an annex
+(`primitives.annex`), whose `hidden` counts among what the vault owes.
+
 The tree of balances is brought up to date only here: most changes between two rollup blocks are
 overwritten before anybody asks. It is not the tree of the state root, whose proofs would cost the
 vault four times as much input.
@@ -25,6 +28,7 @@ vault four times as much input.
 
 from collections import Counter
 from operator import add
+from typing import Protocol
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor, till_address
@@ -38,7 +42,8 @@ from outcry.exchange.types.events import RollupCut
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.primitives import keccak_tree
 from outcry.primitives.anchors import withdrawal_leaf
-from outcry.primitives.balances import Leaf, balance_leaf, encode_changes
+from outcry.primitives.annex import Annex, encode_annex
+from outcry.primitives.balances import Leaf, balance_leaf, balance_root, encode_changes
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.keccak_tree import KeccakTree
 from outcry.primitives.sections import Form
@@ -55,6 +60,18 @@ class RollupsRecord(Record):
     number: Unsigned
     last_ms: Unsigned | None
     changed: list[Unsigned]
+
+
+class AnnexKeeper(Protocol):
+    """The feature whose money is no account's. `annex` is that of the last rollup block."""
+
+    annex: Annex | None
+
+    def wants_rollup(self) -> bool:
+        """Whether so much is unpublished that the next rollup block is due."""
+
+    def publish(self) -> list[bytes]:
+        """Bring the `annex` up to date for a rollup block; the entries that it adds."""
 
 
 class Rollups(Feature):
@@ -75,6 +92,7 @@ class Rollups(Feature):
         self._owed = [0] * len(floor.supply)  # the sum of all leaves
         self._last_ms: int | None = None
         self._custodians: list[Custodian] = []
+        self._keeper: AnnexKeeper | None = None
         self.number = 0
 
     def ask(self, custodian: Custodian, own: Account) -> None:
@@ -83,10 +101,18 @@ class Rollups(Feature):
         self._nobodys.add(own.address)
         self.floor.touched.add(own)
 
+    def attach(self, keeper: AnnexKeeper) -> None:
+        """From now on publish the annex of this feature, if it has one."""
+        self._keeper = keeper
+
+    @property
+    def _annex(self) -> Annex | None:
+        return None if self._keeper is None else self._keeper.annex
+
     @property
     def balance_root(self) -> bytes:
         """The root over the balances that the last rollup block has published."""
-        return self._tree.root
+        return balance_root(self._tree.root, self._annex)
 
     def note(self) -> None:
         """Remember who was touched in this block."""
@@ -103,6 +129,7 @@ class Rollups(Feature):
         is_urgent = self.floor.the(WithdrawalQueue).urgent > 0
         is_wanted = is_urgent or len(self._changed) > CHANGED_ITEMS_MAX
         is_wanted = is_wanted or any(item.wants_rollup() for item in self._custodians)
+        is_wanted = is_wanted or (self._keeper is not None and self._keeper.wants_rollup())
         return passed_ms >= SILENCE_MS_MAX or (is_wanted and passed_ms >= self._interval_ms)
 
     def cut(self) -> Rollup:
@@ -115,7 +142,8 @@ class Rollups(Feature):
         self.number += 1
         withdrawals = self.floor.the(WithdrawalQueue).take()
         self.note()
-        changes = self._publish()
+        changes = self._publish() + self._publish_annex()
+        self._check_owed()
         leaves = [
             withdrawal_leaf(self.number, index, item.account, item.token, item.units, item.fee)
             for index, item in enumerate(withdrawals)
@@ -136,10 +164,7 @@ class Rollups(Feature):
         )
 
     def _publish(self) -> bytes:
-        """Bring the leaves and their tree up to date; the bytes that say what has changed.
-
-        Errors: `StateCorrupt`.
-        """
+        """Bring the leaves and their tree up to date; the bytes that say what has changed."""
         waiting = self.floor.the(WithdrawalQueue).by_account()
         changed: list[tuple[int, Leaf, Leaf]] = []
         for index in sorted(self._outdated()):
@@ -151,14 +176,23 @@ class Rollups(Feature):
                 for token, units in enumerate(now[1]):
                     self._owed[token] += units - before[1][token]
         self._changed.clear()
-        owed = list(map(add, self.floor.supply, self.floor.the(WithdrawalQueue).units))
-        if self._owed != owed:
-            raise StateCorrupt(
-                f"rollup block {self.number} would say that accounts have {self._owed} units by "
-                f"token, and the vault owes them {owed}"
-            )
         self._tree.update({index: balance_leaf(index, *now) for index, _, now in changed})
         return encode_changes(changed)
+
+    def _publish_annex(self) -> bytes:
+        """Bring the annex up to date; the bytes that tell it, none before there is one."""
+        entries = [] if self._keeper is None else self._keeper.publish()
+        return b"" if self._annex is None else encode_annex(self._annex, entries)
+
+    def _check_owed(self) -> None:
+        """Errors: `StateCorrupt` if what is published is not what the vault owes."""
+        owed = list(map(add, self.floor.supply, self.floor.the(WithdrawalQueue).units))
+        told = self._owed if self._annex is None else list(map(add, self._owed, self._annex.hidden))
+        if told != owed:
+            raise StateCorrupt(
+                f"rollup block {self.number} would say that accounts and notes have {told} units "
+                f"by token, and the vault owes them {owed}"
+            )
 
     def _outdated(self) -> set[int]:
         """The indexes of all accounts whose leaves may have to change."""

@@ -8,6 +8,8 @@ left. Behind the free balance stands what a `Custodian` can spare, such as margi
 
 Whoever signed it pays, even if it could not have been executed anyway: its nonce was used, or its
 last valid height has passed. It costs once: for as long as it may live it has one place only.
+
+Whoever brings a wrong proof of a private payment loses the same bond (`exchange.notes`).
 """
 
 from contextlib import suppress
@@ -50,10 +52,14 @@ class VoidBonds(Feature):
         with suppress(UnknownAccount, KeyNotAuthorized):
             account = self.floor.accounts.known(signed.account)
             if account.key(signed.key).is_answered_for(self.floor.time_ms):
-                self._charge(account, void.id)
+                self.charge(account, void.id, 0, "void")
 
-    def _charge(self, account: Account, source: bytes) -> None:
-        """Take a whole bond, or all that is left where there is none."""
+    def has_bond(self, account: Account) -> bool:
+        """Whether an account could lose a whole one; any can if the network asks for none."""
+        return not self._units or any(self._covers(account, token) for token in self._units)
+
+    def charge(self, account: Account, source: bytes, position: int, reason: str) -> None:
+        """Take a whole bond, or all that is left where there is none. Effects: `Forfeited`."""
         for token in sorted(self._units, key=lambda token: not self._covers(account, token)):
             is_whole = self._covers(account, token)
             units = min(self._units[token], self._liable(account, token))
@@ -62,7 +68,7 @@ class VoidBonds(Feature):
                 if (part := min(missing, custodian.forfeitable(account, token))) > 0:
                     custodian.surrender(account, token, part, source)
             if units:
-                event = Forfeited(source, 0, account.address, token, units, "void")
+                event = Forfeited(source, position, account.address, token, units, reason)
                 self.floor.engine.forfeit(account, event)
             if is_whole:
                 return

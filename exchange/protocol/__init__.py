@@ -9,10 +9,15 @@ time. A file says what its version changes, and nothing else says so.
 
 from typing import Final
 
-from outcry.exchange.protocol import version_1, version_2, version_3
+from outcry.exchange.protocol import version_1, version_2, version_3, version_4
 from outcry.exchange.protocol.rules import Rules
 
-VERSIONS: Final[tuple[Rules, ...]] = (version_1.RULES, version_2.RULES, version_3.RULES)
+VERSIONS: Final[tuple[Rules, ...]] = (
+    version_1.RULES,
+    version_2.RULES,
+    version_3.RULES,
+    version_4.RULES,
+)
 """All that this program knows, ascending from 1 without a gap."""
 
 NEWEST: Final = len(VERSIONS)

@@ -1,6 +1,7 @@
 """What goes into the exchange for one block, and what comes out of it."""
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import Annotated, NamedTuple
 
@@ -149,6 +150,7 @@ class BlockInput:
     epoch         in the first block of an epoch but the first, where there is staking
     version       of the protocol, by which the block is executed; see `exchange.protocol`
     prices        in the order of the block's links; a version without an oracle ignores them
+    proofs        verdicts that were made beforehand, by name; see `exchange.notes.proofs`
     """
 
     height: int
@@ -158,6 +160,7 @@ class BlockInput:
     epoch: EpochInput | None = None
     version: int = 1
     prices: tuple[Reported, ...] = ()
+    proofs: Mapping[bytes, bool] = field(default_factory=dict, compare=False)
 
 
 class Withdrawal(Record):

@@ -231,6 +231,22 @@ class PoolTerms(Record):
     fee_units: Annotated[list[Unsigned], msgspec.Meta(max_length=TOKENS_ITEMS_MAX)]
     day_units: Annotated[list[Unsigned], msgspec.Meta(max_length=TOKENS_ITEMS_MAX)]
 
+    def contradiction(self, tokens: int, chain_id: int) -> str:
+        """Why no pool on this chain can have these terms, after "the pool"; empty if one can."""
+        from outcry.primitives.notes import soundness  # the kernel's loader: slow to import
+
+        if not len(self.fee_units) == len(self.day_units) == tokens:
+            return f"needs a fee and a daily amount for each of the {tokens} tokens"
+        if flaw := soundness.flaw_of(self.keys):
+            return f"cannot check proofs: {flaw}"
+        if chain_id in DEVELOPMENT_CHAINS:
+            return ""
+        if soundness.is_forgeable(self.keys):
+            return "needs the keys of a ceremony, except on a development chain"
+        if not all(self.fee_units + self.day_units):
+            return "needs fees and daily amounts above 0, except on a development chain"
+        return ""
+
 
 class ExchangeGenesis(Record):
     """Everything that the exchange's first state depends on.
@@ -258,6 +274,11 @@ class ExchangeGenesis(Record):
     funding_ms: Annotated[int, msgspec.Meta(ge=FUNDING_MS_MIN, le=AMOUNT_MAX // 120)] = MINUTE_MS
     vault_version: Annotated[int, msgspec.Meta(ge=1, le=2)] = 1
     pool: PoolTerms | None = None
+
+    @property
+    def pays_notes(self) -> bool:
+        """Whether the vault can pay private notes after the end."""
+        return self.vault_version > 1
 
     def holders(self) -> list[bytes] | None:
         """Who holds the places in the first set; None where that does not matter."""
@@ -290,6 +311,16 @@ def check_genesis(genesis: ExchangeGenesis) -> None:
     if genesis.staking is not None:
         _check_staking(genesis, genesis.staking)
     _check_fees(genesis, genesis.fees)
+    if genesis.pool is not None:
+        _check_pool(genesis, genesis.pool)
+
+
+def _check_pool(genesis: ExchangeGenesis, terms: PoolTerms) -> None:
+    """Errors: `InvalidGenesis`."""
+    if not genesis.pays_notes:
+        raise InvalidGenesis("a pool of private notes needs the second vault")
+    if flaw := terms.contradiction(len(genesis.tokens), genesis.chain_id):
+        raise InvalidGenesis(f"the pool {flaw}")
 
 
 def _check_staking(genesis: ExchangeGenesis, staking: StakingGenesis) -> None:

@@ -7,7 +7,7 @@ from outcry.exchange.types.actions import Action, TokenId
 from outcry.exchange.types.genesis import Units
 from outcry.exchange.types.scopes import Scope
 from outcry.primitives.bn254.field import from_word
-from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
+from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.notes.claims import Proof, TransactionClaim, payment_context
 from outcry.primitives.notes.entries import Box, ShieldBox, Three
 
@@ -53,6 +53,22 @@ class Spend(Action, tag=61):
         return TransactionClaim._make(
             (from_word(self.root), self.token, self.out, *made, context, *_WITHOUT_POSITION)
         )
+
+
+class PoolCounters(Record, tag="notes"):
+    """What the state root binds of an open pool: one item of its counters, which begins "notes".
+
+    entries  how many its log has, and their `running` hash
+    root     of the tree of notes
+    hidden   by token, the units in all notes together
+    keys     the digest of the verifying keys
+    """
+
+    entries: Unsigned
+    running: Bytes32
+    root: Bytes32
+    hidden: list[Unsigned]
+    keys: Bytes32
 
 
 _WITHOUT_POSITION = tuple(TransactionClaim._field_defaults.values())

@@ -14,11 +14,11 @@ from collections.abc import Iterable
 from typing import Final, NamedTuple
 
 from outcry.exchange import Event, Exchange
-from outcry.exchange.types.events import Deposited, FeeShared, Transferred
+from outcry.exchange.types.events import Deposited, FeeShared, Transferred, Unshielded
 
 Totals = tuple[tuple[int, ...], tuple[int, ...]]
 """Units of all fees so far by token: the fund's, and the company's."""
-_COMING: Final = frozenset({Deposited, FeeShared, Transferred})
+_COMING: Final = frozenset({Deposited, FeeShared, Transferred, Unshielded})
 
 
 class FeeShare(NamedTuple):

@@ -6,6 +6,8 @@ costs, and what somebody gets back of fees makes it cheaper.
 
 Margin is no part of the balances either, so what goes there and comes back is a flow. So is what
 the insurance pays for others, and both sides of its purchases of collateral.
+
+Likewise what goes into private notes and comes out of them, and what a carrier earns there.
 """
 
 from collections.abc import Iterable
@@ -13,13 +15,16 @@ from typing import Final, get_args
 
 from outcry.exchange import Event
 from outcry.exchange.types.events import (
+    Carried,
     CollateralSold,
     Deposited,
     InsurancePaid,
     MarginMoved,
     Rewarded,
+    Shielded,
     StakeChanged,
     Transferred,
+    Unshielded,
     Withdrawn,
 )
 from outcry.primitives.codec import AMOUNT_MAX
@@ -34,6 +39,9 @@ Flow = (
     | MarginMoved
     | InsurancePaid
     | CollateralSold
+    | Shielded
+    | Carried
+    | Unshielded
 )
 FLOWS: Final[frozenset[type]] = frozenset(get_args(Flow))
 _STAKES: Final = {"bonded": -1, "released": 1}  # what else happens to a stake moves nothing here
@@ -68,5 +76,5 @@ def _moves(event: Flow, stake_token: int, insurance: bytes) -> list[tuple[bytes,
         return [(event.account, MARGIN_TOKEN, -event.units)]
     if isinstance(event, CollateralSold):
         return [(insurance, event.token, event.units), (insurance, MARGIN_TOKEN, -event.proceeds)]
-    sign = -1 if isinstance(event, Withdrawn | MarginMoved) else 1
+    sign = -1 if isinstance(event, Withdrawn | MarginMoved | Shielded) else 1
     return [(event.account, event.token, event.units * sign)]

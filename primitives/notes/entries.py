@@ -24,6 +24,9 @@ BOX_BYTES: Final = 256
 ENTRY_BYTES_MAX: Final = 1_024  # longer: refused with E002
 EMPTY_LOG: Final = bytes(32)
 NO_RECIPIENT: Final = bytes(20)
+NO_NOTES: Final = b"no notes".ljust(BOX_BYTES, b"\x00")
+"""The box of a spending that takes whole notes out and makes nothing, so that it needs no room in
+the tree. What its new notes would hold is lost, and a position stays as it was."""
 
 ShieldBox = Annotated[bytes, msgspec.Meta(min_length=SHIELD_BOX_BYTES, max_length=SHIELD_BOX_BYTES)]
 Box = Annotated[bytes, msgspec.Meta(min_length=BOX_BYTES, max_length=BOX_BYTES)]
@@ -81,6 +84,13 @@ def continued(running: bytes, wire: bytes) -> bytes:
 def leaves_of(entry: PoolEntry) -> list[int]:
     """What an entry appends to the tree, in order."""
     if isinstance(entry, Spending):
-        return [from_word(leaf) for leaf in entry.leaves]
+        return [] if entry.box == NO_NOTES else [from_word(leaf) for leaf in entry.leaves]
     blank = blank_of(origin_of(entry.account), from_word(entry.address))
     return [note_of(entry.token, entry.units, blank)]
+
+
+def nullifiers_of(entry: PoolEntry) -> tuple[bytes, ...]:
+    """What an entry shows as used, in order."""
+    if isinstance(entry, Shielding):
+        return ()
+    return entry.nullifiers[:2] if entry.box == NO_NOTES else entry.nullifiers

@@ -31,6 +31,9 @@ from outcry.exchange.types.events.money import Forfeited as Forfeited
 from outcry.exchange.types.events.money import RollupCut as RollupCut
 from outcry.exchange.types.events.money import Withdrawn as Withdrawn
 from outcry.exchange.types.events.names import Named as Named
+from outcry.exchange.types.events.notes import Carried as Carried
+from outcry.exchange.types.events.notes import Shielded as Shielded
+from outcry.exchange.types.events.notes import Unshielded as Unshielded
 from outcry.exchange.types.events.offers import Offered as Offered
 from outcry.exchange.types.events.offers import OfferEnded as OfferEnded
 from outcry.exchange.types.events.offers import OfferTaken as OfferTaken
@@ -149,6 +152,9 @@ Event = (
     | DebtCancelled
     | InsurancePaid
     | LossShared
+    | Shielded
+    | Carried
+    | Unshielded
     | Told
 )
 

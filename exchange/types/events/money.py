@@ -39,6 +39,7 @@ class Forfeited(Record, tag=23, gc=False):
     reason  hidden   nobody revealed the order behind a commitment in time
             refused  the order was revealed, and could not enter the book whole
             void     a sealed envelope hid no actions
+            proof    the proof of a private payment was wrong
     """
 
     source: Bytes32

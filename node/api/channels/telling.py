@@ -49,6 +49,7 @@ from outcry.answers.account_events import (
     TriggeredView,
     WithdrawnView,
 )
+from outcry.answers.pool_events import ProofCarriedView, ShieldedView, UnshieldedView
 from outcry.answers.stake_events import (
     CollectedFeesView,
     JailedView,
@@ -247,6 +248,16 @@ def _withdrawn(event: happened.Withdrawn, _: Names) -> WithdrawnView:
     return WithdrawnView(hexed(event.source), event.token, event.units, recipient)
 
 
+def _shielded(event: happened.Shielded, _: Names) -> ShieldedView:
+    place = hexed(event.source), event.position
+    return ShieldedView(*place, event.token, event.units, event.fee, event.entry)
+
+
+def _out_of_pool(event: happened.Carried | happened.Unshielded, _: Names) -> EventView:
+    view = ProofCarriedView if isinstance(event, happened.Carried) else UnshieldedView
+    return view(hexed(event.source), event.position, event.token, event.units, event.entry)
+
+
 def _named(event: happened.Named, _: Names) -> NamedView:
     return NamedView(hexed(event.source), event.name, event.left, event.until_ms)
 
@@ -354,6 +365,10 @@ _ENTRIES: Final[list[Entry]] = [
     ),
     _several(happened.Referred, _referred),
     _nobody(happened.RollupCut, "`withdrawn` has told each withdrawal in it"),
+    # private notes
+    _account(happened.Shielded, _shielded),
+    _account(happened.Carried, _out_of_pool),
+    _account(happened.Unshielded, _out_of_pool),
     # keys, accounts and names
     _account(happened.Authorized, _authorized),
     _account(

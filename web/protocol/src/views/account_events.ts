@@ -17,6 +17,7 @@ import type {
   PositionChangedView,
 } from "./margin_events.ts";
 import type { OfferView, OpenOrderView, ParentOrderView, WaitingOrderView } from "./orders.ts";
+import type { ProofCarriedView, ShieldedView, UnshieldedView } from "./pool_events.ts";
 import type {
   CollectedFeesView,
   JailedView,
@@ -427,4 +428,7 @@ export type EventView =
   | CollateralSoldView
   | DebtCancelledView
   | InsurancePaidView
-  | LossSharedView;
+  | LossSharedView
+  | ShieldedView
+  | ProofCarriedView
+  | UnshieldedView;

@@ -92,6 +92,7 @@ export interface Status {
   asking: boolean;
   signer_trouble: string;
   wait_ms: number;
+  ends_ms: number;
 }
 
 /** The node takes orders. */

@@ -1,0 +1,61 @@
+"""What may leave the pool in a day, and how much work a second of block time may bring.
+
+Whoever can forge proofs gets a quarter of the pool a day, and others have time to notice. What is
+refused waits in its notes and not in a queue, where a forger would be first for all days to come.
+"""
+
+from collections.abc import Sequence
+from typing import Final
+
+from outcry.exchange.money.conservation import DAY_MS
+from outcry.primitives.codec import Record, Unsigned
+
+DAY_PARTS: Final = 4  # one of so many may leave in a day, or the `day_units`; more: E126
+PER_SECOND_MAX: Final = 200  # proofs, and as many shieldings; more: E130
+SAVED_MS_MAX: Final = 2_000  # what a quiet time leaves unused counts for so long
+
+_STEP_MS: Final = 1_000 // PER_SECOND_MAX
+
+
+class Rate:
+    """A bucket in block time: all that it has allowed so far has used up the time to `used_ms`."""
+
+    def __init__(self, used_ms: int = -SAVED_MS_MAX) -> None:
+        self.used_ms = used_ms
+
+    def room(self, time_ms: int) -> int:
+        """How many more a block of this time may have."""
+        return min(time_ms - self.used_ms, SAVED_MS_MAX) // _STEP_MS
+
+    def use(self, time_ms: int) -> None:
+        """Count one, for which there is room."""
+        self.used_ms = max(self.used_ms, time_ms - SAVED_MS_MAX) + _STEP_MS
+
+
+class Day(Record):
+    """Day `number` of block time (UTC), and the units by token that stay in the pool until it ends.
+
+    So what is shielded makes room at once.
+    """
+
+    number: Unsigned
+    staying: list[Unsigned]
+
+    @classmethod
+    def beginning(cls, time_ms: int, hidden: Sequence[int], day_units: Sequence[int]) -> "Day":
+        """The day of this time, if the pool holds `hidden` when it begins."""
+        staying = [
+            max(0, units - max(units // DAY_PARTS, least))
+            for units, least in zip(hidden, day_units, strict=True)
+        ]
+        return cls(time_ms // DAY_MS, staying)
+
+    def is_over(self, time_ms: int) -> bool:
+        """Whether another one has begun by this time."""
+        return time_ms // DAY_MS != self.number
+
+    def exempting(self, token: int, units: int) -> "Day":
+        """The day after units have left that take nobody's room."""
+        staying = list(self.staying)
+        staying[token] = max(0, staying[token] - units)
+        return Day(self.number, staying)

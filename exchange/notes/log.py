@@ -1,0 +1,95 @@
+"""The pool's log, and what follows from its entries alone.
+
+    place = log.append(entry)
+    log.grow()                               # once a block: its leaves enter the tree together
+    log.running, log.root, log.hidden, log.nullifiers
+
+A wallet, or whoever reads the rollup blocks, comes to the same by `primitives.notes.entries`.
+"""
+
+from collections.abc import Iterable
+from typing import Self
+
+from outcry.primitives import codec
+from outcry.primitives.bn254.field import from_word, to_word
+from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.notes.entries import (
+    EMPTY_LOG,
+    PoolEntry,
+    Shielding,
+    continued,
+    decode_entry,
+    leaves_of,
+    nullifiers_of,
+)
+from outcry.primitives.notes.nullifiers import Nullifiers
+from outcry.primitives.notes.tree import Frontier
+
+
+class LogRecord(Record):
+    """All entries, and the frontier of their tree, which would take long to hash again."""
+
+    entries: list[bytes]
+    leaves: Unsigned
+    frontier: list[Bytes32]
+
+
+class Log:
+    """`entries` are as they are sent, `running` is their hash, and `hidden` are the units in all
+    notes together, by token. `root` is that of the tree when it grew last."""
+
+    def __init__(self, tokens: int) -> None:
+        self.entries: list[bytes] = []
+        self.running = EMPTY_LOG
+        self.hidden = [0] * tokens
+        self.nullifiers = Nullifiers()
+        self._tree = Frontier()
+        self._fresh: list[int] = []  # leaves that are not in the tree yet
+        self.root = to_word(self._tree.root)
+
+    @property
+    def leaves(self) -> int:
+        """How many all entries have made."""
+        return self._tree.size + len(self._fresh)
+
+    def append(self, entry: PoolEntry) -> int:
+        """Add an entry that the rules allow; its place."""
+        self._fresh += leaves_of(entry)
+        self._enter(entry, codec.encode(entry))
+        return len(self.entries) - 1
+
+    def grow(self) -> None:
+        """Bring the tree up to date."""
+        if self._fresh:
+            self._tree.append(self._fresh)
+            self._fresh = []
+            self.root = to_word(self._tree.root)
+
+    def _enter(self, entry: PoolEntry, wire: bytes) -> None:
+        self.entries.append(wire)
+        self.running = continued(self.running, wire)
+        self.hidden[entry.token] += entry.units if isinstance(entry, Shielding) else -entry.out
+        for nullifier in nullifiers_of(entry):
+            self.nullifiers.add(nullifier)
+
+    def record(self) -> LogRecord:
+        return LogRecord(self.entries, self._tree.size, list(map(to_word, self._tree.nodes)))
+
+    @classmethod
+    def restored(cls, tokens: int, record: LogRecord) -> Self:
+        """The log that gave this record. Errors: `Malformed`, `Oversized`, ValueError."""
+        log = cls(tokens)
+        for wire in record.entries:
+            log._enter(decode_entry(wire), wire)
+        log._tree = Frontier(record.leaves, list(map(from_word, record.frontier)))
+        log.root = to_word(log._tree.root)
+        return log
+
+    @classmethod
+    def replayed(cls, tokens: int, entries: Iterable[bytes]) -> Self:
+        """The log of these entries, with all leaves hashed again. Errors: those of `restored`."""
+        log = cls(tokens)
+        for wire in entries:
+            log.append(decode_entry(wire))
+        log.grow()
+        return log

@@ -1,0 +1,41 @@
+"""Money that went into the pool of private notes, or came out of it.
+
+`position` is that of the action in its transaction, `entry` the place of what it added to the
+pool's log, from 0.
+"""
+
+from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+
+
+class Shielded(Record, tag=100, gc=False):
+    """Free `units` of an account became a note, and it paid the network's `fee` on top."""
+
+    source: Bytes32
+    position: Unsigned
+    account: Bytes20
+    token: Unsigned
+    units: Unsigned
+    fee: Unsigned
+    entry: Unsigned
+
+
+class Carried(Record, tag=101, gc=False):
+    """An account brought a right proof, and got `units`: what the network left of its fee."""
+
+    source: Bytes32
+    position: Unsigned
+    account: Bytes20
+    token: Unsigned
+    units: Unsigned
+    entry: Unsigned
+
+
+class Unshielded(Record, tag=102, gc=False):
+    """An account got `units` out of somebody's notes."""
+
+    source: Bytes32
+    position: Unsigned
+    account: Bytes20
+    token: Unsigned
+    units: Unsigned
+    entry: Unsigned
