@@ -21,7 +21,7 @@ from outcry.node.api.allowance import Standing, client_key, refused
 from outcry.node.api.connection import connection_of
 from outcry.node.api.faults import DeadlinePassed, Unexpected, UnsupportedMedia
 from outcry.node.api.integers import Integers
-from outcry.node.api.origins import SHARING, is_shared, preflight
+from outcry.node.api.origins import SHARING, is_shared, preflight, varying
 from outcry.node.api.refusals import headers_of, refusal_of, status_of
 from outcry.node.api.route import (
     NOTHING,
@@ -56,7 +56,6 @@ PROBES: Final = frozenset({"/livez", "/readyz"})
 Headers = list[tuple[bytes, bytes]]
 _NO_SNIFFING: Final = (b"x-content-type-options", b"nosniff")
 _NO_STORE: Final = (b"cache-control", b"no-store")  # unless the route says how long it may be kept
-_BY_ORIGIN: Final = (b"vary", b"origin")  # of what is kept, unless it says how it varies
 
 Endpoint = Callable[[Request], Awaitable[Response]]
 
@@ -231,9 +230,8 @@ class Door:
         """Count an answer; its headers, with those that all answers have."""
         self._by_status[str(status)] += 1
         names = {name for name, _ in headers}
-        keeping = _BY_ORIGIN if _NO_STORE[0] in names else _NO_STORE
-        found = [*headers, *standing.headers(), _NO_SNIFFING]
-        return found if keeping[0] in names else [*found, keeping]
+        keeping = varying(names) if _NO_STORE[0] in names else [_NO_STORE]
+        return [*headers, *standing.headers(), _NO_SNIFFING, *keeping]
 
     def statistics(self) -> DoorStatistics:
         return DoorStatistics(

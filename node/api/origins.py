@@ -6,6 +6,7 @@ which operators keep from the public by its path, and all headers but `Content-T
 browser at the address of a trusted proxy must not be made to send `X-Forwarded-For`.
 """
 
+from collections.abc import Container
 from http import HTTPStatus
 from typing import Final
 
@@ -42,6 +43,12 @@ def preflight(scope: Scope) -> Response | None:
     if not is_asked or not is_shared(scope):
         return None
     return Response(status_code=HTTPStatus.NO_CONTENT, headers=_PERMISSION)
+
+
+def varying(names: Container[bytes]) -> list[tuple[bytes, bytes]]:
+    """What an answer with headers of these names lacks if caches may keep it: only pages get
+    `SHARING`, so it varies by origin unless it says how it varies."""
+    return [] if b"vary" in names else [(b"vary", ORIGIN)]
 
 
 def _has(scope: Scope, header: bytes) -> bool:
