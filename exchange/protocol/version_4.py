@@ -1,13 +1,14 @@
-"""Version 4: private notes, in networks whose vault can pay them."""
+"""Version 4: private notes, in networks whose vault can pay them; and what operators resolve."""
 
 from typing import Final
 
 from outcry.exchange.notes import Notes
 from outcry.exchange.protocol.rules import Rules
+from outcry.exchange.staking.resolutions import Resolutions
 
 RULES: Final = Rules(
     4,
     "with the second vault, money can be held and paid as private notes, which rollup blocks "
-    "publish in an annex",
-    (Notes,),
+    "publish in an annex; operators resolve to open their pool, and to move to another network",
+    (Notes, Resolutions),
 )
