@@ -58,6 +58,9 @@ def _check_contents(genesis: NetworkGenesis, found: Inspection) -> Iterator[Find
         yield ok("tokens", f"the {len(there)} of the genesis, with the same scales")
     else:
         yield fail("tokens", "the vault and the genesis have different tokens or scales", _LEAVE_IT)
+    if found.version < genesis.exchange.vault_version:
+        what = f"the vault is of version {found.version}, and could pay no private notes"
+        yield fail("version", what, _LEAVE_IT)
     for symbol, why in found.unsound.items():
         yield fail("token", f"a vault cannot hold {symbol}: {why}", _LEAVE_IT)
     if found.deployment.block != genesis.vault_block:

@@ -11,16 +11,56 @@ In what is published it follows the last account, as two zero bytes (no account'
 because it would change nothing), the 32 bytes of its leaf, and an `Annexed` to the end.
 """
 
-from typing import Final
+from collections.abc import Iterable
+from typing import Final, TypeAlias
 
 from outcry.primitives import codec
 from outcry.primitives.anchors import WORD_BYTES, keccak, word
-from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 
 MARK: Final = bytes(2)
 NOTHING: Final = bytes(WORD_BYTES)
 
 _LEAF: Final = b"\x02"
+
+BySlot: TypeAlias = tuple[Unsigned, Unsigned, Unsigned, Unsigned]
+"""One number for each pledge of a position."""
+
+
+class LaterToken(Record):
+    """A token that was registered after the founding; `scale` is as for those of the genesis."""
+
+    id: Unsigned
+    contract: Bytes20
+    scale: Unsigned
+
+
+class Loans(Record):
+    """What the vault needs to settle positions and to pay lenders.
+
+    token    the one that is lent
+    shares   the token of the lenders' shares, which is on no chain
+    supply   how many of them accounts and notes hold
+    index    what a share of debt is, in 2^-32 units of `token`
+    cash     units of `token` that lenders own
+    pledged  the token in each slot of a position
+    prices   of one unit of each, in 2^-32 units of `token`
+    seized   units of each that lenders own, because they were not sold yet
+    """
+
+    token: Unsigned
+    shares: Unsigned
+    supply: Unsigned
+    index: Unsigned
+    cash: Unsigned
+    pledged: BySlot
+    prices: BySlot
+    seized: BySlot
+
+    def hash(self) -> bytes:
+        """The 32 bytes that stand for it in the annex's leaf."""
+        numbers = self.token, self.shares, self.supply, self.index, self.cash
+        return keccak(b"".join(map(word, (*numbers, *self.pledged, *self.prices, *self.seized))))
 
 
 class Annex(Record):
@@ -29,9 +69,9 @@ class Annex(Record):
     notes       the root of the tree of notes and positions
     nullifiers  the root of the tree of gaps between nullifiers
     keys        `primitives.notes.claims.vault_keys_hash`
-    hidden      by token, the units in notes and positions together
-    tokens      the running hash of the tokens that were registered after the founding
-    loans       the hash of what the vault needs to settle positions and to pay lenders
+    hidden      by token, the units in notes and positions together, and those that lenders own
+    tokens      the `tokens_hash` of those that were registered after the founding
+    loans       None while nothing can be lent
     """
 
     notes: Bytes32
@@ -39,12 +79,16 @@ class Annex(Record):
     keys: Bytes32
     hidden: list[Unsigned]
     tokens: Bytes32 = NOTHING
-    loans: Bytes32 = NOTHING
+    loans: Loans | None = None
+
+    def hashes(self) -> list[bytes]:
+        """All that the vault is told of it but `hidden`, as five words."""
+        loans = NOTHING if self.loans is None else self.loans.hash()
+        return [self.notes, self.nullifiers, self.keys, self.tokens, loans]
 
     def leaf(self) -> bytes:
         """The 32 bytes that stand for it in the balance tree, as the vault computes them."""
-        roots = self.notes + self.nullifiers + self.keys + self.tokens + self.loans
-        return keccak(_LEAF + roots + b"".join(map(word, self.hidden)))
+        return keccak(b"".join([_LEAF, *self.hashes(), *map(word, self.hidden)]))
 
 
 class Annexed(Record):
@@ -52,6 +96,14 @@ class Annexed(Record):
 
     annex: Annex
     entries: list[bytes]
+
+
+def tokens_hash(tokens: Iterable[LaterToken]) -> bytes:
+    """The running hash of later tokens, in the order of their registration."""
+    running = NOTHING
+    for one in tokens:
+        running = keccak(running + word(one.id) + word(one.contract) + word(one.scale))
+    return running
 
 
 def encode_annex(annex: Annex, entries: list[bytes]) -> bytes:

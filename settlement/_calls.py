@@ -28,8 +28,14 @@ def arguments(signature: str, data: bytes) -> tuple[Any, ...] | None:
 
 
 def types_in(signature: str) -> list[str]:
-    """The types in `name(uint256,bytes32[])`."""
-    return [kind for kind in signature[signature.index("(") + 1 : -1].split(",") if kind]
+    """The types in `name(uint256,(address,bytes32[]))`."""
+    types: list[str] = []
+    for piece in filter(None, signature[signature.index("(") + 1 : -1].split(",")):
+        if types and types[-1].count("(") > types[-1].count(")"):
+            types[-1] += f",{piece}"
+        else:
+            types.append(piece)
+    return types
 
 
 def address_created(sender: bytes, nonce: int) -> str:

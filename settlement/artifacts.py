@@ -14,7 +14,8 @@ import msgspec
 
 from outcry.settlement.faults import ArtifactUnreadable
 
-CONTRACTS = ("TestToken", "Trial", "Vault")
+CONTRACTS = ("Pool", "TestToken", "Trial", "Vault")
+FIRST_VAULT = "Vault1"  # has no source any more, and never changes: networks run on it
 DIRECTORY = "artifacts"
 
 

@@ -393,14 +393,14 @@ class Chain:
         """After the stop, have deposit `index`, which no rollup block consumed, paid back."""
         return await self._transact_vault("refund", index, checksum_address(account), token, units)
 
-    async def gas_of(self, data: bytes) -> int:
-        """What a call of the vault would take. Errors: those of `claim`."""
-        call = Call(self.deployment.vault_bytes, data)
+    async def gas_of(self, data: bytes, to: bytes | None = None) -> int:
+        """What `send` would take. Errors: those of `claim`."""
+        call = Call(to or self.deployment.vault_bytes, data)
         return await self._run(partial(self._writer.gas_of, call))
 
-    async def send(self, data: bytes) -> Receipt:
-        """Send the vault a call that was made before, such as an `Exits` payment's."""
-        return await self._transact(self.deployment.vault_bytes, data)
+    async def send(self, data: bytes, to: bytes | None = None) -> Receipt:
+        """Send a call that was made before, such as a payment's, to the vault or `to` its pool."""
+        return await self._transact(to or self.deployment.vault_bytes, data)
 
     async def send_wei(self, account: bytes, wei: int) -> Receipt:
         """Give `account` some of the chain's own coin."""

@@ -25,6 +25,7 @@ from outcry.settlement.faults import PreparedUnusable, TransactionUnmined
 from outcry.settlement.preparation import (
     DEADLINE_S,
     SILENCE_S,
+    VAULT_VERSION,
     Order,
     Prepared,
     Quote,
@@ -60,12 +61,14 @@ class Deployer(Closing):
         silence_s: int = SILENCE_S,
         deadline_s: int = DEADLINE_S,
         window_s: int = 0,
+        version: int = VAULT_VERSION,
     ) -> Deployment:
         """Deploy a vault, and those of its tokens that are only planned; see `Order`.
 
         Errors: those of `prepare` and `carry_out`.
         """
-        return self.carry_out(self.prepare(Order(signers, plans, silence_s, deadline_s, window_s)))
+        order = Order(signers, plans, silence_s, deadline_s, window_s, version=version)
+        return self.carry_out(self.prepare(order))
 
     def prepare(self, order: Order) -> Prepared:
         """Sign all that `order` takes, and send nothing.

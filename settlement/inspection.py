@@ -21,11 +21,11 @@ from outcry.primitives.anchors import signers_hash
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._calls import address_created
 from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view
+from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view, view_if_there
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.discovery import discover
 from outcry.settlement.faults import ChainContradiction
-from outcry.settlement.preparation import vault_creation
+from outcry.settlement.preparation import VAULT_VERSION, vault_creation
 from outcry.settlement.rollups import LAST_ROLLUP, Signer
 from outcry.settlement.trial import unsound_tokens
 
@@ -58,7 +58,7 @@ class Inspection(msgspec.Struct, frozen=True):
     """What a contract on the chain is.
 
     `is_genuine` says that it was made by the very transaction that this version of Outcry would
-    send for those who were to sign first.
+    send for those who were to sign first; that includes the pool, from `version` 2 on.
     `signers_hash` is that of those who sign the rollup block after number `rollup`. `unsound` says
     of tokens, by symbol, why a vault cannot hold them.
     """
@@ -72,6 +72,7 @@ class Inspection(msgspec.Struct, frozen=True):
     signers_hash: bytes
     stopped: bool
     unsound: dict[str, str] = {}
+    version: int = VAULT_VERSION
 
 
 def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -> Inspection:
@@ -87,9 +88,11 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
         names = ("silence_s", "deadline_s", "window_s")
         times = [view(web3, address, f"{name}()(uint256)") for name in names]
         number, _, _, _, _, named, _ = view(web3, address, LAST_ROLLUP)
+        version = view_if_there(web3, address, "version()(uint256)", 1)
+        creation = vault_creation(version, signers_hash(signers), deployment.tokens, times)
         return Inspection(
             deployment=deployment,
-            is_genuine=_is_genuine(web3, deployment, signers_hash(signers), *times),
+            is_genuine=_is_made_by(web3, deployment, creation),
             silence_s=times[0],
             deadline_s=times[1],
             window_s=times[2],
@@ -97,6 +100,7 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
             signers_hash=named,
             stopped=view(web3, address, "stopped()(bool)"),
             unsound=unsound_tokens(web3, deployment),
+            version=version,
         )
 
 
@@ -120,13 +124,13 @@ def _placed(web3: Web3, deployment: Deployment) -> Deployment:
     return deployment
 
 
-def _is_genuine(web3: Web3, deployment: Deployment, signers: bytes, *times: int) -> bool:
+def _is_made_by(web3: Web3, deployment: Deployment, creation: bytes) -> bool:
     """Look for the transaction that made it, and compare that with the one that would make it now.
 
     The code alone proves nothing: whoever signed first could have let the vault owe him everything
     before the others came, and a constructor of his own could have left anything in its storage.
     """
-    data = "0x" + vault_creation(signers, deployment.tokens, *times).hex()
+    data = "0x" + creation.hex()
     block = _read(web3, deployment.block)
     return any(
         one.to is None and one.input == data and one.created == deployment.vault

@@ -28,6 +28,7 @@ from outcry.settlement.rollups import Signer
 PREPARED_FORMAT = "outcry/prepared-deployment/1"
 SIGNERS_MAX = 32
 TOKENS_MAX = 16
+VAULT_VERSION = 2  # of every new network
 SILENCE_S = 86_400
 DEADLINE_S = 86_400
 GAS_OF_TRANSFER = 21_000  # to an account without code, on every chain
@@ -48,7 +49,7 @@ class Order(msgspec.Struct, frozen=True):
 
     `signers` (1 to 32) sign the first rollup block. Anybody may stop the vault after `silence_s`
     without a rollup block, or `deadline_s` after a request that none consumed. For `window_s` a
-    rollup block can be disputed, and pays nobody.
+    rollup block can be disputed, and pays nobody. The vault of `version` 1 has no pool.
     """
 
     signers: Sequence[Signer]
@@ -57,6 +58,7 @@ class Order(msgspec.Struct, frozen=True):
     deadline_s: int = DEADLINE_S
     window_s: int = 0
     gifts: Sequence[Gift] = ()
+    version: int = VAULT_VERSION
 
     def __post_init__(self) -> None:
         if not 1 <= len(self.signers) <= SIGNERS_MAX or not 1 <= len(self.tokens) <= TOKENS_MAX:
@@ -121,7 +123,7 @@ def calls_of(order: Order, sender: bytes, nonce: int) -> tuple[list[Call], int, 
     creation, vault = len(calls), address_created(sender, nonce + len(calls))
     first = signers_hash(order.signers)
     times = order.silence_s, order.deadline_s, order.window_s
-    calls.append(Call(None, vault_creation(first, tokens, *times)))
+    calls.append(Call(None, vault_creation(order.version, first, tokens, times)))
     calls += [_given(gift, tokens) for gift in order.gifts]
     return calls, creation, Deployment(0, vault, tokens, 0)
 
@@ -132,23 +134,17 @@ def token_creation(plan: TokenPlan) -> bytes:
 
 
 def vault_creation(
-    signers: bytes,
-    tokens: Sequence[TokenDeployment],
-    silence_s: int,
-    deadline_s: int,
-    window_s: int,
+    version: int, signers: bytes, tokens: Sequence[TokenDeployment], times: Sequence[int]
 ) -> bytes:
-    """What makes a vault when it is sent to nobody; `signers` is the hash of the first ones."""
-    return _creation(
-        "Vault",
-        "bytes32,address[],uint256[],uint256,uint256,uint256",
-        signers,
-        [token.address for token in tokens],
-        [token.scale for token in tokens],
-        silence_s,
-        deadline_s,
-        window_s,
-    )
+    """What makes a vault, with its pool, when it is sent to nobody.
+
+    `signers` is the hash of the first ones; `times` are silence, deadline and window, in seconds.
+    """
+    types = "bytes32,address[],uint256[],uint256,uint256,uint256"
+    told = signers, [one.address for one in tokens], [one.scale for one in tokens], *times
+    if version == 1:
+        return _creation(artifacts.FIRST_VAULT, types, *told)
+    return _creation("Vault", f"{types},bytes", *told, _code("Pool"))
 
 
 def _given(gift: Gift, tokens: Sequence[TokenDeployment]) -> Call:
@@ -159,6 +155,8 @@ def _given(gift: Gift, tokens: Sequence[TokenDeployment]) -> Call:
 
 
 def _creation(contract: str, types: str, *arguments: Any) -> bytes:
-    return bytes.fromhex(artifacts.load(contract).bytecode[2:]) + encode(
-        types.split(","), arguments
-    )
+    return _code(contract) + encode(types.split(","), arguments)
+
+
+def _code(contract: str) -> bytes:
+    return bytes.fromhex(artifacts.load(contract).bytecode[2:])

@@ -7,23 +7,30 @@
     power signed. When they fall silent, or leave a request from here unanswered, anybody stops
     the vault for ever, and everybody takes what the last rollup block says is his. So does whoever
     shows that two rollup blocks were signed under one number: then the one before them counts.
+    What is in private notes is paid through the vault's `pool`.
 @dev `primitives/anchors.py`, `balances.py` and `keccak_tree.py` hold the other half of every
     formula here; the tests run both against each other. Amounts are exchange units; a token's
     scale turns them into its smallest unit. There is no owner, no upgrade and no pause.
 """
 
+import allowance
+import annexes
 import disputes
 import inbox
 import proofs
 import purse
 import quorum
+import withdrawals
 
 initializes: disputes
 initializes: inbox
-initializes: purse
+initializes: purse[disputes := disputes]
+initializes: withdrawals[disputes := disputes, purse := purse]
+initializes: allowance[purse := purse]
 exports: (disputes.window_s, disputes.payable_from, disputes.disputed)
 exports: (inbox.entry_count, inbox.accumulator_at, inbox.request_time, inbox.payer)
-exports: (purse.tokens, purse.scales)
+exports: (purse.token, purse.tokens, purse.scales)
+exports: (withdrawals.__interface__, allowance.__interface__)
 
 struct Rollup:
     number: uint256
@@ -33,6 +40,10 @@ struct Rollup:
     entries: uint256
     signers_hash: bytes32  # of those who sign the next one
     time: uint256
+
+struct LaterToken:
+    id: uint256
+    token: purse.Token
 
 event Published:
     hash: indexed(bytes32)
@@ -50,14 +61,6 @@ event RollupCommitted:
     signers_hash: bytes32
     before: bytes32
     data: Bytes[PART_BYTES_MAX]
-
-event Withdrawn:
-    number: indexed(uint256)
-    index: indexed(uint256)
-    account: indexed(address)
-    token: uint256
-    units: uint256
-    fee: uint256
 
 event Stopped:
     number: uint256
@@ -78,14 +81,12 @@ event Refunded:
     units: uint256
 
 PART_BYTES_MAX: constant(uint256) = 24_000  # anchors.PART_BYTES_MAX
-PAYMENT_GAS_MAX: constant(uint256) = 100_000  # who needs more claims by himself
+version: public(constant(uint256)) = 2
 silence_s: public(immutable(uint256))
 deadline_s: public(immutable(uint256))
 created: public(immutable(uint256))  # the block of the first event that can exist
 
 last_rollup: public(Rollup)
-_withdrawal_roots: HashMap[uint256, bytes32]
-claimed: public(HashMap[uint256, uint256])  # a bit for each withdrawal of a rollup block
 is_published: public(HashMap[bytes32, bool])
 
 stopped: public(bool)
@@ -96,11 +97,12 @@ is_refunded: public(HashMap[uint256, bool])
 @deploy
 def __init__(
     signers_hash: bytes32,
-    tokens: DynArray[address, purse.TOKENS_MAX],
-    scales: DynArray[uint256, purse.TOKENS_MAX],
+    tokens: DynArray[address, purse.FIRST_TOKENS_MAX],
+    scales: DynArray[uint256, purse.FIRST_TOKENS_MAX],
     silence: uint256,
     deadline: uint256,
     window: uint256,
+    pool_code: Bytes[allowance.CODE_BYTES_MAX],
 ):
     """
     @param signers_hash Of those who sign the first rollup block.
@@ -110,11 +112,13 @@ def __init__(
     @param deadline Seconds that a request may wait for a rollup block that consumed it.
     @param window Seconds for which nothing is paid by a rollup block, and it can be disputed; it
         may be zero.
+    @param pool_code What makes `Pool.vy`; the two would not fit into one contract.
     """
     assert signers_hash != empty(bytes32), "no signers"
     assert silence > 0 and deadline > 0, "zero time"
-    purse.__init__(tokens, scales)
     disputes.__init__(window)
+    purse.__init__(tokens, scales)
+    allowance.__init__(pool_code)
     silence_s = silence
     deadline_s = deadline
     created = block.number
@@ -159,7 +163,7 @@ def deposit_with_permit(
 def _deposit(token: uint256, units: uint256, account: address):
     assert not self.stopped, "stopped"
     assert account != empty(address), "zero account"
-    purse.take(token, units)
+    purse.take(msg.sender, token, units)
     inbox.deposit(account, token, units)
 
 
@@ -173,7 +177,7 @@ def request(kind: uint256, token: uint256, units: uint256):
     """
     assert kind >= inbox.WITHDRAW and kind <= inbox.CLOSE, "unknown kind"
     if kind == inbox.WITHDRAW:
-        assert token < purse.count(), "unknown token"
+        asked: purse.Token = purse.known(token)
         assert units < purse.UNITS_LIMIT, "units too large"
     else:
         assert token == 0 and units == 0, "neither token nor units"
@@ -270,7 +274,7 @@ def commit(
         signers_hash=signers_hash,
         time=block.timestamp,
     )
-    self._withdrawal_roots[number] = withdrawal_root
+    withdrawals.add(number, withdrawal_root)
     log RollupCommitted(
         number=number,
         height=height,
@@ -312,86 +316,7 @@ def dispute(
     log Disputed(number=number)
 
 
-# Ways out
-
-
-@external
-@nonreentrant
-def claim(
-    number: uint256,
-    index: uint256,
-    account: address,
-    token: uint256,
-    units: uint256,
-    fee: uint256,
-    proof: DynArray[bytes32, proofs.WITHDRAWAL_TREE_DEPTH_MAX],
-):
-    """
-    @notice Pay withdrawal `index` of rollup block `number` to `account`, once. Anyone may send it.
-    @param fee Those of the `units` that the caller gets.
-    @param proof The siblings of the withdrawal's leaf, lowest first.
-    """
-    disputes.check_final(number)
-    payout: proofs.Payout = proofs.Payout(account=account, token=token, units=units, fee=fee)
-    leaf: bytes32 = proofs.withdrawal_leaf(number, index, payout)
-    assert proofs.root(leaf, index, proof) == self._withdrawal_roots[number], "wrong proof"
-    claimed: uint256 = self.claimed[number]
-    assert (claimed >> index) & 1 == 0, "already claimed"
-    self.claimed[number] = claimed | (1 << index)
-    purse.share(account, token, units, fee)
-    self._log_withdrawn(number, index, payout)
-
-
-@external
-@nonreentrant
-def claim_all(
-    number: uint256, payouts: DynArray[proofs.Payout, proofs.PAYOUTS_MAX], chosen: uint256
-) -> uint256:
-    """
-    @notice Pay those withdrawals of rollup block `number` that `chosen` has a bit for, but for what
-        was claimed, or is refused by its token or its receiver. The caller gets their fees.
-    @param payouts All withdrawals of the rollup block, in order: that takes less than proofs.
-    @return A bit for each that was paid now: who asks before he sends knows what is in vain.
-    """
-    disputes.check_final(number)
-    assert proofs.withdrawal_root(number, payouts) == self._withdrawal_roots[number], "wrong payouts"
-    claimed: uint256 = self.claimed[number]
-    paid: uint256 = 0
-    fees: uint256[purse.TOKENS_MAX] = empty(uint256[purse.TOKENS_MAX])
-    for i: uint256 in range(len(payouts), bound=proofs.PAYOUTS_MAX):
-        if (chosen >> i) & 1 == 0 or (claimed >> i) & 1 == 1:
-            continue
-        one: proofs.Payout = payouts[i]
-        fee: uint256 = purse.bounded(one.fee, one.units)
-        is_paid: bool = raw_call(
-            self,
-            abi_encode(
-                one.account,
-                one.token,
-                one.units - fee,
-                method_id=method_id("pay(address,uint256,uint256)"),
-            ),
-            gas=PAYMENT_GAS_MAX,
-            revert_on_failure=False,
-        )
-        if is_paid:
-            paid |= 1 << i
-            fees[one.token] += fee
-            self._log_withdrawn(number, i, one)
-    self.claimed[number] = claimed | paid
-    for token: uint256 in range(purse.count(), bound=purse.TOKENS_MAX):
-        if fees[token] > 0:
-            purse.pay(msg.sender, token, fees[token])
-    return paid
-
-
-@external
-def pay(account: address, token: uint256, units: uint256):
-    """
-    @dev For the vault alone, so that one payment can fail without the others.
-    """
-    assert msg.sender == self, "not the vault"
-    purse.pay(account, token, units)
+# The end
 
 
 @external
@@ -430,8 +355,7 @@ def exit(
     @param proof The siblings of the account's leaf, lowest first.
     @param fee Units of it for the caller, half of them at most, if the owner signed that (EIP-712).
     """
-    assert self.stopped, "not stopped"
-    disputes.check_final(self.last_rollup.number)
+    self._check_ended()
     leaf: bytes32 = proofs.balance_leaf(index, owner, units)
     assert proofs.root(leaf, index, proof) == self.last_rollup.balance_root, "wrong proof"
     assert units[token] > 0, "zero units"
@@ -450,8 +374,7 @@ def refund(index: uint256, account: address, token: uint256, units: uint256):
     @notice After the stop, pay back deposit `index`, which no rollup block consumed, once, to
         whoever paid it. Anyone may send it.
     """
-    assert self.stopped, "not stopped"
-    disputes.check_final(self.last_rollup.number)
+    self._check_ended()
     assert index >= self.last_rollup.entries and index < inbox.entry_count, "not waiting"
     assert inbox.is_deposit(index, account, token, units), "not this deposit"
     assert not self.is_refunded[index], "already paid"
@@ -462,15 +385,54 @@ def refund(index: uint256, account: address, token: uint256, units: uint256):
 
 
 @internal
-def _log_withdrawn(number: uint256, index: uint256, payout: proofs.Payout):
-    log Withdrawn(
-        number=number,
-        index=index,
-        account=payout.account,
-        token=payout.token,
-        units=payout.units,
-        fee=payout.fee,
-    )
+@view
+def _check_ended():
+    """
+    @dev From then on `last_rollup` stays what it is.
+    """
+    assert self.stopped, "not stopped"
+    disputes.check_final(self.last_rollup.number)
+
+
+# The annex: later tokens, and what is no account's
+
+
+@external
+@nonreentrant
+def register(
+    annex: annexes.Annex,
+    accounts_root: bytes32,
+    tokens: DynArray[LaterToken, purse.TOKENS_MAX],
+    place: uint256,
+):
+    """
+    @notice Take a token that the exchange has registered after its founding. Anyone may send it.
+    @param tokens All of them that the last rollup block names; it is the one at `place`.
+    """
+    self._check_annex(annex, accounts_root)
+    running: bytes32 = empty(bytes32)
+    for one: LaterToken in tokens:
+        running = keccak256(abi_encode(running, one))
+    assert running == annex.tokens, "wrong tokens"
+    purse.register(tokens[place].id, tokens[place].token, self.last_rollup.number)
+
+
+@external
+@nonreentrant
+def set_aside(annex: annexes.Annex, accounts_root: bytes32):
+    """
+    @notice For the pool, after the stop: note how much it can have paid, once.
+    """
+    self._check_ended()
+    self._check_annex(annex, accounts_root)
+    allowance.grant(annex.hidden)
+
+
+@internal
+@view
+def _check_annex(annex: annexes.Annex, accounts_root: bytes32):
+    root: bytes32 = annexes.balance_root(annex, accounts_root)
+    assert root == self.last_rollup.balance_root, "wrong annex"
 
 
 # Questions
@@ -484,12 +446,6 @@ def head() -> (uint256, bytes32, uint256):
         what a poll asks, in one call.
     """
     return inbox.entry_count, inbox.accumulator_at[inbox.entry_count], self.last_rollup.number
-
-
-@external
-@view
-def is_claimed(number: uint256, index: uint256) -> bool:
-    return index < proofs.PAYOUTS_MAX and (self.claimed[number] >> index) & 1 == 1
 
 
 @external

@@ -9,17 +9,35 @@
 
 from ethereum.ercs import IERC20
 
+import disputes
+
+uses: disputes
+
+struct Token:
+    contract: address
+    scale: uint256
+
+event Registered:
+    token: indexed(uint256)
+    contract: address
+    scale: uint256
+
 COIN: constant(address) = empty(address)
-TOKENS_MAX: constant(uint256) = 16
+FIRST_TOKENS_MAX: constant(uint256) = 16
+TOKENS_MAX: constant(uint256) = 256  # with those that come later; a word has a bit for each
 UNITS_LIMIT: constant(uint256) = 2**63
 SCALE_MAX: constant(uint256) = 2**128  # times 2^63 units stays far below 2^256
 
-_TOKENS: immutable(DynArray[address, TOKENS_MAX])
-_SCALES: immutable(DynArray[uint256, TOKENS_MAX])
+_TOKENS: immutable(DynArray[address, FIRST_TOKENS_MAX])
+_SCALES: immutable(DynArray[uint256, FIRST_TOKENS_MAX])
+_later: HashMap[uint256, Token]
+_named_by: HashMap[uint256, uint256]  # the number of a rollup block; zero if none has
 
 
 @deploy
-def __init__(tokens: DynArray[address, TOKENS_MAX], scales: DynArray[uint256, TOKENS_MAX]):
+def __init__(
+    tokens: DynArray[address, FIRST_TOKENS_MAX], scales: DynArray[uint256, FIRST_TOKENS_MAX]
+):
     """
     @param tokens The ERC-20 contracts, 1 to 16, each once; a token's id is its position. The zero
         address stands for the chain's own coin.
@@ -27,7 +45,7 @@ def __init__(tokens: DynArray[address, TOKENS_MAX], scales: DynArray[uint256, TO
     """
     assert len(tokens) > 0, "no tokens"
     assert len(tokens) == len(scales), "scales differ"
-    seen: DynArray[address, TOKENS_MAX] = []
+    seen: DynArray[address, FIRST_TOKENS_MAX] = []
     for token: address in tokens:
         assert token not in seen, "token twice"
         seen.append(token)
@@ -39,32 +57,48 @@ def __init__(tokens: DynArray[address, TOKENS_MAX], scales: DynArray[uint256, TO
 
 
 @internal
+def register(token: uint256, told: Token, number: uint256):
+    """
+    @notice Take a token that rollup block `number` names, from when that is final.
+    """
+    assert token >= len(_TOKENS) and self._named_by[token] == 0, "registered"
+    assert token < TOKENS_MAX, "too many tokens"
+    self._later[token] = told
+    self._named_by[token] = number
+    log Registered(token=token, contract=told.contract, scale=told.scale)
+
+
+@internal
 @view
-def count() -> uint256:
-    return len(_TOKENS)
+def known(token: uint256) -> Token:
+    if token < len(_TOKENS):
+        return Token(contract=_TOKENS[token], scale=_SCALES[token])
+    assert self._later[token].scale > 0, "unknown token"
+    disputes.check_final(self._named_by[token])
+    return self._later[token]
 
 
 @internal
 @payable
-def take(token: uint256, units: uint256):
+def take(payer: address, token: uint256, units: uint256):
     """
-    @notice Get `units` from the caller, who has approved that, or sends as much of the coin.
+    @notice Get `units` from `payer`, who has approved that, or as much of the coin with the call.
     @dev What the exchange could not count is refused: it would be nobody's.
     """
-    assert token < len(_TOKENS), "unknown token"
+    kind: Token = self.known(token)
     assert units > 0, "zero units"
     assert units < UNITS_LIMIT, "units too large"
-    amount: uint256 = units * _SCALES[token]
-    assert msg.value == (amount if _TOKENS[token] == COIN else 0), "amount differs"
+    amount: uint256 = units * kind.scale
+    assert msg.value == (amount if kind.contract == COIN else 0), "amount differs"
     held: uint256 = self.balance
-    if _TOKENS[token] != COIN:
-        erc20: IERC20 = IERC20(_TOKENS[token])
+    if kind.contract != COIN:
+        erc20: IERC20 = IERC20(kind.contract)
         held = staticcall erc20.balanceOf(self) + amount
         assert extcall erc20.transferFrom(
-            msg.sender, self, amount, default_return_value=True
+            payer, self, amount, default_return_value=True
         ), "transfer refused"
         assert staticcall erc20.balanceOf(self) == held, "amount differs"
-    assert held < UNITS_LIMIT * _SCALES[token], "vault full"
+    assert held < UNITS_LIMIT * kind.scale, "vault full"
 
 
 @internal
@@ -73,12 +107,13 @@ def permit(token: uint256, units: uint256, expires: uint256, v: uint8, r: bytes3
     @notice Bring a token the caller's signature that stands for his approval (ERC-2612).
     @dev Anybody who sees the signature can use it up. What counts is that `take` may follow.
     """
+    kind: Token = self.known(token)
     is_new: bool = raw_call(
-        _TOKENS[token],
+        kind.contract,
         abi_encode(
             msg.sender,
             self,
-            units * _SCALES[token],
+            units * kind.scale,
             expires,
             v,
             r,
@@ -95,11 +130,12 @@ def pay(account: address, token: uint256, units: uint256):
     @dev A token that says it paid and did not, or that takes more than it was told, is refused:
         the first would cost the receiver his money, the second the others theirs.
     """
-    amount: uint256 = units * _SCALES[token]
-    if _TOKENS[token] == COIN:
+    kind: Token = self.known(token)
+    amount: uint256 = units * kind.scale
+    if kind.contract == COIN:
         raw_call(account, b"", value=amount)
         return
-    erc20: IERC20 = IERC20(_TOKENS[token])
+    erc20: IERC20 = IERC20(kind.contract)
     before: uint256 = staticcall erc20.balanceOf(self)
     assert extcall erc20.transfer(account, amount, default_return_value=True), "transfer refused"
     assert staticcall erc20.balanceOf(self) == before - amount, "amount differs"
@@ -130,11 +166,20 @@ def bounded(fee: uint256, units: uint256) -> uint256:
 
 @external
 @view
-def tokens() -> DynArray[address, TOKENS_MAX]:
+def token(id: uint256) -> Token:
+    """
+    @notice Any token that the vault takes; `tokens` and `scales` are those of its founding.
+    """
+    return self.known(id)
+
+
+@external
+@view
+def tokens() -> DynArray[address, FIRST_TOKENS_MAX]:
     return _TOKENS
 
 
 @external
 @view
-def scales() -> DynArray[uint256, TOKENS_MAX]:
+def scales() -> DynArray[uint256, FIRST_TOKENS_MAX]:
     return _SCALES

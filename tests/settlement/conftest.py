@@ -90,14 +90,14 @@ class Evm:
 
 @pytest.fixture(scope="session", autouse=True)
 def _planted() -> Iterator[None]:
-    """Test another vault, if there is one that must not pass."""
+    """Test another vault or pool, if there is one that must not pass."""
     if PLANTED not in os.environ:
         yield
         return
-    vault = msgspec.json.decode(Path(os.environ[PLANTED]).read_bytes(), type=Artifact)
+    odd = msgspec.json.decode(Path(os.environ[PLANTED]).read_bytes(), type=Artifact)
     real = artifacts.load
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(artifacts, "load", lambda name: vault if name == "Vault" else real(name))
+        patch.setattr(artifacts, "load", lambda name: odd if name == odd.contract else real(name))
         yield
 
 
@@ -257,6 +257,10 @@ class Bench:
         return self.web3.eth.contract(
             address=self.web3.to_checksum_address(receipt.contract), abi=artifact.abi
         )
+
+    def create_vault(self, artifact: Artifact, *arguments: Any) -> Any:
+        """Deploy another vault, with its pool."""
+        return self.create(artifact, *arguments, HexBytes(artifacts.load("Pool").bytecode))
 
     def advance(self, seconds: int) -> None:
         """Let the chain's time pass, up to a new block."""

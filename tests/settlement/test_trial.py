@@ -61,7 +61,7 @@ def test_the_chains_own_coin_needs_no_trial(bench):
 def test_founders_hear_of_tokens_that_somebody_else_chose(evm, bench, odd_contract, vault_artifact):
     token = bench.create(odd_contract("SharesToken"), 10**9)
     first = anchors.signers_hash(bench.signers)
-    vault = bench.create(vault_artifact, first, [token.address], [1], 60, 60, 0)
+    vault = bench.create_vault(vault_artifact, first, [token.address], [1], 60, 60, 0)
     found = inspect([evm.url], bytes.fromhex(vault.address[2:]), bench.signers)
     assert "change by themselves" in found.unsound["token0"]
     assert inspect([evm.url], bench.deployment.vault_bytes, bench.signers).unsound == {}

@@ -95,7 +95,7 @@ def check_cost(make_bench, vault_artifact, tmp_path_factory):
     for artifact in (vault_artifact, compile_contract(path)):
         tokens = [token.address for token in bench.tokens]
         first = anchors.signers_hash(bench.signers)
-        bench.vault = bench.create(artifact, first, tokens, [1, 1], 60, 60, 0)
+        bench.vault = bench.create_vault(artifact, first, tokens, [1, 1], 60, 60, 0)
         bench.deployment = SimpleNamespace(vault_bytes=bytes.fromhex(bench.vault.address[2:]))
         bench.commit(bench.statement())
         gas.append(bench.commit(bench.statement()).gas)

@@ -43,7 +43,9 @@ class Vault(RuleBasedStateMachine):
         self.bench = bench
         contracts = [bench.tokens[0].address, COIN]
         first = anchors.signers_hash(bench.signers)
-        bench.vault = bench.create(artifact, first, contracts, SCALES, SILENCE_S, SILENCE_S, 0)
+        bench.vault = bench.create_vault(
+            artifact, first, contracts, SCALES, SILENCE_S, SILENCE_S, 0
+        )
         bench.deployment = type(bench.deployment)(
             bench.deployment.chain_id, bench.vault.address, bench.deployment.tokens, 0
         )

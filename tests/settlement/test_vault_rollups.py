@@ -192,7 +192,7 @@ def with_signers(bench, vault_artifact):
     def make(table):
         tokens = [token.address for token in bench.deployment.tokens]
         arguments = (anchors.keccak(table), tokens, [1, 1], 60, 60, 0)
-        bench.vault = bench.create(vault_artifact, *arguments)
+        bench.vault = bench.create_vault(vault_artifact, *arguments)
         return bench
 
     return make
@@ -270,7 +270,7 @@ def test_a_vault_that_makes_no_sense_is_not_deployed(
     good["window"] = 0
     arguments = {**good, **changes}
     arguments["tokens"] = [checksum_address(anchors.word(t)[12:]) for t in arguments["tokens"]]
-    assert refused_with(lambda: shared.create(vault_artifact, *arguments.values())) == reason
+    assert refused_with(lambda: shared.create_vault(vault_artifact, *arguments.values())) == reason
 
 
 def test_the_vault_tells_its_tokens_and_its_times(make_bench):

@@ -18,7 +18,7 @@ def over(bench, vault_artifact):
     def make(*tokens):
         first = anchors.signers_hash(bench.signers)
         ones = [1] * len(tokens)
-        bench.vault = bench.create(vault_artifact, first, tokens, ones, 60, 60, 0)
+        bench.vault = bench.create_vault(vault_artifact, first, tokens, ones, 60, 60, 0)
         bench.deployment = type(bench.deployment)(
             bench.deployment.chain_id, bench.vault.address, [], bench.deployment.block
         )

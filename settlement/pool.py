@@ -1,0 +1,168 @@
+"""The vault's pool, which pays notes, positions and lenders after the end: its calls and views.
+
+    pool = Pool(web3, vault)
+    if not pool.is_open():
+        await chain.send(open_call(balances.annex, balances.accounts_root), pool.address)
+    await chain.send(notes_call(keys, claim, proof, recipient, fee, gaps), pool.address)
+
+Anybody may send the calls. What the pool refuses is a `TransactionReverted` with a reason that
+docs/vault.md explains. Views are synchronous: run them in a thread.
+"""
+
+from collections.abc import Sequence
+from typing import Any
+
+from msgspec import structs
+from web3 import Web3
+
+from outcry.primitives import groth16
+from outcry.primitives.anchors import WORD_BYTES, keccak
+from outcry.primitives.annex import Annex, LaterToken, Loans
+from outcry.primitives.balances import Balances
+from outcry.primitives.bn254.field import from_word
+from outcry.primitives.notes.claims import OpeningClaim, TransactionClaim
+from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.notes.nullifiers import Gap
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement._calls import address_created, calldata
+from outcry.settlement._reading import view
+
+SETTLING_CONTEXT = 0  # of an opening that is not the owner's: it pays nobody
+
+_ANNEX = "(bytes32,bytes32,bytes32,bytes32,bytes32,uint256[])"
+_LOANS = "(uint256,uint256,uint256,uint256,uint256,uint256[4],uint256[4],uint256[4])"
+_KEYS_AND_PROOF = "(bytes,bytes32),(uint256[2],uint256[4],uint256[2])"
+_GAP = "(uint256,uint256,uint256,bytes32[])"
+_NOTES = "(uint256,uint256,uint256[2],uint256[6])"
+_POSITION = "(uint256,uint256[4],uint256)"
+
+OPEN = f"open({_ANNEX},bytes32,{_LOANS})"
+TAKE = f"take({_NOTES},address,uint256,{_KEYS_AND_PROOF},{_GAP}[2])"
+UNLOCK = f"unlock({_POSITION},uint256,address,{_KEYS_AND_PROOF},{_GAP})"
+SETTLE = f"settle({_POSITION},{_KEYS_AND_PROOF},{_GAP})"
+PRESENT = "present(uint256,address,uint256[],bytes32[])"
+COLLECT = "collect(address,uint256)"
+REGISTER = f"register({_ANNEX},bytes32,(uint256,(address,uint256))[],uint256)"
+
+_NO_LOANS = Loans(0, 0, 0, 0, 0, (0, 0, 0, 0), (0, 0, 0, 0), (0, 0, 0, 0))
+_FIRST_NONCE = 1  # of a contract
+
+
+def pool_address(vault: bytes) -> bytes:
+    """Where the pool of a vault is: it is the one contract that the vault has made."""
+    return bytes.fromhex(address_created(vault, _FIRST_NONCE)[2:])
+
+
+class Pool:
+    """What the pool of `vault` says. Errors: `ChainContradiction`, `ChainUnreachable`."""
+
+    def __init__(self, web3: Web3, vault: bytes) -> None:
+        self.address = pool_address(vault)
+        self._web3 = web3
+
+    def is_open(self) -> bool:
+        """Whether somebody has sent `open_call`."""
+        return bool(self._view("opened()(uint256)"))
+
+    def is_spent(self, nullifier: bytes) -> bool:
+        """Whether the note with this nullifier was paid here."""
+        return bool(self._view("is_spent(uint256)(bool)", from_word(nullifier)))
+
+    def left(self, token: int) -> int:
+        """The units that notes and positions still hold together, once it is open."""
+        return int(self._view("left(uint256)(uint256)", token))
+
+    def owed(self, lender: bytes, token: int) -> int:
+        """The units that `collect_call` would pay now."""
+        return int(self._view("owed(address,uint256)(uint256)", lender, token))
+
+    def _view(self, function: str, *arguments: Any) -> Any:
+        return view(self._web3, checksum_address(self.address), function, *arguments)
+
+
+def open_call(annex: Annex, accounts_root: bytes) -> bytes:
+    """What opens the pool, given the last rollup block's annex and the root over its accounts."""
+    return calldata(OPEN, _annex(annex), accounts_root, structs.astuple(annex.loans or _NO_LOANS))
+
+
+def notes_call(
+    keys: VerifyingKeys,
+    claim: TransactionClaim,
+    proof: bytes,
+    recipient: bytes,
+    fee: int,
+    gaps: Sequence[Gap],
+) -> bytes:
+    """What pays `claim.out` to `recipient`, but for the `fee`, which its sender gets.
+
+    The claim has the annex's root and the `exit_context`; what it leaves in new notes is lost.
+    `gaps` are those of its two notes' nullifiers. Errors: ValueError for what is no proof.
+    """
+    made = claim.note_0, claim.note_1, claim.position, claim.blank, claim.told
+    nullifiers = claim.nullifier_0, claim.nullifier_1
+    notes = claim.token, claim.out, nullifiers, (claim.position_nullifier, *made)
+    key = keys.transaction, keccak(keys.opening)
+    return calldata(TAKE, notes, recipient, fee, key, _points(proof), [*map(_gap, gaps)])
+
+
+def unlock_call(
+    keys: VerifyingKeys, claim: OpeningClaim, proof: bytes, recipient: bytes, slot: int, gap: Gap
+) -> bytes:
+    """What pays the pledge in `slot` to `recipient`; its sender pays the debt, if there is one.
+
+    The claim is the owner's, with the `exit_context` of no fee. Errors: as `notes_call`.
+    """
+    return calldata(UNLOCK, _position(claim), slot, recipient, *_opening(keys, proof, gap))
+
+
+def settle_call(keys: VerifyingKeys, claim: OpeningClaim, proof: bytes, gap: Gap) -> bytes:
+    """What gives the lenders pledges for a debt that was not paid in time.
+
+    The claim is not the owner's, and has the `SETTLING_CONTEXT`. Errors: as `notes_call`.
+    """
+    return calldata(SETTLE, _position(claim), *_opening(keys, proof, gap))
+
+
+def present_call(balances: Balances, index: int) -> bytes:
+    """What counts the lenders' shares in the account with this index as its owner's."""
+    *among_accounts, _annex_leaf = balances.proof(index)
+    return calldata(PRESENT, index, *balances.leaf(index), among_accounts)
+
+
+def collect_call(lender: bytes, token: int) -> bytes:
+    """What pays a lender's part of all that lenders have got of `token` so far."""
+    return calldata(COLLECT, lender, token)
+
+
+def register_call(
+    annex: Annex, accounts_root: bytes, tokens: Sequence[LaterToken], place: int
+) -> bytes:
+    """What has the vault take the token at `place`, of all that the last rollup block names.
+
+    This one call is for the vault itself, and for a network that runs.
+    """
+    told = [(one.id, (one.contract, one.scale)) for one in tokens]
+    return calldata(REGISTER, _annex(annex), accounts_root, told, place)
+
+
+def _annex(annex: Annex) -> tuple[Any, ...]:
+    return *annex.hashes(), annex.hidden
+
+
+def _position(claim: OpeningClaim) -> tuple[Any, ...]:
+    pledges = claim.pledge_0, claim.pledge_1, claim.pledge_2, claim.pledge_3
+    return claim.nullifier, pledges, claim.debt
+
+
+def _opening(keys: VerifyingKeys, proof: bytes, gap: Gap) -> tuple[Any, ...]:
+    return (keys.opening, keccak(keys.transaction)), _points(proof), _gap(gap)
+
+
+def _points(proof: bytes) -> tuple[list[int], ...]:
+    points = groth16.expand(proof)
+    words = [from_word(points[at : at + WORD_BYTES]) for at in range(0, len(points), WORD_BYTES)]
+    return words[:2], words[2:6], words[6:]
+
+
+def _gap(gap: Gap) -> tuple[Any, ...]:
+    return from_word(gap.low), from_word(gap.high), gap.place, gap.siblings
