@@ -17,7 +17,7 @@ from nacl.exceptions import CryptoError
 from nacl.secret import Aead
 
 from outcry.primitives import codec
-from outcry.primitives.bn254.field import to_word
+from outcry.primitives.bn254.field import is_scalar, to_word
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     PoolEntry,
@@ -128,7 +128,7 @@ class Wallet:
         try:
             for wire in wires:
                 entry = decode_entry(wire)
-                made = leaves_of(entry)
+                made = _leaves(entry)
                 self.history += self._movements(entry, self._tree.size + len(leaves), made)
                 leaves += made
                 self.entries, self.running = self.entries + 1, continued(self.running, wire)
@@ -202,3 +202,11 @@ class Wallet:
             place, token, letter.units, origin, to_word(letter.randomness), nullifier, self.entries
         )
         return [place]
+
+
+def _leaves(entry: PoolEntry) -> list[int]:
+    """Errors: `Malformed` for an entry that no exchange makes."""
+    words = entry.leaves if isinstance(entry, Spending) else [entry.address]
+    if not all(map(is_scalar, words)):
+        raise codec.Malformed("an entry of the pool's log has a number that is too large")
+    return leaves_of(entry)

@@ -1,0 +1,140 @@
+"""The proof that a withdrawal's money was shielded by one of the accounts on a list, not by which.
+
+    accounts = AssociationSet.parse(text)                      # anybody can publish one
+    claim, secrets = draft_association(viewing, network, entry, accounts)
+    proof = proving_keys.prove(ASSOCIATION, claim, secrets)
+    Association(index, to_word(accounts.root), proof).check(network, entry, accounts, keys)
+
+It is shown to whoever asks; the exchange does not know of it. Only money that has kept its origin
+has one: not what was received as a payment, or merged with money of another origin.
+"""
+
+import re
+from collections.abc import Iterable
+from typing import Final, Self
+
+from outcry.primitives import groth16
+from outcry.primitives.bn254.field import ORDER, from_word, to_word
+from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.hashing import digest
+from outcry.primitives.notes.claims import AssociationClaim, Proof
+from outcry.primitives.notes.entries import PoolEntry, Spending
+from outcry.primitives.notes.formulas import address_of, origin_of
+from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.notes.tree import CHILDREN, NoteTree
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.privacy.statements import ASSOCIATION_DEPTH, AssociationSecrets, association_claim
+from outcry.privacy.wallet import boxes, texts
+from outcry.privacy.wallet.faults import FalseDisclosure, ListUnusable, NotAssociated
+from outcry.privacy.wallet.keys import ViewingKey
+from outcry.privacy.wallet.records import GIVEN_UP
+
+ACCOUNTS_MAX: Final[int] = CHILDREN**ASSOCIATION_DEPTH  # more: refused with E177
+
+_CONTEXT: Final = "outcry/notes/association/1"
+_BETWEEN: Final = re.compile(r"""[\s,;"'\[\]\ufeff]+""")
+_ADDRESS: Final = re.compile(r"(?:0x)?([0-9a-f]{40})", re.IGNORECASE)
+
+
+class AssociationSet:
+    """Some `accounts`, ascending. Their order in a list, and repetitions, do not change `root`."""
+
+    def __init__(self, accounts: Iterable[bytes]) -> None:
+        """Errors: `ListUnusable`."""
+        self.accounts = sorted(set(accounts) - {GIVEN_UP})
+        if not 0 < len(self.accounts) <= ACCOUNTS_MAX:
+            raise ListUnusable(f"a list has 1 to {ACCOUNTS_MAX} accounts, not {len(self.accounts)}")
+        self._tree = NoteTree(ASSOCIATION_DEPTH)
+        self._tree.append([origin_of(account) for account in self.accounts])
+
+    @classmethod
+    def parse(cls, text: str) -> Self:
+        """The addresses in lines, a spreadsheet or a JSON array; # begins a remark.
+
+        What stands beside an address, such as a name, is left out, and so is a first line of
+        headings. Errors: `ListUnusable`.
+        """
+        lines = enumerate((_cells(line) for line in text.splitlines()), 1)
+        filled = [(number, cells) for number, cells in lines if cells]
+        accounts = []
+        for number, cells in filled:
+            found = [match[1] for cell in cells if (match := _ADDRESS.fullmatch(cell))]
+            is_cut = any(
+                cell[:2].lower() == "0x" and not _ADDRESS.fullmatch(cell) for cell in cells
+            )
+            if is_cut or not (found or number == filled[0][0]):
+                raise ListUnusable(
+                    f"line {number} needs an address of 40 digits and letters a to f"
+                )
+            accounts += map(bytes.fromhex, found)
+        return cls(accounts)
+
+    @property
+    def root(self) -> int:
+        """What names the set in a proof."""
+        return self._tree.root
+
+    def secrets(self, account: bytes, address: int) -> AssociationSecrets:
+        """What shows that a blank at `address` has a member's origin. Errors: `NotAssociated`."""
+        if account not in self.accounts:
+            raise NotAssociated(
+                f"{checksum_address(account)} shielded the money, and is not on the list"
+            )
+        place = self.accounts.index(account)
+        return AssociationSecrets(origin_of(account), address, place, self._tree.path(place))
+
+
+class Association(Record):
+    """The withdrawal in the log's `entry` comes from the association set with this `root`."""
+
+    entry: Unsigned
+    root: Bytes32
+    proof: Proof
+
+    @classmethod
+    def parse(cls, text: str) -> Self:
+        """Errors: `Mistyped`."""
+        return texts.ASSOCIATION.read(cls, text)
+
+    def text(self) -> str:
+        """What is given to whoever asks where the money came from."""
+        return texts.ASSOCIATION.write(self)
+
+    def check(
+        self, network: bytes, entry: PoolEntry, accounts: AssociationSet, keys: VerifyingKeys
+    ) -> None:
+        """Errors: `FalseDisclosure` unless it holds for this entry and these accounts."""
+        if self.root != to_word(accounts.root):
+            raise FalseDisclosure("this proof is for another list of accounts; ask for that list")
+        if not isinstance(entry, Spending) or entry.out == entry.fee:
+            raise FalseDisclosure(f"entry {self.entry} of the pool's log is no withdrawal")
+        claim = AssociationClaim(accounts.root, from_word(entry.blank), _context(network, entry))
+        if not groth16.verify(keys.association, self.proof, claim):
+            raise FalseDisclosure(f"this proof does not hold for entry {self.entry}")
+
+
+def draft_association(
+    viewing: ViewingKey, network: bytes, entry: PoolEntry, accounts: AssociationSet
+) -> tuple[AssociationClaim, AssociationSecrets]:
+    """What the proof for one of a wallet's withdrawals is made from. Errors: `NotAssociated`."""
+    if (
+        not isinstance(entry, Spending)
+        or entry.out == entry.fee
+        or (stub := boxes.open_stub(viewing, entry)) is None
+    ):
+        raise NotAssociated("this is no withdrawal of this wallet; take one from its history")
+    if stub.origin == GIVEN_UP:
+        raise NotAssociated(
+            "this money was received as a payment or mixed with other money, and has no origin; "
+            "show the payments instead"
+        )
+    secrets = accounts.secrets(stub.origin, address_of(viewing.owner, stub.blank_randomness))
+    return association_claim(secrets, context=_context(network, entry)), secrets
+
+
+def _cells(line: str) -> list[str]:
+    return [cell for cell in _BETWEEN.split(line.partition("#")[0]) if cell]
+
+
+def _context(network: bytes, entry: Spending) -> int:
+    return from_word(digest(_CONTEXT, network, *entry.nullifiers)) % ORDER

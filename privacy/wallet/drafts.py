@@ -1,0 +1,176 @@
+"""The actions of a wallet, and what their proofs are made from.
+
+    action = shield(viewing, token, units)
+    made = draft(wallet, key, step, Carriage(network, carrier, last_valid))
+    action = made.spend(proving_keys.prove(TRANSACTION, made.claim, made.secrets))
+
+Every spending looks alike: two notes and a position become two notes and a position, and what is
+not needed is empty. All randomness of one attempt follows from a new seed, so two attempts at one
+step have only the nullifiers of their real notes in common. `entropy` gives so many secret bytes;
+only a test or a simulation replaces it.
+"""
+
+import os
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple, TypeAlias
+
+from outcry.exchange.types.notes import Shield, Spend
+from outcry.primitives.bn254.field import from_word, to_word
+from outcry.primitives.notes.claims import TransactionClaim, payment_context
+from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT
+from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, origin_of
+from outcry.primitives.notes.tree import LEAVES_MAX
+from outcry.privacy.statements import (
+    Blank,
+    MadeNote,
+    NoPosition,
+    SpentNote,
+    TransactionSecrets,
+    transaction_claim,
+)
+from outcry.privacy.wallet import boxes
+from outcry.privacy.wallet.faults import NoteGone, NotEnough, NoTransfer
+from outcry.privacy.wallet.keys import SpendingKey, ViewingKey, derive_scalar
+from outcry.privacy.wallet.planning import (
+    NOTES_PER_PROOF,
+    Payment,
+    Step,
+    Withdrawal,
+    check_transfer,
+)
+from outcry.privacy.wallet.records import GIVEN_UP, Note, common_origin
+from outcry.privacy.wallet.wallet import Wallet
+
+Entropy: TypeAlias = Callable[[int], bytes]
+
+_LEAVES_PER_PROOF: Final = 3
+
+
+class Carriage(NamedTuple):
+    """Who brings a proof to which network, and up to which height."""
+
+    network: bytes
+    carrier: bytes
+    last_valid: int
+
+
+@dataclass(frozen=True)
+class Draft:
+    """A spending that lacks only the proof of its `claim`."""
+
+    claim: TransactionClaim
+    secrets: TransactionSecrets = field(repr=False)
+    fee: int
+    recipient: bytes
+    last_valid: int
+    box: bytes
+
+    def spend(self, proof: bytes) -> Spend:
+        """The action for the carrier."""
+        claim = self.claim
+        return Spend(
+            root=to_word(claim.root),
+            token=claim.token,
+            out=claim.out,
+            fee=self.fee,
+            recipient=self.recipient,
+            last_valid=self.last_valid,
+            nullifiers=_words(claim.nullifier_0, claim.nullifier_1, claim.position_nullifier),
+            leaves=_words(claim.note_0, claim.note_1, claim.position),
+            blank=to_word(claim.blank),
+            told=to_word(claim.told),
+            box=self.box,
+            proof=proof,
+        )
+
+
+def shield(
+    viewing: ViewingKey, token: int, units: int, memo: str = "", entropy: Entropy = os.urandom
+) -> Shield:
+    """The action by which any account makes a note of this wallet.
+
+    Errors: `NoTransfer`, `MemoTooLong`.
+    """
+    if units <= 0:
+        raise NoTransfer(f"{units} units are nothing to shield")
+    box, randomness = boxes.seal_shielding(viewing, entropy(boxes.SALT_BYTES), memo)
+    return Shield(token, units, to_word(address_of(viewing.owner, randomness)), box)
+
+
+def draft(
+    wallet: Wallet, key: SpendingKey, step: Step, carriage: Carriage, entropy: Entropy = os.urandom
+) -> Draft:
+    """One attempt at a step. Errors: `NoteGone`, `NotEnough`, `NoTransfer`, `MemoTooLong`."""
+    notes, transfer = _notes_of(wallet, step), step.transfer
+    sent, covered = 0, sum(note.units for note in notes) - step.fee
+    if transfer is not None:
+        check_transfer(transfer)
+        sent = transfer.units
+    if covered < sent:
+        raise NotEnough(sent, max(covered, 0))
+    payment = transfer if isinstance(transfer, Payment) else Payment(step.token, 0, key.address)
+    recipient = transfer.recipient if isinstance(transfer, Withdrawal) else NO_RECIPIENT
+
+    seed = entropy(boxes.SEED_BYTES)
+    stub = boxes.Stub(seed, payment.payee, covered - sent, common_origin(notes))
+    box, randomness = boxes.seal_spending(key.viewing, stub, payment.units, payment.memo)
+    if not (stub.change or payment.units) and wallet.leaves + _LEAVES_PER_PROOF > LEAVES_MAX:
+        box = NO_NOTES
+    paid = MadeNote(payment.units, NO_ORIGIN, address_of(from_word(stub.payee.owner), randomness))
+    secrets = _secrets(wallet, key, notes, paid, stub)
+
+    network, carrier, last_valid = carriage
+    context = payment_context(network, carrier, recipient, step.fee, last_valid, box)
+    out = step.fee + sent - payment.units
+    claim = transaction_claim(secrets, root=wallet.root, token=step.token, out=out, context=context)
+    return Draft(claim, secrets, step.fee, recipient, last_valid, box)
+
+
+def draft_exit(
+    wallet: Wallet, key: SpendingKey, step: Step, context: int, entropy: Entropy = os.urandom
+) -> tuple[TransactionClaim, TransactionSecrets]:
+    """What has the vault pay the notes of a step whole, after the end. Errors: `NoteGone`."""
+    notes = _notes_of(wallet, step)
+    stub = boxes.Stub(entropy(boxes.SEED_BYTES), key.address, 0, GIVEN_UP)
+    nothing = MadeNote(0, NO_ORIGIN, derive_scalar(stub.seed, "nobody"))
+    secrets = _secrets(wallet, key, notes, nothing, stub)
+    out = sum(note.units for note in notes)
+    claim = transaction_claim(secrets, root=wallet.root, token=step.token, out=out, context=context)
+    return claim, secrets
+
+
+def _notes_of(wallet: Wallet, step: Step) -> list[Note]:
+    if not 0 < len(set(step.places)) == len(step.places) <= NOTES_PER_PROOF:
+        raise ValueError(f"a step spends one note or two different ones, not {step.places}")
+    notes = [wallet.note(place) for place in step.places]
+    if any(note.token != step.token for note in notes):
+        raise NoteGone(f"the notes at {step.places} do not hold token {step.token}")
+    return notes
+
+
+def _secrets(
+    wallet: Wallet, key: SpendingKey, notes: Sequence[Note], paid: MadeNote, stub: boxes.Stub
+) -> TransactionSecrets:
+    if key.address != wallet.address:
+        raise NoteGone("these notes belong to another key")
+    owner, origin = key.viewing.owner, origin_of(stub.origin)
+    spent = [_spent(wallet, note) for note in notes]
+    spent.append(SpentNote.empty(derive_scalar(stub.seed, "empty note")))
+    return TransactionSecrets(
+        spending=key.spending,
+        reading=key.viewing.reading,
+        spent=(spent[0], spent[1]),
+        made=(paid, MadeNote(stub.change, origin, address_of(owner, stub.change_randomness))),
+        blank=Blank(origin, address_of(owner, stub.blank_randomness)),
+        position=NoPosition(derive_scalar(stub.seed, "no position")),
+    )
+
+
+def _spent(wallet: Wallet, note: Note) -> SpentNote:
+    origin, randomness = origin_of(note.origin), from_word(note.randomness)
+    return SpentNote(note.units, origin, randomness, note.place, wallet.path(note))
+
+
+def _words(first: int, second: int, third: int) -> tuple[bytes, bytes, bytes]:
+    return to_word(first), to_word(second), to_word(third)
