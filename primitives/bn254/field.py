@@ -1,5 +1,6 @@
 """The two fields of BN254. Nothing here needs the kernel."""
 
+from collections.abc import Iterable
 from typing import Final
 
 PRIME: Final = 21888242871839275222246405745257275088696311157297823662689037894645226208583
@@ -24,3 +25,16 @@ def from_word(word: bytes) -> int:
 def is_scalar(word: bytes) -> bool:
     """Whether these bytes are the one way to write a scalar."""
     return len(word) == SCALAR_BYTES and from_word(word) < ORDER
+
+
+def pack_scalars(scalars: Iterable[int]) -> bytes:
+    """An array as the kernel computes with it: 32 bytes each, the lowest first."""
+    return b"".join([scalar.to_bytes(SCALAR_BYTES, "little") for scalar in scalars])
+
+
+def unpack_scalars(packed: bytes) -> list[int]:
+    """What `pack_scalars` was given. Errors: ValueError."""
+    if len(packed) % SCALAR_BYTES:
+        raise ValueError(f"{len(packed)} bytes are no array of scalars")
+    starts = range(0, len(packed), SCALAR_BYTES)
+    return [int.from_bytes(packed[start : start + SCALAR_BYTES], "little") for start in starts]

@@ -1,7 +1,7 @@
 """The kernel in C, loaded at its first use in the fastest flavour that this processor runs.
 
     total = bytearray(64)
-    on_curve = kernel.call("g1_sum_of_products", total, points, scalars, count)
+    on_curve = kernel.call("g1_sum", total, points, len(points) // 64)
 
 `make setup` and wheels bring it compiled. If it is missing all the same, it is compiled now. All
 flavours compute the same; with OUTCRY_KERNEL=plain in the environment the one in plain C is used.
@@ -10,6 +10,7 @@ flavours compute the same; with OUTCRY_KERNEL=plain in the environment the one i
 import ctypes
 import os
 from functools import cache
+from mmap import mmap
 from pathlib import Path
 from typing import Final
 
@@ -20,7 +21,7 @@ from outcry.primitives.faults import LocalFault
 SWITCH: Final = "OUTCRY_KERNEL"
 _PROCESSORS: Final = Path("/proc/cpuinfo")
 
-Argument = int | bytes | bytearray
+Argument = int | bytes | bytearray | mmap
 
 
 class KernelMissing(LocalFault):
@@ -51,7 +52,7 @@ def library() -> ctypes.CDLL:
 def call(name: str, *arguments: Argument) -> int:
     """Call a function of the kernel, while other threads go on. Sizes are the caller's to check.
 
-    It gets a number as `size_t`, `bytes` to read, and a `bytearray` to write into.
+    It gets a number as `size_t`, `bytes` to read, and other memory to write into.
     """
     return int(getattr(library(), name)(*map(_for_c, arguments)))
 
@@ -59,7 +60,7 @@ def call(name: str, *arguments: Argument) -> int:
 def _for_c(argument: Argument) -> object:
     if isinstance(argument, int):
         return ctypes.c_size_t(argument)
-    if isinstance(argument, bytearray):
+    if isinstance(argument, bytearray | mmap):
         return (ctypes.c_char * len(argument)).from_buffer(argument)
     return argument
 

@@ -38,3 +38,7 @@ void G(add_point)(G(jacobian) *r, const G(jacobian) *p, const G(point) *q);
 
 /* By any number, which is not reduced: so this can show the order of a point. */
 void G(multiply)(G(jacobian) *r, const G(point) *p, const u256 *times);
+
+/* points[i] *= scalars[i], several times as fast as one by one. The points must be in the group,
+   and the scalars below its order. */
+void G(multiply_each)(G(point) *points, const u256 *scalars, size_t count);

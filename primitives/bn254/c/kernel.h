@@ -1,8 +1,9 @@
 /* What all files of the kernel share.
 
    Python sees what is marked EXPORT, and calls it through `kernel.call`: arguments are pointers
-   and size_t, the result is an int. Numbers cross as words of 32 bytes, the highest first. Nothing
-   here has state, so any number of threads may call at once. Nothing takes constant time. */
+   and size_t, the result is an int. Numbers cross in 32 bytes: as words, the highest byte first,
+   or as u256, the lowest first. Any number of threads may call at once. Nothing takes constant
+   time. */
 #pragma once
 
 #include <stdbool.h>
@@ -14,6 +15,8 @@
 
 #define EXPORT __attribute__((visibility("default")))
 #define INLINE static inline __attribute__((always_inline))
+
+_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "a u256 has its lowest byte first");
 
 enum { WORD_BYTES = 32, CACHE_LINE_BYTES = 64 };
 

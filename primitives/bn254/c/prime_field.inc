@@ -34,13 +34,11 @@ INLINE void F(pow)(FIELD *r, const FIELD *base, const u256 *exponent) {
 /* 0 gives 0. */
 INLINE void F(invert)(FIELD *r, const FIELD *a) { residue_invert(&r->held, &a->held, &MODULUS); }
 
-INLINE bool F(is_zero)(const FIELD *a) { return residue_is_zero(&a->held, &MODULUS); }
-
 INLINE bool F(equal)(const FIELD *a, const FIELD *b) {
-    FIELD difference;
-    F(sub)(&difference, a, b);
-    return F(is_zero)(&difference);
+    return residue_equal(&a->held, &b->held, &MODULUS);
 }
+
+INLINE bool F(is_zero)(const FIELD *a) { return F(equal)(a, &(FIELD){{{0}}}); }
 
 INLINE void F(from_number)(FIELD *r, const u256 *number) {
     residue_from_number(&r->held, number, &MODULUS);

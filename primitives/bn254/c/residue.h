@@ -83,8 +83,14 @@ INLINE bool u256_is_zero(const u256 *a) {
 #include "residue_plain.h"
 #endif
 
-INLINE bool residue_is_zero(const u256 *a, const modulus *m) {
-    return u256_is_zero(a) || !memcmp(a, &m->prime, sizeof *a);
+/* The lowest limbs decide nearly always. */
+INLINE bool residue_equal(const u256 *a, const u256 *b, const modulus *m) {
+    u64 low = a->limb[0] - b->limb[0];
+    if (__builtin_expect(low && low != m->prime.limb[0] && -low != m->prime.limb[0], true))
+        return false;
+    u256 difference;
+    residue_sub(&difference, a, b, m);
+    return u256_is_zero(&difference) || !memcmp(&difference, &m->prime, sizeof difference);
 }
 
 /* The number in [0, p) for which a residue stands. */

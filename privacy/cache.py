@@ -1,0 +1,10 @@
+"""Where a user's programs keep what they can fetch or derive again."""
+
+import os
+from pathlib import Path
+
+
+def cache_folder() -> Path:
+    """`outcry` in XDG_CACHE_HOME, else in ~/.cache. It may not exist yet, or not be writable."""
+    named = Path(os.environ.get("XDG_CACHE_HOME", ""))
+    return (named if named.is_absolute() else Path(os.path.expanduser("~/.cache"))) / "outcry"

@@ -1,0 +1,30 @@
+"""What can be wrong with proving keys.
+
+LocalFault
+  KeysUnusable  E140  the file is not there, or is no file of proving keys
+    KeysDiffer  E141  they are not those that the network has
+  KeyUnfit      E142  a key gives no valid proof of a true claim
+"""
+
+from outcry.primitives.faults import LocalFault
+
+
+class KeysUnusable(LocalFault):
+    """A file of proving keys cannot be read, is damaged, or is something else."""
+
+    code = "E140"
+    advice = "name the file that the ceremony has made, or get it again from a validator"
+
+
+class KeysDiffer(KeysUnusable):
+    """These proving keys do not belong to the verifying keys of the network."""
+
+    code = "E141"
+    advice = "get this network's file of proving keys from one of its validators"
+
+
+class KeyUnfit(LocalFault):
+    """A proving key gave no valid proof of a true claim, so nothing was sent."""
+
+    code = "E142"
+    advice = "try again with OUTCRY_KERNEL=plain, and report this to the network's operators"
