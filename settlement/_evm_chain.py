@@ -23,6 +23,7 @@ from eth_utils.exceptions import ValidationError
 from rlp.exceptions import RLPException  # type: ignore[import-untyped]
 
 from outcry.primitives.anchors import keccak
+from outcry.settlement._bn254_precompiles import BN254_PRECOMPILES
 from outcry.settlement._evm_precompiles import PRECOMPILES
 from outcry.settlement._evm_rendering import stored_block
 from outcry.settlement._evm_store import EvmStore
@@ -127,7 +128,7 @@ class EmbeddedChain:
         self._chain_class.chain_id = chain_id
         vm_class = self._chain_class.get_vm_class_for_block_number(0)
         computation = vm_class.get_state_class().computation_class
-        computation._precompiles = {**computation._precompiles, **PRECOMPILES}
+        computation._precompiles = {**computation._precompiles, **PRECOMPILES, **BN254_PRECOMPILES}
         genesis = backend.chain.get_canonical_block_by_number(0)
         self._lock = threading.Lock()
         self._ahead_s = 0
