@@ -4,6 +4,7 @@ import runpy
 from pathlib import Path
 
 from outcry.exchange.admission import SINCE
+from outcry.exchange.notes import Notes
 from outcry.exchange.types.scopes import Scope
 from tests.page import vectors
 
@@ -14,8 +15,8 @@ def test_the_vectors_are_current():
     assert vectors.FILE.read_text() == vectors.text(), "run: python -m tests.page.vectors"
 
 
-def test_every_action_but_those_of_validators_has_a_vector():
-    wanted = {kind for kind in SINCE if kind.scope != Scope.STAKE}
+def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vector():
+    wanted = {kind for kind in SINCE if kind.scope != Scope.STAKE} - set(Notes.actions)
     assert {type(action) for action in vectors.ACTIONS.values()} == wanted
 
 

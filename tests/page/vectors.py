@@ -24,12 +24,13 @@ from outcry.exchange.envelope import (
 from outcry.exchange.perpetuals.terms import terms_of
 from outcry.exchange.types import actions as a
 from outcry.exchange.types import listings, perpetuals
-from outcry.exchange.types.genesis import Token
+from outcry.exchange.types.genesis import PoolTerms, Token
 from outcry.exchange.types.network import TokenContract, group_of
 from outcry.exchange.types.receipt import sign_receipt
 from outcry.node.keys import NodeKeys
 from outcry.primitives import codec, document
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.sealing import allocate, seal
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.validator_set import SET_DOMAIN, SetCertificate, SetSignature, ValidatorSet
@@ -111,17 +112,23 @@ def safe(value):
 
 
 def geneses():
-    """One of today, one of the first release, and one whose dollar has few decimals."""
+    """One of today, one of the first release, one whose dollar has few decimals, and two with the
+    second vault."""
     first = make_genesis(NODES[:4], staked=True)
     contracts = [TokenContract(item.address, 10**18 - 1) for item in first.contracts]
     today = replace(first, name="0x12", contracts=contracts, version=3)
     today = replace(today, exchange=replace(today.exchange, funding_ms=1_000))
     tokens = [Token("USDC", 2, 1, 5), *first.exchange.tokens[1:]]
     coarse = replace(first.exchange, chain_id=1, tokens=tokens)
+    second = replace(first.exchange, vault_version=2)
+    keys = VerifyingKeys(HASH, bytes(32), b"t" * 300, b"l", b"o", b"a")
+    amounts = [LARGE] * len(tokens)
     return [
         today,
         make_genesis(NODES[:4], staked=False),
         replace(first, exchange=coarse, version=3),
+        replace(first, exchange=second),
+        replace(first, exchange=replace(second, pool=PoolTerms(keys, amounts, amounts)), version=4),
     ]
 
 

@@ -50,6 +50,18 @@ const FEES = {
   fund: BYTES,
   fund_ppm: NUMBER,
 } as const;
+const POOL = {
+  keys: {
+    ceremony: BYTES,
+    proving: BYTES,
+    transaction: BYTES,
+    liquidation: BYTES,
+    opening: BYTES,
+    association: BYTES,
+  },
+  fee_units: [UNITS],
+  day_units: [UNITS],
+} as const;
 const EXCHANGE = {
   chain_id: NUMBER,
   tokens: [TOKEN],
@@ -60,7 +72,9 @@ const EXCHANGE = {
   staking: [STAKING, null],
   fees: FEES,
   storage: { copies: NUMBER, bytes_max: NUMBER, free_bytes: NUMBER, units_per_gib: NUMBER },
-  funding_ms: 60_000,
+  funding_ms: NUMBER,
+  vault_version: NUMBER,
+  pool: [POOL, null],
 } as const;
 const VALIDATOR = {
   name: TEXT,
@@ -81,12 +95,19 @@ const GENESIS = {
   vault_block: NUMBER,
   contracts: [{ address: BYTES, scale: UNITS }],
   epoch_ms: NUMBER,
-  version: 1,
+  version: NUMBER,
 } as const;
+/** The defaults of fields that came later. At the end of a record they are left out. */
+const LATER = new Map<string, number | null>([
+  ["funding_ms", 60_000],
+  ["vault_version", 1],
+  ["pool", null],
+  ["version", 1],
+]);
 
-/** A list, a value or null, a record, or the default of a later field, which is left out then. */
+/** A value, a list, a value or null, or a record. */
 type Shape =
-  string | readonly [Shape] | readonly [Shape, null] | { readonly [field: string]: Shape } | number;
+  string | readonly [Shape] | readonly [Shape, null] | { readonly [field: string]: Shape };
 
 interface Plain {
   text: string;
@@ -98,13 +119,11 @@ interface Plain {
 
 type Read<S> = S extends keyof Plain
   ? Plain[S]
-  : S extends number
-    ? number
-    : S extends readonly [infer Item, null]
-      ? Read<Item> | null
-      : S extends readonly [infer Item]
-        ? Read<Item>[]
-        : { -readonly [Field in keyof S]: Read<S[Field]> };
+  : S extends readonly [infer Item, null]
+    ? Read<Item> | null
+    : S extends readonly [infer Item]
+      ? Read<Item>[]
+      : { -readonly [Field in keyof S]: Read<S[Field]> };
 
 /** As `GET /v1/genesis`, with the later fields filled in. */
 export type Genesis = Read<typeof GENESIS>;
@@ -124,7 +143,6 @@ export function readGenesis(document: unknown): Founding {
 
 /** A value as programs use it, and as it is hashed. */
 function read(shape: Shape, value: unknown, name: string): [unknown, Value] {
-  if (typeof shape === "number") return read(NUMBER, value ?? shape, name);
   if (typeof shape === "string") return readPlain(shape, value, name);
   if (Array.isArray(shape)) {
     const inner = shape[0] as Shape;
@@ -136,14 +154,21 @@ function read(shape: Shape, value: unknown, name: string): [unknown, Value] {
   if (typeof value !== "object" || value === null) throw new TypeError(`${name} is no object`);
   const used: Record<string, unknown> = {};
   const record: Value[] = [];
+  let length = 0;
   for (const [field, inner] of Object.entries(shape)) {
-    const [item, hashed] = read(inner as Shape, (value as Record<string, unknown>)[field], field);
+    const given = (value as Record<string, unknown>)[field];
+    const [item, hashed] = read(
+      inner as Shape,
+      given === undefined ? LATER.get(field) : given,
+      field,
+    );
     used[field] = item;
-    if (typeof inner !== "number" || item !== inner) record.push(hashed);
+    record.push(hashed);
+    if (item !== LATER.get(field)) length = record.length;
   }
   const unknown = Object.keys(value).find((field) => !Object.hasOwn(shape, field));
   if (unknown !== undefined) throw new TypeError(`${name} has a field of a later release`);
-  return [used, record];
+  return [used, record.slice(0, length)];
 }
 
 function readPlain(kind: string, value: unknown, name: string): [unknown, Value] {
