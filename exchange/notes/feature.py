@@ -226,7 +226,8 @@ class Notes(Feature):
             raise ProofWrong(f"the proof does not hold; {ProofWrong.advice}")
         public = spend.token, spend.out, spend.fee, spend.recipient
         made = spend.nullifiers, spend.leaves, spend.blank, spend.told, spend.box
-        self._pay_out(asked, spend, self._log.append(Spending(floor.time_ms, *public, *made)))
+        entry = self._log.append(Spending(floor.time_ms, *public, *made, carrier.address))
+        self._pay_out(asked, spend, entry)
 
     def _pay_out(self, asked: Asked, spend: Spend, entry: int) -> None:
         """Divide what a spend has made public between network, carrier and recipient."""
@@ -389,7 +390,7 @@ class Notes(Feature):
         log, fresh = self._log, self._log.entries[self._published :]
         if fresh:
             keys = vault_keys_hash(self._open_terms().keys)
-            self.annex = Annex(log.root, log.nullifiers.root, keys, list(log.hidden))
+            self.annex = Annex(log.root, log.hash_nullifiers(), keys, list(log.hidden))
             self._published = len(log.entries)
         return fresh
 

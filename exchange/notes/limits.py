@@ -41,14 +41,14 @@ class Day(Record):
     number: Unsigned
     staying: list[Unsigned]
 
-    @classmethod
-    def beginning(cls, time_ms: int, hidden: Sequence[int], day_units: Sequence[int]) -> "Day":
+    @staticmethod
+    def beginning(time_ms: int, hidden: Sequence[int], day_units: Sequence[int]) -> "Day":
         """The day of this time, if the pool holds `hidden` when it begins."""
         staying = [
             max(0, units - max(units // DAY_PARTS, least))
             for units, least in zip(hidden, day_units, strict=True)
         ]
-        return cls(time_ms // DAY_MS, staying)
+        return Day(time_ms // DAY_MS, staying)
 
     def is_over(self, time_ms: int) -> bool:
         """Whether another one has begun by this time."""

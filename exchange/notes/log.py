@@ -8,7 +8,7 @@ A wallet, or whoever reads the rollup blocks, comes to the same by `primitives.n
 """
 
 from collections.abc import Iterable
-from typing import Self
+from typing import Final, Self
 
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word, to_word
@@ -24,6 +24,8 @@ from outcry.primitives.notes.entries import (
 )
 from outcry.primitives.notes.nullifiers import Nullifiers
 from outcry.primitives.notes.tree import Frontier
+
+UNHASHED_ITEMS_MAX: Final = 1_000  # more nullifiers enter their tree now, not with a rollup block
 
 
 class LogRecord(Record):
@@ -43,6 +45,7 @@ class Log:
         self.running = EMPTY_LOG
         self.hidden = [0] * tokens
         self.nullifiers = Nullifiers()
+        self._hashed = 0  # so many of them are in their tree
         self._tree = Frontier()
         self._fresh: list[int] = []  # leaves that are not in the tree yet
         self.root = to_word(self._tree.root)
@@ -59,11 +62,18 @@ class Log:
         return len(self.entries) - 1
 
     def grow(self) -> None:
-        """Bring the tree up to date."""
+        """Bring the tree of notes up to date, and that of nullifiers if much is missing there."""
+        if len(self.nullifiers) - self._hashed > UNHASHED_ITEMS_MAX:
+            self.hash_nullifiers()
         if self._fresh:
             self._tree.append(self._fresh)
             self._fresh = []
             self.root = to_word(self._tree.root)
+
+    def hash_nullifiers(self) -> bytes:
+        """Bring their tree up to date; its root."""
+        self._hashed = len(self.nullifiers)
+        return self.nullifiers.root
 
     def _enter(self, entry: PoolEntry, wire: bytes) -> None:
         self.entries.append(wire)
@@ -83,6 +93,7 @@ class Log:
             log._enter(decode_entry(wire), wire)
         log._tree = Frontier(record.leaves, list(map(from_word, record.frontier)))
         log.root = to_word(log._tree.root)
+        log.hash_nullifiers()  # now, while no block waits for it
         return log
 
     @classmethod

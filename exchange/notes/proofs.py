@@ -11,6 +11,7 @@ a block does the same with all verdicts, with some, and with none.
 from collections.abc import Mapping
 from typing import Final, NamedTuple, Self
 
+from outcry.primitives import groth16
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.hashing import digest
 
@@ -32,8 +33,5 @@ class Check(NamedTuple):
 
     def holds(self, key: bytes, verdicts: Mapping[bytes, bool]) -> bool:
         """Its verdict: one of these, or a new one."""
-        if self.name in verdicts:
-            return verdicts[self.name]
-        from outcry.primitives import groth16  # the kernel's loader: slow to import
-
-        return groth16.verify(key, self.proof, self.inputs)
+        verdict = verdicts.get(self.name)
+        return groth16.verify(key, self.proof, self.inputs) if verdict is None else verdict

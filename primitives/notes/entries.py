@@ -48,7 +48,7 @@ class Shielding(Record, tag=1):
 class Spending(Record, tag=2):
     """A proof turned what the `nullifiers` stand for into the `leaves` and `out` public units.
 
-    `fee` of these paid the network and the carrier, the rest went to the account `recipient`.
+    `fee` of these paid the network and the `carrier`, the rest went to the account `recipient`.
     """
 
     time_ms: Unsigned
@@ -61,6 +61,7 @@ class Spending(Record, tag=2):
     blank: Bytes32
     told: Bytes32
     box: Box
+    carrier: Bytes20 = NO_RECIPIENT
 
 
 PoolEntry: TypeAlias = Shielding | Spending

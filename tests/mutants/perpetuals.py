@@ -43,7 +43,7 @@ def rewritten(*changes: tuple[FunctionType, str, str]) -> Iterator[None]:
             names, source = dict(function.__globals__), source.replace(old, new)
             exec(f"from __future__ import annotations\n{source}", names)  # noqa: S102
             stack.callback(setattr, function, "__code__", function.__code__)
-            function.__code__ = names[function.__name__].__code__
+            function.__code__ = inspect.unwrap(names[function.__name__]).__code__
         yield
 
 

@@ -53,6 +53,7 @@ GROUPS = (
     "versions",
     "stored",
     "perpetuals",
+    "notes",
 )
 
 NOT_PLANTED = {

@@ -18,6 +18,7 @@ from tests.mutants import (
     leases,
     markets,
     naming,
+    notes,
     open_orders,
     owners,
     parents,
@@ -112,6 +113,7 @@ LAWS = "".join(
         versions,
         stored,
         perpetuals,
+        notes,
     )
 )
 MUTANTS = {mutant.name: mutant for mutant in all_mutants()}

@@ -1,0 +1,21 @@
+"""The laws of `tests.exchange.notes.history` hold whatever people do."""
+
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from outcry.exchange.types.faults import DayLimitReached, NoteSpent, ProofWrong
+from outcry.primitives.notes.entries import NO_NOTES
+from tests.exchange.notes.history import play
+
+
+@settings(max_examples=8, deadline=None)
+@given(st.integers(0, 2**64 - 1))
+def test_money_in_notes_is_conserved_limited_and_published(seed):
+    play(seed)
+
+
+def test_nothing_is_rare_in_these_histories():
+    histories = [play(seed) for seed in range(3)]
+    refusals = set().union(*(history.refusals for history in histories))
+    assert refusals == {DayLimitReached, NoteSpent, ProofWrong}
+    assert any(spend.box == NO_NOTES for history in histories for spend in history.carried)

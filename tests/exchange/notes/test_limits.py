@@ -1,0 +1,94 @@
+"""What a forger can take in a day, and how much work anybody can cause in a second."""
+
+from unittest.mock import patch
+
+import pytest
+
+from outcry.exchange.money.conservation import DAY_MS
+from outcry.exchange.notes import feature
+from outcry.exchange.notes.limits import PER_SECOND_MAX, SAVED_MS_MAX, Rate
+from outcry.exchange.types import faults
+from tests.exchange.pool_world import DAY_UNITS, FEE, STRANGER, WRONG, filled
+from tests.exchange.world import BASE, QUOTE, codes
+
+
+def next_morning(units):
+    """A pool that held so many units when the day began."""
+    world = filled(units)
+    world.run(time_ms=DAY_MS)
+    return world
+
+
+def test_a_forged_proof_takes_no_more_than_the_pool_holds():
+    world = filled(500)
+    world.refuses(world.bob, world.spend(500 - FEE + 1, STRANGER), faults.PoolShort)
+    world.refuses(world.bob, world.spend(fee=2 * FEE, token=QUOTE), faults.PoolShort)
+    assert codes(world.carry(world.spend(500 - FEE, STRANGER))) == []
+    world.refuses(world.bob, world.spend(), faults.PoolShort)
+
+
+def test_a_quarter_leaves_in_a_day_and_the_rest_waits_for_the_next():
+    world = next_morning(100_003)
+    assert codes(world.carry(world.spend(20_000, STRANGER))) == []
+    world.refuses(world.bob, world.spend(5_001, STRANGER), faults.DayLimitReached)
+    assert codes(world.carry(world.spend(5_000, STRANGER))) == []
+    waiting = world.spend(1, STRANGER)
+    assert codes(world.carry(waiting, time_ms=2 * DAY_MS - 1)) == [faults.DayLimitReached.code]
+    assert codes(world.carry(waiting, time_ms=2 * DAY_MS)) == []
+    assert world.notes.view().may_leave[BASE] == (75_003 - 2 * FEE) // 4 - 1
+
+
+@pytest.mark.parametrize(("hidden", "may_leave"), [(2_000, DAY_UNITS), (300, 300)])
+def test_a_small_pool_lets_the_daily_amount_out(hidden, may_leave):
+    assert next_morning(hidden).notes.view().may_leave == (may_leave, 0)
+
+
+def test_shielding_makes_room_at_once():
+    world = next_morning(100_000)
+    world.carry(world.spend(25_000, STRANGER))
+    world.fill(300)
+    assert world.notes.view().may_leave[BASE] == 300
+    assert codes(world.carry(world.spend(300, STRANGER))) == []
+
+
+def test_payments_go_on_at_the_limit_but_no_carrier_takes_money_past_it():
+    world = next_morning(100_000)
+    world.carry(world.spend(25_000, STRANGER))
+    assert codes(world.carry(world.spend(), world.spend())) == []
+    world.refuses(world.bob, world.spend(fee=FEE + 1), faults.DayLimitReached)
+
+
+def test_a_rate_saves_up_two_seconds_and_loses_nothing_to_short_blocks():
+    rate, allowed = Rate(), 0
+    assert rate.room(0) == rate.room(DAY_MS) == PER_SECOND_MAX * SAVED_MS_MAX // 1_000
+    for time_ms in range(DAY_MS, DAY_MS + 3_001, 3):
+        while rate.room(time_ms):
+            rate.use(time_ms)
+            allowed += 1
+    assert allowed == (2 + 3) * PER_SECOND_MAX
+
+
+def test_wrong_proofs_count_for_the_rate_and_what_is_beyond_it_costs_nothing():
+    world = filled()
+    world.use_up_proofs()
+    spends = world.spend(proof=WRONG), world.spend(), world.spend(proof=WRONG)
+    result = world.carry(*spends, time_ms=world.exchange.time_ms + 2_000 // PER_SECOND_MAX)
+    assert codes(result) == [faults.ProofWrong.code, faults.PoolBusy.code]
+    assert world.notes.view().wrong_proofs == 1
+
+
+def test_shieldings_have_a_rate_of_their_own():
+    world = filled()
+    envelopes = [world.alice.envelope(*(world.shield(1) for _ in range(41))) for _ in range(10)]
+    result = world.run(*envelopes, world.bob.envelope(world.spend()))
+    assert codes(result) == [faults.PoolBusy.code] * 10
+    assert world.notes.view().entries == 1 + 400 + 1
+
+
+def test_the_log_stops_growing_if_the_vault_is_far_behind():
+    world = filled()
+    with patch.object(feature, "UNPUBLISHED_ITEMS_MAX", 1):
+        world.refuses(world.bob, world.spend(), faults.PoolBusy)
+        world.refuses(world.alice, world.shield(1), faults.PoolBusy)
+        world.cut()
+        assert codes(world.carry(world.spend())) == []
