@@ -1,15 +1,11 @@
 """A worker's process: it checks signatures and computes the secrets of boxes for its node.
 
-The node starts it (`node.orders.workers`), and they talk over standard input and output, in
-messages of a length and msgpack: first a `Setup`, which is answered with an empty `Findings`, then
-a list of envelopes and its `Findings` in turns. The process ends when its input does, so it never
-outlives the node.
+The node starts it (`node.orders.workers`). For each envelope that is right it tells the secret of
+the node's box in it, `b""` if there is none. Any other one the node looks at itself, and so finds
+the fault.
 """
 
-import struct
-import sys
-from contextlib import suppress
-from typing import BinaryIO, Final
+from functools import partial
 
 import msgspec
 
@@ -18,12 +14,7 @@ from outcry.exchange.protocol import NEWEST
 from outcry.primitives.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import agree
-
-LENGTH: Final = struct.Struct(">I")
-
-Findings = list[bytes | None]
-"""For each envelope that is right the secret of the node's box in it, `b""` if there is none. For
-any other one None: the node looks at it itself, and so finds the fault."""
+from outcry.primitives.worker import Finder, work
 
 
 class Setup(msgspec.Struct, frozen=True):
@@ -36,40 +27,11 @@ class Setup(msgspec.Struct, frozen=True):
     private: bytes
 
 
-def framed(message: object) -> bytes:
-    """A message as it is written."""
-    body = msgspec.msgpack.encode(message)
-    return LENGTH.pack(len(body)) + body
-
-
-def serve(questions: BinaryIO, answers: BinaryIO) -> None:
-    """Answer until there are no more questions."""
-    first = _read(questions)
-    if first is None:
-        return
-    setup = msgspec.msgpack.decode(first, type=Setup)
+def _prepare(message: bytes) -> Finder | None:
+    setup = msgspec.msgpack.decode(message, type=Setup)
     if setup.version != NEWEST:  # another release was installed while the node runs
-        return
-    domain = Domain(setup.chain_id, setup.network)
-    found: Findings = []
-    while True:
-        answers.write(framed(found))
-        answers.flush()
-        question = _read(questions)
-        if question is None:
-            return
-        wires = msgspec.msgpack.decode(question, type=list[bytes])
-        found = [_finding(wire, domain, setup.private) for wire in wires]
-
-
-def _read(questions: BinaryIO) -> bytes | None:
-    """The next message; None if the node has ended, also in the middle of one."""
-    head = questions.read(LENGTH.size)
-    if len(head) < LENGTH.size:
         return None
-    (length,) = LENGTH.unpack(head)
-    body = questions.read(length)
-    return body if len(body) == length else None
+    return partial(_finding, domain=Domain(setup.chain_id, setup.network), private=setup.private)
 
 
 def _finding(wire: bytes, domain: Domain, private: bytes) -> bytes | None:
@@ -85,5 +47,4 @@ def _finding(wire: bytes, domain: Domain, private: bytes) -> bytes | None:
 
 
 if __name__ == "__main__":
-    with suppress(BrokenPipeError), open(sys.stdout.fileno(), "wb") as output:
-        serve(sys.stdin.buffer, output)
+    work(_prepare)

@@ -11,11 +11,13 @@ from outcry.exchange import admission
 from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.receipt import Receipt
-from outcry.node.orders import unsealing, workers
-from outcry.node.orders.worker import Setup, framed
-from outcry.node.orders.workers import TURN_ITEMS_MAX, open_workers
+from outcry.node import crew
+from outcry.node.orders import unsealing
+from outcry.node.orders.worker import Setup
+from outcry.node.orders.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives import codec
+from outcry.primitives.worker import framed
 from tests.node.api_world import Trader, open_world
 from tests.node.test_driver import until
 
@@ -113,7 +115,7 @@ async def test_each_caller_gets_its_own_findings_however_turns_are_made(world):
 async def test_a_worker_that_ends_or_hangs_loses_no_order_and_is_replaced(
     world, monkeypatch, accident
 ):
-    monkeypatch.setattr(workers, "RESTART_PAUSE_S", 0)
+    monkeypatch.setattr(crew, "RESTART_PAUSE_S", 0)
     async with working(world) as started:
         (first,) = processes()
         accident(first)
@@ -134,6 +136,6 @@ async def test_workers_get_no_passphrase_and_end_with_their_node(world, monkeypa
 @pytest.mark.parametrize("last_words", [b"", b"\0\0", b"\0\0\0\x09half", OF_ANOTHER_RELEASE])
 async def test_a_worker_ends_quietly_if_its_node_is_killed_or_of_another_release(last_words):
     done = await trio.run_process(
-        workers._COMMAND, stdin=last_words, capture_stdout=True, capture_stderr=True
+        ADMISSION.command, stdin=last_words, capture_stdout=True, capture_stderr=True
     )
     assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")

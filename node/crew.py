@@ -1,0 +1,169 @@
+"""Processes that do one kind of arithmetic for a node, on other cores.
+
+    crew = Crew(Job("outcry.privacy.checks", "proofs", turn_items_max=8))
+    nursery.start_soon(crew.keep_one, setup)       # once for each process
+    found = await crew.ask(items)
+
+Items that come while all workers are busy leave together, whoever sent them. Workers only save
+time: the node does by itself whatever they leave unanswered, and everything while none runs. A
+worker that ends or hangs is replaced. `primitives.worker` is their side.
+"""
+
+import os
+import subprocess
+import sys
+from collections import deque
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
+from typing import cast
+
+import msgspec
+import structlog
+import trio
+
+from outcry.primitives.worker import LENGTH, Findings, framed
+
+log = structlog.get_logger(__name__)
+
+START_S_MAX = 60.0  # a worker that takes longer to start is replaced
+ANSWER_S_MAX = 2.0  # likewise one that takes longer for its turn
+RESTART_PAUSE_S = 5.0  # before a worker is replaced
+_FAILURES = (OSError, EOFError, trio.BrokenResourceError, trio.TooSlowError, msgspec.DecodeError)
+
+
+@dataclass(frozen=True)
+class Job:
+    """The `module` that a worker runs, and what its `items` are called in the log.
+
+    It gets `turn_items_max` of them at a time; more are shared with the others, or wait.
+    """
+
+    module: str
+    items: str
+    turn_items_max: int
+
+    @property
+    def command(self) -> tuple[str, ...]:
+        return sys.executable, "-P", "-m", self.module
+
+
+@dataclass(slots=True)
+class _Part:
+    """Items of one caller for one turn, and what was found of them."""
+
+    items: Sequence[bytes]
+    found: Findings
+    done: trio.Event = field(default_factory=trio.Event)
+
+
+class Crew:
+    """The workers for one job; `running` of them answer.
+
+    How much waits for them is bounded by those who ask: each waits for its answer.
+    """
+
+    def __init__(self, job: Job) -> None:
+        self._job = job
+        self._waiting: deque[_Part] = deque()
+        self._idle = trio.lowlevel.ParkingLot()
+        self.running = 0
+
+    async def ask(self, items: Sequence[bytes]) -> Findings:
+        """What the workers have found of each item."""
+        if not self.running:
+            return [None] * len(items)
+        size = self._job.turn_items_max
+        turns = [items[start : start + size] for start in range(0, len(items), size)]
+        parts = [_Part(turn, [None] * len(turn)) for turn in turns]
+        self._waiting += parts
+        self._idle.unpark(count=len(parts))
+        for part in parts:
+            await part.done.wait()
+        return [finding for part in parts for finding in part.found]
+
+    async def keep_one(self, setup: object) -> None:
+        """Have one worker run until cancelled, and another one after it if it fails."""
+        while True:
+            try:
+                async with _started(self._job) as process:
+                    with trio.fail_after(START_S_MAX):
+                        await _ask(process, setup)
+                    await self._employ(process)
+            except _FAILURES as error:
+                log.warning(
+                    "worker_failed",
+                    reason=str(error) or type(error).__name__,
+                    meaning=f"the node checks {self._job.items} by itself until a new worker has "
+                    "started",
+                )
+            await trio.sleep(RESTART_PAUSE_S)
+
+    async def _employ(self, process: trio.Process) -> None:
+        """Give a worker its turns. If it fails, nobody is left waiting for it."""
+        turn: list[_Part] = []
+        self.running += 1
+        try:
+            while True:
+                while not self._waiting:
+                    await self._idle.park()
+                turn = self._next_turn()
+                items = [item for part in turn for item in part.items]
+                with trio.fail_after(ANSWER_S_MAX):
+                    found = iter(await _ask(process, items))
+                for part in turn:
+                    part.found = [next(found, None) for _ in part.items]
+                    part.done.set()
+        finally:
+            self.running -= 1
+            if not self.running:
+                turn += self._waiting
+                self._waiting.clear()
+            for part in turn:
+                part.done.set()
+
+    def _next_turn(self) -> list[_Part]:
+        turn = [self._waiting.popleft()]
+        room = self._job.turn_items_max - len(turn[0].items)
+        while self._waiting and len(self._waiting[0].items) <= room:
+            turn.append(self._waiting.popleft())
+            room -= len(turn[-1].items)
+        return turn
+
+
+@asynccontextmanager
+async def _started(job: Job) -> AsyncIterator[trio.Process]:
+    """A worker's process, which gets neither passphrases nor the signals of the node's terminal.
+
+    Errors: OSError.
+    """
+    process = await trio.lowlevel.open_process(
+        job.command,
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        env={name: value for name, value in os.environ.items() if "PASSPHRASE" not in name},
+        start_new_session=True,
+    )
+    try:
+        yield process
+    finally:
+        process.kill()
+        with trio.CancelScope(shield=True):
+            await _pipes(process).aclose()
+            await process.wait()
+
+
+def _pipes(process: trio.Process) -> trio.abc.Stream:
+    return cast(trio.abc.Stream, process.stdio)
+
+
+async def _ask(process: trio.Process, question: object) -> Findings:
+    """Errors: EOFError, `trio.BrokenResourceError`, `msgspec.DecodeError`."""
+    pipes, answer = _pipes(process), b""
+    await pipes.send_all(framed(question))
+    while len(answer) < LENGTH.size or len(answer) < LENGTH.size + LENGTH.unpack_from(answer)[0]:
+        data = await pipes.receive_some()
+        if not data:
+            raise EOFError("its process has ended")
+        answer += data
+    return msgspec.msgpack.decode(answer[LENGTH.size :], type=Findings)
