@@ -92,6 +92,14 @@ class GasView(msgspec.Struct, frozen=True):
     rollups: int
 
 
+class PoolStatus(msgspec.Struct, frozen=True):
+    """The pool of private notes, whose log has so many `entries`. `not_carrying` says why this node
+    does not carry private payments; it is empty if it does."""
+
+    entries: Number
+    not_carrying: str
+
+
 class Status(msgspec.Struct, frozen=True):
     """The state of a node at one moment.
 
@@ -113,6 +121,9 @@ class Status(msgspec.Struct, frozen=True):
     signer_trouble         why the signer on another machine does not sign; empty if it does, or if
                            there is none
     wait_ms                how long a new order would wait for those before it
+    ends_ms                if the validators have named a successor of this network, the time until
+                           which this one runs at least; otherwise 0
+    pool                   private payments; null while the network has none
     """
 
     name: str
@@ -147,6 +158,8 @@ class Status(msgspec.Struct, frozen=True):
     asking: Annotated[bool, ALWAYS] = False
     signer_trouble: Annotated[str, ALWAYS] = ""
     wait_ms: Annotated[int, ALWAYS] = 0
+    ends_ms: Annotated[int, ALWAYS] = 0
+    pool: PoolStatus | None = None
 
 
 class Health(msgspec.Struct, frozen=True):

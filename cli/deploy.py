@@ -129,7 +129,7 @@ def check(
 
 def _wei(coins: str) -> int:
     """Errors: BadParameter."""
-    from outcry.node.founding.network_file import units
+    from outcry.node.amounts import units
     from outcry.primitives.codec import Malformed
 
     try:

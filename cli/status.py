@@ -17,7 +17,7 @@ from outcry.cli._output import print_json
 from outcry.cli._shares import ppm_percent
 
 if TYPE_CHECKING:
-    from outcry.answers.node import GasView, ProtocolView
+    from outcry.answers.node import GasView, PoolStatus, ProtocolView
     from outcry.client import Status, Viewer
 
 
@@ -81,6 +81,7 @@ def status(
             ),
             "vault": f"{checksum_address(genesis.vault)} on chain {genesis.exchange.chain_id}",
             "rollup": str(found.rollup),
+            **({} if found.pool is None else {"pool": _pool(found.pool)}),
             "memory": f"{found.rss_mb:.0f} MB",
         }
         for name, value in lines.items():
@@ -102,6 +103,14 @@ def _signing(found: "Status") -> str:
 def _stands(found: "Status") -> str:
     """That no new blocks come, if so."""
     return f", NO BLOCK for {found.stalled_s} s" if found.stalled_s else ""
+
+
+def _pool(pool: "PoolStatus") -> str:
+    """The pool of private notes, and whether the node carries payments to it."""
+    carries = (
+        f"carries no payments: {pool.not_carrying}" if pool.not_carrying else "carries payments"
+    )
+    return f"{pool.entries} entries; this node {carries}"
 
 
 def _gas(gas: "GasView") -> str:

@@ -19,6 +19,7 @@ from outcry.answers.node import (
     GasView,
     OwnView,
     PeerView,
+    PoolStatus,
     ProtocolView,
 )
 from outcry.answers.orders import EnvelopeStatus, OwnTradeView
@@ -78,6 +79,8 @@ class Status(msgspec.Struct, frozen=True):
     `stalled_s` says for how long; `signer_trouble` says why the signer of its key, if that is on
     another machine, does not sign. A validator that is `asking` signs nothing until the others have
     said what it signed before it was started. A new order would wait `wait_ms` to be executed.
+    `pool` is None while the network has no private payments. If it has a successor, it runs until
+    `ends_ms` at least.
     """
 
     name: str
@@ -112,6 +115,8 @@ class Status(msgspec.Struct, frozen=True):
     asking: bool = False
     signer_trouble: str = ""
     wait_ms: int = 0
+    pool: PoolStatus | None = None
+    ends_ms: int = 0
 
 
 class AccountView(msgspec.Struct, frozen=True):

@@ -35,6 +35,9 @@ secret = "signer.secret"    # the file that both have
 
 [oracle]                    # only to ask others than all exchanges; see `node.oracle.settings`
 source = ["coinbase", "kraken", "bitstamp"]
+
+[pool]                      # private payments; see `node.pool.settings`
+carry = true
 """
 
 import ipaddress
@@ -46,6 +49,7 @@ import msgspec
 from outcry.consensus import Timing
 from outcry.node.faults import ConfigInvalid
 from outcry.node.oracle.settings import OracleSection
+from outcry.node.pool.settings import PoolSection
 from outcry.primitives.mismatch import mismatch
 from outcry.primitives.text_files import TextUnreadable, parse_toml, read_text
 
@@ -233,6 +237,7 @@ class Config(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     storage: StorageSection = StorageSection()
     signer: SignerSection = SignerSection()
     oracle: OracleSection = OracleSection()
+    pool: PoolSection = PoolSection()
     directory: str = ""
 
     def path(self, name: str) -> Path:

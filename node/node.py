@@ -58,6 +58,7 @@ from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
 from outcry.node.orders.unsealing import Unsealing
+from outcry.node.pool.service import Pool
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.claims import claims_of
 from outcry.node.settlement.observer import Observer
@@ -162,6 +163,7 @@ class Node:
             height=lambda: max(self.ledger.height, self._stored),
             closed=self.closed,
         )
+        self.pool = Pool(self, keys, self.ledger.proofs, self.unsealing.groups)
         self.talk = Talk(genesis, index, self.exchange, network, self.feed, self.members)
         self.snapshots = Snapshots(folder, index, network, self.replica, self.network, key)
         self.ledger.before = self.snapshots.before
@@ -281,6 +283,7 @@ class Node:
     async def _start_execution(self, nursery: trio.Nursery, driver: Driver) -> None:
         """What needs the exchange as storage left it."""
         self.anchor, self.observer, self.purse = await open_bridge(self, self._keys)
+        await nursery.start(self.pool.run)
         self._recovered = True
         await self.talk.open()
         nursery.start_soon(self.ledger.run, driver.commits)
@@ -462,6 +465,7 @@ class Node:
             "gas": self.purse,
             "signer": self.signer,
             "oracle": self.prices,
+            **self.pool.parts(),
         }
         folder = self.config.path(self.config.node.data)
         found = [*vitals.of_node(self, parts, self._p2p.peers())]

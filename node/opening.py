@@ -25,6 +25,7 @@ from outcry.node.founding.genesis import agreement, load_genesis
 from outcry.node.keys import NodeKeys, take_unused_note
 from outcry.node.node import Node
 from outcry.node.orders.workers import open_workers
+from outcry.node.pool.service import check_kernel
 from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
@@ -59,9 +60,10 @@ async def open_node(
 
     The journal's `watch` says whether this validator has to wait before it signs. The node tells
     `rotation` of every epoch that begins.
-    Errors: `GenesisInvalid`, `KeysMismatch`, and those of storage and p2p.
+    Errors: `GenesisInvalid`, `KernelMissing`, `KeysMismatch`, and those of storage and p2p.
     """
     genesis = load_genesis(config.path(config.node.genesis))
+    await trio.to_thread.run_sync(check_kernel, genesis.exchange)
     data = config.path(config.node.data)
     data.mkdir(parents=True, exist_ok=True)
     network_id = genesis.network_id()

@@ -327,3 +327,26 @@ groups:
             and former validators to start their nodes. Otherwise no validator can send: look for
             rollup_not_sent in the logs, and check the endpoints in [evm] and the gas of the
             validators' EVM accounts.
+
+  - name: outcry-pool
+    rules:
+      - alert: OutcryProofsWrong
+        expr: delta(outcry_pool_wrong_proofs[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Blocks had wrong proofs of private payments"
+          description: >-
+            Each was refused, and cost its carrier a bond. Nodes check a proof before they carry
+            it, so somebody tries something, or proves with other keys. Wrong proofs count against
+            the pool's rate: if payments are refused with E130, tell the other operators.
+      - alert: OutcryPoolDrains
+        expr: outcry_pool_hidden_units / max_over_time(outcry_pool_hidden_units[1h]) < 0.9
+        labels:
+          severity: warning
+        annotations:
+          summary: "A tenth of the pool's {{ $labels.token }} has left within an hour"
+          description: >-
+            In a small pool one owner can do that. In a large one somebody may forge proofs, and
+            takes all that may leave each day. Compare the withdrawals in /v1/pool/entries with
+            the shieldings. If you doubt them, tell the other operators and the owners of notes.

@@ -1,5 +1,5 @@
-"""How much one client may ask of this node: requests, envelopes and chat messages per second, by
-address.
+"""How much one client may ask of this node: requests, envelopes, chat messages, proofs and entries
+of the pool per second, by address.
 
     allowance = Allowance(2_000, 5_000, 500)
     stand = allowance.spend_request(client)     # raises TooManyRequests
@@ -19,6 +19,8 @@ from typing import Final
 from outcry.node.faults import TooManyRequests
 
 CLIENTS_ITEMS_MAX: Final = 20_000  # further clients share one entry until windows end
+PROOFS_PER_SECOND_MAX: Final = 100  # that one client has checked and carried; more: E429
+ENTRIES_PER_SECOND_MAX: Final = 200_000  # of the pool's log that one client reads; more: E429
 WINDOW_S: Final = 1.0
 _KEYS_ITEMS_MAX: Final = 4_096  # addresses whose key is at hand; that of others is computed
 _V6_PREFIX_BITS: Final = 64  # what one IPv6 customer usually has
@@ -49,12 +51,16 @@ class AllowanceStatistics:
     refused_requests     requests above the rate limit, since start
     refused_envelopes    envelopes above the rate limit, since start
     refused_messages     chat messages above the rate limit, since start
+    refused_proofs       private payments above the rate limit, since start
+    refused_entries      entries of the pool's log above the rate limit, since start
     """
 
     clients: int
     refused_requests: int
     refused_envelopes: int
     refused_messages: int
+    refused_proofs: int
+    refused_entries: int
 
 
 class _Window:
@@ -117,6 +123,8 @@ class Allowance:
             "requests": requests_per_second,
             "envelopes": envelopes_per_second,
             "messages": messages_per_second,
+            "proofs": PROOFS_PER_SECOND_MAX,
+            "entries": ENTRIES_PER_SECOND_MAX,
         }
         self._refused = dict.fromkeys(self._most, 0)
 
@@ -142,6 +150,17 @@ class Allowance:
         Errors: `TooManyRequests`; then none of them was taken.
         """
         self._spend("messages", client, count)
+
+    def spend_proof(self, client: str) -> None:
+        """Count a proof that `client` wants carried. Errors: `TooManyRequests`."""
+        self._spend("proofs", client, 1)
+
+    def spend_entries(self, client: str, count: int) -> None:
+        """Count `count` entries of the pool's log that `client` reads.
+
+        Errors: `TooManyRequests`; then it gets none of them.
+        """
+        self._spend("entries", client, count)
 
     def _spend(self, what: str, client: str, count: int) -> None:
         window = self._windows.now(what, client)

@@ -37,8 +37,10 @@ from outcry.node.api.openapi import openapi_document
 from outcry.node.api.oracle import ORACLE_ROUTES
 from outcry.node.api.page import Start, installed_page
 from outcry.node.api.perpetuals import PERPETUAL_ROUTES
+from outcry.node.api.pool import POOL_ROUTES
 from outcry.node.api.posts import Posts
 from outcry.node.api.proxies import Proxies
+from outcry.node.api.resolutions import RESOLUTION_ROUTES
 from outcry.node.api.risk import RISK_ROUTES
 from outcry.node.api.rooms import ROOM_ROUTES
 from outcry.node.api.route import QUERY_THREADS_MAX, Call, Nothing, Route, Services
@@ -64,7 +66,10 @@ _DOOR: Final = Shown(
     frozenset({"answers", "by_status", "by_code", "guarded"}),
     {"by_status": "status", "by_code": "code"},
 )
-_ALLOWANCE: Final = Shown(frozenset({"refused_requests", "refused_envelopes", "refused_messages"}))
+_ALLOWANCE: Final = Shown(
+    frozenset({"refused_requests", "refused_envelopes", "refused_messages"})
+    | {"refused_proofs", "refused_entries"}
+)
 _STREAMS: Final = Shown(
     frozenset({"changes", "feeds_lost", "received", "ended"}), {"ended": "code"}
 )
@@ -92,9 +97,11 @@ ROUTES: Final[tuple[Route, ...]] = (
     *ORACLE_ROUTES,
     *MARGIN_ROUTES,
     *ENVELOPE_ROUTES,
+    *POOL_ROUTES,
     *BLOCK_ROUTES,
     *SETTLEMENT_ROUTES,
     *VALIDATOR_ROUTES,
+    *RESOLUTION_ROUTES,
     *NAME_ROUTES,
     *ROOM_ROUTES,
     *CHAT_ROUTES,

@@ -15,6 +15,7 @@ from outcry.node.config import Config
 from outcry.node.execution.feed import Feed
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import Files
+from outcry.node.pool.service import Pool
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.status import Settled
 from outcry.node.validators.directory import Validators
@@ -55,6 +56,9 @@ class NodeFace(Protocol):
 
     @property
     def validators(self) -> Validators: ...
+
+    @property
+    def pool(self) -> Pool: ...
 
     @property
     def settled(self) -> Settled:

@@ -6,6 +6,8 @@
     done = execution.execute(commit, wires, verdicts, openings)
     index.record_executed([done.record])
 
+A node takes `execute` in two steps, `arrange` and `complete`, and has proofs checked in between.
+
 Whoever calls this brings the envelopes, and the openings of sealed ones; `missing` tells which
 envelopes to fetch first.
 """
@@ -54,6 +56,7 @@ Verdicts = tuple[Admitted | Refused, ...]
 Openings = Mapping[bytes, Opening]
 """The opening of each envelope that was sealed in a batch, by name."""
 NOTHING_SEALED: Openings = {}
+NO_PROOFS: Mapping[bytes, bool] = {}
 
 
 def _nothing(_block: Block) -> None:
@@ -62,6 +65,16 @@ def _nothing(_block: Block) -> None:
 
 def _unheard(_result: BlockResult) -> None:
     """Likewise."""
+
+
+@dataclass(frozen=True, slots=True)
+class Arranged:
+    """The next block, with the envelopes of its batch in their final order, and opened."""
+
+    block: Block
+    wires: tuple[bytes, ...]
+    transactions: Verdicts
+    openings: Openings
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,7 +181,7 @@ class Execution:
         verdicts = tuple(judge(item, self._domain) for item in batch.envelopes)
         proofs, sealed = batch.proofs_by_name(self._network), sealed_in(verdicts, self._due)
         openings = verified_openings(proofs, sealed, block.epoch, self.groups)
-        return self._apply(block, opened(verdicts, openings), epoch, openings)
+        return self._apply(block, opened(verdicts, openings), epoch, openings, NO_PROOFS)
 
     def execute(
         self,
@@ -179,8 +192,18 @@ class Execution:
     ) -> ExecutedBlock:
         """Execute the next block with the envelopes of `commit.batch`, verdicts on them, and the
         openings of sealed ones."""
+        return self.complete(self.arrange(commit, wires, verdicts, openings), NO_PROOFS)
+
+    def arrange(
+        self,
+        commit: Finalized,
+        wires: Sequence[bytes],
+        verdicts: Sequence[Admitted | Refused],
+        openings: Openings,
+    ) -> Arranged:
+        """What `execute` would execute; the exchange stays as it is."""
         block = commit.block
-        epoch = self.begin(block)
+        self.begin(block)
         # All that can be opened must be: to take one for void would fork the chain.
         sealed = sealed_in(verdicts, self._due).items()
         openings = {name: openings[name] for name, *_ in self.groups.openable(sealed, block.epoch)}
@@ -189,15 +212,21 @@ class Execution:
         places = {verdict.id: place for place, verdict in enumerate(verdicts)}
         order = [places[name] for name in names]
         transactions = opened([verdicts[place] for place in order], openings)
-        result = self._apply(block, transactions, epoch, openings)
+        return Arranged(block, tuple(wires[place] for place in order), transactions, openings)
+
+    def complete(self, arranged: Arranged, proofs: Mapping[bytes, bool]) -> ExecutedBlock:
+        """Execute the block, with verdicts on its `proofs`; the exchange reaches those it lacks."""
+        block, transactions, openings = arranged.block, arranged.transactions, arranged.openings
+        epoch = self.begin(block)
+        result = self._apply(block, transactions, epoch, openings, proofs)
         seeds = [seed.context for seed in self._due if seed.context in openings]
         batch = Batch(
             block.height,
             block.cid,
             self._previous,
             result.root,
-            tuple(wires[place] for place in order),
-            tuple(openings[name].proof if name in openings else b"" for name in names),
+            arranged.wires,
+            tuple(openings[item.id].proof if item.id in openings else b"" for item in transactions),
             tuple((name, openings[name].proof) for name in seeds),
         )
         staking = self.exchange.genesis.staking
@@ -238,7 +267,12 @@ class Execution:
         return () if self.participation is None else self.participation.due
 
     def _apply(
-        self, block: Block, verdicts: Verdicts, epoch: EpochInput | None, openings: Openings
+        self,
+        block: Block,
+        verdicts: Verdicts,
+        epoch: EpochInput | None,
+        openings: Openings,
+        proofs: Mapping[bytes, bool],
     ) -> BlockResult:
         observations, prices = [], []
         for link in block.links:
@@ -247,7 +281,7 @@ class Execution:
                 observations.append((link.author, observation))
             if link.answer and (reported := decode_prices(link.answer)):
                 prices.append(Reported(link.author, link.time_ms, reported))
-        said = tuple(observations), epoch, self.upgrades.version, tuple(prices)
+        said = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
         result = self.exchange.apply(BlockInput(block.height, block.time_ms, verdicts, *said))
         if self.participation is not None:
             for link in block.links:

@@ -1,7 +1,8 @@
 """Executes what was agreed: committed blocks in order, through the exchange, into storage.
 
 A block's envelopes are taken from the mempool, or fetched from whoever executed them before; those
-that are sealed are opened meanwhile, while earlier blocks are still executed.
+that are sealed are opened meanwhile, while earlier blocks are still executed. The proofs of
+private payments in them are checked away from the event loop.
 After execution the block, its batch and all that it did are recorded in one transaction, together
 with others if several are there; then subscribers hear of it and the replica gets the state root to
 sign. What a block does is in
@@ -34,6 +35,7 @@ from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of
 from outcry.node.orders.groups import Groups
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.unsealing import Unsealing
+from outcry.node.pool.proofs import Proofs
 from outcry.primitives.eip712 import Domain
 from outcry.storage import ChainRecord, Index, RollupRow
 
@@ -116,6 +118,7 @@ class Ledger:
         self._thread = trio.CapacityLimiter(1)
         self._fetched = 0
         self._fee_totals = fee_totals(self.exchange)  # after the newest block that had events
+        self.proofs = Proofs()
         self.driver: Driver | None = None
         self.fetch: FetchBatch | None = None
         self.before: Before = _nothing
@@ -204,7 +207,9 @@ class Ledger:
         self.before(block, lambda: self._execution.state)
         self._execution.begin(block)
         openings = await self._unsealing.openings(block.height, self.groups)
-        done = self._execution.execute(commit, wires, verdicts, openings)
+        arranged = self._execution.arrange(commit, wires, verdicts, openings)
+        proofs = await self.proofs.of_block(self.exchange, arranged.transactions, block.time_ms)
+        done = self._execution.complete(arranged, proofs)
         return _Told(commit, done, self._fee_shares(done.result.events))
 
     def _fee_shares(self, events: tuple[Event, ...]) -> tuple[FeeShare, ...]:

@@ -32,10 +32,11 @@ from outcry.exchange.types.genesis import (
     least_lot_units,
 )
 from outcry.exchange.types.network import Name, ValidatorGenesis
+from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
 from outcry.node.founding.founders import Founder, Founding, found
 from outcry.primitives import document
-from outcry.primitives.codec import AMOUNT_MAX, Malformed, Record
+from outcry.primitives.codec import Malformed, Record
 from outcry.primitives.mismatch import mismatch
 from outcry.primitives.text_files import TextUnreadable, parse_json, parse_toml, read_text
 from outcry.settlement import Deployer, Gift, Order, TokenDeployment, TokenPlan
@@ -45,9 +46,6 @@ DAY_S = 86_400
 TEST, COIN = "test", "coin"  # what may stand where a token's address would
 TEST_DECIMALS = 18
 
-Amount = Annotated[
-    str | int, msgspec.Meta(description='an amount of whole tokens, such as "0.01" or 5')
-]
 Address = Annotated[
     str,
     msgspec.Meta(
@@ -195,18 +193,6 @@ def load_network_file(path: Path) -> NetworkPlan:
     except (TextUnreadable, Malformed) as error:
         what = str(error)
     raise GenesisInvalid(f"{path}: {what}; docs/own-network.md shows such a file")
-
-
-def units(amount: Amount, decimals: int) -> int:
-    """Exchange units for whole tokens. Errors: `Malformed`."""
-    try:
-        value = Decimal(amount).scaleb(decimals)
-        if value == int(value) and 0 <= value <= AMOUNT_MAX:
-            return int(value)
-    except (InvalidOperation, OverflowError, ValueError):
-        pass
-    advice = "; write a point, and no comma" if "," in str(amount) else ""
-    raise Malformed(f"{amount!r} is not an amount with at most {decimals} decimals{advice}")
 
 
 def _read(path: Path) -> str:

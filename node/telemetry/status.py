@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import psutil
 
 from outcry.answers.node import CheckpointView, EvmView, PeerView, ProtocolView, Status
+from outcry.exchange.staking.resolutions import Resolutions
 from outcry.p2p import PeerStatus
 
 if TYPE_CHECKING:
@@ -37,6 +38,7 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
     members = len(node.members)
     observed = None if node.observer is None else node.observer.statistics()
     consumed = node.exchange.inbox.next_index
+    resolutions = node.exchange.floor.get(Resolutions)
     return Status(
         name=node.name,
         role=node.role,
@@ -76,11 +78,13 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
         mempool=node.mempool.statistics().waiting,
         protocol=_protocol_of(node, replica.epoch),
         own=node.own(),
+        pool=node.pool.status(),
         gas=None if node.purse is None else node.purse.seen,
         clock_ahead_ms=replica.clock_ahead_ms,
         stalled_s=node.stalled_s,
         asking=node.replica.is_asking,
         wait_ms=node.intake.statistics().wait_ms,
+        ends_ms=0 if resolutions is None else resolutions.ends_ms,
     )
 
 

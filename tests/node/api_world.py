@@ -49,6 +49,7 @@ from outcry.node.keys import NodeKeys, create_keys
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
+from outcry.node.pool.service import Pool
 from outcry.node.telemetry.metrics import Metric, from_statistics
 from outcry.node.telemetry.status import Settled
 from outcry.node.validators.directory import Validators
@@ -93,10 +94,15 @@ class LocalNode:
     """What the API sees of a node (`node.api.face.NodeFace`), without peers and chain."""
 
     def __init__(
-        self, genesis: NetworkGenesis, keys: Sequence[NodeKeys], index: Index, api: ApiSection
+        self,
+        genesis: NetworkGenesis,
+        keys: Sequence[NodeKeys],
+        index: Index,
+        api: ApiSection,
+        **sections: Any,
     ) -> None:
         self.config = Config(
-            NodeSection("solo", data="."), EvmSection(["http://127.0.0.1:1"]), api=api
+            NodeSection("solo", data="."), EvmSection(["http://127.0.0.1:1"]), api=api, **sections
         )
         self._keys = keys
         self.genesis = genesis
@@ -139,6 +145,7 @@ class LocalNode:
             closed=self.closed,
         )
         self.intake._gate._now_ms = lambda: 0  # tests make blocks when they like
+        self.pool = Pool(self, keys[0], self.ledger.proofs, self.ledger.groups)
         rooms = [market.symbol for market in genesis.exchange.markets]
         self.speakers = Speakers(index, self.exchange, rooms)
         self.chat = ChatService(index, self.network, self.speakers)
@@ -238,6 +245,7 @@ class LocalNode:
             rollup=0,
             mempool=self.mempool.statistics().waiting,
             stalled_s=self.stalled_s,
+            pool=self.pool.status(),
         )
 
     async def metrics(self) -> list[Metric]:
@@ -316,7 +324,9 @@ class World:
         return self._keys[member.consensus]
 
     async def run(self) -> None:
-        await self.node.ledger.run(self._received)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(self.node.pool.run)
+            await self.node.ledger.run(self._received)
 
     def deposit(self, trader: Trader, token: int, units: int) -> None:
         """To be credited by the next block; none may be under way."""

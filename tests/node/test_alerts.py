@@ -92,6 +92,8 @@ CASES: dict[str, tuple[Values, Values]] = {
         {"rollups_pending": "1+0", "anchor_committed": "5+0"},
         {"rollups_pending": "1+0", "anchor_committed": "5+1"},
     ),
+    "OutcryProofsWrong": ({"pool_wrong_proofs": "0+1"}, {"pool_wrong_proofs": "7+0"}),
+    "OutcryPoolDrains": ({"pool_hidden_units": "10000-5"}, {"pool_hidden_units": "10000-3"}),
 }
 
 

@@ -93,6 +93,7 @@ def examples(api):
         "/v1/validators": "/v1/validators",
         "/v1/validators/{who}": "/v1/validators/solo",
         "/v1/validators/{who}/score": "/v1/validators/solo/score?epoch=1",
+        "/v1/pool": "/v1/pool",
         "/v1/sealing": "/v1/sealing",
         "/v1/directory": "/v1/directory",
         "/v1/vault": "/v1/vault",
@@ -112,8 +113,9 @@ def examples(api):
     }
 
 
-READ = [route for route in ROUTES if route.method == "GET" and route.path not in PATHS]
-"""But those that need version 3, which `test_api_perpetuals` asks."""
+ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys"}
+"""They need version 3 or a pool: `test_api_perpetuals` and `pool/test_routes` ask them."""
+READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
 
 @pytest.mark.parametrize("route", READ, ids=[route.path for route in READ])

@@ -24,6 +24,9 @@ from outcry.node.oracle.reporting import PriceStatistics
 from outcry.node.orders.intake import IntakeStatistics
 from outcry.node.orders.mempool import MempoolStatistics
 from outcry.node.orders.unsealing import UnsealingStatistics
+from outcry.node.pool.carrier import CarrierStatistics
+from outcry.node.pool.proofs import ProofStatistics
+from outcry.node.pool.service import PoolStatistics
 from outcry.node.settlement.anchor import AnchorStatistics
 from outcry.node.settlement.observer import ObserverStatistics
 from outcry.node.settlement.purse import PurseStatistics
@@ -67,6 +70,9 @@ PARTS = {
     "gas": (PurseStatistics,),
     "signer": (RemoteStatistics,),
     "oracle": (PriceStatistics,),
+    "pool": (PoolStatistics,),
+    "proofs": (ProofStatistics,),
+    "carrier": (CarrierStatistics,),
     "index": (IndexStatistics, BlockstoreStatistics, PinStatistics),
     "pruning": (PruningStatistics,),
     "mirror": (MirrorStatistics,),

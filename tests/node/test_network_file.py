@@ -5,8 +5,9 @@ import re
 import msgspec
 import pytest
 
+from outcry.node.amounts import units
 from outcry.node.faults import GenesisInvalid
-from outcry.node.founding.network_file import FILE_BYTES_MAX, load_network_file, units
+from outcry.node.founding.network_file import FILE_BYTES_MAX, load_network_file
 from outcry.node.keys import create_keys
 from outcry.primitives import document
 from outcry.primitives.codec import Malformed

@@ -4,7 +4,11 @@ from outcry.client._http import BUSY_S
 from outcry.client.book import CHECKSUM_LEVELS
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SIZE_LOTS_MAX
 from outcry.exchange.views import MERGED_LEVELS_MAX
-from outcry.node.api.allowance import _V6_PREFIX_BITS
+from outcry.node.api.allowance import (
+    _V6_PREFIX_BITS,
+    ENTRIES_PER_SECOND_MAX,
+    PROOFS_PER_SECOND_MAX,
+)
 from outcry.node.api.channels.blocks import SNAPSHOT_BLOCKS
 from outcry.node.api.channels.book import GROUPED_INTERVAL_S, STREAM_LEVELS
 from outcry.node.api.channels.candles import SNAPSHOT_CANDLES
@@ -16,6 +20,7 @@ from outcry.node.api.chat import POSTS_ITEMS_MAX
 from outcry.node.api.envelopes import ENVELOPES_ITEMS_MAX
 from outcry.node.api.markets import BOOK_LEVELS, BOOK_LEVELS_MAX, ROWS_MAX
 from outcry.node.api.perpetuals import ROWS
+from outcry.node.api.pool import PAGE_ITEMS_MAX
 from outcry.node.api.recent import KEPT_S_MIN
 from outcry.node.api.server import MESSAGE_BYTES_MAX
 from outcry.node.api.stream import (
@@ -28,6 +33,7 @@ from outcry.node.api.stream import (
 from outcry.node.api.topics import ID_CHARS_MAX, SUBMIT_ITEMS_MAX
 from outcry.node.config import ApiSection
 from outcry.node.orders.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
+from outcry.node.pool.carrier import HEIGHTS_LEFT_MIN
 
 DEFAULTS = ApiSection(listen="127.0.0.1:1")
 _OFTEN = {1.0: "once a second"}
@@ -65,6 +71,10 @@ FIGURES = [
     f"up to {ENVELOPES_ITEMS_MAX} in one request |",
     f"| chat messages a second | {DEFAULTS.messages_per_second}; "
     f"up to {POSTS_ITEMS_MAX} in one request |",
+    f"Up to {PAGE_ITEMS_MAX:,} entries of the log",
+    f"valid for fewer than {HEIGHTS_LEFT_MIN} more heights",
+    f"| private payments a second | {PROOFS_PER_SECOND_MAX} |",
+    f"| entries of the pool's log a second | {ENTRIES_PER_SECOND_MAX:,} |",
     f"| messages a second on one WebSocket | {MESSAGES_PER_SECOND_MAX} |",
     f"| subscriptions on one WebSocket | {SUBSCRIPTIONS_MAX} |",
     f"| WebSockets | {STREAMS_MAX // 2}, if no other client has any |",

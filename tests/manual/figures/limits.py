@@ -2,11 +2,13 @@
 
 from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 
-from outcry.node.api import connection, door, recent, sending, server, stream
+from outcry.exchange.notes.limits import PER_SECOND_MAX
+from outcry.node.api import allowance, connection, door, recent, sending, server, stream
 from outcry.node.api.channels import watched
 from outcry.node.chat.service import CHECK_PAUSES
 from outcry.node.config import P2pSection
 from outcry.node.orders.intake import GOSSIP_THREADS_MAX
+from outcry.node.pool import account, carrier, proofs
 from outcry.node.sync.requests import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
 from outcry.node.telemetry.memory import LOOK_S_MAX
 from outcry.p2p import _budget, _conduct, _door, _gossip, _guard, _host, _ping
@@ -90,4 +92,9 @@ FIGURES = [
     f"| {watched.LOOK_INTERVAL_S:g} s, or {watched.PAUSE_TIMES_MIN} times as long as it took "
     f"| {_PARTS[watched.PAUSE_TIMES_MIN + 1]} for each;",
     f"returns to the system within {_SPANS[int(2 * LOOK_S_MAX)]}",
+    f"| proofs of one client in a second | {allowance.PROOFS_PER_SECOND_MAX} |",
+    f"that wait for their check | {carrier.UNCHECKED_ITEMS_MAX} |",
+    f"a block waits for no more | {proofs.OFFERED_AT_ONCE_MAX} |",
+    f"that are not executed yet | {account.UNDER_WAY_ITEMS_MAX} |",
+    f"of a second, right or wrong | {PER_SECOND_MAX} |",
 ]

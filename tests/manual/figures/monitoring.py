@@ -86,5 +86,13 @@ FIGURES = [
         "OutcryRollupsNotCommitted",
         "rollup blocks wait, and the vault received none for 1 h",
     ),
+    row(
+        "OutcryProofsWrong", "a block had a wrong proof of a private payment in the last 10 minutes"
+    ),
+    row(
+        "OutcryPoolDrains",
+        "the pool of private notes holds less than {:.0%} of the most that it had of a token in "
+        "the last hour",
+    ),
 ]
 assert {found.split("`")[1] for found in FIGURES if found.startswith("| `")} == RULES.keys()

@@ -17,6 +17,7 @@ from outcry.node.directory import ADDRESSES_MAX, KEY_CHARS_MIN
 from outcry.node.oracle.choice import REPORT_IDLE_MS_MAX
 from outcry.node.oracle.settings import LAG_MS_MAX, NOISE_PPM_MAX, SOURCES_MAX
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX
+from outcry.node.pool.settings import WORKERS_MAX
 
 
 def range_of(section: type[msgspec.Struct], name: str) -> tuple[int, int]:
@@ -34,7 +35,8 @@ FIGURES = [
     f"a file of more than {CONFIG_BYTES_MAX // 1_024} KiB",
     f'`outcry init` writes `"{P2P_DEFAULT}"`',
     f'`outcry init` writes `"{API_DEFAULT}"`',
-    f"Processes, up to {API_WORKERS_MAX}, that",
+    f"Processes, up to {API_WORKERS_MAX}, that check the signatures",
+    f"Processes, up to {WORKERS_MAX}, that check proofs",
     f"Connections, up to {STRANGERS_MAX}, of peers",
     f"Up to {EVM_ENDPOINTS_MAX} JSON-RPC endpoints",
     f"Blocks that have to follow, up to {range_of(EvmSection, 'confirmations')[1]:,},",

@@ -1,0 +1,86 @@
+"""Why a node does not carry a spend that the exchange itself would take.
+
+RequestFault
+  NotCarrying       E160  this node carries no spends at present
+  CarrierBusy       E161  it has no room for one more
+  CarrierFeeTooLow  E162  the spend offers less than this node asks
+  SpendEndsTooSoon  E163  it might expire on its way
+  SpendUnderWay     E164  another spend of the same notes is on its way
+  ProofRefused      E165  its proof does not hold
+"""
+
+from outcry.node.faults import RequestFault
+
+
+class NotCarrying(RequestFault):
+    """This node carries no private payments at present."""
+
+    code = "E160"
+    status = 503
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(f"this node carries no private payments: {reason}; use another node")
+
+
+class CarrierBusy(RequestFault):
+    """This node cannot send another private payment now."""
+
+    code = "E161"
+    status = 503
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(
+            f"this node cannot send the payment now: {reason}; send it again soon, or prove it for "
+            "another node"
+        )
+
+
+class CarrierFeeTooLow(RequestFault):
+    """The spend offers a lower fee than this node asks for carrying it."""
+
+    code = "E162"
+    status = 409
+
+    def __init__(self, offered: int, asked: int) -> None:
+        super().__init__(
+            f"the spend offers a fee of {offered} units, and this node asks for {asked}; prove it "
+            "again with the fee that /v1/pool names"
+        )
+
+
+class SpendEndsTooSoon(RequestFault):
+    """The spend is valid for fewer than 20 more heights."""
+
+    code = "E163"
+    status = 409
+
+    def __init__(self, last_valid: int, needed: int) -> None:
+        super().__init__(
+            f"the spend is valid up to height {last_valid}, and this node needs {needed} to bring "
+            "it in time; prove it again with a later last valid height"
+        )
+
+
+class SpendUnderWay(RequestFault):
+    """This node has sent another spend of the same notes."""
+
+    code = "E164"
+    status = 409
+
+    def __init__(self) -> None:
+        super().__init__(
+            "another spend of one of these notes is on its way; wait until that one is executed or "
+            "has expired"
+        )
+
+
+class ProofRefused(RequestFault):
+    """The proof of a spend does not hold for this node as its carrier."""
+
+    code = "E165"
+
+    def __init__(self, carrier: bytes) -> None:
+        super().__init__(
+            f"the proof does not hold if 0x{carrier.hex()} carries it; prove the spend with this "
+            "network's keys, for the carrier that /v1/pool names"
+        )

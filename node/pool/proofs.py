@@ -1,0 +1,88 @@
+"""Verdicts on proofs, reached away from the event loop.
+
+    nursery.start_soon(proofs.run, 2)
+    verdicts = await proofs.of_block(exchange, transactions, time_ms)
+
+Workers (`node.crew`) start with the first proof, so a node that sees none has none. What they do
+not answer is checked in a thread by the same function: no verdict depends on who has reached it.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+import trio
+
+from outcry.exchange import Admitted, Exchange, Refused
+from outcry.node.crew import Crew, Job
+from outcry.privacy import checks
+
+TURN_ITEMS_MAX: Final = 8  # proofs for one worker at a time; more are shared with others, or wait
+OFFERED_AT_ONCE_MAX: Final = 4  # proofs of clients that a block may have to wait for; more wait
+PROOFS: Final = Job(checks.__name__, "proofs", TURN_ITEMS_MAX)
+
+
+@dataclass(frozen=True)
+class ProofStatistics:
+    """Proofs of private payments, in blocks and from clients.
+
+    checked      proofs that were checked, since start
+    delegated    proofs that worker processes have checked, since start
+    workers      processes that check proofs for this node at present
+    """
+
+    checked: int
+    delegated: int
+    workers: int
+
+
+class Proofs:
+    """The checks of one node. Without `run` it has only threads."""
+
+    def __init__(self) -> None:
+        self._crew = Crew(PROOFS)
+        self._needed = trio.Event()
+        self._offered = trio.Semaphore(OFFERED_AT_ONCE_MAX)
+        self._checked = 0
+        self._delegated = 0
+
+    async def run(self, workers: int) -> None:
+        """Keep so many workers from the first proof on, until cancelled."""
+        await self._needed.wait()
+        async with trio.open_nursery() as nursery:
+            for _ in range(workers):
+                nursery.start_soon(self._crew.keep_one, checks.SETUP)
+
+    async def of_block(
+        self, exchange: Exchange, transactions: Sequence[Admitted | Refused], time_ms: int
+    ) -> dict[bytes, bool]:
+        """The verdicts that the exchange will ask for in its next block, by name."""
+        notes = exchange.notes
+        if notes is None or notes.terms is None:
+            return {}
+        key, claims = notes.terms.keys.transaction, notes.claims(transactions, time_ms)
+        if not claims:
+            return {}
+        questions = {
+            claim.name: checks.question_of(key, claim.proof, claim.inputs) for claim in claims
+        }
+        return dict(zip(questions, await self._verdicts([*questions.values()]), strict=True))
+
+    async def is_right(self, key: bytes, proof: bytes, inputs: Sequence[int]) -> bool:
+        """The verdict on a proof that a client offers."""
+        async with self._offered:
+            (verdict,) = await self._verdicts([checks.question_of(key, proof, inputs)])
+        return verdict
+
+    async def _verdicts(self, questions: list[bytes]) -> list[bool]:
+        self._needed.set()
+        verdicts = []
+        for question, finding in zip(questions, await self._crew.ask(questions), strict=True):
+            answer = finding or await trio.to_thread.run_sync(checks.answer, question)
+            verdicts.append(answer == checks.RIGHT)
+            self._checked += 1
+            self._delegated += finding is not None
+        return verdicts
+
+    def statistics(self) -> ProofStatistics:
+        return ProofStatistics(self._checked, self._delegated, self._crew.running)

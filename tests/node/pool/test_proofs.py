@@ -1,0 +1,87 @@
+"""Whoever checks the proofs of a block, the node comes to the same state."""
+
+import threading
+
+import psutil
+import pytest
+import trio
+from msgspec.structs import replace
+
+from outcry.exchange.types.faults import ProofWrong
+from outcry.node import crew
+from outcry.node.execution.executor import Execution
+from outcry.node.execution.state import State
+from outcry.node.pool.proofs import PROOFS, TURN_ITEMS_MAX
+from outcry.primitives import groth16
+from outcry.primitives.worker import framed
+from tests.exchange.pool_world import WRONG
+from tests.node.pool_world import ASKED, BOND, FEE, open_pool_world
+from tests.node.test_driver import until
+
+
+def workers():
+    children = psutil.Process().children()
+    alive = [item for item in children if item.status() != psutil.STATUS_ZOMBIE]
+    return [item for item in alive if PROOFS.module in item.cmdline()]
+
+
+async def bring_right_and_wrong(world, pairs=1):
+    """Alice carries them by turns; she earns for the one and pays for the other."""
+    before, spends = world.free(world.alice), []
+    for _ in range(pairs):
+        spends += [world.spend(by=world.alice), replace(world.spend(), proof=WRONG)]
+    status = await world.node.envelope(await world.do(world.alice, *spends))
+    assert status.rejections == [(place, ProofWrong.code) for place in range(1, 2 * pairs, 2)]
+    assert world.free(world.alice) == before + pairs * (ASKED - FEE - BOND)
+
+
+def replayed_root(node):
+    """That of a node which executes the stored blocks again, without any verdict."""
+    execution = Execution(State.first(node.genesis), node.genesis.domain())
+    execution.replay(node.index)
+    return execution.exchange.root
+
+
+async def test_no_proof_is_checked_in_the_event_loop(tmp_path, monkeypatch):
+    threads, verify = [], groth16.verify
+
+    def noted(*arguments):
+        threads.append(threading.current_thread())
+        return verify(*arguments)
+
+    monkeypatch.setattr(groth16, "verify", noted)
+    async with open_pool_world(tmp_path) as world:
+        await bring_right_and_wrong(world)
+        await world.carry(world.spend())
+        await world.block()
+    assert len(threads) == 4
+    assert threading.current_thread() not in threads
+
+
+async def test_workers_start_with_the_first_proof_and_no_accident_changes_a_verdict(
+    tmp_path, monkeypatch
+):
+    monkeypatch.setattr(crew, "RESTART_PAUSE_S", 0)
+    async with open_pool_world(tmp_path, workers=1) as world:
+        numbers = world.node.ledger.proofs.statistics
+        assert workers() == []
+        await bring_right_and_wrong(world)
+        for accident in (psutil.Process.kill, psutil.Process.suspend):
+            await until(lambda: numbers().workers)
+            delegated = numbers().delegated
+            await bring_right_and_wrong(world, TURN_ITEMS_MAX // 2 + 1)
+            assert numbers().delegated == delegated + TURN_ITEMS_MAX + 2
+            (worker,) = workers()
+            accident(worker)
+            await bring_right_and_wrong(world)
+            await until(lambda gone=worker: not gone.is_running())
+        assert replayed_root(world.node) == world.node.exchange.root
+    assert workers() == []
+
+
+@pytest.mark.parametrize("last_words", [b"", framed("outcry/checks/0")])
+async def test_a_worker_ends_quietly_if_its_node_is_gone_or_of_another_release(last_words):
+    done = await trio.run_process(
+        PROOFS.command, stdin=last_words, capture_stdout=True, capture_stderr=True
+    )
+    assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")
