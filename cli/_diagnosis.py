@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from outcry.cli._findings import Finding, fail, warn
+from outcry.cli._output import instant
 
 if TYPE_CHECKING:
     from outcry import answers, client
@@ -42,6 +43,9 @@ def diagnose(told: "Status") -> Iterator[Finding]:
     if told.evm.stopped:
         what = "the vault has stopped for good: later trades do not count"
         yield fail("vault", what, "outcry exit")
+    if told.ends_ms:
+        what = f"the network has a successor, and may end after {instant(told.ends_ms)}"
+        yield warn("successor", what, "outcry move")
     if told.signer_trouble:  # then it accepts no orders either, and is not ready
         what, _, advice = told.signer_trouble.partition("; ")
         advice = advice or "check on its machine that it runs: outcry signer run"

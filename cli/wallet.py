@@ -167,6 +167,8 @@ def deposit(
     async def work() -> dict[str, Any]:
         async with open_trader(node, opened, evm, account=account) as trader:
             units = await owned_amount(trader, token, amount)
+            if ends_ms := (await trader.status()).ends_ms:
+                say(f"this network has a successor, and may end after {instant(ends_ms)}")
             with progress(f"depositing {units} {token.upper()}"):
                 mined = await trader.deposit(token, units, another=another, until_credited=wait)
             told: dict[str, Any] = {"tx": "0x" + mined.tx.hex(), "block": mined.block}

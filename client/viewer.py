@@ -37,11 +37,13 @@ from outcry.answers.orders import (
     WaitingOrders,
     WaitingOrderView,
 )
+from outcry.answers.resolutions import ResolutionsView
 from outcry.answers.settlement import Claims, ClaimView
 from outcry.answers.validators import Contradictions, ContradictionView, ScoreView, ValidatorView
 from outcry.client import amounts
 from outcry.client._futures import Futures
 from outcry.client._listening import Listener
+from outcry.client._pool import Pool
 from outcry.client.amounts import Amount, Grid
 from outcry.client.faults import NodeUnreachable, Unanswered
 from outcry.client.genesis import find_token, verified_genesis
@@ -84,7 +86,7 @@ ROWS_DEFAULT = 100
 DEPTH_DEFAULT = 100
 
 
-class Viewer(Listener, Futures):
+class Viewer(Listener, Futures, Pool):
     """One network, read through its nodes, without a wallet. Made by `connect`.
 
     A call raises `NodeUnreachable`, `NodeMisbehaved` or `RefusedByNode` if no node gives an answer.
@@ -186,6 +188,18 @@ class Viewer(Listener, Futures):
         from outcry.client._proofs import founders
 
         return founders(self.genesis) if self._seals is None else await self._seals.validators()
+
+    async def proven_counter(self, tag: str) -> list[Any] | None:
+        """What the validators have signed under a tag in the counters of a recent state root; None
+        if there is no such item. Errors: ValueError if the node does not prove it.
+        """
+        from outcry.client._proofs import proven_counter
+
+        return await proven_counter(self._nodes, self.genesis, self.validators_proven, tag)
+
+    async def resolutions(self) -> ResolutionsView:
+        """What operators vote on, and the successor of this network as the node tells it."""
+        return await self._nodes.get("/v1/resolutions", ResolutionsView)
 
     async def markets(self) -> list[MarketView]:
         """All spot markets that take orders. Call it before you trade in one that was opened after

@@ -34,7 +34,7 @@ from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.node.oracle.steering import FILE_NAME, read_steering
 from outcry.primitives.durable import replace_file
-from outcry.settlement import Deployer, Deployment, TokenPlan, dev_key
+from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 
 ROOT = Path(__file__).parents[2]
 CHAIN_ID = 31_337
@@ -154,35 +154,57 @@ def running_network(
     """A chain with a vault, and a validator that serves; `configured` adds to its TOML, `adjust`
     changes all of it, and `prepare` gets the file before the node starts. It begins with this
     `version` of the protocol."""
-    with running_chain(folder) as evm:
-        keys = create_keys()
-        validator = keys.public("alice", 100)
-        with Deployer(evm, dev_key(0)) as deployer:
-            deployment = deployer.deploy([(validator.anchor, validator.power)], PLANS)
-            deployer.send_gas([validator.evm], GAS_WEI)
-        contracts = [TokenContract(item.address_bytes, item.scale) for item in deployment.tokens]
-        genesis = NetworkGenesis(
-            name="test",
-            time_ms=time.time_ns() // 1_000_000,
-            exchange=msgspec.structs.replace(EXCHANGE, staking=STAKING),
-            validators=[validator],
-            vault=deployment.vault_bytes,
-            vault_block=deployment.block,
-            contracts=contracts,
-            epoch_ms=epoch_ms,
-            version=version,
-        )
-        save_genesis(folder / "genesis.json", genesis)
-        save_keys(folder / "keys.json", keys, "secret", scrypt_n=1 << 4)
-        port = _free_port()
-        config = folder / "node.toml"
-        config.write_text(adjust(CONFIG.format(port=port, evm=evm) + configured))
-        if prepare is not None:
-            prepare(config)
-        with _process(["-m", "outcry.node", str(config)], folder / "node.log") as process:
-            url = f"http://127.0.0.1:{port}"
-            _wait_ready(url, process, folder / "node.log")
-            yield SingleNode(url, config, Bank(evm, deployment, genesis))
+    with (
+        running_chain(folder) as evm,
+        running_validator(folder, evm, epoch_ms, configured, adjust, prepare, version) as network,
+    ):
+        yield network
+
+
+@contextmanager
+def running_validator(
+    folder: Path,
+    evm: str,
+    epoch_ms: int = 60_000,
+    configured: str = "",
+    adjust: Callable[[str], str] = str,
+    prepare: Callable[[Path], None] | None = None,
+    version: int = 1,
+    *,
+    tokens: Sequence[TokenPlan | TokenDeployment] = PLANS,
+    vault: int = 2,
+    **rules: object,
+) -> Iterator[SingleNode]:
+    """Likewise on a chain that runs, with a vault for these tokens, and other `rules` than those of
+    `EXCHANGE`."""
+    keys = create_keys()
+    validator = keys.public("alice", 100)
+    with Deployer(evm, dev_key(0)) as deployer:
+        deployment = deployer.deploy([(validator.anchor, validator.power)], tokens, version=vault)
+        deployer.send_gas([validator.evm], GAS_WEI)
+    contracts = [TokenContract(item.address_bytes, item.scale) for item in deployment.tokens]
+    genesis = NetworkGenesis(
+        name="test",
+        time_ms=time.time_ns() // 1_000_000,
+        exchange=msgspec.structs.replace(EXCHANGE, **({"staking": STAKING} | rules)),
+        validators=[validator],
+        vault=deployment.vault_bytes,
+        vault_block=deployment.block,
+        contracts=contracts,
+        epoch_ms=epoch_ms,
+        version=version,
+    )
+    save_genesis(folder / "genesis.json", genesis)
+    save_keys(folder / "keys.json", keys, "secret", scrypt_n=1 << 4)
+    port = _free_port()
+    config = folder / "node.toml"
+    config.write_text(adjust(CONFIG.format(port=port, evm=evm) + configured))
+    if prepare is not None:
+        prepare(config)
+    with _process(["-m", "outcry.node", str(config)], folder / "node.log") as process:
+        url = f"http://127.0.0.1:{port}"
+        _wait_ready(url, process, folder / "node.log")
+        yield SingleNode(url, config, Bank(evm, deployment, genesis))
 
 
 @contextmanager

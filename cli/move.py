@@ -1,0 +1,98 @@
+"""`outcry move`: following a network to the successor that its validators have named."""
+
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from outcry.cli._connect import money_may_be_left, open_trader, open_viewer, open_wallet
+from outcry.cli._options import (
+    NODE_DEFAULT,
+    WALLET_DEFAULT,
+    EvmOption,
+    JsonOption,
+    NodeOption,
+    WalletOption,
+    YesOption,
+)
+from outcry.cli._output import confirm, instant, print_json, say, waiting_may_end
+
+if TYPE_CHECKING:
+    from outcry.client.moving import Moved
+    from outcry.exchange.types.resolutions import Moving
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command to `app`."""
+    app.command("move", epilog="Example: outcry move --evm URL")(move)
+
+
+def move(
+    to: Annotated[
+        str,
+        typer.Option(
+            "--to", metavar="URL", help="A node of the successor; default: the named one."
+        ),
+    ] = "",
+    node: NodeOption = NODE_DEFAULT,
+    evm: EvmOption = "",
+    wallet: WalletOption = WALLET_DEFAULT,
+    yes: YesOption = False,
+    as_json: JsonOption = False,
+) -> None:
+    """Move your money to the network that succeeds this one.
+
+    This closes your account, waits until the old vault has paid the wallet, and deposits that in
+    the new vault. Close your positions and withdraw your private notes first. If the command stops
+    early, repeat it: it continues, and deposits nothing twice.
+    """
+    from outcry.cli._run import run
+    from outcry.client import moving
+    from outcry.primitives.secp256k1 import checksum_address
+
+    if not evm:
+        raise typer.BadParameter("this needs the chain; add --evm URL, or set OUTCRY_EVM")
+
+    async def look() -> "Moving":
+        async with open_viewer(node) as viewer:
+            named = await moving.successor(viewer)
+        if named is None:
+            raise moving.NoSuccessor("this network has no successor; your money can stay")
+        return named
+
+    with money_may_be_left():
+        named = run(look)
+    say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
+    say(f"this network runs until {instant(named.ends_ms)} at least")
+    if not yes:
+        confirm("Close your account here, and deposit all of it there?")
+    opened, path = open_wallet(wallet), wallet.with_name(f"{wallet.name}.move")
+
+    async def work() -> "list[Moved]":
+        async with (
+            open_trader(node, opened, evm) as old,
+            open_trader(to or named.node, opened, evm, named.network) as new,
+        ):
+            moved = await moving.move(old, new, path, say)
+            if any(part.deposited for part in moved):
+                await new.confirm(await new.authorize())
+            return moved
+
+    with waiting_may_end("the same command"):
+        moved = run(work)
+    if as_json:
+        print_json({"network": f"0x{named.network.hex()}", "node": named.node, "moved": moved})
+    else:
+        _tell(moved, to or named.node)
+
+
+def _tell(moved: "list[Moved]", node: str) -> None:
+    for part in moved:
+        if part.deposited:
+            typer.echo(f"{part.deposited} {part.token} deposited")
+        if part.kept:
+            typer.echo(
+                f"{part.kept} {part.token} stay in the wallet: the successor cannot take them"
+            )
+    if not moved:
+        typer.echo("nothing is left in this network")
+    typer.echo(f"from now on use --node {node}, and change OUTCRY_NETWORK if you have set it")

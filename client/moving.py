@@ -1,0 +1,183 @@
+"""Following a network to its successor: out of the old vault, and into the new one.
+
+    named = await successor(old)
+    async with Trader.connect(named.node, wallet, evm=evm, network=named.network) as new:
+        await move(old, new, Path("wallet.move"))
+
+The money passes through the owner's own address on the chain. A file says how far it has come, so a
+call that was interrupted can be repeated, and deposits nothing twice.
+
+ClientFault
+  NoSuccessor     E197  the validators have not named this successor
+  MoveUnpaid      E198  the old vault has not paid yet
+LocalFault
+  MoveUnreadable  E199  the file of an interrupted move is damaged, or that of another move
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+import msgspec
+import trio
+
+from outcry.answers.settlement import ClaimView
+from outcry.client import amounts
+from outcry.client._polling import poll
+from outcry.client.faults import ClientFault
+from outcry.client.trader import Trader
+from outcry.client.viewer import Viewer
+from outcry.exchange.types.resolutions import MOVED, Moving
+from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.durable import replace_file
+from outcry.primitives.faults import LocalFault
+
+PAID_DEADLINE_S: Final = 900.0  # then E198, and the same call goes on later
+
+
+class NoSuccessor(ClientFault):
+    """The node does not prove that the validators have named this successor."""
+
+    code = "E197"
+    advice = "send no money there, and ask another node: outcry vote list --node URL"
+
+
+class MoveUnpaid(ClientFault):
+    """The account is closed, and the old vault has not paid for it yet."""
+
+    code = "E198"
+    advice = "repeat the command after the next rollup block and its dispute window"
+
+
+class MoveUnreadable(LocalFault):
+    """The file of an interrupted move is damaged, or belongs to another move."""
+
+    code = "E199"
+    advice = "delete it, and deposit what outcry wallet withdrawals shows: outcry wallet deposit"
+
+
+@dataclass(frozen=True)
+class Moved:
+    """What the old vault has paid of a token: the successor has `deposited`, and the wallet has
+    `kept` what that does not take."""
+
+    token: str
+    deposited: str
+    kept: str
+
+
+class _Progress(msgspec.Struct):
+    """`done` are the withdrawals (rollup block, index) that were paid before the move, or are
+    deposited. `awaited` others come at least, once the account `is_closed`."""
+
+    successor: str
+    done: set[tuple[int, int]]
+    awaited: int
+    is_closed: bool = False
+
+
+def _unheard(_step: str) -> None:
+    """Nobody wants to hear."""
+
+
+async def successor(viewer: Viewer) -> Moving | None:
+    """The network that the validators have named under their signatures; None if there is none.
+
+    Errors: `NoSuccessor`, `KeysUnproven`.
+    """
+    try:
+        found = await viewer.proven_counter(MOVED)
+    except ValueError as error:
+        raise NoSuccessor(f"the node's answer is wrong: {error}") from None
+    return None if found is None else Moving(*found)
+
+
+async def move(
+    old: Trader, new: Trader, path: Path, on_step: Callable[[str], None] = _unheard
+) -> list[Moved]:
+    """Close the wallet's account in `old`, and deposit in `new` what the vault pays for it.
+
+    The file at `path` exists until that is done.
+    Errors: `NoSuccessor` and `MoveUnreadable`, before anything is sent; `MoveUnpaid`; those of
+    `close`, `claim` and `deposit`.
+    """
+    named = await successor(old)
+    if named is None or (named.network, named.vault) != (new.network, new.genesis.vault):
+        raise NoSuccessor(f"the validators have not named the network {new.network.hex()}")
+    progress = _resumed(path, named) or await _begun(old, named)
+    if not progress.is_closed:
+        on_step("closing the account")
+        _save(path, progress)
+        await old.confirm(await old.authorize())
+        await old.confirm(await old.close())
+        progress.is_closed = True
+        _save(path, progress)
+    on_step("waiting until the old vault pays")
+    withdrawals = await _payable(old, progress)
+    await old.claim()
+    moved = []
+    for withdrawal in withdrawals:
+        moved.append(part := _split(old, new, withdrawal))
+        sent = None
+        if part.deposited:
+            on_step(f"depositing {part.deposited} {part.token}")
+            sent = await new.deposit(part.token, part.deposited, until_credited=True)
+        progress.done.add((withdrawal.rollup, withdrawal.index))
+        progress.awaited -= 1
+        _save(path, progress)
+        if sent is not None:
+            await new.wait_credited(sent)
+    await trio.Path(path).unlink()
+    return moved
+
+
+async def _begun(old: Trader, named: Moving) -> _Progress:
+    paid = {(item.rollup, item.index) for item in await old.withdrawals() if item.state == "paid"}
+    held = {item.token for one in await old.accounts() for item in one.balances if item.free}
+    return _Progress(named.network.hex(), paid, awaited=len(held))
+
+
+def _resumed(path: Path, named: Moving) -> _Progress | None:
+    """What an interrupted move has left, if there was one. Errors: `MoveUnreadable`."""
+    if not path.exists():
+        return None
+    try:
+        progress = msgspec.json.decode(path.read_bytes(), type=_Progress)
+    except UNDECODABLE as error:
+        raise MoveUnreadable(f"{path} is damaged: {error}") from None
+    if progress.successor != named.network.hex():
+        raise MoveUnreadable(f"{path} is of a move to another network")
+    return progress
+
+
+def _save(path: Path, progress: _Progress) -> None:
+    replace_file(path, msgspec.json.encode(progress), mode=0o600)
+
+
+async def _payable(old: Trader, progress: _Progress) -> list[ClaimView]:
+    """The withdrawals that are left, once the vault can pay them all. Errors: `MoveUnpaid`."""
+
+    async def ask() -> list[ClaimView] | None:
+        waiting = (await old.account(old.address)).waiting_withdrawals
+        found = await old.withdrawals()
+        left = [item for item in found if (item.rollup, item.index) not in progress.done]
+        are_final = all(item.state in ("payable", "paid") for item in left)
+        return left if are_final and not waiting and len(left) >= progress.awaited else None
+
+    withdrawals = await poll(ask, PAID_DEADLINE_S)
+    if withdrawals is None:
+        raise MoveUnpaid(f"the old vault has not paid after {PAID_DEADLINE_S:.0f} s")
+    return withdrawals
+
+
+def _split(old: Trader, new: Trader, withdrawal: ClaimView) -> Moved:
+    """What the successor takes of a withdrawal: whole units of the same contract."""
+    contract = old.genesis.contracts[withdrawal.token]
+    token, units = old.genesis.exchange.tokens[withdrawal.token], withdrawal.units - withdrawal.fee
+    for there, known in zip(new.genesis.contracts, new.genesis.exchange.tokens, strict=True):
+        taken, rest = divmod(units * contract.scale, there.scale)
+        if there.address == contract.address and taken:
+            kept = amounts.text(rest // contract.scale, token) if rest else ""
+            return Moved(known.symbol, amounts.text(taken, known), kept)
+    return Moved(token.symbol, "", amounts.text(units, token))

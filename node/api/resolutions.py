@@ -1,0 +1,41 @@
+"""The route about what the operators of validators vote on."""
+
+from outcry.answers.resolutions import MotionView, MovingView, ResolutionsView
+from outcry.exchange.staking.resolutions import Resolutions, Support
+from outcry.exchange.types.resolutions import Move, Moving
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.texts import hexed
+
+
+def _motion_view(support: Support) -> MotionView:
+    motion = support.motion
+    return MotionView(
+        kind=motion.kind,
+        motion=hexed(motion.name()),
+        subject=hexed(motion.network if isinstance(motion, Move) else motion.terms.keys.digest()),
+        operators=[hexed(operator) for operator in support.operators],
+        support_ppm=support.ppm,
+    )
+
+
+def _moving_view(moving: Moving) -> MovingView:
+    return MovingView(hexed(moving.network), hexed(moving.vault), moving.node, moving.ends_ms)
+
+
+async def read_resolutions(call: Call[Nothing, Nothing]) -> ResolutionsView:
+    found = call.node.exchange.floor.get(Resolutions)
+    if found is None:
+        return ResolutionsView([], None)
+    moving = None if found.moving is None else _moving_view(found.moving)
+    return ResolutionsView([_motion_view(support) for support in found.support()], moving)
+
+
+RESOLUTION_ROUTES = [
+    Route(
+        "GET",
+        "/v1/resolutions",
+        "What operators vote on, and the network that succeeds this one",
+        read_resolutions,
+        ResolutionsView,
+    )
+]

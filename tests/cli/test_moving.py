@@ -1,0 +1,142 @@
+"""A network with the first vault names a successor with the second, and a trader follows it."""
+
+import json
+import os
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+import trio
+from msgspec import structs
+
+from outcry.client import Trader, Wallet, moving
+from outcry.exchange.types.genesis import OperatorGenesis
+from outcry.exchange.types.network import EPOCH_MS_MIN
+from outcry.exchange.types.resolutions import Moving
+from outcry.privacy.keys import ProvingKeys
+from tests.client.single_node import STAKING, SingleNode, running_chain, running_validator
+
+pytestmark = [pytest.mark.cluster, pytest.mark.long]
+
+OPERATOR = Wallet.from_hex("0c" * 32)
+RULES = {
+    "epoch_ms": EPOCH_MS_MIN,
+    "version": 4,
+    "staking": structs.replace(STAKING, operators=[OperatorGenesis(OPERATOR.account, 2 * 10**6)]),
+}
+
+
+@dataclass(frozen=True)
+class Networks:
+    old: SingleNode
+    new: SingleNode
+
+
+@pytest.fixture(scope="module")
+def networks(tmp_path_factory):
+    chain, first, second = (tmp_path_factory.mktemp(name) for name in ("chain", "old", "new"))
+    with running_chain(chain) as evm, running_validator(first, evm, vault=1, **RULES) as old:
+        tokens = old.bank.deployment.tokens
+        with running_validator(second, evm, tokens=tokens, vault_version=2, **RULES) as new:
+            yield Networks(old, new)
+
+
+@pytest.fixture
+def run(networks, outcry, monkeypatch):
+    """The command for the old network, beside the wallets of an operator and of a trader."""
+    monkeypatch.setenv("OUTCRY_NODE", networks.old.url)
+    monkeypatch.setenv("OUTCRY_EVM", networks.old.bank.url)
+    OPERATOR.save("operator.json", "secret", light=True)
+    trader = Wallet.create()
+    trader.save("outcry-wallet.json", "secret", light=True)
+    networks.old.bank.fund(trader, 10**9)
+
+    def command(*words, code=0):
+        done = outcry(*map(str, words))
+        assert done.code == code, done.err + done.out
+        return json.loads(done.out) if "--json" in words and not code else done
+
+    return command
+
+
+def kill_move_once_it_waits():
+    command = [sys.executable, "-m", "outcry.cli.main", "move", "--yes"]
+    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True, env=os.environ) as process:
+        assert any("waiting until the old vault pays" in line for line in process.stderr)
+        process.kill()
+
+
+def test_a_trader_follows_the_successor_although_the_command_is_killed(networks, run):
+    new, as_operator = networks.new, ("--wallet", "operator.json")
+    run("wallet", "deposit", "USD", "250.5")
+    run("wallet", "deposit", "BTC", "2")
+    run("order", "place", "BTC-USD", "sell", "1", "90000", "--yes")
+    assert moving.NoSuccessor.code in run("move", "--yes", code=1).err
+
+    vote = ("vote", "move", new.url, "--genesis", new.config.with_name("genesis.json"))
+    assert "E195" in run(*vote, code=1).err
+    named = run(*vote, *as_operator, "--json")["resolutions"]["moving"]
+    assert named["network"] == "0x" + new.bank.genesis.network_id().hex()
+    assert "outcry move" in run("status").out
+    assert "successor" in run("wallet", "deposit", "USD", "1").err
+
+    kill_move_once_it_waits()
+    moved = run("move", "--yes", "--json")["moved"]
+    assert sorted((part["token"], part["deposited"]) for part in moved) == [
+        ("BTC", "2"),
+        ("USD", "251.5"),
+    ]
+    assert "nothing is left" in run("move", "--yes").out
+    free = [
+        {
+            row["token"]: row["free"]
+            for row in run("account", "--node", at.url, "--json")["balances"]
+        }
+        for at in (networks.old, new)
+    ]
+    assert free == [{"USD": "0", "BTC": "0"}, {"USD": "251.5", "BTC": "2"}]
+
+
+def test_only_the_successor_opens_a_pool_and_with_the_keys_of_the_vote(networks, run):
+    keys = ProvingKeys.development()
+    keys.save(Path("pool.keys"))
+    vote = ("vote", "pool", "pool.keys", "--fee", "usd=0.5", "--wallet", "operator.json")
+    assert "E196" in run(*vote, code=1).err
+    assert "1,5" in run(*vote, "--daily", "USD=1,5", code=2).err
+    run(*vote, "--node", networks.new.url)
+    run("wallet", "deposit", "USD", "10", "--node", networks.new.url)
+    run("private", "shield", "USD", "4", "--node", networks.new.url)
+    balances = run("account", "--node", networks.new.url, "--json")["balances"]
+    assert balances[0]["free"] == "5.5"
+
+
+def test_no_money_goes_to_a_network_that_the_validators_have_not_named(networks, tmp_path):
+    async def back():
+        async with (
+            Trader.connect(networks.new.url, OPERATOR) as new,
+            Trader.connect(networks.old.url, OPERATOR) as old,
+        ):
+            await moving.move(new, old, tmp_path / "move")
+
+    with pytest.raises(moving.NoSuccessor):
+        trio.run(back)
+
+
+@pytest.mark.parametrize("left", [b"{", b'{"successor": "00", "done": [], "awaited": 0}'])
+def test_the_file_of_another_move_is_not_continued(tmp_path, left):
+    (tmp_path / "move").write_bytes(left)
+    with pytest.raises(moving.MoveUnreadable):
+        moving._resumed(tmp_path / "move", Moving(b"n" * 32, b"v" * 20, "http://new", 0))
+
+
+def test_a_move_that_the_vault_has_not_paid_says_so(networks, monkeypatch):
+    monkeypatch.setattr(moving, "PAID_DEADLINE_S", 0.2)
+
+    async def wait():
+        async with Trader.connect(networks.old.url, OPERATOR) as old:
+            await moving._payable(old, moving._Progress("", set(), awaited=1))
+
+    with pytest.raises(moving.MoveUnpaid):
+        trio.run(wait)
