@@ -18,6 +18,7 @@ from outcry.exchange.types.genesis import (
     FEE_SHARE_DEFAULT_PPM,
     INFLATION_DEFAULT_PPM,
     ExchangeGenesis,
+    PoolTerms,
     StakingGenesis,
     StorageRules,
     Token,
@@ -27,6 +28,7 @@ from outcry.node.founding.founders import Founder, Founding, found
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.durable import replace_file
+from outcry.primitives.notes.development import development_keys
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Deployer, Deployment, TokenPlan, dev_key
 
@@ -39,6 +41,7 @@ STAKE_TOKEN = 0
 STAKE_MIN_UNITS = 1_000 * 10**8  # units: a thousand XOM
 STAKE = 10_000 * 10**8  # what every validator of a new network has staked
 RESERVE = 1_000_000 * 10**8  # funds the emission: enough for centuries of a devnet
+BONDS = 5 * 10**8  # what every node has free, to carry private payments: 500 bonds
 _UNBONDING_EPOCHS = 2
 DOLLAR_TOKEN = 1
 _FUNDS_TOKENS = (1_000_000, 1_000_000, 1_000, 100)  # what a trader has of each on the chain
@@ -83,7 +86,8 @@ def create(layout: Layout, plan: Plan, evm: str) -> ClusterState:
     )
     deployment = _deploy(evm, founding, traders, plan)
     genesis = founding.genesis(deployment, time.time_ns() // 1_000_000)
-    _fund(evm, deployment, genesis, plan)
+    gateways = [keys[name].evm_address() for name in names[plan.validators :]]
+    _fund(evm, deployment, genesis, plan, gateways)
     save_genesis(layout.genesis, genesis)
     ports = free_ports(2 * size)
     nodes = [
@@ -175,11 +179,14 @@ def _deploy(evm: str, founding: Founding, traders: list[TraderState], plan: Plan
         return deployment
 
 
-def _fund(evm: str, deployment: Deployment, genesis: NetworkGenesis, plan: Plan) -> None:
-    """Deposit what the genesis says that validators have staked, what funds the rewards, and then
-    the insurance."""
+def _fund(
+    evm: str, deployment: Deployment, genesis: NetworkGenesis, plan: Plan, gateways: list[bytes]
+) -> None:
+    """Deposit what validators stake and carry with, what funds the rewards, what these `gateways`
+    carry with, and then the insurance."""
+    bonds = [(account, BONDS) for account in gateways]
     with Deployer(evm, dev_key(0)) as deployer:
-        deployer.fund(deployment, STAKE_TOKEN, first_deposits(genesis))
+        deployer.fund(deployment, STAKE_TOKEN, [*first_deposits(genesis), *bonds])
         if plan.insurance_usd:
             deployer.fund(deployment, DOLLAR_TOKEN, [insurance_deposit(genesis, plan)])
 
@@ -194,7 +201,7 @@ def first_deposits(genesis: NetworkGenesis) -> list[tuple[bytes, int]]:
     """(account, units of the stake token) of the deposits with which a network begins."""
     staking = genesis.exchange.staking
     operators = [] if staking is None else staking.operators
-    stakes = [(item.account, item.stake) for item in operators]
+    stakes = [(item.account, item.stake + BONDS) for item in operators]
     return [*stakes, (reserve_address(genesis.network_id()), RESERVE)]
 
 
@@ -220,4 +227,14 @@ def _rules(plan: Plan) -> ExchangeGenesis:
         fees=FEES,
         storage=STORAGE,
         funding_ms=plan.funding_ms,
+        vault_version=2,
+        pool=_pool(),
     )
+
+
+def _pool() -> PoolTerms:
+    """On keys that anybody can forge with. A note costs a bond, and in a day as much may leave as a
+    trader has."""
+    fees = [token.void_bond_units for token in TOKENS]
+    funds = zip(TOKENS, _FUNDS_TOKENS, strict=True)
+    return PoolTerms(development_keys(), fees, [each * 10**one.decimals for one, each in funds])
