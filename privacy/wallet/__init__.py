@@ -11,6 +11,7 @@ keys         what spends, what reads, and the address that is paid
 boxes        what an entry of the log tells its payee and its payer, and nobody else
 records      notes and movements
 wallet       finds them in the log
+late_tree    the tree of all notes, for the day when one is spent
 planning     which notes a transfer spends, and in how many steps
 drafts       the actions for a step, but for their proofs
 disclosure   one payment, shown to somebody

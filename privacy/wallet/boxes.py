@@ -17,14 +17,20 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 
 from cryptography.exceptions import InvalidTag
-from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
 from outcry.primitives.notes.entries import Shielding, Spending
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of, note_of, origin_of
 from outcry.privacy.wallet.faults import MemoTooLong, NoTransfer
-from outcry.privacy.wallet.keys import PrivateAddress, ViewingKey, agree, derive, derive_scalar
+from outcry.privacy.wallet.keys import (
+    PrivateAddress,
+    ViewingKey,
+    agree,
+    derive,
+    derive_scalar,
+    public_key,
+)
 
 MEMO_BYTES_MAX: Final = 60  # longer: refused with E171
 SHIELD_MEMO_BYTES_MAX: Final = 32  # likewise
@@ -95,11 +101,10 @@ def ephemeral_secret(seed: bytes) -> bytes:
 
 def payers_channel(secret: bytes, payee: PrivateAddress) -> Channel | None:
     """The channel of an ephemeral secret; None if no wallet can have this address."""
-    ephemeral = X25519PrivateKey.from_private_bytes(secret)
-    shared = agree(ephemeral, payee.box_key)
+    shared = agree(secret, payee.box_key)
     if shared is None or not is_scalar(payee.owner):
         return None
-    return Channel(shared, ephemeral.public_key().public_bytes_raw(), payee)
+    return Channel(shared, public_key(secret), payee)
 
 
 def payees_channel(viewing: ViewingKey, box: bytes) -> Channel | None:

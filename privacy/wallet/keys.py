@@ -10,7 +10,8 @@ import hmac
 from functools import cached_property
 from typing import Final, Self
 
-from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X25519PublicKey
+from nacl import exceptions
+from nacl.bindings import crypto_scalarmult, crypto_scalarmult_base
 
 from outcry.primitives.bn254.field import ORDER, from_word, is_scalar, to_word
 from outcry.primitives.codec import Bytes32, Record
@@ -33,11 +34,18 @@ def derive_scalar(secret: bytes, purpose: str, context: bytes = b"") -> int:
     return from_word(_expand(secret, purpose, context)) % ORDER
 
 
-def agree(secret: X25519PrivateKey, public: bytes) -> bytes | None:
-    """What only the holders of two keys can compute; None if `public` would let everybody."""
+def public_key(secret: bytes) -> bytes:
+    """That of an X25519 secret."""
+    return crypto_scalarmult_base(secret)
+
+
+def agree(secret: bytes, public: bytes) -> bytes | None:
+    """What only the holders of two X25519 keys can compute; None if `public` lets everybody."""
+    if len(public) != SECRET_BYTES:
+        return None
     try:
-        return secret.exchange(X25519PublicKey.from_public_bytes(public))
-    except ValueError:
+        return crypto_scalarmult(secret, public)
+    except exceptions.RuntimeError:
         return None
 
 
@@ -51,7 +59,7 @@ class PrivateAddress(Record):
     def parse(cls, text: str) -> Self:
         """Errors: `Mistyped`."""
         address = texts.ADDRESS.read(cls, text)
-        anybody = X25519PrivateKey.from_private_bytes(bytes(SECRET_BYTES))
+        anybody = bytes(SECRET_BYTES)
         if not is_scalar(address.owner) or agree(anybody, address.box_key) is None:
             raise Mistyped("no wallet has this private address; ask the payee for it again")
         return address
@@ -98,14 +106,14 @@ class ViewingKey:
         return owner_of(self.authority, self.reading)
 
     @cached_property
-    def box_secret(self) -> X25519PrivateKey:
+    def box_secret(self) -> bytes:
         """Opens what payers have written to the wallet."""
-        return X25519PrivateKey.from_private_bytes(self.derive("boxes"))
+        return self.derive("boxes")
 
     @cached_property
     def address(self) -> PrivateAddress:
         """Where the wallet is paid."""
-        return PrivateAddress(to_word(self.owner), self.box_secret.public_key().public_bytes_raw())
+        return PrivateAddress(to_word(self.owner), public_key(self.box_secret))
 
 
 class SpendingKey:

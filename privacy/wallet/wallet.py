@@ -17,7 +17,7 @@ from nacl.exceptions import CryptoError
 from nacl.secret import Aead
 
 from outcry.primitives import codec
-from outcry.primitives.bn254.field import is_scalar, to_word
+from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     PoolEntry,
@@ -28,19 +28,20 @@ from outcry.primitives.notes.entries import (
     leaves_of,
 )
 from outcry.primitives.notes.formulas import nullifier_of
-from outcry.primitives.notes.tree import NoteTree
+from outcry.primitives.notes.tree import Siblings
 from outcry.privacy.wallet import boxes
 from outcry.privacy.wallet.faults import NoteGone, WalletUnreadable
 from outcry.privacy.wallet.keys import PrivateAddress, ViewingKey
+from outcry.privacy.wallet.late_tree import LateTree, SavedTree
 from outcry.privacy.wallet.records import GIVEN_UP, Kind, Movement, Note, common_origin
 
-_SAVING: Final = "saved wallet/1"
+_SAVING: Final = "saved wallet/2"
 
 
 class _Saved(codec.Record):
     entries: int
     running: bytes
-    tree: bytes
+    tree: SavedTree
     unspent: list[Note]
     history: list[Movement]
 
@@ -53,7 +54,7 @@ class Wallet:
         self.entries = 0
         self.running = EMPTY_LOG
         self.history: list[Movement] = []
-        self._tree = NoteTree()
+        self._tree = LateTree()
         self._unspent: dict[bytes, Note] = {}
 
     @classmethod
@@ -66,15 +67,13 @@ class Wallet:
         saved = codec.decode(_Saved, plain, bytes_max=len(plain))
         wallet = cls(viewing)
         wallet.entries, wallet.running, wallet.history = saved.entries, saved.running, saved.history
-        wallet._tree = NoteTree.from_bytes(saved.tree)
+        wallet._tree = LateTree.restored(saved.tree)
         wallet._unspent = {note.nullifier: note for note in saved.unspent}
         return wallet
 
     def to_bytes(self) -> bytes:
         """All that it has read, encrypted for its viewing key."""
-        saved = _Saved(
-            self.entries, self.running, self._tree.to_bytes(), self.notes(), self.history
-        )
+        saved = _Saved(self.entries, self.running, self._tree.saved(), self.notes(), self.history)
         return bytes(Aead(self.viewing.derive(_SAVING)).encrypt(codec.encode(saved)))
 
     @property
@@ -84,8 +83,8 @@ class Wallet:
 
     @property
     def root(self) -> int:
-        """That of the tree of everybody's notes."""
-        return self._tree.root
+        """That of the tree of everybody's notes, which is hashed when it is first needed."""
+        return self._tree.hashed().root
 
     @property
     def leaves(self) -> int:
@@ -103,9 +102,9 @@ class Wallet:
                 return note
         raise NoteGone(f"the wallet has no unspent note at place {place}")
 
-    def path(self, note: Note) -> list[tuple[int, int, int]]:
+    def path(self, note: Note) -> list[Siblings]:
         """What shows that a note is below the `root`."""
-        return self._tree.path(note.place)
+        return self._tree.hashed().path(note.place)
 
     def balances(self) -> dict[int, int]:
         """The units in unspent notes, for each token that has some."""
@@ -124,54 +123,44 @@ class Wallet:
         Errors: `Malformed`, `Oversized`; the entries before the bad one are read.
         """
         known = len(self.history)
-        leaves: list[int] = []
-        try:
-            for wire in wires:
-                entry = decode_entry(wire)
-                made = _leaves(entry)
-                self.history += self._movements(entry, self._tree.size + len(leaves), made)
-                leaves += made
-                self.entries, self.running = self.entries + 1, continued(self.running, wire)
-        finally:
-            self._tree.append(leaves)
+        for wire in wires:
+            entry, place = decode_entry(wire), self._tree.size
+            self._tree.add(entry)
+            self.history += self._movements(entry, place)
+            self.entries, self.running = self.entries + 1, continued(self.running, wire)
         return self.history[known:]
 
-    def _movements(self, entry: PoolEntry, place: int, leaves: list[int]) -> Iterator[Movement]:
-        """What an entry means whose `leaves` begin at `place`."""
+    def _movements(self, entry: PoolEntry, place: int) -> Iterator[Movement]:
+        """What an entry means whose leaves begin at `place`."""
         if isinstance(entry, Shielding):
-            if letter := boxes.open_shielding(self.viewing, entry):
-                made = self._keep(place, leaves[0], entry.token, letter, entry.account)
-                yield self._income(entry, Kind.SHIELDED, letter, entry.account, made)
-            return
-        if not self._unspent.keys().isdisjoint(entry.nullifiers):
-            yield self._expense(entry, place, leaves)
-        letter = boxes.open_letter(boxes.payees_channel(self.viewing, entry.box), entry)
-        if letter and (made := self._keep(place, leaves[0], entry.token, letter, GIVEN_UP)):
-            yield self._income(entry, Kind.RECEIVED, letter, GIVEN_UP, made)
+            kind, origin = Kind.SHIELDED, entry.account
+            letter = boxes.open_shielding(self.viewing, entry)
+        else:
+            if not self._unspent.keys().isdisjoint(entry.nullifiers):
+                yield self._expense(entry, place)
+            kind, origin = Kind.RECEIVED, GIVEN_UP
+            letter = boxes.open_letter(boxes.payees_channel(self.viewing, entry.box), entry)
+        if letter is not None and letter.units:
+            yield Movement(
+                self.entries,
+                entry.time_ms,
+                kind,
+                entry.token,
+                letter.units,
+                account=origin if kind is Kind.SHIELDED else b"",
+                memo=letter.memo,
+                origin=origin,
+                made=self._keep(place, leaves_of(entry)[0], entry.token, letter, origin),
+            )
 
-    def _income(
-        self, entry: PoolEntry, kind: Kind, letter: boxes.Letter, origin: bytes, made: list[int]
-    ) -> Movement:
-        return Movement(
-            self.entries,
-            entry.time_ms,
-            kind,
-            entry.token,
-            letter.units,
-            account=b"" if origin == GIVEN_UP else origin,
-            memo=letter.memo,
-            origin=origin,
-            made=made,
-        )
-
-    def _expense(self, entry: Spending, place: int, leaves: list[int]) -> Movement:
+    def _expense(self, entry: Spending, place: int) -> Movement:
         """Give up the notes that an entry spends, and keep its change."""
         spent = [self._unspent.pop(used) for used in entry.nullifiers if used in self._unspent]
         change, made, letter = 0, [], None
         if stub := boxes.open_stub(self.viewing, entry):
             change = stub.change
             kept = boxes.Letter(change, "", stub.change_randomness)
-            made = self._keep(place + 1, leaves[1], entry.token, kept, stub.origin)
+            made = self._keep(place + 1, leaves_of(entry)[1], entry.token, kept, stub.origin)
             channel = boxes.payers_channel(boxes.ephemeral_secret(stub.seed), stub.payee)
             letter = boxes.open_letter(channel, entry)
         left = sum(note.units for note in spent) - change - entry.fee
@@ -202,11 +191,3 @@ class Wallet:
             place, token, letter.units, origin, to_word(letter.randomness), nullifier, self.entries
         )
         return [place]
-
-
-def _leaves(entry: PoolEntry) -> list[int]:
-    """Errors: `Malformed` for an entry that no exchange makes."""
-    words = entry.leaves if isinstance(entry, Spending) else [entry.address]
-    if not all(map(is_scalar, words)):
-        raise codec.Malformed("an entry of the pool's log has a number that is too large")
-    return leaves_of(entry)

@@ -152,6 +152,7 @@ def test_the_same_note_twice_is_spent_twice(log, ann):
 def test_a_saved_wallet_goes_on_where_it_was(log, ann, bob):
     ann.shield(100, memo="a secret")
     ann.pay(bob, 30)
+    bob.shield(5)
     saved = ann.wallet.to_bytes()
     ann.withdraw(7)
     restored = Wallet.from_bytes(ann.key.viewing, saved)

@@ -1,0 +1,63 @@
+"""The tree of everybody's notes, hashed only when somebody needs a root or a path.
+
+Finding one's notes needs only their places. So a wallet that only reads never pays for the tree.
+"""
+
+from typing import Self
+
+from outcry.primitives import codec
+from outcry.primitives.bn254.field import from_word, is_scalar
+from outcry.primitives.notes.entries import PoolEntry, Shielding, Spending, leaves_of
+from outcry.primitives.notes.tree import NoteTree
+
+
+class SavedTree(codec.Record):
+    """The nodes that were hashed, and what waits: leaves, and shieldings that make one each."""
+
+    hashed: bytes
+    waiting: list[bytes | Shielding]
+
+
+class LateTree:
+    """Takes the entries of the log in their order."""
+
+    def __init__(self) -> None:
+        self._tree = NoteTree()
+        self._waiting: list[bytes | Shielding] = []
+
+    @classmethod
+    def restored(cls, saved: SavedTree) -> Self:
+        """The tree that was `saved`."""
+        late = cls()
+        late._tree, late._waiting = NoteTree.from_bytes(saved.hashed), saved.waiting
+        return late
+
+    def saved(self) -> SavedTree:
+        """All that it holds."""
+        return SavedTree(self._tree.to_bytes(), self._waiting)
+
+    @property
+    def size(self) -> int:
+        """The place of the next leaf."""
+        return self._tree.size + len(self._waiting)
+
+    def add(self, entry: PoolEntry) -> None:
+        """Errors: `Malformed` for an entry that no exchange makes; then nothing changed."""
+        if not all(
+            map(is_scalar, entry.leaves if isinstance(entry, Spending) else [entry.address])
+        ):
+            raise codec.Malformed("an entry of the pool's log has a number that is too large")
+        if isinstance(entry, Shielding):
+            self._waiting.append(entry)
+        elif leaves_of(entry):
+            self._waiting += entry.leaves
+
+    def hashed(self) -> NoteTree:
+        """The whole tree."""
+        self._tree.append([_leaf(waiting) for waiting in self._waiting])
+        self._waiting = []
+        return self._tree
+
+
+def _leaf(waiting: bytes | Shielding) -> int:
+    return from_word(waiting) if isinstance(waiting, bytes) else leaves_of(waiting)[0]
