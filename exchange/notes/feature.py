@@ -16,13 +16,13 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from itertools import islice
 
-from outcry.exchange.envelope import Admitted, Authorization, Refused
+from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
-from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
+from outcry.exchange.notes.forecast import spends_in
 from outcry.exchange.notes.limits import Day, Rate
 from outcry.exchange.notes.log import Log, LogRecord
 from outcry.exchange.notes.proofs import Check
@@ -33,7 +33,6 @@ from outcry.exchange.types.faults import (
     ActionFault,
     CarrierBondMissing,
     DayLimitReached,
-    EnvelopeFault,
     NotAScalar,
     NoteSpent,
     PoolBusy,
@@ -99,6 +98,7 @@ class Notes(Feature):
         self._former_roots = FormerRoots()
         self._day = Day(0, [0] * tokens)
         self._proofs, self._shieldings = Rate(), Rate()
+        self._foreseen = Rate()
         self._wrong_proofs = 0
         self._published = 0
         self._counted = [0] * tokens  # `hidden` when conservation was last checked
@@ -340,36 +340,29 @@ class Notes(Feature):
     # ---- proofs -------------------------------------------------------------------------------
 
     def claims(self, transactions: Iterable[Admitted | Refused], time_ms: int) -> list[Check]:
-        """The proofs that the next block, of this time, is likely to ask about; changes nothing.
+        """The proofs that the next block, of this time, is likely to ask about; ask once a block.
 
-        They are no more than its rate allows, and none is of notes that an earlier one spends.
+        None is of notes that an earlier one spends, and they are no more than the block has room
+        for. They keep a rate of their own, which is no part of the state: whoever has proofs
+        checked that the block then refuses for nothing cannot do so in every block.
         """
-        return list(islice(self._claims(transactions), self._proofs.room(time_ms)))
+        room = min(self._proofs.room(time_ms), self._foreseen.room(time_ms))
+        checks = list(islice(self._claims(transactions), room))
+        for _ in checks:
+            self._foreseen.use(time_ms)
+        return checks
 
     def _claims(self, transactions: Iterable[Admitted | Refused]) -> Iterator[Check]:
         taken: set[bytes] = set()
-        for carrier, spend in self._brought(transactions):
+        for carrier, spend in spends_in(transactions, self.floor):
             try:
                 self._check_spend(spend, self.floor.height + 1)
-                self._check_bond(carrier.address)
+                self._check_bond(carrier)
             except ActionFault:
                 continue
             if taken.isdisjoint(spend.nullifiers):
                 taken.update(spend.nullifiers)
-                yield self._proof_check(spend, carrier.address)
-
-    def _brought(self, items: Iterable[Admitted | Refused]) -> Iterator[tuple[Account, Spend]]:
-        """The spends among these with their carriers, as far as those know the keys that signed."""
-        for item in items:
-            if isinstance(item, Refused) or Spend not in map(type, item.actions):
-                continue
-            assert not isinstance(item.transaction, Authorization)
-            try:
-                carrier = self.floor.accounts.known(item.transaction.account)
-                carrier.key(item.transaction.key).check(Spend.scope, self.floor.time_ms)
-            except EnvelopeFault:
-                continue
-            yield from ((carrier, action) for action in item.actions if isinstance(action, Spend))
+                yield self._proof_check(spend, carrier)
 
     def _proof_check(self, spend: Spend, carrier: bytes) -> Check:
         key = self._open_terms().keys.transaction

@@ -14,6 +14,7 @@ from outcry.primitives.notes.claims import (
     OpeningClaim,
     TransactionClaim,
 )
+from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKeys
 
 _INPUTS: Final = {
@@ -38,8 +39,6 @@ def flaw_of(keys: VerifyingKeys) -> str:
 
 def is_forgeable(keys: VerifyingKeys) -> bool:
     """Whether one machine has made them: as their label says, or as a development key's point."""
-    from outcry.primitives.notes.development import development_keys
-
     shared = _secret_points(keys) & _secret_points(development_keys())
     return keys.ceremony == NO_CEREMONY or bool(shared)
 

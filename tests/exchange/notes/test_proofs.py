@@ -9,7 +9,7 @@ from outcry.exchange import BlockInput, Refused
 from outcry.exchange.notes import Check
 from outcry.exchange.notes.limits import PER_SECOND_MAX
 from outcry.exchange.types import faults
-from outcry.exchange.types.actions import Pay
+from outcry.exchange.types.actions import Pay, Together
 from outcry.exchange.types.events import ActionRejected, Forfeited
 from outcry.exchange.types.genesis import Token
 from outcry.primitives import groth16
@@ -93,6 +93,11 @@ def test_what_would_be_refused_anyway_is_not_worth_a_check():
         forger.envelope(world.spend()),
         world.bob.envelope(world.spend(), key=forger.key),
         poor.envelope(world.spend()),
+        world.alice.envelope(world.spend(), nonce=0),
+        world.alice.envelope(world.spend(), last_valid=world.exchange.height),
+        world.alice.envelope(world.spend(), Together()),
+        world.alice.envelope(world.shield(1), nonce=50),
+        world.alice.envelope(world.spend(), nonce=50),
         world.bob.envelope(world.shield(1), world.spend(root=world.scalar()), good),
         world.bob.envelope(world.spend(nullifiers=good.nullifiers)),
     ]
@@ -111,3 +116,15 @@ def test_no_more_is_checked_than_the_next_block_has_room_for(passed_ms):
     room = passed_ms * PER_SECOND_MAX // 1_000
     assert len(world.notes.claims(transactions, time_ms)) == room
     assert codes(world.run(*transactions, time_ms=time_ms)) == [faults.PoolBusy.code] * (9 - room)
+
+
+def test_proofs_that_the_block_refuses_for_nothing_are_not_checked_in_every_block():
+    world = filled()
+    bob, alice, checked = world.bob, world.alice, []
+    for _ in range(3):
+        spends = [bob.envelope(*(world.spend() for _ in range(20))) for _ in range(20)]
+        away = bob.envelope(Pay(BASE, 1_000_000, alice.address))
+        back = alice.envelope(Pay(BASE, 1_000_000, bob.address))
+        checked.append(len(world.notes.claims([away, *spends, back], world.exchange.time_ms + 10)))
+        assert set(codes(world.run(away, *spends, back))) == {faults.CarrierBondMissing.code}
+    assert checked == [400, 2, 2]

@@ -1,0 +1,46 @@
+"""Which spends of the next block will get as far as the pool, by the state before that block.
+
+It is a guess, and no result depends on it: an earlier transaction of the block can authorize a key,
+or revoke it.
+"""
+
+from collections.abc import Iterable, Iterator
+
+from outcry.exchange.envelope import (
+    Admitted,
+    Authorization,
+    Envelope,
+    Refused,
+    SealedEnvelope,
+    Void,
+)
+from outcry.exchange.floor import Floor
+from outcry.exchange.types.actions import Together
+from outcry.exchange.types.faults import EnvelopeFault
+from outcry.exchange.types.notes import Spend
+
+
+def spends_in(items: Iterable[Admitted | Refused], floor: Floor) -> Iterator[tuple[bytes, Spend]]:
+    """The spends in envelopes that would be executed, in order, each with its carrier."""
+    nonces: set[tuple[bytes, int]] = set()
+    for item in items:
+        admitted = item.admitted if isinstance(item, Void) else item
+        if isinstance(admitted, Refused) or isinstance(admitted.transaction, Authorization):
+            continue
+        envelope, actions = admitted.transaction, admitted.actions
+        if (envelope.key, envelope.nonce) in nonces:
+            continue
+        nonces.add((envelope.key, envelope.nonce))
+        spends = [action for action in actions if isinstance(action, Spend)]
+        if spends and Together not in map(type, actions) and _is_valid(envelope, floor):
+            yield from ((envelope.account, spend) for spend in spends)
+
+
+def _is_valid(envelope: Envelope | SealedEnvelope, floor: Floor) -> bool:
+    try:
+        key = floor.accounts.known(envelope.account).key(envelope.key)
+        key.check(Spend.scope, floor.time_ms)
+        key.nonces.check(envelope.nonce)
+    except EnvelopeFault:
+        return False
+    return envelope.last_valid > floor.height
