@@ -1,9 +1,10 @@
-"""Everything that changed an owner's balances: trades, fees, futures, deposits and withdrawals.
+"""Everything that changed an owner's balances: trades, fees, futures, deposits and withdrawals,
+and what went into private notes or came out of them.
 
     async for entry in newest_first(streams): ...
 
 Each stream reads one page at a time, and only as far as its reader goes. So one page for each
-market and account is in memory, however long the history is.
+market and account is in memory, however long the history is. Only the pool's log is read whole.
 """
 
 from collections.abc import AsyncIterator, Iterator, Sequence
@@ -14,6 +15,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from outcry.client import FillView, Grid, MarginEntryView, PrivateTradeView, Viewer
     from outcry.client.moves import ChainMove
+    from outcry.primitives.notes.entries import PoolEntry
 
 PAGE_ROWS = 200  # of one page of a market and account
 _MARGIN_KINDS = {  # the type of a line if money came, and if it went; all others are trades
@@ -152,6 +154,39 @@ async def chain_entries(
         if move.fee:
             entry = replace(entry, fee=text(move.fee, token), fee_token=token.symbol)
         yield replace(entry, sent=units, sent_token=token.symbol)
+
+
+async def pool_entries(viewer: "Viewer", accounts: dict[bytes, str]) -> AsyncIterator[Entry]:
+    """What these accounts have shielded, got out of notes, and earned as carriers; newest first."""
+    from outcry.client import text
+    from outcry.primitives.notes.entries import decode_entry
+
+    pool = await viewer.pool()
+    log = await viewer.pool_log() if pool.entries else []
+    for number in reversed(range(len(log))):
+        item = decode_entry(log[number])
+        token, fee = viewer.genesis.exchange.tokens[item.token], pool.tokens[item.token].fee
+        for kind, address, units in _pool_moves(item, fee):
+            if not units or address not in accounts:
+                continue
+            entry = Entry(item.time_ms, kind, accounts[address], reference=f"pool entry {number}")
+            if units > 0:
+                yield replace(entry, received=text(units, token), received_token=token.symbol)
+            else:
+                entry = replace(entry, fee=text(fee, token), fee_token=token.symbol)
+                yield replace(entry, sent=text(-units, token), sent_token=token.symbol)
+
+
+def _pool_moves(item: "PoolEntry", network_fee: int) -> list[tuple[str, bytes, int]]:
+    """(type, account, units that it got or below 0 gave) for an entry of the pool's log."""
+    from outcry.primitives.notes.entries import Shielding
+
+    if isinstance(item, Shielding):
+        return [("shielding", item.account, -item.units - network_fee)]
+    return [
+        ("unshielding", item.recipient, item.out - item.fee),
+        ("carrier fee", item.carrier, item.fee - network_fee),
+    ]
 
 
 async def newest_first(streams: Sequence[AsyncIterator[Entry]]) -> AsyncIterator[Entry]:

@@ -22,6 +22,7 @@ from outcry.cli._ledger import (
     margin_entries,
     newest_first,
     own_trades,
+    pool_entries,
     private_trades,
 )
 from outcry.cli._options import (
@@ -187,6 +188,8 @@ async def _entries(
     streams += [private_trades(viewer, address, account) for address, account in known.items()]
     if viewer.perpetual_symbols():
         streams += [margin_entries(viewer, address, account) for address, account in known.items()]
+    if viewer.genesis.exchange.pays_notes and known:
+        streams.append(pool_entries(viewer, known))
     if evm and known:
         given = await viewer.account_withdrawals_to_others(next(iter(known)))
         places = [(item.rollup, item.index) for item in given]
