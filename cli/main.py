@@ -34,12 +34,15 @@ _EXITS = {
     "E453": EXIT_NOT_THERE,  # a transaction is pending; nothing was refused
     "E455": EXIT_NOT_THERE,  # a request through the vault may have arrived
     "E456": EXIT_NOT_THERE,  # a deposit is on the chain, but not credited yet
+    "E186": EXIT_NOT_THERE,  # a private payment may still be executed
     "E913": EXIT_NOT_THERE,  # no Dask scheduler answered
     "E460": EXIT_WRONG_USE,  # an amount that does not fit
     "E461": EXIT_WRONG_USE,  # no such token or market
     "E462": EXIT_WRONG_USE,  # not a wallet file
     "E463": EXIT_WRONG_USE,  # not a key or an address
     "E464": EXIT_WRONG_USE,  # no EVM endpoint given
+    "E170": EXIT_WRONG_USE,  # not a private address, a viewing key or a proof
+    "E171": EXIT_WRONG_USE,  # a memo that is too long
     "E180": EXIT_WRONG_USE,  # not a recovery phrase
     "E932": EXIT_WRONG_USE,  # not a market
 }

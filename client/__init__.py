@@ -51,6 +51,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.perpetuals import PreviewView as PreviewView
     from outcry.answers.perpetuals import PriceReportView as PriceReportView
     from outcry.answers.perpetuals import SourceView as SourceView
+    from outcry.answers.pool import PoolView as PoolView
     from outcry.answers.settlement import ClaimView as ClaimView
     from outcry.answers.validators import ContradictionView as ContradictionView
     from outcry.answers.validators import CostView as CostView
@@ -76,6 +77,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import FileUnproven as FileUnproven
     from outcry.client.faults import ForgedMessage as ForgedMessage
     from outcry.client.faults import InvalidKey as InvalidKey
+    from outcry.client.faults import InvalidPhrase as InvalidPhrase
     from outcry.client.faults import KeysUnproven as KeysUnproven
     from outcry.client.faults import NetworkMismatch as NetworkMismatch
     from outcry.client.faults import NoChain as NoChain
@@ -98,6 +100,23 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import WalletExists as WalletExists
     from outcry.client.faults import WalletInvalid as WalletInvalid
     from outcry.client.faults import WrongChain as WrongChain
+    from outcry.client.notes.checks import ShownOrigin as ShownOrigin
+    from outcry.client.notes.checks import ShownPayment as ShownPayment
+    from outcry.client.notes.faults import CarrierTooDear as CarrierTooDear
+    from outcry.client.notes.faults import LogUnproven as LogUnproven
+    from outcry.client.notes.faults import NoCarrier as NoCarrier
+    from outcry.client.notes.faults import NoPool as NoPool
+    from outcry.client.notes.faults import NoProvingKeys as NoProvingKeys
+    from outcry.client.notes.faults import NoSuchEntry as NoSuchEntry
+    from outcry.client.notes.faults import NotesTooSmall as NotesTooSmall
+    from outcry.client.notes.faults import OnlyViewing as OnlyViewing
+    from outcry.client.notes.faults import ShieldedForOther as ShieldedForOther
+    from outcry.client.notes.faults import Unsettled as Unsettled
+    from outcry.client.notes.purse import PrivateBalance as PrivateBalance
+    from outcry.client.notes.purse import Purse as Purse
+    from outcry.client.notes.purse import Sent as Sent
+    from outcry.client.phrase import phrase_of as phrase_of
+    from outcry.client.phrase import wallet_of as wallet_of
     from outcry.client.rates import RateView as RateView
     from outcry.client.stream import Stream as Stream
     from outcry.client.stream import StreamStatistics as StreamStatistics
@@ -166,5 +185,8 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.exchange.types.perpetuals import SetLeverage as SetLeverage
     from outcry.exchange.types.registration import ValidatorKeys as ValidatorKeys
     from outcry.exchange.types.registration import prove_keys as prove_keys
+    from outcry.privacy.habits import Assessment as Assessment
+    from outcry.privacy.wallet.association import AssociationSet as AssociationSet
+    from outcry.privacy.wallet.records import Movement as Movement
 else:
     __getattr__, __dir__ = as_written(__name__)

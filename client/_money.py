@@ -8,6 +8,7 @@ from outcry.client import amounts
 from outcry.client._logs import get_logger
 from outcry.client._owner import Owner
 from outcry.client._polling import poll
+from outcry.client._renewal import Renewing
 from outcry.client._submission import Submission
 from outcry.client.amounts import Amount
 from outcry.client.chain import Chain, Mined
@@ -33,7 +34,7 @@ RECEIVED_DEADLINE_S = 120.0  # a withdrawal waits for the next rollup block
 PAYOUT_S = 15.0  # what validators have not sent by then is claimed by the wallet
 
 
-class Money(Owner):
+class Money(Owner, Renewing):
     """A wallet that deposits and withdraws."""
 
     _number: int
@@ -240,6 +241,28 @@ class Money(Owner):
                 raise
             paid.append((item, mined))
         return paid
+
+    # Into private notes
+
+    async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
+        """Turn free money into a private note of the wallet, for its `purse`. The network's fee
+        comes on top. Everybody sees the account and the amount.
+
+        Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
+        another owner's.
+        """
+        from outcry.client.notes.faults import NoPool, ShieldedForOther
+        from outcry.privacy.wallet.drafts import shield
+        from outcry.privacy.wallet.keys import SpendingKey
+
+        number, parameters = find_token(self.genesis, token)
+        units = amounts.units(amount, parameters)
+        if self.acts_for_others:
+            raise ShieldedForOther
+        if not (await self.pool()).is_open:
+            raise NoPool
+        viewing = SpendingKey.of(self.wallet.evm.secret).viewing
+        return await self.batch([shield(viewing, number, units, memo)])
 
     # Where no node can refuse
 

@@ -39,6 +39,7 @@ from outcry.exchange.types.faults import (
     WouldMatch,
 )
 from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.exchange.types.notes import Shield
 from outcry.exchange.types.perpetuals import AddMargin, Backstop, Isolate
 from outcry.exchange.types.scopes import Scope
 
@@ -60,6 +61,8 @@ def need_of(action: Action, exchange: ExchangeGenesis, known: KnownMarkets) -> N
     """What an action takes; None where that depends on the market, or it takes nothing."""
     if isinstance(action, Transfer | Pay | Withdraw | AddMargin):
         return Need(action.token, action.units)
+    if isinstance(action, Shield) and exchange.pool is not None:
+        return Need(action.token, action.units + exchange.pool.fee_units[action.token])
     if isinstance(action, TopUp) and exchange.staking is not None:
         return Need(exchange.staking.token, action.units)
     order = order_of(action)

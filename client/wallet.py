@@ -28,10 +28,11 @@ _DEVELOPMENT_SCRYPT_N = 1 << 12
 class Wallet:
     """The keys of one account. `evm` owns it, `trading` signs for it.
 
-    `notes` are of what it sent to the EVM chain and has not heard of yet; they lie beside its file.
+    `notes` are of what it sent to the EVM chain and has not heard of yet, `payments` likewise of
+    private payments; they lie beside its file.
     """
 
-    __slots__ = ("evm", "notes", "trading", "trading_seed")
+    __slots__ = ("evm", "notes", "payments", "trading", "trading_seed")
 
     def __init__(self, evm_secret: bytes, trading_seed: bytes) -> None:
         """Errors: `InvalidKey` unless both are 32 bytes that make a key."""
@@ -41,7 +42,7 @@ class Wallet:
         except ValueError as error:
             raise InvalidKey(f"not a private key ({error}); give 32 bytes") from None
         self.trading_seed = trading_seed
-        self.notes = Notes()
+        self.notes, self.payments = Notes(), Notes()
 
     @classmethod
     def create(cls) -> Self:
@@ -78,7 +79,7 @@ class Wallet:
                 "a wallet with: outcry wallet new"
             )
         found = cls(named[_EVM], named[_TRADING])
-        found.notes = Notes(Path(path))
+        found.notes, found.payments = Notes(Path(path)), Notes(Path(path))
         return found
 
     def save(
@@ -97,6 +98,7 @@ class Wallet:
         else:
             keystore.write(Path(path), named, passphrase)
         self.notes.keep_beside(Path(path))
+        self.payments.keep_beside(Path(path))
 
     @property
     def account(self) -> bytes:

@@ -32,6 +32,8 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import AllOrNone as AllOrNone
     from outcry.client import Amount as Amount
     from outcry.client import AmountOffGrid as AmountOffGrid
+    from outcry.client import Assessment as Assessment
+    from outcry.client import AssociationSet as AssociationSet
     from outcry.client import AuctionView as AuctionView
     from outcry.client import Backstop as Backstop
     from outcry.client import BackstopView as BackstopView
@@ -44,6 +46,7 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import CancelAll as CancelAll
     from outcry.client import CancelClient as CancelClient
     from outcry.client import CandleView as CandleView
+    from outcry.client import CarrierTooDear as CarrierTooDear
     from outcry.client import Chain as Chain
     from outcry.client import ChainRefused as ChainRefused
     from outcry.client import ChainStatistics as ChainStatistics
@@ -75,6 +78,7 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import InstalmentView as InstalmentView
     from outcry.client import InsuranceView as InsuranceView
     from outcry.client import InvalidKey as InvalidKey
+    from outcry.client import InvalidPhrase as InvalidPhrase
     from outcry.client import Isolate as Isolate
     from outcry.client import Join as Join
     from outcry.client import KeysUnproven as KeysUnproven
@@ -84,21 +88,29 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import Leave as Leave
     from outcry.client import Lifetime as Lifetime
     from outcry.client import LiquidationView as LiquidationView
+    from outcry.client import LogUnproven as LogUnproven
     from outcry.client import MarginEntryView as MarginEntryView
     from outcry.client import MarginTierView as MarginTierView
     from outcry.client import MarginView as MarginView
     from outcry.client import MarketView as MarketView
     from outcry.client import MeasureView as MeasureView
     from outcry.client import Mined as Mined
+    from outcry.client import Movement as Movement
     from outcry.client import NetworkMismatch as NetworkMismatch
+    from outcry.client import NoCarrier as NoCarrier
     from outcry.client import NoChain as NoChain
     from outcry.client import NodeMisbehaved as NodeMisbehaved
     from outcry.client import NodeUnreachable as NodeUnreachable
+    from outcry.client import NoPool as NoPool
+    from outcry.client import NoProvingKeys as NoProvingKeys
+    from outcry.client import NoSuchEntry as NoSuchEntry
     from outcry.client import NoSuchGroup as NoSuchGroup
     from outcry.client import NotCredited as NotCredited
+    from outcry.client import NotesTooSmall as NotesTooSmall
     from outcry.client import NotExecuted as NotExecuted
     from outcry.client import Offer as Offer
     from outcry.client import OfferView as OfferView
+    from outcry.client import OnlyViewing as OnlyViewing
     from outcry.client import OracleMarketView as OracleMarketView
     from outcry.client import OracleView as OracleView
     from outcry.client import OrderRejected as OrderRejected
@@ -110,11 +122,14 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import PerpetualView as PerpetualView
     from outcry.client import Place as Place
     from outcry.client import PlaceUntil as PlaceUntil
+    from outcry.client import PoolView as PoolView
     from outcry.client import PositionView as PositionView
     from outcry.client import PostedView as PostedView
     from outcry.client import PreviewView as PreviewView
     from outcry.client import PriceReportView as PriceReportView
+    from outcry.client import PrivateBalance as PrivateBalance
     from outcry.client import PrivateTradeView as PrivateTradeView
+    from outcry.client import Purse as Purse
     from outcry.client import RateView as RateView
     from outcry.client import ReceiptInvalid as ReceiptInvalid
     from outcry.client import Reduce as Reduce
@@ -130,8 +145,12 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import Scope as Scope
     from outcry.client import ScoreView as ScoreView
     from outcry.client import SelfTrade as SelfTrade
+    from outcry.client import Sent as Sent
     from outcry.client import SetLeverage as SetLeverage
     from outcry.client import SetRoom as SetRoom
+    from outcry.client import ShieldedForOther as ShieldedForOther
+    from outcry.client import ShownOrigin as ShownOrigin
+    from outcry.client import ShownPayment as ShownPayment
     from outcry.client import Side as Side
     from outcry.client import SourceView as SourceView
     from outcry.client import StandingView as StandingView
@@ -154,6 +173,7 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import Unjail as Unjail
     from outcry.client import UnknownSymbol as UnknownSymbol
     from outcry.client import Unmined as Unmined
+    from outcry.client import Unsettled as Unsettled
     from outcry.client import Update as Update
     from outcry.client import ValidatorKeys as ValidatorKeys
     from outcry.client import ValidatorsView as ValidatorsView
@@ -166,9 +186,11 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import Withdraw as Withdraw
     from outcry.client import WrongChain as WrongChain
     from outcry.client import parse_address as parse_address
+    from outcry.client import phrase_of as phrase_of
     from outcry.client import plain as plain
     from outcry.client import prove_keys as prove_keys
     from outcry.client import text as text
     from outcry.client import units as units
+    from outcry.client import wallet_of as wallet_of
 else:
     __getattr__, __dir__ = face_of(__name__, "client")

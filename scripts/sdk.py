@@ -16,6 +16,7 @@ from pathlib import Path
 from textwrap import dedent, indent
 
 from outcry.client import Chain, Stream, Trader, Viewer
+from outcry.client.notes.purse import Purse
 from outcry.client.private import Private
 from outcry.client.private._listener import Listener
 
@@ -24,11 +25,12 @@ TYPES = ROOT / "client" / "synchronous.pyi"
 PAGE = ROOT / "docs" / "sdk.md"
 BEGIN = "<!-- reference: made by scripts/sdk.py -->\n"
 END = "<!-- /reference -->\n"
-CLASSES = [Viewer, Trader, Chain, Private, Stream, Listener]
+CLASSES = [Viewer, Trader, Chain, Private, Purse, Stream, Listener]
 HEADINGS = {  # of the reference, by the class that has the methods
     "Viewer": "Reading: `Viewer` and `Trader`",
     "Listener": "Public chat: `Viewer` and `Trader`",
     "Futures": "Perpetual markets: `Viewer` and `Trader`",
+    "Pool": "The pool of private notes: `Viewer` and `Trader`",
     "Trader": "Connecting and signing: `Trader`",
     "Orders": "Orders",
     "Positions": "Margin and positions",
@@ -41,6 +43,7 @@ HEADINGS = {  # of the reference, by the class that has the methods
     "Leases": "Files that validators store",
     "Operator": "Validators",
     "Private": "Private rooms: `Trader.private`",
+    "Purse": "Private payments: `purse`",
     "Chain": "The EVM chain: `Trader.chain`",
     "Stream": "Streams: `stream`",
 }
@@ -201,7 +204,7 @@ def reference() -> str:
     """
     parts: dict[str, list[list[Method]]] = {name: [] for name in HEADINGS}
     entries: dict[tuple[str, str], list[Method]] = {}
-    for real in (Viewer, Trader, Private, Chain, Stream):
+    for real in (Viewer, Trader, Private, Purse, Chain, Stream):
         family = "Viewer" if issubclass(real, Viewer) else real.__name__
         for method in methods(real, Viewer if real is Trader else object):
             if method.name.startswith("_"):

@@ -8,6 +8,7 @@ from outcry.client import Chain, Trader
 from outcry.client._http import ANSWER_BYTES_MAX
 from outcry.client._orders import SLICE_S_DEFAULT
 from outcry.client._outcomes import EXECUTED_DEADLINE_S, HEARD_DEADLINE_S
+from outcry.client.notes.purse import Purse
 from outcry.client.private import Private
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import (
@@ -26,7 +27,7 @@ def test_the_reference_is_fresh(sdk_script) -> None:
     assert sdk_script.page_with_reference(PAGE) == PAGE, "run: python scripts/sdk.py"
 
 
-@pytest.mark.parametrize("real", [Trader, Chain, Private])
+@pytest.mark.parametrize("real", [Trader, Chain, Private, Purse])
 def test_the_reference_has_every_public_method(real: type) -> None:
     public = {name for name in dir(real) if not name.startswith("_")}
     entries = " ".join(line for line in PAGE.splitlines() if line.startswith("- `"))

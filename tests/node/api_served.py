@@ -82,12 +82,14 @@ Furnish = Callable[[World, trio.Nursery], Awaitable[None]]
 
 
 @contextmanager
-def in_thread(directory: Path, furnish: Furnish, **world: int) -> Iterator[Any]:
+def in_thread(
+    directory: Path, furnish: Furnish, opening: Callable[..., Any] = open_world, **world: int
+) -> Iterator[Any]:
     """A world in a thread of its own once `furnish` is done; its trio token."""
     started: queue.Queue[Any] = queue.Queue()
 
     async def main() -> None:
-        async with open_world(directory, **world) as made, trio.open_nursery() as nursery:
+        async with opening(directory, **world) as made, trio.open_nursery() as nursery:
             await furnish(made, nursery)
             started.put((trio.lowlevel.current_trio_token(), nursery.cancel_scope))
             await trio.sleep_forever()

@@ -1,0 +1,149 @@
+"""`outcry private show`, `check` and `association`: proofs of one payment, or of an origin."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._options import NODE_DEFAULT, WALLET_DEFAULT, JsonOption, NodeOption, WalletOption
+from outcry.cli._output import instant, print_json, say
+from outcry.cli._purse import (
+    KeysOption,
+    StatusLine,
+    ViewingKeyOption,
+    key_of,
+    money,
+    read_file,
+    text_of,
+    with_purse,
+    with_viewer,
+)
+from outcry.cli.private_notes import memo_text
+
+if TYPE_CHECKING:
+    from outcry.client import Viewer
+    from outcry.client.notes.checks import ShownOrigin, ShownPayment
+    from outcry.privacy.wallet.association import AssociationSet
+
+LIST_BYTES_MAX = 128 << 20  # a longer file with accounts: wrong use
+
+EntryArgument = Annotated[int, typer.Argument(min=0, help="Its number in outcry private history.")]
+ProofArgument = Annotated[str, typer.Argument(help="The proof that you were shown, or its file.")]
+ListArgument = Annotated[
+    Path,
+    typer.Argument(metavar="LIST", help="A file with the address of one account on each line."),
+]
+
+association = typer.Typer(
+    help="Prove that a withdrawal comes from one of the accounts on a list, and not from which.",
+    no_args_is_help=True,
+    epilog="Example: outcry private association show 17 accounts.txt",
+)
+
+
+def show(
+    entry: EntryArgument,
+    node: NodeOption = NODE_DEFAULT,
+    wallet: WalletOption = WALLET_DEFAULT,
+    viewing_key: ViewingKeyOption = "",
+    as_json: JsonOption = False,
+) -> None:
+    """Print the proof of one payment that you made or got, such as an accountant wants.
+
+    It shows time, amount, payee and memo, and nothing else of your notes.
+    """
+    proof = with_purse(node, key_of(wallet, viewing_key), lambda _, purse: purse.show(entry))
+    if as_json:
+        print_json({"entry": entry, "proof": proof})
+    else:
+        typer.echo(proof)
+        say("anybody can check it with: outcry private check")
+
+
+def check(
+    proof: ProofArgument, node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False
+) -> None:
+    """Check the proof of a payment against the pool's log. You need no wallet."""
+    text = text_of(proof)
+
+    async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
+        paid = await viewer.check_payment(text, progress=line)
+        told = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
+        return _entry_of(viewer, paid) | told
+
+    told = with_viewer(node, work)
+    if as_json:
+        print_json(told)
+        return
+    lines = {"paid to": told["payee"], "memo": memo_text(told["memo"]) or "-"}
+    lines["shown by"] = "the payer" if told["by_payer"] else "the payee"
+    _print_true("payment", told, lines)
+
+
+@association.command(
+    "show", epilog="Example: outcry private association show 17 accounts.txt > origin.txt"
+)
+def show_origin(
+    entry: EntryArgument,
+    listed: ListArgument,
+    keys: KeysOption = None,
+    node: NodeOption = NODE_DEFAULT,
+    wallet: WalletOption = WALLET_DEFAULT,
+    viewing_key: ViewingKeyOption = "",
+    as_json: JsonOption = False,
+) -> None:
+    """Print the proof that an account on the list had shielded the money of your withdrawal."""
+    accounts = _accounts_in(listed)
+    key = key_of(wallet, viewing_key)
+    proof = with_purse(node, key, lambda _, purse: purse.show_origin(entry, accounts), keys)
+    if as_json:
+        print_json({"entry": entry, "proof": proof})
+    else:
+        typer.echo(proof)
+        say("anybody who has the list can check it with: outcry private association check")
+
+
+@association.command(
+    "check", epilog="Example: outcry private association check origin.txt accounts.txt"
+)
+def check_origin(
+    proof: ProofArgument,
+    listed: ListArgument,
+    node: NodeOption = NODE_DEFAULT,
+    as_json: JsonOption = False,
+) -> None:
+    """Check that an account on the list had shielded a withdrawal's money. You need no wallet."""
+    from outcry.primitives.secp256k1 import checksum_address
+
+    text, accounts = text_of(proof), _accounts_in(listed)
+
+    async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
+        taken = await viewer.check_origin(text, accounts, progress=line)
+        told = {"account": checksum_address(taken.account), "listed": len(accounts.accounts)}
+        return _entry_of(viewer, taken) | told
+
+    told = with_viewer(node, work)
+    if as_json:
+        print_json(told)
+    else:
+        origin = f"an account on the list of {told['listed']}"
+        _print_true("withdrawal", told, {"paid to": told["account"], "origin": origin})
+
+
+def _entry_of(viewer: "Viewer", shown: "ShownPayment | ShownOrigin") -> dict[str, Any]:
+    amount = money(viewer, shown.token, shown.units)
+    return {"entry": shown.entry, "time_ms": shown.time_ms, **amount}
+
+
+def _print_true(kind: str, told: dict[str, Any], more: dict[str, str]) -> None:
+    typer.echo(f"true: entry {told['entry']} of the pool's log is this {kind}")
+    lines = {"time": instant(told["time_ms"]), "amount": f"{told['amount']} {told['token']}"}
+    for name, value in (lines | more).items():
+        typer.echo(f"{name:<9} {value}")
+
+
+def _accounts_in(path: Path) -> "AssociationSet":
+    """Errors: `ListUnusable`; BadParameter, exit code 2."""
+    from outcry.privacy.wallet.association import AssociationSet
+
+    return AssociationSet.parse(read_file(path, LIST_BYTES_MAX))

@@ -1,0 +1,230 @@
+"""`outcry private shield`, `pay` and `withdraw`: into the pool, within it, and out of it."""
+
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._all import is_all
+from outcry.cli._connect import finish, open_trader, open_wallet, say_done, sending_may_end
+from outcry.cli._options import (
+    MAIN_ACCOUNT,
+    NODE_DEFAULT,
+    WALLET_DEFAULT,
+    AccountOption,
+    AmountArgument,
+    JsonOption,
+    NodeOption,
+    TokenArgument,
+    WaitOption,
+    WalletOption,
+    YesOption,
+)
+from outcry.cli._output import confirm, instant, print_json, say, waiting_may_end
+from outcry.cli._purse import KeysOption, StatusLine, money, text_of, with_viewer
+from outcry.cli._who import check_who, is_name, receiver_of
+from outcry.cli.private_notes import row_of
+
+if TYPE_CHECKING:
+    from outcry.client import Trader, Viewer, Wallet
+    from outcry.client.notes.purse import Purse, Sent
+    from outcry.privacy.habits import Assessment
+
+_OWN = "me"  # too short for a name
+
+SentArgument = Annotated[
+    str, typer.Argument(help="Amount in tokens, such as 12.5, or all. The fee comes on top.")
+]
+FeeMaxOption = Annotated[
+    str | None,
+    typer.Option(
+        "--fee-max",
+        metavar="AMOUNT",
+        help="Highest fee for one proof; default: ten times the network's usual one.",
+    ),
+]
+ThroughAccountOption = Annotated[
+    bool,
+    typer.Option(
+        "--through-account",
+        help="Send the proof from your own account, if no node carries it. Everybody sees that.",
+    ),
+]
+
+
+def shield(
+    token: TokenArgument,
+    amount: AmountArgument,
+    memo: Annotated[str, typer.Option("--memo", help="A few words that only you read.")] = "",
+    node: NodeOption = NODE_DEFAULT,
+    wallet: WalletOption = WALLET_DEFAULT,
+    account: AccountOption = MAIN_ACCOUNT,
+    wait: WaitOption = True,
+    as_json: JsonOption = False,
+) -> None:
+    """Turn money of your account into a private note. The network's fee comes on top.
+
+    Everybody sees the account and the amount, but not what becomes of the note.
+    """
+    from outcry.cli._run import run
+
+    opened = open_wallet(wallet)
+
+    async def work() -> dict[str, Any]:
+        async with open_trader(node, opened, account=account) as trader:
+            shielded = await _all_but_the_fee(trader, token) if is_all(amount) else amount
+            told = await finish(trader, await trader.shield(token, shielded, memo=memo), wait=wait)
+            return told | {"token": token.upper(), "amount": shielded}
+
+    with sending_may_end():
+        told = run(work)
+    if as_json:
+        print_json(told)
+    else:
+        say_done(told, f"{told['amount']} {told['token']} shielded")
+        say("only your wallet's key finds notes again; write it down: outcry wallet phrase")
+
+
+async def _all_but_the_fee(trader: "Trader", token: str) -> str:
+    """Errors: `NoPool`; BadParameter if nothing is left."""
+    from outcry.client.genesis import find_token
+    from outcry.client.notes.faults import NoPool
+
+    number, parameters = find_token(trader.genesis, token)
+    pool = await trader.pool()
+    if not pool.is_open:
+        raise NoPool
+    free = sum(held.free for held in await trader.balances() if held.token == number)
+    if free <= pool.tokens[number].fee:
+        raise typer.BadParameter(
+            f"this account has no {parameters.symbol} beyond the fee; see: outcry wallet balance"
+        )
+    return money(trader, number, free - pool.tokens[number].fee)["amount"]
+
+
+def pay(
+    token: TokenArgument,
+    amount: SentArgument,
+    address: Annotated[
+        str, typer.Argument(help="What outcry private receive printed for the payee, or its file.")
+    ],
+    memo: Annotated[
+        str, typer.Option("--memo", help="A few words that only you and the payee read.")
+    ] = "",
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+    node: NodeOption = NODE_DEFAULT,
+    wallet: WalletOption = WALLET_DEFAULT,
+    as_json: JsonOption = False,
+) -> None:
+    """Pay from your private notes. Nobody else sees payer, payee or amount.
+
+    If the command stops early for any reason, repeat it: it finishes the same payment and does not
+    make a second one.
+    """
+    from outcry.privacy.wallet.keys import PrivateAddress
+
+    payee = PrivateAddress.parse(text_of(address)).text()
+
+    async def work(_: "Viewer", purse: "Purse", _line: StatusLine) -> "Sent":
+        carried = purse.through_account() if through_account else purse
+        return await carried.pay(token, amount, payee, memo=memo, fee_max=fee_max)
+
+    if through_account:
+        say("warning: everybody will see that your account made a private payment")
+    told = _send(node, open_wallet(wallet), keys, work)
+    if as_json:
+        print_json(told)
+    else:
+        _print_sent(told, f"paid {told['amount']} {told['token']}")
+        say(f"to prove it to somebody: outcry private show {told['entry']}")
+
+
+def withdraw(
+    token: TokenArgument,
+    amount: SentArgument,
+    account: Annotated[
+        str, typer.Argument(help="Address or name of the account that gets it, or me for yours.")
+    ],
+    yes: YesOption = False,
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+    node: NodeOption = NODE_DEFAULT,
+    wallet: WalletOption = WALLET_DEFAULT,
+    as_json: JsonOption = False,
+) -> None:
+    """Move money from your private notes to an account, which may be new.
+
+    Everybody sees the amount and that account. So you are told first among how many owners the
+    withdrawal hides, and what gives you away. Repeating the command is safe, as for a payment.
+    """
+    from outcry.privacy.wallet.texts import ADDRESS
+
+    if account.startswith(f"{ADDRESS.prefix}_") and not is_name(account):
+        raise typer.BadParameter("this is a private address; to pay it: outcry private pay")
+    if account != _OWN:
+        check_who(account)
+    opened = open_wallet(wallet)
+    assessed: dict[str, Any] = {}
+
+    async def work(viewer: "Viewer", purse: "Purse", line: StatusLine) -> "Sent":
+        from outcry.client.genesis import find_token
+
+        def approve(units: int, assessment: "Assessment") -> None:
+            line.clear()
+            assessed.update(_tell_habits(assessment))
+            if not yes:
+                what = money(viewer, find_token(viewer.genesis, token)[0], units)
+                confirm(f"Withdraw {what['amount']} {what['token']}?")
+
+        to = opened.account if account == _OWN else await receiver_of(viewer, account)
+        carried = purse.through_account() if through_account else purse
+        return await carried.withdraw(token, amount, to, fee_max=fee_max, approve=approve)
+
+    if through_account:
+        say("warning: everybody will see that your account made this withdrawal")
+    told = _send(node, opened, keys, work) | assessed
+    if as_json:
+        print_json(told)
+    else:
+        _print_sent(told, f"withdrew {told['amount']} {told['token']} to {told['account']}")
+
+
+def _tell_habits(assessment: "Assessment") -> dict[str, Any]:
+    """Say how well a withdrawal hides; returns the same for programs."""
+    owners, crowd = assessment.owners, assessment.crowd
+    told = f"hides among {owners} owners" if owners > 1 else "hides among nobody: it points to you"
+    better = f"; with other habits it could hide among {crowd}" if crowd > owners else ""
+    say(f"this withdrawal {told}{better}")
+    for caution in assessment.warnings:
+        say(f"warning: {caution.sentence}")
+        say(f"  instead: {caution.advice}")
+    return {"owners": owners, "crowd": crowd, "habits": [one.habit for one in assessment.warnings]}
+
+
+def _send(
+    node: str,
+    wallet: "Wallet",
+    keys: Path | None,
+    work: "Callable[[Viewer, Purse, StatusLine], Awaitable[Sent]]",
+) -> dict[str, Any]:
+    """What `work` has sent, for programs."""
+
+    async def sending(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
+        sent = await work(viewer, viewer.purse(wallet, keys=keys, progress=line), line)
+        fees = money(viewer, sent.movement.token, sent.fees)["amount"]
+        return row_of(viewer, sent.movement) | {"fees": fees, "begun_ms": sent.begun_ms}
+
+    with waiting_may_end("the same command, which pays only once"):
+        return with_viewer(node, sending)
+
+
+def _print_sent(told: dict[str, Any], done: str) -> None:
+    if told["begun_ms"] is None:
+        typer.echo(f"{done} in entry {told['entry']}, for {told['fees']} {told['token']} in fees")
+    else:
+        typer.echo(f"{done} in entry {told['entry']}, as was begun at {instant(told['begun_ms'])}")
+        typer.echo("nothing was sent a second time; to do that, repeat the command")

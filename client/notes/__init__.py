@@ -1,0 +1,17 @@
+"""Private payments: notes whose holder and amount nobody sees.
+
+    await trader.confirm(await trader.shield("USD", "100"))
+    purse = viewer.purse(wallet)
+    await purse.pay("USD", "12.5", address, memo="invoice 17")
+    await purse.withdraw("USD", "50", account)
+
+A purse needs no account, and names none to a node. `docs/private-payments.md` says what that
+promises. Only a program that uses it loads the prover.
+
+purse       what owners do
+_spending   sends a transfer once, with `_carriers`, `_fees` and `_begun`
+checks      what anybody can check
+_log        the pool's log under the validators' signatures; `_holdings` are one key's notes in it
+keys        the proving keys
+_shelf      what is cached of all that
+"""

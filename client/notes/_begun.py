@@ -1,0 +1,65 @@
+"""The step of a transfer whose outcome is open, even after the program was killed.
+
+    with Begun(wallet.payments, viewing, wanted) as begun:
+        begun.step                    # what an earlier call for the same has left, or None
+        begun.begin(step)             # before any proof of it is sent
+        begun.end()                   # the log shows what became of it
+
+All attempts at one step spend the same notes, so the exchange executes one at most. The file lies
+with those of `client._under_way`; it shows nothing to a reader without the viewing key.
+"""
+
+import hmac
+from typing import Self
+
+from nacl.exceptions import CryptoError
+from nacl.secret import Aead
+
+from outcry.client._under_way import Note, Notes
+from outcry.primitives import codec
+from outcry.privacy.wallet.keys import ViewingKey
+from outcry.privacy.wallet.planning import Step
+
+
+class Begun:
+    """`since_ms` says when an earlier call began the `step`; it is None for one of this call."""
+
+    def __init__(self, files: Notes, viewing: ViewingKey, wanted: bytes) -> None:
+        self._files = files
+        self._cipher = Aead(viewing.derive("steps under way"))
+        self._wanted = hmac.digest(viewing.derive("names of steps"), wanted, "sha256").hex()
+        self._note: Note | None = None
+        self.step: Step | None = None
+        self.since_ms: int | None = None
+
+    def __enter__(self) -> Self:
+        self._note = self._files.left(self._wanted)
+        if self._note is not None:
+            try:
+                plain = self._cipher.decrypt(self._note.signed[0])
+            except (CryptoError, ValueError):  # not written with this key
+                self.end()
+            else:
+                self.step = codec.decode(Step, plain, bytes_max=len(plain))
+                self.since_ms = self._note.since_ms
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        if self._note is not None:
+            self._files.release(self._note)
+
+    @property
+    def is_written(self) -> bool:
+        """Whether the next program will find the step."""
+        return self._note is None or self._files.is_written(self._note)
+
+    def begin(self, step: Step) -> None:
+        """Write a step down."""
+        sealed = bytes(self._cipher.encrypt(codec.encode(step)))
+        self._note, self.step = self._files.begin(self._wanted, sealed), step
+
+    def end(self) -> None:
+        """Forget the step: it was executed, or never can be."""
+        if self._note is not None:
+            self._files.end(self._note)
+        self._note = self.step = self.since_ms = None

@@ -1,0 +1,100 @@
+"""Who brings a proof to the exchange: a node for a fee, or the payer's own account."""
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final, Protocol
+
+from outcry.answers.pool import CarriedView, PoolView
+from outcry.client._http import Nodes
+from outcry.client._outcomes import EXECUTED_DEADLINE_S
+from outcry.client._polling import poll
+from outcry.client._submission import EXECUTED
+from outcry.client.faults import NodeUnreachable, NotExecuted, RefusedByNode, Unanswered
+from outcry.client.meanings import meaning
+from outcry.client.viewer import open_nodes
+from outcry.client.views import EnvelopeView
+from outcry.exchange.types.notes import Spend
+from outcry.primitives import codec
+
+if TYPE_CHECKING:
+    from outcry.client.trader import Trader
+
+_REJECTED: Final = "rejected"
+_NOT_FOUND: Final = 404
+
+
+class Carrier(Protocol):
+    """The `account` that a proof is made for, and the whole `fee` that it takes for one."""
+
+    @property
+    def account(self) -> bytes: ...
+
+    @property
+    def fee(self) -> int: ...
+
+    async def carry(self, spend: Spend) -> None:
+        """Return when it says that the spend is executed.
+
+        Errors: `RefusedByNode` and `NodeUnreachable` if it says that it was not, or did not get it;
+        any other `ClientFault` if that is open. Only the log proves anything.
+        """
+
+
+@dataclass(frozen=True)
+class NodeCarrier:
+    """A node that carries with its own account. No other node is asked about the spend."""
+
+    endpoint: str
+    account: bytes
+    fee: int
+
+    async def carry(self, spend: Spend) -> None:
+        async with open_nodes(self.endpoint) as node:
+            body = {"spend": "0x" + codec.encode(spend).hex()}
+            carried = (await node.post("/v1/pool/spends", body)).read(CarriedView)
+            ended = await poll(lambda: _ended(node, carried), EXECUTED_DEADLINE_S)
+        if ended is None:
+            raise NotExecuted(bytes.fromhex(carried.envelope.removeprefix("0x")), "waiting")
+        if code := ended.code or dict(ended.rejections).get(carried.position):
+            why, advice = meaning(code)
+            raise RefusedByNode(code, f"refused when its turn came: {why}", advice)
+
+
+@dataclass(frozen=True)
+class OwnCarrier:
+    """A trader's account, which everybody then sees beside the spend."""
+
+    trader: "Trader"
+    fee: int
+
+    @property
+    def account(self) -> bytes:
+        return self.trader.address
+
+    async def carry(self, spend: Spend) -> None:
+        sent = await self.trader.batch([spend])
+        await self.trader.confirm(sent)
+
+
+async def offering(nodes: Nodes, token: int) -> list[Carrier]:
+    """The nodes that carry proofs in a token now, the cheapest first."""
+    told = await nodes.get_each("/v1/pool", PoolView)
+    if not told:  # all are slow, or gone
+        view = await nodes.get("/v1/pool", PoolView)
+        told = {nodes.endpoints[0]: view}
+    found: list[Carrier] = [
+        NodeCarrier(endpoint, bytes.fromhex(offer.account.removeprefix("0x")), offer.fees[token])
+        for endpoint in nodes.endpoints
+        if endpoint in told and (offer := told[endpoint].carrier) and token < len(offer.fees)
+    ]
+    return sorted(found, key=lambda carrier: carrier.fee)
+
+
+async def _ended(node: Nodes, carried: CarriedView) -> EnvelopeView | None:
+    """The carrier's envelope, once it has had its turn. Errors: `Unanswered`."""
+    try:
+        found = await node.get(f"/v1/envelopes/{carried.envelope}", EnvelopeView)
+    except (NodeUnreachable, RefusedByNode) as fault:
+        if isinstance(fault, RefusedByNode) and fault.status == _NOT_FOUND:
+            return None
+        raise Unanswered(fault.told()[0]) from None
+    return found if found.state in EXECUTED or found.state == _REJECTED else None

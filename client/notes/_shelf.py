@@ -1,0 +1,33 @@
+"""What this machine remembers of one network's pool, so that it need not fetch or scan it again.
+
+All of it is public or encrypted, and follows from the log. So a file that is missing, damaged or
+cannot be written costs time and nothing else, and programs that share the folder need no lock.
+"""
+
+from outcry.client._logs import get_logger
+from outcry.primitives.durable import replace_file
+from outcry.privacy.cache import cache_folder
+
+log = get_logger(__name__)
+
+
+class Shelf:
+    """Files by name, in the user's cache."""
+
+    def __init__(self, network: bytes) -> None:
+        self._folder = cache_folder() / "pools" / network.hex()
+
+    def get(self, name: str) -> bytes:
+        """What was put there; nothing if it cannot be read."""
+        try:
+            return (self._folder / name).read_bytes()
+        except OSError:
+            return b""
+
+    def put(self, name: str, data: bytes) -> None:
+        """Keep it, if the disk allows."""
+        try:
+            self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            replace_file(self._folder / name, data, mode=0o600)
+        except OSError as error:
+            log.warning("pool_not_cached", folder=str(self._folder), fault=error.strerror)

@@ -1,0 +1,127 @@
+"""What can go wrong between a purse and the nodes. `privacy.wallet.faults` has the rest.
+
+ClientFault
+  NoPool            E181  the network has no open pool
+  LogUnproven       E182  a node shows another log than validators have signed
+  OnlyViewing       E183  a viewing key cannot spend
+  NoCarrier         E184  no node carries proofs
+  CarrierTooDear    E185  each carrier asks for more than the payer allows
+  Unsettled         E186  a payment was sent, and the log does not show it yet
+  NoProvingKeys     E187  no node has the network's proving keys
+  NoSuchEntry       E188  the log is shorter
+  ShieldedForOther  E189  a key that acts for another owner would shield to its own notes
+  NotesTooSmall     E190  the notes do not cover an amount and its fees
+"""
+
+from outcry.client.faults import ClientFault
+from outcry.primitives.endpoints import shown
+
+
+class NoPool(ClientFault):
+    """The network has no open pool of private notes."""
+
+    code = "E181"
+    advice = "use a network that has one, or wait until its validators have opened it"
+
+    def __init__(self) -> None:
+        super().__init__("this network has no open pool of private notes")
+
+
+class LogUnproven(ClientFault):
+    """A node shows a log of the pool that the validators have not signed.
+
+    Nothing of it was believed.
+    """
+
+    code = "E182"
+
+    def __init__(self, endpoint: str, reason: str) -> None:
+        super().__init__(
+            f"{shown(endpoint)} does not prove the pool's log ({reason}); use another node, or try "
+            "again in a minute"
+        )
+
+
+class OnlyViewing(ClientFault):
+    """A viewing key reads, and cannot spend."""
+
+    code = "E183"
+    advice = "use the wallet itself"
+
+    def __init__(self) -> None:
+        super().__init__("a viewing key reads, and cannot spend")
+
+
+class NoCarrier(ClientFault):
+    """None of the nodes that you named carries proofs at present."""
+
+    code = "E184"
+    advice = "name more nodes in --node, or add --through-account, which shows who pays"
+
+    def __init__(self) -> None:
+        super().__init__("none of these nodes carries proofs at present, so nothing was sent")
+
+
+class CarrierTooDear(ClientFault):
+    """The cheapest carrier asks for a higher fee than you allow."""
+
+    code = "E185"
+
+    def __init__(self, asked: str, allowed: str) -> None:
+        super().__init__(
+            f"the cheapest carrier asks {asked} for a proof, and {allowed} are allowed; name more "
+            "nodes in --node, or allow more with --fee-max"
+        )
+
+
+class Unsettled(ClientFault):
+    """A private payment or withdrawal was sent, and may still be executed."""
+
+    code = "E186"
+    advice = "repeat exactly the same: it is paid once"
+
+
+class NoProvingKeys(ClientFault):
+    """No node that you named serves the keys with which this network's proofs are made."""
+
+    code = "E187"
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(
+            f"no node gave this network's proving keys ({reason}); name more nodes in --node, or "
+            "get the file from a validator and name it in --keys"
+        )
+
+
+class NoSuchEntry(ClientFault):
+    """The pool's log has no entry with this number."""
+
+    code = "E188"
+
+    def __init__(self, entry: int, entries: int) -> None:
+        super().__init__(
+            f"the pool's log has {entries} entries, and none with the number {entry}; check the "
+            "number, and that the node belongs to the right network"
+        )
+
+
+class ShieldedForOther(ClientFault):
+    """Only the owner of an account shields from it, because the note is the signing wallet's."""
+
+    code = "E189"
+    advice = "use the owner's wallet"
+
+    def __init__(self) -> None:
+        super().__init__("the note would belong to this wallet, and the money is another owner's")
+
+
+class NotesTooSmall(ClientFault):
+    """Your notes do not cover the amount and the fees."""
+
+    code = "E190"
+
+    def __init__(self, held: str, most: str) -> None:
+        super().__init__(
+            f"your notes hold {held}, of which {most} can be sent after fees; send less, or add "
+            "some with: outcry private shield"
+        )

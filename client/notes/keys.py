@@ -1,0 +1,108 @@
+"""The proving keys of a network: found or fetched at their first use, and kept.
+
+Whoever could pass off other keys could make proofs that betray their secrets. So a file is used
+only if its hash is the one that the validators have signed, wherever it comes from.
+"""
+
+from hashlib import sha256
+from pathlib import Path
+from typing import Final
+
+import trio
+
+from outcry.client._http import Nodes
+from outcry.client._logs import get_logger
+from outcry.client.faults import ClientFault, NodeMisbehaved
+from outcry.client.notes._log import ProvenLog
+from outcry.client.notes.faults import NoProvingKeys
+from outcry.client.notes.progress import FETCHING_KEYS, LOADING_KEYS, PROVING, Stages
+from outcry.primitives.durable import replace_file
+from outcry.primitives.notes.development import development_keys
+from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
+from outcry.privacy.keys import FILE_BYTES_MAX, KeysUnusable, ProvingKeys, kept_at
+
+log = get_logger(__name__)
+
+FETCH_DEADLINE_S: Final = 900.0  # for the file from one node; then the next is asked
+
+
+class Prover:
+    """Proves with the keys of the pool whose log this is; a `file` with them saves fetching."""
+
+    def __init__(self, nodes: Nodes, pool: ProvenLog, file: Path | None, progress: Stages) -> None:
+        self._nodes = nodes
+        self._pool = pool
+        self._file = file
+        self._progress = progress
+        self._keys: ProvingKeys | None = None
+
+    async def ready(self) -> ProvingKeys:
+        """The keys. Errors: `NoProvingKeys`; `KeysUnusable` for a `file` with others."""
+        if self._keys is None:
+            self._progress(LOADING_KEYS, 0, 0)
+            self._keys = await trio.to_thread.run_sync(self._local) or await self._fetch()
+        return self._keys
+
+    async def prove(
+        self, statement: Statement[ClaimT, SecretsT], claim: ClaimT, secrets: SecretsT
+    ) -> bytes:
+        """Errors: those of `ready`."""
+        keys = await self.ready()
+
+        def tell(done: int, total: int) -> None:
+            trio.from_thread.run_sync(self._progress, PROVING, done, total)
+
+        self._progress(PROVING, 0, 0)
+        return await trio.to_thread.run_sync(keys.prove, statement, claim, secrets, tell)
+
+    def _local(self) -> ProvingKeys | None:
+        if self._file is not None:
+            return ProvingKeys.load(self._file, self._pool.keys)
+        return kept_keys(self._pool.keys)
+
+    async def _fetch(self) -> ProvingKeys:
+        reason = "too slow"
+        for endpoint in tuple(self._nodes.endpoints):
+            with trio.move_on_after(FETCH_DEADLINE_S):
+                try:
+                    content = await self._download(endpoint)
+                except ClientFault as fault:
+                    reason = fault.told()[0]
+                    continue
+                return await trio.to_thread.run_sync(_keep, content, self._pool.keys)
+        raise NoProvingKeys(reason)
+
+    async def _download(self, endpoint: str) -> bytes:
+        """The file with the right hash. Errors: those of any request."""
+        content = bytearray()
+        async with self._nodes.stream("GET", f"{endpoint}/v1/pool/keys") as response:
+            length = response.headers.get("Content-Length", "")
+            async for chunk in response.aiter_bytes():
+                content += chunk
+                if len(content) > FILE_BYTES_MAX:
+                    break
+                self._progress(FETCHING_KEYS, len(content), int(length) if length.isdigit() else 0)
+        if sha256(content).digest() != self._pool.keys.proving:
+            raise NodeMisbehaved(endpoint, "other keys than the validators signed")
+        return bytes(content)
+
+
+def kept_keys(verifying: VerifyingKeys) -> ProvingKeys | None:
+    """The proving keys for these, if this machine has them or can derive them."""
+    if verifying == development_keys():
+        return ProvingKeys.development()
+    try:
+        return ProvingKeys.load(kept_at(verifying), verifying)
+    except KeysUnusable:
+        return None
+
+
+def _keep(content: bytes, verifying: VerifyingKeys) -> ProvingKeys:
+    path = kept_at(verifying)
+    try:
+        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        replace_file(path, content)
+    except OSError as error:
+        log.warning("keys_not_cached", path=str(path), fault=error.strerror)
+    return ProvingKeys.from_bytes(content, verifying)

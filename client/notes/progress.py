@@ -1,0 +1,20 @@
+"""How a purse tells what takes its time."""
+
+from collections.abc import Callable
+from typing import Final
+
+Stages = Callable[[str, int, int], None]
+"""Is called with what goes on, how much of it is done, and how much there is: 0 if unknown."""
+
+SIGNING: Final = "waiting for the validators' signatures"
+FETCHING: Final = "fetching the pool's log"
+SCANNING: Final = "looking for your notes"
+FETCHING_KEYS: Final = "fetching the proving keys, once"
+LOADING_KEYS: Final = "preparing the proving keys"
+MERGING: Final = "merging notes"
+PROVING: Final = "proving"
+CARRYING: Final = "waiting for execution"
+
+
+def silent(_stage: str, _done: int, _total: int) -> None:
+    """For a caller that does not want to know."""

@@ -1,0 +1,294 @@
+"""The private notes of one wallet on one network."""
+
+from collections import Counter
+from collections.abc import Awaitable, Callable
+from copy import copy
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import Final, Self
+
+import trio
+
+from outcry.client import amounts
+from outcry.client._http import Nodes
+from outcry.client._polling import poll
+from outcry.client.amounts import Amount
+from outcry.client.genesis import check_receiver, find_token
+from outcry.client.notes._begun import Begun
+from outcry.client.notes._carriers import Carrier, OwnCarrier, offering
+from outcry.client.notes._fees import fee_allowed
+from outcry.client.notes._holdings import Holdings
+from outcry.client.notes._log import ProvenLog
+from outcry.client.notes._spending import RECENT_S, Sending, Wish
+from outcry.client.notes._spending import Sent as Sent
+from outcry.client.notes.faults import CarrierTooDear, NoCarrier, NotesTooSmall, OnlyViewing
+from outcry.client.notes.keys import Prover
+from outcry.client.notes.progress import Stages
+from outcry.client.trader import Trader
+from outcry.client.viewer import Viewer
+from outcry.client.wallet import Wallet
+from outcry.exchange.types.faults import DayLimitReached
+from outcry.primitives import codec
+from outcry.primitives.bn254.field import to_word
+from outcry.primitives.notes.entries import decode_entry
+from outcry.privacy.habits import Assessment, assess
+from outcry.privacy.statements import ASSOCIATION
+from outcry.privacy.wallet.association import Association, AssociationSet, draft_association
+from outcry.privacy.wallet.disclosure import disclose
+from outcry.privacy.wallet.keys import PrivateAddress, SpendingKey, ViewingKey
+from outcry.privacy.wallet.planning import Payment, Transfer, Withdrawal, check_transfer, most
+from outcry.privacy.wallet.records import Kind, Movement
+
+RECEIVED_DEADLINE_S: Final = 3_600.0  # then `wait_received` returns nothing
+
+_ALL: Final = "all"
+
+Approval = Callable[[int, Assessment], None]
+"""Is given the units of a withdrawal and how well it hides; raises to stop it."""
+
+
+@dataclass(frozen=True)
+class PrivateBalance:
+    """The `units` of a token in so many unspent `notes`."""
+
+    token: int
+    symbol: str
+    units: int
+    notes: int
+
+
+class Purse:
+    """The private notes of one wallet. Made by `Viewer.purse`.
+
+    Each call first reads what the pool's log has gained. It raises `NoPool` or `LogUnproven` if no
+    node proves that.
+    """
+
+    def __init__(
+        self, viewer: Viewer, nodes: Nodes, key: Wallet | str, keys: Path | None, progress: Stages
+    ) -> None:
+        self._viewer = viewer
+        self._nodes = nodes
+        self._progress = progress
+        self._wallet = None if isinstance(key, str) else key
+        self._viewing = viewing_key_of(key)
+        self._pool = ProvenLog(viewer, nodes, progress)
+        self._holdings = Holdings(self._pool, self._viewing, progress)
+        self._prover = Prover(nodes, self._pool, keys, progress)
+        self._turn = trio.Lock()
+        self._carrying: Trader | None = None
+
+    @property
+    def address(self) -> str:
+        """Where the wallet is paid. It does not show which account that is."""
+        return self._viewing.address.text()
+
+    @property
+    def viewing_key(self) -> str:
+        """What reads all notes and payments of the wallet, for ever, and spends nothing."""
+        return self._viewing.text()
+
+    # Reading
+
+    async def balances(self) -> list[PrivateBalance]:
+        """What unspent notes hold, for each token that has some."""
+        tokens = self._viewer.genesis.exchange.tokens
+        async with self._holdings.newest() as wallet:
+            notes = Counter(note.token for note in wallet.notes())
+            return [
+                PrivateBalance(token, tokens[token].symbol, units, notes[token])
+                for token, units in wallet.balances().items()
+            ]
+
+    async def history(self) -> list[Movement]:
+        """All that was shielded, received, paid, withdrawn and merged, newest first."""
+        async with self._holdings.newest() as wallet:
+            return wallet.history[::-1]
+
+    async def wait_received(
+        self, *, after: int | None = None, deadline_s: float = RECEIVED_DEADLINE_S
+    ) -> list[Movement]:
+        """Wait for payments to the wallet, from now on or behind the entry `after`. Returns them
+        oldest first, or none after `deadline_s` seconds.
+        """
+        async with self._holdings.newest() as wallet:
+            first = wallet.entries if after is None else after + 1
+
+        async def ask() -> list[Movement] | None:
+            async with self._holdings.newest() as wallet:
+                new = [moved for moved in wallet.history if moved.entry >= first]
+            return [moved for moved in new if moved.kind is Kind.RECEIVED] or None
+
+        return await poll(ask, deadline_s) or []
+
+    # Spending
+
+    async def pay(
+        self, token: str, amount: Amount, to: str, *, memo: str = "", fee_max: Amount | None = None
+    ) -> Sent:
+        """Pay an amount, or "all", to a private address. Only the payee reads the `memo`. The fee
+        comes on top; `fee_max` allows a dearer proof than is usual.
+
+        It is safe to repeat: if the outcome of the same payment is unknown, this finishes that one.
+        So give equal payments different memos.
+
+        Errors: `Mistyped`, `MemoTooLong`, `OnlyViewing`, `NotesTooSmall`, `NoCarrier`,
+        `CarrierTooDear`, `NoProvingKeys`; `Unsettled` if it may be executed.
+        """
+        number, _ = find_token(self._viewer.genesis, token)
+        payee = PrivateAddress.parse(to)
+        payment = partial(Payment, number, payee=payee, memo=memo)
+        return await self._send(number, amount, payment, fee_max, _nothing)
+
+    async def withdraw(
+        self,
+        token: str,
+        amount: Amount,
+        to: bytes,
+        *,
+        fee_max: Amount | None = None,
+        approve: Approval | None = None,
+    ) -> Sent:
+        """Move an amount, or "all", from notes to any account. Everybody sees amount and account.
+        Before anything is sent, `approve` is called with the units and their `Assessment`, and can
+        raise to stop. It is safe to repeat, like `pay`.
+
+        Errors: those of `pay`; `PaidToNobody`; `DayLimitReached`.
+        """
+        number, _ = find_token(self._viewer.genesis, token)
+        check_receiver(self._viewer.genesis, to)
+
+        async def check(units: int, fee: int) -> None:
+            await self._check_day(number, units)
+            if approve is not None:
+                approve(units, await self._assess(number, units, fee, to))
+
+        return await self._send(
+            number, amount, partial(Withdrawal, number, recipient=to), fee_max, check
+        )
+
+    async def assess(self, token: str, amount: Amount, to: bytes) -> Assessment:
+        """Among how many owners a withdrawal would hide now, and the habits that give it away."""
+        number, parameters = find_token(self._viewer.genesis, token)
+        units = amounts.units(amount, parameters)
+        async with self._holdings.newest():
+            told = self._holdings.told
+        fee = told.carrier.fees[number] if told.carrier else told.tokens[number].fee
+        return await self._assess(number, units, fee, to)
+
+    def through_account(self) -> Self:
+        """A purse that needs no carrier: its account brings the proofs, and everybody sees that.
+        If a `Trader` made this purse, it is the trader's account.
+        """
+        other, viewer = copy(self), self._viewer
+        other._carrying = (
+            viewer
+            if isinstance(viewer, Trader)
+            else Trader(self._nodes, viewer.genesis, self._owner())
+        )
+        return other
+
+    # Showing
+
+    async def show(self, entry: int) -> str:
+        """The proof of one payment from or to the wallet, for `check_payment`.
+
+        Errors: `NoSuchEntry`, `NothingToShow`.
+        """
+        async with self._holdings.newest():
+            return disclose(self._viewing, entry, self._pool.entry(entry)).text()
+
+    async def show_origin(self, entry: int, accounts: AssociationSet) -> str:
+        """The proof that one of these accounts shielded the money of a withdrawal, not which one,
+        for `check_origin`.
+
+        Errors: `NoSuchEntry`, `NotAssociated`, `NoProvingKeys`.
+        """
+        async with self._holdings.newest():
+            withdrawal = self._pool.entry(entry)
+        drafted = draft_association(self._viewing, self._viewer.network, withdrawal, accounts)
+        proof = await self._prover.prove(ASSOCIATION, *drafted)
+        return Association(entry, to_word(accounts.root), proof).text()
+
+    async def _send(
+        self,
+        token: int,
+        amount: Amount,
+        transfer_of: Callable[[int], Transfer],
+        fee_max: Amount | None,
+        check: Callable[[int, int], Awaitable[None]],
+    ) -> Sent:
+        """Send so many units as `amount` says, unless `check` raises for them and their fee."""
+        wallet, parameters = self._owner(), self._viewer.genesis.exchange.tokens[token]
+        is_all = str(amount).strip().lower() == _ALL
+        units = None if is_all else amounts.units(amount, parameters)
+        allowed = None if fee_max is None else amounts.units(fee_max, parameters)
+        check_transfer(transfer_of(units or 1))
+
+        async def transfer(fee: int) -> Transfer:
+            covered = await self._covered(token, units, fee)
+            await check(covered, fee)
+            return transfer_of(covered)
+
+        wish = Wish(partial(self._carriers, token, units or 0, allowed), transfer)
+        wanted = self._viewer.network + codec.encode(transfer_of(units or 0))
+        key = SpendingKey.of(wallet.evm.secret)
+        async with self._turn:
+            with Begun(wallet.payments, self._viewing, wanted) as begun:
+                parts = self._holdings, self._prover, begun, self._progress
+                return await Sending(self._viewer.network, key, *parts).send(wish)
+
+    async def _carriers(self, token: int, units: int, allowed: int | None) -> list[Carrier]:
+        """Errors: `NoCarrier`, `CarrierTooDear`."""
+        if self._carrying is not None:  # what the network does not take of its fee comes back
+            return [OwnCarrier(self._carrying, self._holdings.told.tokens[token].fee)]
+        if allowed is None:
+            allowed = fee_allowed(self._viewer.genesis.exchange, token, units)
+        found = await offering(self._nodes, token)
+        if not found:
+            raise NoCarrier
+        if found[0].fee > allowed:
+            raise CarrierTooDear(self._text(token, found[0].fee), self._text(token, allowed))
+        return [carrier for carrier in found if carrier.fee <= allowed]
+
+    async def _covered(self, token: int, units: int | None, fee: int) -> int:
+        """These units, or without them all that can be sent. Errors: `NotesTooSmall`."""
+        async with self._holdings.newest(RECENT_S) as wallet:
+            held, limit = wallet.balances().get(token, 0), most(wallet.notes(), token, fee)
+        if not 0 < (units or limit) <= limit:
+            raise NotesTooSmall(self._text(token, held), self._text(token, limit))
+        return units or limit
+
+    async def _check_day(self, token: int, units: int) -> None:
+        """Errors: `DayLimitReached`, before notes are merged for nothing."""
+        may_leave = (await self._viewer.pool()).tokens[token].may_leave
+        if units > may_leave:
+            raise DayLimitReached(
+                f"only {self._text(token, may_leave)} more may leave the pool today; withdraw "
+                "less, or wait until midnight UTC"
+            )
+
+    async def _assess(self, token: int, units: int, fee: int, to: bytes) -> Assessment:
+        async with self._holdings.newest(RECENT_S) as wallet:
+            entries = map(decode_entry, self._pool.entries)
+            asked = wallet.history, token, units, to, self._holdings.told.time_ms, fee
+            return await trio.to_thread.run_sync(assess, entries, *asked)
+
+    def _owner(self) -> Wallet:
+        if self._wallet is None:
+            raise OnlyViewing
+        return self._wallet
+
+    def _text(self, token: int, units: int) -> str:
+        parameters = self._viewer.genesis.exchange.tokens[token]
+        return f"{amounts.text(units, parameters)} {parameters.symbol}"
+
+
+def viewing_key_of(key: Wallet | str) -> ViewingKey:
+    """That of a wallet, or the one in a text. Errors: `Mistyped`."""
+    return ViewingKey.parse(key) if isinstance(key, str) else SpendingKey.of(key.evm.secret).viewing
+
+
+async def _nothing(_units: int, _fee: int) -> None:
+    pass

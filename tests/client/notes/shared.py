@@ -1,0 +1,23 @@
+"""Fixtures for all tests of purses."""
+
+from collections.abc import Iterator
+
+import pytest
+
+from outcry.client.notes import _shelf, keys
+from tests.client.notes.pool_network import Forger, PoolNetwork, pool_network
+
+
+@pytest.fixture(scope="module", name="shared_pool")
+def _shared_pool(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PoolNetwork]:
+    with pool_network(tmp_path_factory.mktemp("pool")) as network:
+        yield network
+
+
+@pytest.fixture(name="net")
+def _net(shared_pool, monkeypatch, tmp_path) -> PoolNetwork:
+    """Honest nodes, a cache that is empty, and proofs that cost nothing."""
+    monkeypatch.setattr(_shelf, "cache_folder", lambda: tmp_path / "cache")
+    monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
+    shared_pool.be_honest()
+    return shared_pool

@@ -1,0 +1,419 @@
+"""What owners do with their notes, through nodes that are honest or are not."""
+
+from collections.abc import AsyncIterator
+from random import Random
+
+import pytest
+import trio
+from msgspec.structs import replace
+
+from outcry.client import (
+    NodeUnreachable,
+    PaidToNobody,
+    RefusedByNode,
+    Trader,
+    Viewer,
+    Wallet,
+    synchronous,
+)
+from outcry.client._http import Nodes
+from outcry.client.notes import _log, _spending, faults, keys
+from outcry.client.notes._carriers import NodeCarrier
+from outcry.client.notes.progress import MERGING, PROVING
+from outcry.exchange.types.faults import DayLimitReached
+from outcry.node.pool.faults import NotCarrying, SpendEndsTooSoon
+from outcry.node.pool.key_file import KeyFile
+from outcry.primitives import codec
+from outcry.primitives.notes.entries import decode_entry
+from outcry.privacy.habits import Habit
+from outcry.privacy.keys import ProvingKeys, kept_at
+from outcry.privacy.wallet.association import AssociationSet
+from outcry.privacy.wallet.faults import FalseDisclosure
+from tests.client.nobody import NOBODY
+from tests.client.notes.pool_network import DAY_UNITS, FEE, NETWORK_FEE, USD
+from tests.client.notes.shared import _net, _shared_pool  # noqa: F401
+from tests.still_node import still_node
+
+KEPT_KEYS = keys.kept_keys
+
+
+@pytest.fixture
+async def viewer(net) -> AsyncIterator[Viewer]:
+    async with Viewer.connect(net.urls) as connected:
+        yield connected
+
+
+@pytest.fixture
+def payee(net, viewer):
+    return viewer.purse(net.newcomer())
+
+
+@pytest.fixture
+def saved(net, tmp_path):
+    """Starts the program of an owner of two notes of 10 USD anew: its wallet comes from a file."""
+    net.owner(10, 10).save(tmp_path / "wallet.json", "secret", light=True)
+    return lambda: Wallet.load(tmp_path / "wallet.json", "secret")
+
+
+async def held(purse) -> int:
+    return sum(balance.units for balance in await purse.balances())
+
+
+def offers(net, door: int, **changes) -> None:
+    """Let a node change its offer to carry."""
+
+    def view():
+        told = net.pool.view()
+        return replace(told, carrier=replace(told.carrier, **changes) if changes else None)
+
+    net.nodes[door].pool.view = view
+
+
+def carries(net, carry, doors=(0, 1)) -> None:
+    for door in doors:
+        net.nodes[door].pool.carry = carry
+
+
+# ---- among honest nodes -----------------------------------------------------------------------
+
+
+async def test_money_goes_in_to_somebody_without_an_account_and_out(net, payee) -> None:
+    alice, account = net.trader(), net.newcomer().account
+    async with Trader.connect(net.urls, alice) as trader:
+        await trader.confirm(await trader.shield("USD", "100", memo="savings"))
+        purse = trader.purse(alice)
+        sent = await purse.pay("usd", "12.5", payee.address, memo="invoice 17")
+        assert (sent.fees, sent.begun_ms) == (FEE, None)
+        assert await held(purse) == 87.5 * USD - FEE
+        assert [(one.kind, one.memo) for one in await purse.history()] == [
+            ("paid", "invoice 17"),
+            ("shielded", "savings"),
+        ]
+    [got] = await payee.wait_received(after=-1)
+    assert (got.entry, got.units, got.memo) == (sent.movement.entry, 12.5 * USD, "invoice 17")
+    await payee.withdraw("USD", "all", account)
+    assert (net.free(account), await payee.balances()) == (12.5 * USD - FEE, [])
+
+
+async def test_no_request_names_the_owner_or_asks_for_its_entry(net, payee, monkeypatch) -> None:
+    asked, attempt = [], Nodes._attempt
+
+    async def listening(self, method, endpoint, path, parameters, content, *rest):
+        asked.append(f"{path} {parameters} {content}".lower())
+        return await attempt(self, method, endpoint, path, parameters, content, *rest)
+
+    wallet = net.owner(10)
+    net.owner(1)
+    before = net.entries
+    monkeypatch.setattr(Nodes, "_attempt", listening)
+    async with Viewer.connect(net.urls) as viewer:
+        await viewer.purse(wallet).pay("USD", "1", payee.address)
+    assert not any(wallet.account.hex() in request for request in asked)
+    pages = [request.split()[2] for request in asked if "/entries" in request]
+    assert pages == ["0,", f"{before},"]
+
+
+async def test_notes_are_merged_if_two_are_too_few(net, viewer, payee) -> None:
+    stages = []
+    purse = viewer.purse(net.owner(1, 1, 1, 1), progress=lambda *told: stages.append(told))
+    assert (await purse.pay("USD", "3.5", payee.address)).fees == 3 * FEE
+    assert (await held(purse), await held(payee)) == (USD // 2 - 3 * FEE, 3.5 * USD)
+    assert [told[1:] for told in stages if told[0] == MERGING] == [(0, 2), (1, 2)]
+
+
+async def test_equal_payments_of_one_program_are_all_made(net, viewer, payee) -> None:
+    purse = viewer.purse(net.owner(10))
+    async with trio.open_nursery() as nursery:
+        for _ in range(2):
+            nursery.start_soon(purse.pay, "USD", "1", payee.address)
+    assert await held(payee) == 2 * USD
+
+
+async def test_a_viewing_key_reads_and_cannot_spend(net, viewer, payee) -> None:
+    reader = viewer.purse(viewer.purse(net.owner(7)).viewing_key)
+    assert await held(reader) == 7 * USD
+    with pytest.raises(faults.OnlyViewing):
+        await reader.pay("USD", "1", payee.address)
+
+
+async def test_what_cannot_be_sent_is_refused_before_any_proof(net, viewer, payee) -> None:
+    purse, entries = viewer.purse(net.owner(2 * DAY_UNITS // USD)), net.entries
+    with pytest.raises(faults.NotesTooSmall, match=r"hold 200000 USD, of which 199999\.98 USD"):
+        await purse.pay("USD", "200000", payee.address)
+    with pytest.raises(faults.NotesTooSmall, match="hold 0 BTC"):
+        await purse.pay("BTC", "all", payee.address)
+    with pytest.raises(PaidToNobody):
+        await purse.withdraw("USD", "1", viewer.genesis.vault)
+    net.nodes[0].pool.view = lambda: replace(
+        told := net.pool.view(), tokens=[replace(one, may_leave=USD) for one in told.tokens]
+    )
+    with pytest.raises(DayLimitReached, match="only 1 USD more"):
+        await purse.withdraw("USD", "2", b"r" * 20)
+    assert net.entries == entries
+
+
+async def test_a_withdrawal_that_is_not_approved_is_not_made(net, viewer) -> None:
+    purse, to = viewer.purse(net.owner(10)), net.patron.address
+    assessment = await purse.assess("USD", "1", to)
+    assert Habit.SHIELDING_ACCOUNT in [caution.habit for caution in assessment.warnings]
+
+    def refuse(*told):
+        assert told == (USD, assessment)
+        raise InterruptedError
+
+    with pytest.raises(InterruptedError):
+        await purse.withdraw("USD", "1", to, approve=refuse)
+    assert await held(purse) == 10 * USD
+
+
+async def test_an_account_carries_if_no_node_does(net, viewer, payee) -> None:
+    wallet = net.trader()
+    net.give(wallet, 10)
+    offers(net, 0)
+    offers(net, 1)
+    with pytest.raises(faults.NoCarrier):
+        await viewer.purse(wallet).pay("USD", "1", payee.address)
+    sent = await viewer.purse(wallet).through_account().pay("USD", "1", payee.address)
+    assert sent.fees == NETWORK_FEE
+    [wire] = net.pool.page(sent.movement.entry, 1).entries
+    assert decode_entry(wire).carrier == wallet.account
+
+
+async def test_only_the_owner_shields(net) -> None:
+    async with Trader.connect(net.urls, net.newcomer()) as broker:
+        with pytest.raises(faults.ShieldedForOther):
+            await broker.acting_for(net.patron.address).shield("USD", "1")
+
+
+async def test_a_network_without_a_pool_says_so() -> None:
+    with still_node({}) as node:
+        async with Viewer.connect(node.url) as viewer:
+            with pytest.raises(faults.NoPool):
+                await viewer.purse(Wallet.create()).balances()
+
+
+async def test_others_check_a_payment_and_an_origin(net, viewer, payee) -> None:
+    purse, to = viewer.purse(net.owner(10)), b"r" * 20
+    paid = (await purse.pay("USD", "1", payee.address, memo="rent")).movement.entry
+    shown = await viewer.check_payment(await payee.show(paid))
+    assert (shown.units, shown.payee, shown.memo) == (USD, payee.address, "rent")
+    listed = AssociationSet([net.patron.address, b"a" * 20])
+    proof = await purse.show_origin((await purse.withdraw("USD", "2", to)).movement.entry, listed)
+    origin = await viewer.check_origin(proof, listed)
+    assert (origin.units, origin.account) == (2 * USD, to)
+    with pytest.raises(FalseDisclosure):
+        await viewer.check_origin(proof, AssociationSet([b"a" * 20]))
+    with pytest.raises(faults.NoSuchEntry):
+        await purse.show(net.entries)
+
+
+def test_plain_python_pays_too(net) -> None:
+    with synchronous.Viewer.connect(net.urls) as viewer:
+        purse, payee = viewer.purse(net.owner(10)), viewer.purse(net.newcomer())
+        assert purse.pay("USD", "1", payee.address).fees == FEE
+        assert [balance.units for balance in payee.balances()] == [USD]
+
+
+# ---- the log ----------------------------------------------------------------------------------
+
+
+def with_more_units(entries):
+    return [*entries[:-1], codec.encode(replace(decode_entry(entries[-1]), units=99 * USD))]
+
+
+@pytest.mark.parametrize(
+    "lie", [with_more_units, lambda all_: [*all_[:-2], *all_[:-3:-1]], lambda _: [], lambda _: [7]]
+)
+async def test_a_node_cannot_change_the_log(net, viewer, lie) -> None:
+    wallet = net.owner(1, 2)
+    net.nodes[0].pool.page = lambda *asked: replace(
+        page := net.pool.page(*asked), entries=lie(page.entries)
+    )
+    async with Viewer.connect(net.urls[0]) as alone:
+        with pytest.raises(faults.LogUnproven):
+            await alone.purse(wallet).balances()
+    assert await held(viewer.purse(wallet)) == 3 * USD, "the next node is asked"
+
+
+async def test_nor_name_other_keys(net) -> None:
+    told = net.pool.view()
+    other = "0x" + codec.encode(replace(keys.development_keys(), proving=bytes(32))).hex()
+    net.nodes[0].pool.view = lambda: replace(told, keys=replace(told.keys, verifying=other))
+    async with Viewer.connect(net.urls[0]) as alone:
+        with pytest.raises(faults.LogUnproven, match="other keys"):
+            await alone.purse(net.newcomer()).balances()
+
+
+async def test_nothing_is_fetched_twice(net, viewer, monkeypatch) -> None:
+    monkeypatch.setattr(_log, "PAGE_ENTRIES", 2)
+    wallet, firsts = net.owner(1, 2, 3), []
+    await viewer.purse(wallet).balances()
+    known = net.entries
+    net.give(wallet, 4)
+    net.nodes[0].pool.page = lambda first, limit: (
+        firsts.append(first) or net.pool.page(first, limit)
+    )
+    assert [await held(viewer.purse(wallet)) for _ in range(2)] == [10 * USD] * 2
+    assert firsts == [known]
+
+
+async def test_the_cache_shows_nothing_and_may_be_damaged(net, viewer, payee, tmp_path) -> None:
+    wallet = net.owner(5)
+    await viewer.purse(wallet).pay("USD", "1", payee.address, memo="a secret memo")
+    files = sorted(path for path in (tmp_path / "cache").rglob("*") if path.is_file())
+    assert len(files) == 3
+    for path in files:
+        content = bytearray(path.read_bytes())
+        assert b"a secret memo" not in content
+        content[Random(1).randrange(len(content))] ^= 1
+        path.write_bytes(content)
+        assert await held(viewer.purse(wallet)) == 4 * USD - FEE
+
+
+async def test_a_cache_that_cannot_be_written_costs_only_time(net, viewer, tmp_path) -> None:
+    (tmp_path / "cache").write_text("a file")
+    assert await held(viewer.purse(net.owner(5))) == 5 * USD
+
+
+# ---- carriers ---------------------------------------------------------------------------------
+
+
+async def test_the_cheapest_carrier_is_used_and_none_that_is_too_dear(net, viewer, payee) -> None:
+    purse = viewer.purse(net.owner(10))
+    offers(net, 0, fees=[9 * USD] * 3)
+    assert (await purse.pay("USD", "1", payee.address)).fees == FEE
+    offers(net, 1, fees=[USD] * 3)
+    with pytest.raises(faults.CarrierTooDear, match=r"asks 1 USD for a proof, and 0\.1 USD"):
+        await purse.pay("USD", "1", payee.address)
+    assert (await purse.pay("USD", "1", payee.address, fee_max="1")).fees == USD
+
+
+@pytest.mark.parametrize("refusal", [NotCarrying("it is tired"), SpendEndsTooSoon(1, 2)])
+async def test_another_carrier_is_found(net, viewer, payee, refusal) -> None:
+    async def refuse(_spend):
+        raise refusal
+
+    carries(net, refuse, [0])
+    await viewer.purse(net.owner(10)).pay("USD", "1", payee.address)
+    assert await held(payee) == USD
+
+
+# ---- never twice ------------------------------------------------------------------------------
+
+
+async def killed_after_sending(purse, monkeypatch, *payment, carry=NodeCarrier.carry) -> None:
+    with trio.CancelScope() as program, monkeypatch.context() as patched:
+
+        async def last_act(carrier, spend):
+            await carry(carrier, spend)
+            program.cancel()
+
+        patched.setattr(NodeCarrier, "carry", last_act)
+        await purse.pay(*payment)
+    assert program.cancelled_caught
+
+
+@pytest.mark.parametrize("amount", ["1", "all"])
+async def test_a_killed_program_finds_its_payment(
+    viewer, payee, saved, monkeypatch, amount
+) -> None:
+    payment = "USD", amount, payee.address
+    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment)
+    found = await viewer.purse(saved()).pay(*payment)
+    assert (found.fees, found.begun_ms is None) == (0, False)
+    assert await held(payee) == found.movement.units
+
+
+async def test_after_that_the_same_is_a_new_payment(viewer, payee, saved, monkeypatch) -> None:
+    payment = "USD", "1", payee.address
+    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment)
+    for _ in range(2):
+        await viewer.purse(saved()).pay(*payment)
+    assert await held(payee) == 2 * USD
+
+
+@pytest.mark.parametrize("fee", [FEE, 5 * FEE])
+async def test_a_carrier_that_refused_cannot_pay_later(net, viewer, payee, saved, fee) -> None:
+    """Neither if the wallet has got a better note since, nor if the fee has outgrown the first."""
+    kept, payment = [], ("USD", "9.98", payee.address)
+
+    async def keep(spend):
+        kept.append(spend)
+        raise SpendEndsTooSoon(1, 2)
+
+    carries(net, keep)
+    with pytest.raises(RefusedByNode):
+        await viewer.purse(saved()).pay(*payment)
+    net.be_honest()
+    net.give(saved(), 10, 11)
+    offers(net, 0, fees=[fee] * 3)
+    offers(net, 1, fees=[fee] * 3)
+    assert (await viewer.purse(saved()).pay(*payment)).begun_ms is None
+    with pytest.raises(RefusedByNode, match=r"spent|used"):
+        await NodeCarrier(net.urls[0], net.carrier, FEE).carry(kept[0])
+    assert await held(payee) == 9.98 * USD
+
+
+async def test_a_payment_whose_notes_went_elsewhere_is_made_of_others(
+    viewer, payee, saved, monkeypatch
+) -> None:
+    async def lose(_carrier, _spend):
+        pass
+
+    payment = "USD", "1", payee.address
+    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment, carry=lose)
+    await viewer.purse(saved()).pay(*payment, memo="another one, from the same note")
+    assert (await viewer.purse(saved()).pay(*payment)).begun_ms is None
+    assert await held(payee) == 2 * USD
+
+
+async def test_a_carriers_word_is_not_believed(viewer, payee, saved, monkeypatch, tmp_path) -> None:
+    async def pretend(_carrier, _spend):
+        pass
+
+    monkeypatch.setattr(NodeCarrier, "carry", pretend)
+    monkeypatch.setattr(_spending, "SHOWN_DEADLINE_S", 0.01)
+    with pytest.raises(faults.Unsettled, match="repeat exactly the same"):
+        await viewer.purse(saved()).pay("USD", "1", payee.address, memo="a secret memo")
+    [note] = (tmp_path / "wallet.json.under-way").iterdir()
+    assert "secret" not in note.read_text()
+
+
+async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
+    carry = NodeCarrier.carry
+
+    async def fall_silent(carrier, spend):
+        await carry(carrier, spend)
+        raise NodeUnreachable(NOBODY, "it has gone")
+
+    monkeypatch.setattr(NodeCarrier, "carry", fall_silent)
+    assert (await viewer.purse(saved()).pay("USD", "1", payee.address)).begun_ms is None
+    assert await held(payee) == USD
+
+
+# ---- proving keys -----------------------------------------------------------------------------
+
+
+async def test_keys_are_fetched_checked_kept_and_prove(
+    net, viewer, payee, monkeypatch, tmp_path
+) -> None:
+    right, wrong = tmp_path / "right.keys", tmp_path / "wrong.keys"
+    ProvingKeys.development().save(right)
+    wrong.write_bytes(b"other keys")
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
+    verifying = keys.development_keys()
+    monkeypatch.setattr(keys, "development_keys", lambda: None)  # as after a ceremony
+    stages = []
+    purse = viewer.purse(net.owner(10), progress=lambda *told: stages.append(told))
+
+    net.nodes[0].pool.key_file = lambda: KeyFile.read(wrong)
+    with pytest.raises(faults.NoProvingKeys):
+        await purse.pay("USD", "1", payee.address)
+    assert not kept_at(verifying).exists()
+
+    net.nodes[1].pool.key_file = lambda: KeyFile.read(right)
+    await purse.pay("USD", "1", payee.address)
+    assert await held(payee) == USD
+    assert any(stage == PROVING and 0 < done == total for stage, done, total in stages)
+    assert KEPT_KEYS(verifying).verifying == verifying
