@@ -3,6 +3,7 @@
 import time
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
+from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
@@ -11,8 +12,10 @@ from outcry.cli._options import EVM_HELP, chain_endpoints
 from outcry.cli._output import counted, say
 
 if TYPE_CHECKING:
+    from outcry.cli._exit_notes import Leaving
     from outcry.client import Wallet
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
+    from outcry.settlement.pool_exit import LastPool
 
 TRIES_MAX = 3
 TRY_PAUSE_S = 2.0
@@ -38,6 +41,22 @@ VaultOption = Annotated[
         help="Address of the vault contract, as outcry status shows it.",
     ),
 ]
+NotesToOption = Annotated[
+    str,
+    typer.Option(
+        "--notes-to",
+        metavar="ADDRESS",
+        help="Address that gets the private notes; default: the wallet's.",
+    ),
+]
+KeysOption = Annotated[
+    Path | None,
+    typer.Option(
+        "--keys",
+        metavar="FILE",
+        help="The network's proving keys, for private notes; default: those on this machine.",
+    ),
+]
 
 
 @contextmanager
@@ -50,6 +69,22 @@ def open_vault(rpc: str, vault: str, owner: bytes | None = None) -> "Iterator[Ex
     quiet_logs()
     with Exits(chain_endpoints(rpc), parse_address(vault), owner) as exits:
         yield exits
+
+
+def notes_recipient(exits: "Exits", notes_to: str, wallet: "Wallet") -> bytes:
+    """The address that gets the wallet's private notes. Errors: `InvalidKey`, `PaidToNobody`."""
+    from outcry.client import parse_address
+    from outcry.client.faults import PaidToNobody
+    from outcry.primitives.secp256k1 import ADDRESS_BYTES, checksum_address
+
+    address = parse_address(notes_to) if notes_to else wallet.account
+    lost = {one.address_bytes: f"the contract of {one.symbol}" for one in exits.deployment.tokens}
+    lost[exits.deployment.vault_bytes] = "the exchange's own vault"
+    lost[exits.pool.address] = "the vault's own pool"
+    lost[bytes(ADDRESS_BYTES)] = "the zero address"
+    if address in lost:
+        raise PaidToNobody(checksum_address(address), lost[address])
+    return address
 
 
 def follow(exits: "Exits") -> None:
@@ -80,6 +115,25 @@ def _follow(exits: "Exits") -> None:
                 tell(read)
 
 
+def find_notes(
+    exits: "Exits", wallet: "Wallet", saved: "LastPool | None" = None
+) -> "Leaving | None":
+    """The wallet's private notes in what was read of the chain, or in a `saved` log; None if it has
+    none. Errors: those of `PoolExit` and `Leaving`."""
+    from outcry.settlement.pool_exit import LastPool, PoolExit
+
+    last = saved or LastPool.of(exits.balances)
+    if last is None:
+        return None
+    from outcry.cli._exit_notes import Leaving
+
+    way = PoolExit(exits, last)
+    if saved is not None:
+        way.check_current()
+    leaving = Leaving(way, wallet)
+    return leaving if leaving.steps else None
+
+
 def send(exits: "Exits", rpc: str, wallet: "Wallet", work: "Callable[[Chain], Awaitable[T]]") -> T:
     """The result of `work` with the chain on which the wallet pays for what it sends."""
     from outcry.cli._run import run
@@ -103,15 +157,29 @@ async def pay(
     with counted("withdrawing", len(payments)) as tell:
         for count, payment in enumerate(payments, 1):
             try:
-                if gas_max is not None and await chain.gas_of(payment.data) > gas_max:
+                if gas_max is not None and await chain.gas_of(payment.data, payment.to) > gas_max:
                     done[payment] = {"tx": None, "refused": f"it needs more than {gas_max} gas"}
                     continue
-                mined = await chain.send(payment.data)
+                mined = await chain.send(payment.data, payment.to)
                 done[payment] = {"tx": "0x" + mined.tx.hex(), "refused": None}
             except TransactionReverted as fault:
                 done[payment] = {"tx": None, "refused": fault.sentence}
             tell(count)
     return done
+
+
+async def pay_notes(
+    chain: "Chain",
+    opening: "Payment | None",
+    payments: "Sequence[Payment]",
+    gas_max: int | None = None,
+) -> "dict[Payment, dict[str, Any]]":
+    """The same for private notes, after the pool's `opening` if that is still needed."""
+    if opening is not None:
+        opened = (await pay(chain, [opening], gas_max))[opening]
+        if opened["refused"] and "open already" not in opened["refused"]:
+            return dict.fromkeys(payments, opened)
+    return await pay(chain, payments, gas_max)
 
 
 def amount_text(units: int, token: "TokenDeployment") -> str:

@@ -14,6 +14,8 @@ the owner.
 How it works: the vault's logs contain what each rollup block published: its withdrawals, and the
 balances that changed. All changes together give all balances. Their Merkle root must be the root in
 the vault, and a path to that root proves a balance to the vault.
+
+Private notes are not found here, because that needs your key: see the text `NOTES` below.
 """
 
 import json
@@ -43,6 +45,14 @@ CLAIM = "claim(uint256,uint256,address,uint256,uint256,uint256,bytes32[])"
 EXIT = "exit(uint256,address,uint256[],uint256,bytes32[])"
 REFUND = "refund(uint256,address,uint256,uint256)"
 STOP = "stop(uint256)"
+ANNEX = bytes(2)  # behind the last account: the 32 bytes of its leaf, and the pool's log
+NOTES = """
+This exchange also has private notes, which this program cannot see. To take yours out you need your
+wallet, the network's file of proving keys, and Outcry:
+
+   outcry exit --rpc URL --vault {vault} --keys FILE
+
+If the chain has dropped its old logs, add --kit with the folder of a kit from after the end."""
 
 Payment = tuple[str, int, int, str]  # source, token, units, data to send
 Steps = list[tuple[str, str]]  # description, data to send
@@ -100,6 +110,7 @@ class Books:
         self.vault, self.owner = vault, owner
         self.tokens = len(listed(vault.view("tokens()"), 0, 32)) // 32
         self.accounts: list[tuple[int, list[int]]] = []  # owner, units by token
+        self.annex: list[bytes] = []  # its leaf, if there is one: the right half of the tree
         self.claims: list[tuple[Any, ...]] = []  # number, index, account, token, units, fee, proof
         self.entries: dict[int, tuple[int, ...]] = {}  # kind, account, token, units
         [last, *_] = numbers(vault.view("last_rollup()"))  # later rollup blocks were disputed
@@ -118,7 +129,7 @@ class Books:
             for index, (holder, units) in enumerate(self.accounts)
         ]
         self.levels = tree(leaves or [bytes(32)])
-        if self.levels[-1][0] != vault.view("last_rollup()")[96:128]:
+        if tree(self.levels[-1] + self.annex)[-1][0] != vault.view("last_rollup()")[96:128]:
             raise LookupError("the logs do not match the vault's balances")
 
     def commit(self, number: int, data: bytes) -> None:
@@ -131,8 +142,11 @@ class Books:
         if any(one[2] == self.owner for one in paid):
             levels = tree([keccak(b"\0" + words(*one)) for one in paid])
             self.claims += [(*one, proof(levels, one[1])) for one in paid if one[2] == self.owner]
-        index = -1
+        index, self.annex = -1, []
         while reader.at < len(data):
+            if data.startswith(ANNEX, reader.at):
+                self.annex = [data[reader.at + len(ANNEX) :][:32]]
+                break
             index += reader.number() + 1
             changed = reader.number()  # a bit for each token, then one for the owner
             if index == len(self.accounts):
@@ -152,7 +166,7 @@ class Books:
                 if holder != self.owner or not units:
                     continue
                 if not self.is_done("is_exited(uint256,uint256)", index, token):
-                    path = proof(self.levels, index)
+                    path = proof(self.levels, index) + numbers(b"".join(self.annex))
                     yield (
                         f"account {index}",
                         token,
@@ -207,9 +221,8 @@ def read_books(vault: Vault, owner: int) -> Books:
     return Books(vault, owner)
 
 
-def steps_from_chain(vault: Vault, owner: int) -> Steps:
+def steps_from_chain(vault: Vault, books: Books) -> Steps:
     """The steps in their order, computed from the chain."""
-    books = read_books(vault, owner)
     steps = [
         (f"{amount(vault, token, units)}, {source}", data)
         for source, token, units, data in books.payments()
@@ -278,7 +291,7 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
     if not owner or not (urls or kit):
         raise SystemExit(__doc__)
     steps = [(step["what"], step["data"]) for step in kit.get("steps", [])]
-    vault = None
+    vault, has_pool = None, kit.get("pool", False)
     if urls:
         notes = KIT.with_name(f"read-{address.lower()}.jsonl")
         vault = Vault(urls, address, notes, kit.get("chain", 0))
@@ -286,7 +299,8 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
             if kit.get("told") == [*vault.told(), vault.view("last_rollup()")[96:128].hex()]:
                 say("the vault has not changed since this kit was saved")
             else:
-                steps = steps_from_chain(vault, int(owner, 16))
+                books = read_books(vault, int(owner, 16))
+                steps, has_pool = steps_from_chain(vault, books), bool(books.annex)
         except KeyboardInterrupt:
             raise SystemExit("stopped; start the program again to continue") from None
         except (Refused, LookupError, ValueError) as error:
@@ -299,6 +313,8 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
             f"saved after rollup block {kit['rollup']}; valid as long as the vault has no later one"
         )
     show(steps, vault, address, owner)
+    if has_pool:
+        print(NOTES.format(vault=address))
 
 
 if __name__ == "__main__":

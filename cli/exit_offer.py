@@ -13,13 +13,27 @@ import typer
 from outcry.cli._connect import open_wallet
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli._output import print_json, print_table, say
-from outcry.cli._vault import RpcOption, VaultOption, amount_text, follow, open_vault, pay, send
+from outcry.cli._vault import (
+    KeysOption,
+    NotesToOption,
+    RpcOption,
+    VaultOption,
+    amount_text,
+    find_notes,
+    follow,
+    notes_recipient,
+    open_vault,
+    pay,
+    pay_notes,
+    send,
+)
 
 if TYPE_CHECKING:
-    from outcry.settlement import Exits
+    from outcry.settlement import Chain, Exits, Payment
 
 OFFER_BYTES_MAX = 1 << 20  # a longer file is no offer
 PAYMENT_GAS_MAX = 400_000  # a payment to a contract that needs more is left to its owner
+NOTES_GAS_MAX = 1_200_000  # the same for private notes, whose proof is checked
 PERCENT_MAX = 50.0  # the vault allows no more
 
 
@@ -43,6 +57,8 @@ def offer(
     rpc: RpcOption,
     vault: VaultOption,
     wallet: WalletOption = WALLET_DEFAULT,
+    notes_to: NotesToOption = "",
+    keys: KeysOption = None,
 ) -> None:
     """Offer a part of your money to anyone who pays the gas to withdraw it from a stopped exchange.
 
@@ -54,14 +70,18 @@ def offer(
     opened = open_wallet(wallet)
     quiet_logs()
     with open_vault(rpc, vault, opened.account) as exits:
+        recipient, ppm = notes_recipient(exits, notes_to, opened), round(percent * 10_000)
         follow(exits)
-        if not exits.standing().stopped:
+        is_stopped = exits.standing().stopped
+        if not is_stopped:
             say("the exchange is not stopped: only withdrawals are offered, for the fee they have")
         payments = [
             item
-            for item in exits.payments(offering=(opened.evm, round(percent * 10_000)))
-            if item.way == "claim" or exits.standing().stopped
+            for item in exits.payments(offering=(opened.evm, ppm))
+            if item.way == "claim" or is_stopped
         ]
+        if is_stopped and (leaving := find_notes(exits, opened)):
+            payments += filter(None, [leaving.way.opening(), *leaving.prove(keys, recipient, ppm)])
         if not payments:
             say("the exchange owes you nothing that could be offered")
         print_json(
@@ -88,21 +108,23 @@ def send_offer(
 ) -> None:
     """Send another owner's exit payments, and earn the part that the offer promises.
 
-    Only payments are sent, each with at most 400,000 gas. You pay for the gas, and earn tokens of
-    the exchange: check first that they are worth it.
+    Only payments are sent, each with at most 400,000 gas, or 1,200,000 for private notes. You pay
+    for the gas, and earn tokens of the exchange: check first that they are worth it.
     """
-    from outcry.settlement import read_payment
+    from outcry.settlement.exits import read_offered
 
     opened = open_wallet(wallet)
     calls = _read(file)
     with open_vault(rpc, vault, opened.account) as exits:
-        found = [read_payment(call) for call in calls]
+        offered = [read_offered(call, exits.deployment.vault_bytes) for call in calls]
+        found = [item for item in offered if item.way != "open"]
+        opening = next((item for item in offered if item.way == "open"), None)
         if any(item.token >= len(exits.deployment.tokens) for item in found):
             raise typer.BadParameter(
                 f"{file} names a token that the vault does not have; check --vault"
             )
         payments = [item for item in found if item.fee or unpaid]
-        done = send(exits, rpc, opened, lambda chain: pay(chain, payments, PAYMENT_GAS_MAX))
+        done = send(exits, rpc, opened, lambda chain: _pay(chain, opening, payments))
         rows = [_told(exits, item) | done[item] for item in payments]
         for row in rows:
             row["earned"] = row["earned"] if row["tx"] else "0"
@@ -119,6 +141,14 @@ def send_offer(
     print_table(f"sent by {opened.address}", columns, cells)
     if left := len(found) - len(payments):
         say(f"{left} more would earn nothing; to send them too, add --unpaid")
+
+
+async def _pay(
+    chain: "Chain", opening: "Payment | None", payments: "list[Payment]"
+) -> "dict[Payment, dict[str, Any]]":
+    notes = [item for item in payments if item.way == "notes"]
+    done = await pay(chain, [item for item in payments if item.way != "notes"], PAYMENT_GAS_MAX)
+    return done | (await pay_notes(chain, opening, notes, NOTES_GAS_MAX) if notes else {})
 
 
 def _read(file: Path) -> list[bytes]:

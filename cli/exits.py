@@ -2,12 +2,13 @@
 
 import re
 import time
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from importlib import import_module
 from inspect import getsource
 from pathlib import Path
 from shlex import quote
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
@@ -22,12 +23,31 @@ from outcry.cli._output import (
     progress,
     say,
 )
-from outcry.cli._vault import RpcOption, VaultOption, amount_text, follow, open_vault, pay, send
+from outcry.cli._vault import (
+    KeysOption,
+    NotesToOption,
+    RpcOption,
+    VaultOption,
+    amount_text,
+    find_notes,
+    follow,
+    notes_recipient,
+    open_vault,
+    pay,
+    pay_notes,
+    send,
+)
 
 if TYPE_CHECKING:
-    from outcry.settlement import Exits, Payment
+    from outcry.cli._exit_notes import Leaving
+    from outcry.client import Wallet
+    from outcry.settlement import Chain, Exits, Payment
+    from outcry.settlement.pool_exit import LastPool
+
+T = TypeVar("T")
 
 KIT_DEFAULT = Path("outcry-exit")
+POOL_FILE = "pool.bin"
 CLAIMS_ITEMS_MAX = 32  # withdrawals paid by one command, the largest first; others are "not yet"
 WATCH_INTERVAL_S = 15.0
 _OWN_IMPORT = re.compile(r"^from (outcry\.[\w.]+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
@@ -45,52 +65,132 @@ def take_out(
     rpc: RpcOption,
     vault: VaultOption,
     wallet: WalletOption = WALLET_DEFAULT,
+    dry_run: Annotated[
+        bool, typer.Option("--dry-run", help="Show what the vault owes, and send nothing.")
+    ] = False,
+    notes_to: NotesToOption = "",
+    keys: KeysOption = None,
+    kit: Annotated[
+        Path | None,
+        typer.Option(
+            "--kit",
+            metavar="FOLDER",
+            help="Take out only private notes, by an exit kit instead of the chain's old logs.",
+        ),
+    ] = None,
     as_json: JsonOption = False,
 ) -> None:
     """Withdraw everything that the wallet owns from the vault, without any node.
 
-    Withdrawals that are ready are paid at any time, balances only after the exchange was stopped.
-    If validators were silent for too long, or ignored a request, this command stops the exchange
-    permanently, for all users. Otherwise it shows when that will be possible.
+    Withdrawals that are ready are paid at any time, balances and private notes only after the
+    exchange was stopped. If validators were silent for too long, or ignored a request, this command
+    stops the exchange permanently, for all users. Otherwise it shows when that will be possible.
     """
-    from outcry.settlement import TransactionReverted
+    from outcry.primitives.faults import Fault
 
     opened = open_wallet(wallet)
     with open_vault(rpc, vault, opened.account) as exits:
-        follow(exits)
-        standing = exits.standing()
-        was_due = standing.is_due
-        if was_due:
-            # Refused if another user was faster, or if one more rollup block came: look again.
-            with progress("stopping the exchange"), suppress(TransactionReverted):
-                send(exits, rpc, opened, lambda chain: chain.send(standing.stop_data))
-            follow(exits)
-            standing = exits.standing()
-        owed = list(exits.payments())
-        claims = [item for item in owed if item.way == "claim"][:CLAIMS_ITEMS_MAX]
-        ready = [item for item in owed if standing.stopped and item.way != "claim"] + claims
-        done = send(exits, rpc, opened, lambda chain: pay(chain, ready)) if ready else {}
-        rows = [_told(exits, item) | done.get(item, {"tx": None, "refused": None}) for item in owed]
-    stoppable = None if standing.stopped else instant(1_000 * standing.stoppable_s)
-    if as_json:
-        print_json({"stopped": standing.stopped, "stoppable": stoppable, "payments": rows})
-        return
-    if was_due and standing.stopped:
-        typer.echo("no rollup block came in time: the exchange is stopped now, for all users")
-    if rows:
-        columns = ["amount>", "token", "from", "paid"]
+        recipient = notes_recipient(exits, notes_to, opened)
+        run = _Run(exits, rpc, opened, _saved_pool(kit) if kit else None)
+        run.read()
+        if run.standing.is_due and not dry_run:
+            run.stop()
+        run.find_payments()
+        if not dry_run:
+            run.send_payments()
+        show = run.print_json if as_json else run.print_text
+        try:
+            leaving = run.find_notes()
+            if leaving and run.standing.stopped and not dry_run:
+                run.send_notes(leaving, keys, recipient)
+        except Fault:  # what keeps the notes in has not kept the rest in: tell of that first
+            if run.owed:
+                show()
+            raise
+        show()
+
+
+class _Run:
+    """One run of `outcry exit`: what is `owed`, and what was done about it."""
+
+    def __init__(
+        self, exits: "Exits", rpc: str, wallet: "Wallet", saved: "LastPool | None"
+    ) -> None:
+        self.exits, self.rpc, self.wallet, self.saved = exits, rpc, wallet, saved
+        self.owed: list[Payment] = []
+        self.done: dict[Payment, dict[str, Any]] = {}
+        self.has_stopped_it = False
+
+    def read(self) -> None:
+        if self.saved is None:
+            follow(self.exits)
+        self.standing = self.exits.standing()
+
+    def stop(self) -> None:
+        from outcry.settlement import TransactionReverted
+
+        # Refused if another user was faster, or if one more rollup block came: look again.
+        with progress("stopping the exchange"), suppress(TransactionReverted):
+            self._send(lambda chain: chain.send(self.standing.stop_data))
+        self.read()
+        self.has_stopped_it = self.standing.stopped
+
+    def find_payments(self) -> None:
+        self.owed += self.exits.payments()
+
+    def send_payments(self) -> None:
+        claims = [item for item in self.owed if item.way == "claim"][:CLAIMS_ITEMS_MAX]
+        ready = [item for item in self.owed if self.standing.stopped and item.way != "claim"]
+        if ready or claims:
+            self.done |= self._send(lambda chain: pay(chain, ready + claims))
+
+    def find_notes(self) -> "Leaving | None":
+        leaving = find_notes(self.exits, self.wallet, self.saved)
+        self.owed += leaving.owed() if leaving else []
+        return leaving
+
+    def send_notes(self, leaving: "Leaving", keys: Path | None, recipient: bytes) -> None:
+        proven, first = leaving.prove(keys, recipient), len(self.owed) - len(leaving.steps)
+        self.owed[first : first + len(proven)] = proven
+        opening = leaving.way.opening()
+        self.done |= self._send(lambda chain: pay_notes(chain, opening, proven))
+
+    def print_json(self) -> None:
+        told = {"stopped": self.standing.stopped, "stoppable": self._stoppable}
+        print_json(told | {"payments": self._rows})
+
+    def print_text(self) -> None:
+        if self.has_stopped_it:
+            typer.echo("no rollup block came in time: the exchange is stopped now, for all users")
         cells = [
             [row["amount"], row["token"], row["from"], row["tx"] or row["refused"] or "not yet"]
-            for row in rows
+            for row in self._rows
         ]
-        print_table(opened.address, columns, cells)
-    else:
-        typer.echo("the exchange owes nothing to this wallet")
-    if stoppable and any(item.way != "claim" for item in owed):
-        typer.echo(
-            "the exchange is not stopped. To have it pay you: outcry settlement close. If no "
-            f"rollup block comes, this command can stop it from {stoppable} on"
-        )
+        if cells:
+            print_table(self.wallet.address, ["amount>", "token", "from", "paid"], cells)
+        elif self.saved is None:
+            typer.echo("the exchange owes nothing to this wallet")
+        else:
+            typer.echo("this wallet has no private notes; for all else run the kit's exit.py")
+        if self._stoppable and any(item.way != "claim" for item in self.owed):
+            has_notes = any(item.way == "notes" for item in self.owed)
+            ways = "outcry settlement close" + ", outcry private withdraw" * has_notes
+            typer.echo(
+                f"the exchange is not stopped. To have it pay you: {ways}. If no rollup block "
+                f"comes, this command can stop it from {self._stoppable} on"
+            )
+
+    @property
+    def _stoppable(self) -> str | None:
+        return None if self.standing.stopped else instant(1_000 * self.standing.stoppable_s)
+
+    @property
+    def _rows(self) -> list[dict[str, Any]]:
+        waiting = {"tx": None, "refused": None}
+        return [_told(self.exits, item) | self.done.get(item, waiting) for item in self.owed]
+
+    def _send(self, work: "Callable[[Chain], Awaitable[T]]") -> T:
+        return send(self.exits, self.rpc, self.wallet, work)
 
 
 def save_kit(
@@ -111,7 +211,8 @@ def save_kit(
     """Save an exit kit, to withdraw your money later even without any node or this program.
 
     The kit is a folder with your proofs as of the last rollup block, and a program that needs only
-    Python. It contains no secrets, so you can keep copies anywhere.
+    Python. If there are private notes, it has their public log for outcry exit --kit. It contains
+    no secrets, so you can keep copies anywhere.
     """
     from outcry.primitives.faults import RemoteFault
 
@@ -146,9 +247,12 @@ def _whole(module: str) -> str:
 def _save(exits: "Exits", owner: bytes, directory: Path, *, as_json: bool) -> None:
     import msgspec
 
+    from outcry.primitives import codec
     from outcry.primitives.durable import replace_file
     from outcry.primitives.secp256k1 import checksum_address
+    from outcry.settlement.pool_exit import LastPool
 
+    pool = LastPool.of(exits.balances)
     steps = [{"what": "stop the exchange", "data": "0x" + exits.standing().stop_data.hex()}]
     for payment in exits.payments():
         told = _told(exits, payment)
@@ -161,8 +265,11 @@ def _save(exits: "Exits", owner: bytes, directory: Path, *, as_json: bool) -> No
         "rollup": exits.number,
         "told": [exits.entries, exits.number, exits.balances.root.hex()],
         "steps": steps,
+        "pool": pool is not None,
     }
     directory.mkdir(parents=True, exist_ok=True)
+    if pool is not None:
+        replace_file(directory.absolute() / POOL_FILE, codec.encode(pool))
     replace_file(directory.absolute() / "exit.py", program().encode())
     replace_file(directory.absolute() / "kit.json", msgspec.json.format(msgspec.json.encode(kit)))
     if as_json:
@@ -172,6 +279,20 @@ def _save(exits: "Exits", owner: bytes, directory: Path, *, as_json: bool) -> No
             f"saved after rollup block {exits.number}: {len(steps) - 1} payments. To use the kit: "
             f"python {quote(str(directory / 'exit.py'))} URL"
         )
+
+
+def _saved_pool(kit: Path) -> "LastPool":
+    """Errors: `typer.BadParameter`, `PoolOutdated`."""
+    from outcry.settlement.pool_exit import POOL_BYTES_MAX, LastPool
+
+    path = kit if kit.is_file() else kit / POOL_FILE
+    try:
+        is_too_long = path.stat().st_size > POOL_BYTES_MAX
+        return LastPool.decode(b"" if is_too_long else path.read_bytes())
+    except OSError as error:
+        raise typer.BadParameter(
+            f"cannot read {path}: {error.strerror}; a kit has it only if there are private notes"
+        ) from None
 
 
 def _told(exits: "Exits", payment: "Payment") -> dict[str, Any]:

@@ -54,6 +54,12 @@ def rebuild(
             for index in indexes
             for holder, units in [balances.leaf(index)]
         ]
+        in_notes = balances.annex.hidden if balances.annex else []
+        hidden = {
+            token.symbol: amount_text(units, token)
+            for token, units in zip(tokens, in_notes, strict=False)
+            if units
+        }
         told = {
             "rollup": exits.number,
             "accounts": len(balances),
@@ -62,11 +68,14 @@ def rebuild(
             "stoppable": instant(1_000 * standing.stoppable_s),
         }
     if as_json:
-        print_json(told | {"balances": rows})
+        print_json(told | {"balances": rows, "hidden": hidden})
         return
     columns = ["account>", "owner", *(f"{token.symbol}>" for token in tokens)]
     title = f"{told['accounts']} accounts after rollup block {told['rollup']}"
     print_table(title, columns, [list(row.values()) for row in rows])
+    if hidden:
+        sums = ", ".join(f"{amount} {symbol}" for symbol, amount in hidden.items())
+        typer.echo(f"in everybody's private notes: {sums}")
     typer.echo(f"root {told['root']}: the same as in the vault")
     typer.echo(
         "the vault has stopped: withdraw your money with outcry exit"

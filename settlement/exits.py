@@ -25,6 +25,7 @@ from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import read_block, view
 from outcry.settlement.discovery import discover
 from outcry.settlement.faults import PaymentUnknown
+from outcry.settlement.pool import OPEN, TAKE, Pool, pool_address
 from outcry.settlement.rebuild import Rebuild
 from outcry.settlement.rollups import LAST_ROLLUP
 
@@ -39,10 +40,12 @@ CLAIM = "claim(uint256,uint256,address,uint256,uint256,uint256,bytes32[])"
 EXIT = "exit(uint256,address,uint256[],uint256,bytes32[])"
 EXIT_WITH_FEE = "exit(uint256,address,uint256[],uint256,bytes32[],uint256,bytes)"
 REFUND = "refund(uint256,address,uint256,uint256)"
+NOTES = "private notes"
+OPENING = "the opening of the pool"
 
 _NOBODY = bytes(20)
 
-Way = Literal["claim", "exit", "refund"]
+Way = Literal["claim", "exit", "refund", "open", "notes"]
 
 
 class Payment(msgspec.Struct, frozen=True):
@@ -50,7 +53,8 @@ class Payment(msgspec.Struct, frozen=True):
 
     A "claim" is paid at any time, an "exit" and a "refund" after the vault was stopped. `source`
     names the withdrawal, the account or the deposit that it comes from. `fee` of the `units` go to
-    whoever sends it, if that is not the owner.
+    whoever sends it, if that is not the owner. "notes" are paid after the end by the vault's pool,
+    which is `to`; its one call "open" comes before them, and pays nothing.
     """
 
     way: Way
@@ -59,6 +63,7 @@ class Payment(msgspec.Struct, frozen=True):
     units: int
     data: bytes
     fee: int = 0
+    to: bytes | None = None
 
 
 class Standing(msgspec.Struct, frozen=True):
@@ -114,6 +119,16 @@ class Exits(Closing):
     def entries(self) -> int:
         """How many entries of the inbox were read."""
         return self._rebuild.entries
+
+    @property
+    def pool(self) -> Pool:
+        """The contract that pays private notes; the first version of the vault has none."""
+        return Pool(self._web3, self.deployment.vault_bytes)
+
+    def last_root(self) -> bytes:
+        """The balance root that the vault has now. Errors: those of `standing`."""
+        _, _, _, root, *_ = self._view(LAST_ROLLUP)
+        return bytes(root)
 
     def follow(self) -> Iterator[tuple[int, int]]:
         """Read what the chain has; yields (rollup blocks read, committed). Errors: `Rebuild`'s."""
@@ -223,3 +238,13 @@ def read_payment(data: bytes) -> Payment:
         index, _, token, units = found
         return Payment("refund", f"deposit {index}", token, units, data)
     raise PaymentUnknown
+
+
+def read_offered(data: bytes, vault: bytes) -> Payment:
+    """The same for a call that may be one of this vault's pool."""
+    if found := arguments(TAKE, data):
+        (token, units, *_), _, fee, *_ = found
+        return Payment("notes", NOTES, token, units, data, min(fee, units), pool_address(vault))
+    if arguments(OPEN, data):
+        return Payment("open", OPENING, 0, 0, data, to=pool_address(vault))
+    return read_payment(data)

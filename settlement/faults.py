@@ -20,6 +20,9 @@ RemoteFault
   BadRollupSignature       E720
   PublicationInvalid       E750
   RootDiffers              E751
+  PoolOutdated             E735
+  PoolLogDiffers           E736
+  PoolKeysMissing          E737
 LocalFault
   ArtifactUnreadable       E730
   CompilerMissing          E731
@@ -247,6 +250,32 @@ class RootDiffers(RemoteFault):
             f"rollup block {number} published other {what} than its validators signed; use another "
             "EVM endpoint. If it says the same, do not deposit, and withdraw what you have"
         )
+
+
+class PoolOutdated(RemoteFault):
+    """A saved log of the private pool is damaged, or is not that of the last rollup block."""
+
+    code = "E735"
+    advice = "repeat the command without --kit, or with a newer kit"
+
+
+class PoolLogDiffers(RemoteFault):
+    """The published log of the private pool does not give the roots that validators signed."""
+
+    code = "E736"
+
+    def __init__(self, what: str) -> None:
+        super().__init__(
+            f"the pool's log has other {what} than its validators signed; use another EVM endpoint "
+            "or another kit"
+        )
+
+
+class PoolKeysMissing(RemoteFault):
+    """Private notes leave the vault only with the proving keys of their network."""
+
+    code = "E737"
+    advice = "get that file from a validator or any other user, and name it with --keys"
 
 
 class ArtifactUnreadable(LocalFault):

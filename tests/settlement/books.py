@@ -25,6 +25,7 @@ class Books:
         *,
         entries: int | None = None,
         part_bytes: int = PART_BYTES_MAX,
+        annex: bytes = b"",
     ) -> RollupStatement:
         """Commit a rollup block that sets these leaves; `entries` None consumes the whole inbox."""
         nobody = (b"", (0,) * self.tokens)
@@ -33,6 +34,7 @@ class Books:
             (index, self.balances.leaf(index) if index < known else nobody, leaf)
             for index, leaf in sorted(leaves.items())
         )
+        changes += annex
         [data] = publication.parts(withdrawals, changes)
         parts = [data[at : at + part_bytes] for at in range(0, len(data), part_bytes)]
         self.bench.publish(parts[:-1])

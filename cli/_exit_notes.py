@@ -1,0 +1,83 @@
+"""A wallet's private notes on their way out of the vault, for `outcry exit` and `exit-offer`."""
+
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from outcry.cli._output import counted, progress
+from outcry.client import Wallet
+from outcry.primitives.notes.development import development_keys
+from outcry.privacy.cache import cache_folder
+from outcry.privacy.keys import KeysUnusable, ProvingKeys
+from outcry.privacy.statements import TRANSACTION
+from outcry.privacy.wallet import wallet as notes
+from outcry.privacy.wallet.drafts import draft_exit
+from outcry.privacy.wallet.keys import SpendingKey
+from outcry.privacy.wallet.planning import Step, exit_steps
+from outcry.settlement.exits import NOTES, PPM, Payment
+from outcry.settlement.faults import PoolKeysMissing
+from outcry.settlement.pool_exit import PoolExit
+
+PROOFS_MAX: Final = 32  # in one command; the smaller notes are "not yet"
+PAGE_ENTRIES: Final = 5_000  # between two steps of the progress bar
+
+
+class Leaving:
+    """The notes that the vault has not paid yet, as the `steps` that take them out."""
+
+    def __init__(self, way: PoolExit, owner: Wallet) -> None:
+        """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""
+        self.way = way
+        self._key = SpendingKey.of(owner.evm.secret)
+        self._wallet = notes.Wallet(self._key.viewing)
+        entries = way.last.entries
+        with counted("looking for private notes", len(entries)) as tell:
+            for first in range(0, len(entries), PAGE_ENTRIES):
+                self._wallet.read(entries[first : first + PAGE_ENTRIES])
+                tell(self._wallet.entries)
+        way.check_tree(self._wallet.root)
+        held = self._wallet.notes()
+        # Not sooner: a question shows the endpoint a nullifier, and whose payment it will be.
+        if held and way.pool.is_open():
+            held = [note for note in held if not way.pool.is_spent(note.nullifier)]
+        self.steps = exit_steps(held)
+        self._units = {note.place: note.units for note in held}
+
+    def owed(self) -> list[Payment]:
+        """What each step would pay. Without a proof there is nothing to send yet."""
+        return [Payment("notes", NOTES, step.token, self._out(step), b"") for step in self.steps]
+
+    def prove(self, file: Path | None, recipient: bytes, offered_ppm: int = 0) -> list[Payment]:
+        """The payments for the first steps, of which their sender gets the part that is offered.
+
+        Errors: `PoolKeysMissing`, `KeysUnusable`, `PoolLogDiffers`.
+        """
+        with progress("loading the proving keys"):
+            keys = self._keys(file)
+        steps, payments = self.steps[:PROOFS_MAX], []
+        with counted("proving", len(steps)) as tell:
+            for step in steps:
+                fee = self._out(step) * offered_ppm // PPM
+                context = self.way.context(recipient, fee)
+                claim, secrets = draft_exit(self._wallet, self._key, step, context)
+                proof = keys.prove(TRANSACTION, claim, secrets)
+                payments.append(self.way.payment(keys.verifying, claim, proof, recipient, fee))
+                tell(len(payments))
+        return payments
+
+    def _out(self, step: Step) -> int:
+        return sum(self._units[place] for place in step.places)
+
+    def _keys(self, file: Path | None) -> ProvingKeys:
+        if file is not None:
+            keys = ProvingKeys.load(file)
+            if not self.way.takes(keys.verifying):
+                raise PoolKeysMissing(f"{file} has other proving keys than this vault's")
+            return keys
+        if self.way.takes(development_keys()):
+            return ProvingKeys.development()
+        for kept in sorted(cache_folder().glob("*.keys")):
+            with suppress(KeysUnusable):
+                if self.way.takes((keys := ProvingKeys.load(kept)).verifying):
+                    return keys
+        raise PoolKeysMissing("this machine does not have the proving keys for this vault")

@@ -1,0 +1,103 @@
+"""The way out for private notes, as far as it needs no secret.
+
+    way = PoolExit(exits, LastPool.of(exits.balances))
+    way.opening()                                        # once, by whoever comes first
+    claim = ...way.context(recipient, fee)...            # see `privacy.wallet.drafts.draft_exit`
+    way.payment(keys, claim, proof, recipient, fee)      # send its `data` to its `to`
+
+Synchronous: run it in a thread.
+"""
+
+from functools import cached_property
+from typing import Final, Self
+
+from outcry.primitives import codec
+from outcry.primitives.annex import Annex
+from outcry.primitives.balances import Balances, balance_root
+from outcry.primitives.bn254.field import to_word
+from outcry.primitives.codec import Bytes32, Record
+from outcry.primitives.notes.claims import TransactionClaim, exit_context, vault_keys_hash
+from outcry.primitives.notes.entries import decode_entry, nullifiers_of
+from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.notes.nullifiers import Nullifiers
+from outcry.settlement.exits import NOTES, OPENING, Exits, Payment
+from outcry.settlement.faults import PoolLogDiffers, PoolOutdated
+from outcry.settlement.pool import notes_call, open_call
+
+POOL_BYTES_MAX: Final = 1 << 32  # some six million entries; a longer file is refused with E735
+
+
+class LastPool(Record):
+    """The pool's whole log as of one rollup block, and what ties it to that block."""
+
+    accounts_root: Bytes32
+    annex: Annex
+    entries: list[bytes]
+
+    @classmethod
+    def of(cls, balances: Balances) -> Self | None:
+        """That which the rollup blocks have published; None if nobody has shielded money."""
+        if balances.annex is None:
+            return None
+        return cls(balances.accounts_root, balances.annex, balances.entries)
+
+    @classmethod
+    def decode(cls, data: bytes) -> Self:
+        """Errors: `PoolOutdated`."""
+        try:
+            return codec.decode(cls, data, bytes_max=POOL_BYTES_MAX)
+        except (codec.Malformed, codec.Oversized):
+            raise PoolOutdated("the saved log of the pool is damaged") from None
+
+
+class PoolExit:
+    """The pool of a vault, with its `last` state. Errors of all methods: those of `Pool`."""
+
+    def __init__(self, exits: Exits, last: LastPool) -> None:
+        self.last = last
+        self.pool = exits.pool
+        self._exits = exits
+
+    def check_current(self) -> None:
+        """Errors: `PoolOutdated` unless that is the state of the vault's last rollup block."""
+        if balance_root(self.last.accounts_root, self.last.annex) != self._exits.last_root():
+            raise PoolOutdated("this log of the pool is not that of the vault's last rollup block")
+
+    def check_tree(self, root: int) -> None:
+        """Errors: `PoolLogDiffers` unless validators signed this root, which the log gives."""
+        if to_word(root) != self.last.annex.notes:
+            raise PoolLogDiffers("notes")
+
+    def takes(self, keys: VerifyingKeys) -> bool:
+        """Whether the pool checks proofs with these keys."""
+        return vault_keys_hash(keys) == self.last.annex.keys
+
+    def context(self, recipient: bytes, fee: int) -> int:
+        """What a proof is bound to that pays `recipient`, but for the sender's `fee`."""
+        return exit_context(self._exits.deployment.chain_id, self.pool.address, recipient, fee)
+
+    def opening(self) -> Payment | None:
+        """What must be sent before any notes; None if somebody has done that."""
+        if self.pool.is_open():
+            return None
+        data = open_call(self.last.annex, self.last.accounts_root)
+        return Payment("open", OPENING, 0, 0, data, to=self.pool.address)
+
+    def payment(
+        self, keys: VerifyingKeys, claim: TransactionClaim, proof: bytes, recipient: bytes, fee: int
+    ) -> Payment:
+        """What pays the notes of a proof. Errors: `PoolLogDiffers`."""
+        gaps = [self._used.gap(to_word(one)) for one in (claim.nullifier_0, claim.nullifier_1)]
+        data = notes_call(keys, claim, proof, recipient, fee, gaps)
+        return Payment("notes", NOTES, claim.token, claim.out, data, fee, self.pool.address)
+
+    @cached_property
+    def _used(self) -> Nullifiers:
+        entries = map(decode_entry, self.last.entries)
+        try:
+            used = Nullifiers(one for entry in entries for one in nullifiers_of(entry))
+        except ValueError:
+            raise PoolLogDiffers("nullifiers") from None
+        if used.root != self.last.annex.nullifiers:
+            raise PoolLogDiffers("nullifiers")
+        return used
