@@ -33,7 +33,7 @@ typedef enum { CHORD, TANGENT, LINES } line;
 typedef struct {
     size_t count;
     term left[BATCH_PAIRS_MAX], right[BATCH_PAIRS_MAX];
-    G(point) *sum[BATCH_PAIRS_MAX];
+    void *sum[BATCH_PAIRS_MAX];
 } queue;
 
 typedef struct {
@@ -51,51 +51,38 @@ static batch *new_batch(void) {
     return work;
 }
 
-INLINE void load_x(lanes *r, const term *terms) {
-    const FIELD *from[LANES];
-    for (int i = 0; i < LANES; i++) from[i] = &point_of(terms[i])->x;
-    L(load)(r, from);
+INLINE void load(lanes *r, const term *terms, size_t offset) {
+    const void *from[LANES];
+    for (int i = 0; i < LANES; i++) from[i] = point_of(terms[i]);
+    L(load)(r, from, offset);
 }
 
+INLINE void load_x(lanes *r, const term *terms) { load(r, terms, offsetof(G(point), x)); }
+
 INLINE void load_y(lanes *r, const term *terms) {
-    const FIELD *from[LANES];
-    for (int i = 0; i < LANES; i++) from[i] = &point_of(terms[i])->y;
-    L(load)(r, from);
+    load(r, terms, offsetof(G(point), y));
     L(negate_some)(r, terms);
 }
 
-INLINE void store(G(point) *const *points, const lanes *x, const lanes *y) {
-    FIELD *xs[LANES], *ys[LANES];
-    for (int i = 0; i < LANES; i++) xs[i] = &points[i]->x, ys[i] = &points[i]->y;
-    L(store)(xs, x);
-    L(store)(ys, y);
-}
-
-static void set_ones(lanes *r) {
-    FIELD one;
-    const FIELD *from[LANES];
-    F(set_one)(&one);
-    for (int i = 0; i < LANES; i++) from[i] = &one;
-    L(load)(r, from);
-}
-
-/* With one inversion for all lanes, none of which is 0. */
-static void invert_lanes(lanes *r) {
-    FIELD values[LANES], others[LANES], product, *places[LANES];
-    for (int i = 0; i < LANES; i++) places[i] = &values[i];
-    L(store)(places, r);
+/* Each lane, none of which is 0, becomes 2^doublings divided by it. */
+static void invert_lanes(lanes *r, int doublings) {
+    FIELD values[LANES], inverses[LANES], product;
+    void *to[LANES];
+    const void *from[LANES];
+    for (int i = 0; i < LANES; i++) to[i] = &values[i], from[i] = &inverses[i];
+    L(store)(to, 0, r);
     F(set_one)(&product);
     for (int i = 0; i < LANES; i++) {
-        others[i] = product;
+        inverses[i] = product;
         F(mul)(&product, &product, &values[i]);
     }
     F(invert)(&product, &product);
+    while (doublings--) F(double)(&product, &product);
     for (int i = LANES; i--;) {
-        F(mul)(&others[i], &others[i], &product);
+        F(mul)(&inverses[i], &inverses[i], &product);
         F(mul)(&product, &product, &values[i]);
-        places[i] = &others[i];
     }
-    L(load)(r, (const FIELD *const *)places);
+    L(load)(r, from, 0);
 }
 
 INLINE void find_run(lanes *run, line kind, const term *left, const term *right) {
@@ -109,6 +96,11 @@ INLINE void find_run(lanes *run, line kind, const term *left, const term *right)
         L(sub)(run, run, &x);
     }
 }
+
+/* Products in lanes come out divided by t^2, where t = 2^LANES_SHIFT. So the slope is made t times
+   too large, and its square is right. For that the inverse of the run is too large by t^3, or by
+   t^5 if the rise is a product, too. */
+INLINE int doublings_for(line kind) { return (kind == TANGENT ? 5 : 3) * LANES_SHIFT; }
 
 /* The sums of LANES pairs from `first` on, given their runs and the inverses of those. */
 INLINE void draw(const queue *pairs, size_t first, line kind, const lanes *run,
@@ -131,8 +123,10 @@ INLINE void draw(const queue *pairs, size_t first, line kind, const lanes *run,
     L(sub)(&new_x, &new_x, &both_x);
     L(sub)(&new_y, &x, &new_x);
     L(mul)(&new_y, &new_y, &slope);
+    for (int i = 0; i < LANES_SHIFT; i++) L(add)(&new_y, &new_y, &new_y);
     L(sub)(&new_y, &new_y, &y);
-    store(pairs->sum + first, &new_x, &new_y);
+    L(store)(pairs->sum + first, offsetof(G(point), x), &new_x);
+    L(store)(pairs->sum + first, offsetof(G(point), y), &new_y);
 }
 
 /* Multiplies all runs, inverts the product, and takes it apart again from the end (Montgomery). */
@@ -145,21 +139,21 @@ static void compute(batch *work, line kind) {
         pairs->sum[i] = pairs->sum[i - 1];
     }
     size_t steps = (pairs->count + LANES - 1) / LANES;
-    unsigned mode = lanes_begin();
+    unsigned begun = lanes_begin();
     lanes product, inverse;
-    set_ones(&product);
+    load_y(&product, pairs->left); /* any factor but 0 will do: it cancels */
     for (size_t i = 0; i < steps; i++) {
         find_run(&work->steps[i].run, kind, pairs->left + i * LANES, pairs->right + i * LANES);
         work->steps[i].before = product;
         L(mul)(&product, &product, &work->steps[i].run);
     }
-    invert_lanes(&product);
+    invert_lanes(&product, doublings_for(kind));
     for (size_t i = steps; i--;) {
         L(mul)(&inverse, &product, &work->steps[i].before);
         L(mul)(&product, &product, &work->steps[i].run);
         draw(pairs, i * LANES, kind, &work->steps[i].run, &inverse);
     }
-    lanes_end(mode);
+    lanes_end(begun);
     pairs->count = 0;
 }
 

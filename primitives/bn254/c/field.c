@@ -5,7 +5,8 @@ enum { POWER_DIGIT_BITS = 4 };
 
 void residue_pow(u256 *r, const u256 *base, const u256 *exponent, const modulus *m) {
     u256 powers[1 << POWER_DIGIT_BITS] = {m->one}, result = m->one;
-    for (int i = 1; i < 1 << POWER_DIGIT_BITS; i++) residue_mul(powers + i, powers + i - 1, base, m);
+    for (int i = 1; i < 1 << POWER_DIGIT_BITS; i++)
+        residue_mul(&powers[i], &powers[i - 1], base, m);
     for (int bit = 256 - POWER_DIGIT_BITS; bit >= 0; bit -= POWER_DIGIT_BITS) {
         for (int i = 0; i < POWER_DIGIT_BITS; i++) residue_mul(&result, &result, &result, m);
         residue_mul(&result, &result, &powers[u256_bits(exponent, bit, POWER_DIGIT_BITS)], m);

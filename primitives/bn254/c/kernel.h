@@ -17,6 +17,7 @@
 #define INLINE static inline __attribute__((always_inline))
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "a u256 has its lowest byte first");
+_Static_assert(sizeof(size_t) == 8, "the kernel needs a processor of 64 bits");
 
 enum { WORD_BYTES = 32, CACHE_LINE_BYTES = 64 };
 

@@ -46,7 +46,8 @@ static void multiply_in_step(G(point) *points, const u256 *scalars, size_t count
     memset(points, 0, count * sizeof *points);
     for (int place = places_of(EACH_DIGIT_BITS); place--;) {
         for (int bit = 0; bit < EACH_DIGIT_BITS; bit++) {
-            for (G(point) *p = points; p < points + count; p++) add_later(work, p, plus(p), plus(p));
+            for (G(point) *p = points; p < points + count; p++)
+                add_later(work, p, plus(p), plus(p));
             finish(work);
         }
         for (int which = 0; which < HALVES; which++) {
