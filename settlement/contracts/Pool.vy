@@ -4,10 +4,11 @@
 @title The way out for what is no account's: notes, positions, and what lenders own
 @license Apache-2.0
 @notice Does nothing while the exchange runs. After its end anybody opens the pool, once, and from
-    then on it has the vault pay by the same proofs that the exchange took. Anyone may send any call.
+    then on it has the vault pay by proofs like those of the exchange. Anyone may send any call.
 @dev The vault makes it, and gives it no more than the last rollup block calls `hidden`: no mistake
-    here or in a proof can reach the money of accounts. In the same way no proof reaches the lenders'.
-    `primitives/notes/` holds the other half of every formula. There is no owner and no pause.
+    here or in a proof can reach the money of accounts. In the same way no proof of a note or a
+    pledge reaches what lenders own. `primitives/notes/` holds the other half of every formula.
+    There is no owner and no pause.
 """
 
 import annexes
@@ -136,8 +137,8 @@ def take(
 ):
     """
     @notice Pay what two notes held to `recipient`, but for the `fee`, which the caller gets.
-    @param proof Of a transaction that changes no position. Nothing is made here: what it puts into
-        new notes is lost, and a position that it names stays as it was.
+    @param proof Of a transaction without a position. Nothing is made here: what it puts into new
+        notes is lost.
     """
     self._check_keys(keccak256(keys.used), keys.other)
     assert fee <= notes.units, "fee too large"
@@ -151,7 +152,7 @@ def take(
     for scalar: uint256 in notes.rest:
         inputs.append(scalar)
     inputs.append(self._context(recipient, fee))
-    inputs.append(1)  # a position only gains, and as no token has a slot, it gains nothing
+    inputs.append(1)  # `gains`; with zeros for all that follows, no position can change
     groth16.check(keys.used, proof, inputs)
     self._pay(recipient, notes.token, notes.units - fee)
     self._pay(msg.sender, notes.token, fee)
@@ -205,8 +206,8 @@ def unlock(
 @nonreentrant
 def settle(position: Position, keys: Keys, proof: groth16.Proof, gap: Gap):
     """
-    @notice Give the lenders what a debt needs of its pledges, at the last prices, if it was not paid
-        in time. The rest waits for its owner.
+    @notice Give the lenders what a debt needs of its pledges, at the last prices, if it was not
+        paid in time. The rest waits for its owner.
     @param proof An opening by anybody who knows the position's secret; its context is zero.
     """
     self._check_position(position, 0, 0, keys, proof, gap)

@@ -1,6 +1,6 @@
-"""Mistakes planted in the vault's contract, one at a time: each has to fail its tests.
+"""Mistakes planted in the vault and its pool, one at a time: each has to fail its tests.
 
-    python -m tests.settlement.planted                 all of them, a quarter of an hour
+    python -m tests.settlement.planted                 all of them, half an hour
     python -m tests.settlement.planted --only NAME     this one; may be repeated
 
 Nobody can repair the vault once it holds money. So a check that no test would miss is one that
@@ -20,8 +20,10 @@ from typing import NamedTuple
 from outcry.settlement import artifacts
 from outcry.settlement.compile import ROOM, compile_contract
 from tests.settlement.conftest import PLANTED, ROOT
+from tests.settlement.planted_pool import BY_TESTS
 
 TESTS = ("claims", "inbox", "exits", "tokens", "rollups", "disputes", "laws")
+POOL_SOURCES = ("Pool.vy", "groth16.vy", "lending.vy")
 TIMEOUT_S = 600
 
 
@@ -50,8 +52,8 @@ MISTAKES = [
     Mistake(
         "coins for an ERC-20",
         "tokens",
-        "msg.value == (amount if _TOKENS[token] == COIN else 0)",
-        "msg.value >= (amount if _TOKENS[token] == COIN else 0)",
+        "msg.value == (amount if kind.contract == COIN else 0)",
+        "msg.value >= (amount if kind.contract == COIN else 0)",
     ),
     Mistake(
         "a token that takes a fee",
@@ -62,7 +64,7 @@ MISTAKES = [
     Mistake(
         "more than the exchange can count",
         "inbox",
-        'assert held < UNITS_LIMIT * _SCALES[token], "vault full"',
+        'assert held < UNITS_LIMIT * kind.scale, "vault full"',
         "pass",
     ),
     Mistake(
@@ -161,7 +163,7 @@ MISTAKES = [
     Mistake(
         "claims together that are not there",
         "claims",
-        '== self._withdrawal_roots[number], "wrong payouts"',
+        '== self._roots[number], "wrong payouts"',
         '!= empty(bytes32), "wrong payouts"',
     ),
     Mistake(
@@ -191,8 +193,7 @@ MISTAKES = [
     Mistake(
         "exits before the end",
         "exits",
-        'assert self.stopped, "not stopped"\n'
-        "    disputes.check_final(self.last_rollup.number)\n    leaf",
+        "self._check_ended()\n    leaf",
         "leaf",
     ),
     Mistake("an exit twice", "exits", 'assert (exited >> token) & 1 == 0, "already paid"', "pass"),
@@ -267,6 +268,9 @@ MISTAKES = [
         "pass",
     ),
 ]
+MISTAKES += [
+    Mistake(name, part, old, new) for part, told in BY_TESTS.items() for name, old, new in told
+]
 
 
 def main() -> int:
@@ -288,16 +292,18 @@ def main() -> int:
 def plant(mistake: Mistake) -> str:
     """The test that noticed it, empty when none did."""
     with tempfile.TemporaryDirectory() as name:
-        folder, made = Path(name) / "contracts", Path(name) / "Vault.json"
+        folder, made = Path(name) / "contracts", Path(name) / "planted.json"
         shutil.copytree(ROOM / "contracts", folder)
         found = [path for path in folder.iterdir() if mistake.old in path.read_text()]
         assert len(found) == 1, f"{mistake.name}: the contract has changed"
         source = found[0].read_text()
         assert source.count(mistake.old) == 1, f"{mistake.name}: the contract has changed"
         found[0].write_text(source.replace(mistake.old, mistake.new))
-        made.write_bytes(artifacts.encode(compile_contract(folder / "Vault.vy")))
-        parts = dict.fromkeys([mistake.part, *TESTS])
-        files = [f"tests/settlement/test_vault_{part}.py" for part in parts]
+        contract = "Pool.vy" if found[0].name in POOL_SOURCES else "Vault.vy"
+        made.write_bytes(artifacts.encode(compile_contract(folder / contract)))
+        parts = [f"vault_{part}" for part in dict.fromkeys([mistake.part, *TESTS])]
+        parts = [mistake.part] if mistake.part in BY_TESTS else parts
+        files = [f"tests/settlement/test_{part}.py" for part in parts]
         ran = subprocess.run(
             [sys.executable, "-m", "pytest", "-x", "-q", "-m", "not long", *files],
             cwd=ROOT,

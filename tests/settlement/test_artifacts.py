@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,7 @@ import pytest
 from outcry.settlement import artifacts
 from outcry.settlement.compile import COMPILER_VERSION, ROOM, compile_contract
 from outcry.settlement.faults import ArtifactUnreadable, CompilerMissing
+from outcry.settlement.preparation import vault_creation
 
 
 @pytest.mark.parametrize("name", artifacts.CONTRACTS)
@@ -22,7 +24,23 @@ def test_an_artifact_is_its_source_compiled_byte_for_byte(name):
 def test_every_contract_of_the_room_has_an_artifact():
     sources = {path.stem for path in (ROOM / "contracts").glob("[A-Z]*.vy")}  # others are modules
     files = {path.stem for path in (ROOM / artifacts.DIRECTORY).glob("*.json")}
-    assert sources == files == set(artifacts.CONTRACTS)
+    assert sources == files - {artifacts.FIRST_VAULT} == set(artifacts.CONTRACTS)
+
+
+def test_the_first_vault_is_that_of_the_first_release():
+    code = artifacts.load(artifacts.FIRST_VAULT).bytecode
+    released = "4f755177175fa88594d5912a585f7cab1690567a4362503e5fd4e10958b2092f"
+    assert sha256(code.encode()).hexdigest() == released
+
+
+def test_the_vault_has_every_function_and_event_of_the_first():
+    first, second = (artifacts.load(name).abi for name in (artifacts.FIRST_VAULT, "Vault"))
+    assert [item["type"] for item in first if item not in second] == ["constructor"]
+
+
+def test_vault_and_pool_fit_into_one_transaction():
+    creation = vault_creation(2, bytes(32), [], [1, 1, 0])
+    assert len(creation) < 49_152, "EIP-3860 refuses more"
 
 
 def test_contracts_fit_into_the_size_that_a_chain_accepts():

@@ -4,7 +4,16 @@ import msgspec
 import pytest
 
 from outcry.primitives.anchors import signers_hash, word
-from outcry.settlement import Deployer, Gift, Order, Prepared, TokenPlan, dev_key, inspect
+from outcry.settlement import (
+    Deployer,
+    Gift,
+    Order,
+    Prepared,
+    TokenPlan,
+    artifacts,
+    dev_key,
+    inspect,
+)
 from outcry.settlement._sender import Sender
 from outcry.settlement.faults import (
     ChainUnfit,
@@ -63,6 +72,22 @@ def test_the_vault_is_where_it_was_to_be_and_what_it_was_to_be(evm, deployer, or
     assert [item.address for item in found.deployment.tokens] == [
         item.address for item in deployment.tokens
     ]
+
+
+@pytest.mark.parametrize("version", [1, 2])
+def test_both_versions_of_the_vault_are_known(evm, deployer, order, version):
+    deployment = deployer.deploy(order.signers, order.tokens, version=version)
+    found = inspect([evm.url], deployment.vault_bytes, order.signers)
+    assert (found.version, found.is_genuine) == (version, True)
+
+
+def test_a_vault_with_another_pool_is_found_out(shared, vault_artifact):
+    tokens = shared.deployment.tokens
+    told = signers_hash(shared.signers), [one.address for one in tokens], [1, 1], 60, 60, 0
+    for pool, is_genuine in (("Pool", True), ("Trial", False)):
+        vault = shared.create(vault_artifact, *told, artifacts.load(pool).bytecode)
+        address = bytes.fromhex(vault.address[2:])
+        assert inspect([shared.endpoints.current], address, shared.signers).is_genuine == is_genuine
 
 
 def test_a_vault_that_thieves_signed_for_before_its_founders_is_found_out(make_bench, order):

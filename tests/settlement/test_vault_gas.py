@@ -5,14 +5,20 @@ pytest -s tests/settlement/test_vault_gas.py      prints the table of docs/vault
 
 import re
 from pathlib import Path
+from random import Random
 from types import SimpleNamespace
 
 import pytest
 
 from outcry.primitives import anchors, keccak_tree
 from outcry.primitives.balances import balance_leaf
+from outcry.primitives.bn254.field import ORDER, to_word
+from outcry.primitives.notes.claims import TransactionClaim
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.compile import ROOM, compile_contract
+from outcry.settlement.pool import collect_call, present_call
+from tests.settlement.ending import DOLLAR, Ending, somebody
+from tests.settlement.test_pool_loans import GRACE_S, LOANS
 
 SIGNERS = 16
 DEPTH = 20  # a million accounts
@@ -102,8 +108,30 @@ def check_cost(make_bench, vault_artifact, tmp_path_factory):
     return gas[0] - gas[1]
 
 
-def test_calls_cost_what_the_page_says(costs, check_cost):
-    found = {**costs, "of that, to check the signature": check_cost}
+@pytest.fixture(scope="module")
+def pool_costs(make_bench):
+    """Gas by call of the pool, after the exchange has seen a thousand nullifiers."""
+    end, dice, owner = Ending(make_bench, [2_000, 100]), Random(1), somebody()
+    for _ in range(1_000):
+        end.used.add(to_word(dice.randrange(ORDER)))
+    end.commit([2_000, 100, 0, 0], [(owner, (0, 0, 0, 60))], loans=LOANS).stop()
+    end.provide(DOLLAR, 110)
+    made = {name: dice.randrange(ORDER) for name in TransactionClaim._fields[3:11]}
+    paid, unpaid = (end.position([10, 0, 0, 0], 100) for _ in range(2))
+    calls = {
+        "open the pool": end.opening(),
+        "take two notes": end.taking(end.notes(DOLLAR, 5, owner, **made), owner),
+        "pay a debt and unlock a pledge": end.unlock(paid, 0, owner),
+        "present the shares of an account": present_call(end.balances, 0),
+        "collect a lender's part": collect_call(owner, DOLLAR),
+    }
+    gas = {name: end.send(call).gas for name, call in calls.items()}
+    end.bench.advance(GRACE_S)
+    return gas | {"settle a position": end.send(end.settle(unpaid)).gas}
+
+
+def test_calls_cost_what_the_page_says(costs, check_cost, pool_costs):
+    found = {**costs, "of that, to check the signature": check_cost, **pool_costs}
     for name, gas in found.items():
         print(f"| {name} | {gas:,} |")
     rows = re.findall(r"^\| (.+) \| ([\d,]+) \|$", PAGE.read_text(), re.MULTILINE)

@@ -19,8 +19,12 @@ assert _DEFAULTS["silence_s"] == _DEFAULTS["deadline_s"] == DAY_S
 assert _DEFAULTS["window_s"] == 0
 assert EvmSection(endpoints=["http://127.0.0.1:8545"]).turn_ms == 60_000
 assert "ENTRIES_PER_SECOND: constant(uint256) = 4" in (ROOM / "contracts/inbox.vy").read_text()
+assert "GRACE_S: constant(uint256) = 180 * 86_400" in (ROOM / "contracts/Pool.vy").read_text()
+assert "\nTOKENS_MAX: constant(uint256) = 256" in (ROOM / "contracts/purse.vy").read_text()
 
 FIGURES = [
+    "180 days after the opening",
+    "up to 256 tokens",
     f"up to {REQUESTS_PER_BLOCK_ITEMS_MAX} requests in a block",
     f"when more than {CHANGED_ITEMS_MAX:,} accounts have changed",
     f"when the last one is {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours old",
