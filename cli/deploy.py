@@ -93,6 +93,9 @@ def deploy(
             _save(unfinished, prepared)
         else:
             say(f"continuing with {unfinished}")
+            if prepared.order != order.hash():
+                say("an earlier release has begun it, so its vault allows no private payments")
+                plan = plan.with_first_vault()
         with progress("waiting for the chain"), waiting_may_end("the same command"):
             deployment = deployer.carry_out(prepared)
     genesis = plan.founding.genesis(deployment, time.time_ns() // 1_000_000)
@@ -157,7 +160,7 @@ def _begun(path: Path, order: "Order") -> "Prepared | None":
         prepared = msgspec.json.decode(text, type=Prepared)
     except (OSError, TextUnreadable, msgspec.DecodeError) as error:
         raise PreparedUnusable(f"{path} cannot be read ({error})") from None
-    if prepared.order != order.hash():
+    if prepared.order not in (order.hash(), msgspec.structs.replace(order, version=1).hash()):
         raise PreparedUnusable(f"{path} belongs to another network file or --gas-money")
     return prepared
 

@@ -65,8 +65,11 @@ class Order(msgspec.Struct, frozen=True):
             raise ValueError(f"1 to {SIGNERS_MAX} signers and 1 to {TOKENS_MAX} tokens")
 
     def hash(self) -> bytes:
-        """32 bytes that tell it from every other order."""
-        return keccak(msgspec.json.encode(self))
+        """32 bytes that tell it from every other order; for the first vault as they always were."""
+        told = msgspec.structs.asdict(self)
+        if self.version == 1:
+            del told["version"]
+        return keccak(msgspec.json.encode(told))
 
 
 class Prepared(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

@@ -8,7 +8,7 @@ the `rules` of a market, have the names and units of the genesis.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal, InvalidOperation
 from pathlib import Path
 from typing import Annotated, Any, TypeVar
@@ -25,6 +25,7 @@ from outcry.exchange.types.genesis import (
     FeeRules,
     Market,
     MarketRules,
+    PoolTerms,
     StakingGenesis,
     StorageRules,
     Symbol,
@@ -35,11 +36,13 @@ from outcry.exchange.types.network import Name, ValidatorGenesis
 from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
 from outcry.node.founding.founders import Founder, Founding, found
+from outcry.node.founding.pool import pool_terms
 from outcry.primitives import document
 from outcry.primitives.codec import Malformed, Record
 from outcry.primitives.mismatch import mismatch
 from outcry.primitives.text_files import TextUnreadable, parse_json, parse_toml, read_text
 from outcry.settlement import Deployer, Gift, Order, TokenDeployment, TokenPlan
+from outcry.settlement.preparation import VAULT_VERSION
 
 FILE_BYTES_MAX = 65_536  # a larger file, of the network or of a founder: refused with E431
 DAY_S = 86_400
@@ -118,6 +121,17 @@ class FounderSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     ]
 
 
+class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """Private payments from the start: `keys` is the file that a ceremony has made.
+
+    By symbol, `fees` are the network's for each shielding and proof, and `daily` may always leave.
+    """
+
+    keys: str
+    fees: dict[str, Amount] = {}
+    daily: dict[str, Amount] = {}
+
+
 class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The whole file. What `silence_s` and `deadline_s` mean is in docs/vault.md."""
 
@@ -136,6 +150,7 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     window_s: Annotated[int, msgspec.Meta(ge=0, le=30 * DAY_S)] = 0
     fees: dict[str, Any] = {}
     storage: dict[str, Any] = {}
+    pool: PoolSection | None = None
 
 
 @dataclass(frozen=True)
@@ -175,13 +190,19 @@ class NetworkPlan:
             deadline_s=self.deadline_s,
             window_s=self.window_s,
             gifts=[gift for gift in gifts if gift.amount],
+            version=self.founding.exchange.vault_version,
         )
+
+    def with_first_vault(self) -> "NetworkPlan":
+        """The same as the first release has understood it: there can be no private payments."""
+        exchange = msgspec.structs.replace(self.founding.exchange, vault_version=1, pool=None)
+        return replace(self, founding=replace(self.founding, exchange=exchange))
 
 
 def load_network_file(path: Path) -> NetworkPlan:
-    """The plan in the TOML file at `path`; files of founders that it names lie beside it.
+    """The plan in the TOML file at `path`; the files that it names lie beside it.
 
-    Errors: `GenesisInvalid`, saying what to correct; `InvalidGenesis`.
+    Errors: `GenesisInvalid`, saying what to correct; `InvalidGenesis`, `KeysUnusable`.
     """
     text = _read(path)
     try:
@@ -221,18 +242,7 @@ def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
             "some tokens have a void_bond and others none, so accounts with only the others could "
             "send no sealed orders; give all tokens one, or none"
         )
-    # Requests are carried out at once, but the vault hears of it with the next rollup block.
-    least_s = 2 * min(SILENCE_MS_MAX // 1_000, told.epoch_s)
-    if min(told.silence_s, told.deadline_s) < least_s:
-        raise Malformed(
-            "anyone could end the network between two epochs; set silence_s and deadline_s to "
-            f"{least_s} or more"
-        )
-    if 0 < told.window_s < least_s:
-        raise Malformed(
-            "validators need more time to notice a rollup block with stolen signatures; set "
-            f"window_s to {least_s} or more, or to 0"
-        )
+    _check_times(told)
     ids = {token.symbol: number for number, token in enumerate(tokens)}
     stake_token = tokens[_id(ids, told.staking.token)]
     exchange = ExchangeGenesis(
@@ -252,6 +262,8 @@ def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
         ),
         fees=_changed(FeeRules(), told.fees),
         storage=_changed(StorageRules(), told.storage),
+        vault_version=VAULT_VERSION,
+        pool=None if told.pool is None else _pool(told.pool, ids, tokens, folder),
     )
     founders = [
         Founder(
@@ -267,6 +279,34 @@ def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
         for item, founder in zip(told.founders, founders, strict=True)
     ]
     return NetworkPlan(founding, told.tokens, peers, told.silence_s, told.deadline_s, told.window_s)
+
+
+def _check_times(told: NetworkFile) -> None:
+    """Errors: `Malformed`."""
+    # Requests are carried out at once, but the vault hears of it with the next rollup block.
+    least_s = 2 * min(SILENCE_MS_MAX // 1_000, told.epoch_s)
+    if min(told.silence_s, told.deadline_s) < least_s:
+        raise Malformed(
+            "anyone could end the network between two epochs; set silence_s and deadline_s to "
+            f"{least_s} or more"
+        )
+    if 0 < told.window_s < least_s:
+        raise Malformed(
+            "validators need more time to notice a rollup block with stolen signatures; set "
+            f"window_s to {least_s} or more, or to 0"
+        )
+
+
+def _pool(
+    told: PoolSection, ids: Mapping[str, int], tokens: list[Token], folder: Path
+) -> PoolTerms:
+    """Errors: `Malformed`, `KeysUnusable`."""
+
+    def in_units(amounts: Mapping[str, Amount]) -> dict[str, int]:
+        named = ((tokens[_id(ids, symbol.upper())], amount) for symbol, amount in amounts.items())
+        return {token.symbol: units(amount, token.decimals) for token, amount in named}
+
+    return pool_terms(folder / told.keys, tokens, in_units(told.fees), in_units(told.daily))
 
 
 def _keys(path: Path) -> ValidatorGenesis:

@@ -12,13 +12,15 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import httpx
+import msgspec
 import pytest
 import typer
 from msgspec import structs
 
 from outcry.client import Wallet
 from outcry.node.founding.genesis import load_genesis, save_genesis
-from outcry.settlement import dev_key
+from outcry.node.founding.network_file import load_network_file
+from outcry.settlement import Deployer, dev_key
 from outcry.settlement._sender import Sender
 from tests.client.single_node import running_chain
 from tests.test_tidy import ROOT
@@ -114,6 +116,23 @@ def test_an_interrupted_deployment_is_finished_by_the_same_command(outcry, found
     assert not Path("genesis.json.unfinished").exists()
     again = outcry(*DEPLOY, "--yes")
     assert "error E467" in again.err
+
+
+@pytest.mark.usefixtures("founders")
+def test_what_the_first_release_has_begun_ends_with_its_vault(outcry, chain):
+    plan = load_network_file(Path("network.toml")).with_first_vault()
+    with Deployer(chain, dev_key(0)) as deployer:
+        begun = deployer.prepare(plan.order(deployer, 5 * 10**17))
+    Path("genesis.json.unfinished").write_bytes(msgspec.json.encode(begun))
+    assert "allows no private payments" in " ".join(outcry(*DEPLOY).err.split())
+    genesis = load_genesis(Path("genesis.json"))
+    assert genesis.exchange.vault_version == 1
+    assert outcry("settlement", "check", "genesis.json").code == 0
+
+    promising = structs.replace(genesis.exchange, vault_version=2)
+    save_genesis(Path("genesis.json"), structs.replace(genesis, exchange=promising))
+    told = outcry("settlement", "check", "genesis.json", "--json")
+    assert states(json.loads(told.out))["version"] == "fail"
 
 
 @pytest.mark.usefixtures("founders")

@@ -5,12 +5,16 @@ import re
 import msgspec
 import pytest
 
+from outcry.exchange.types.faults import InvalidGenesis
+from outcry.exchange.types.genesis import PoolTerms
 from outcry.node.amounts import units
 from outcry.node.faults import GenesisInvalid
 from outcry.node.founding.network_file import FILE_BYTES_MAX, load_network_file
 from outcry.node.keys import create_keys
 from outcry.primitives import document
 from outcry.primitives.codec import Malformed
+from outcry.primitives.notes.development import development_keys
+from outcry.privacy.keys import KeysUnusable, ProvingKeys
 from outcry.settlement import Deployment, TokenDeployment
 from tests.saved_files import SAVED
 from tests.test_tidy import ROOT
@@ -68,6 +72,36 @@ def test_the_page_s_file_becomes_a_genesis(load):
     assert genesis.exchange.powers == [250_000] * 4
     assert genesis.exchange.staking.operators[3].stake == 10_000 * 10**8
     assert plan.peers[0] == f"/ip4/203.0.113.7/tcp/4001/p2p/{genesis.validators[0].peer_id}"
+
+
+def with_pool(*lines):
+    return "[staking]", "\n".join(["[pool]", 'keys = "pool.keys"', *lines, "[staking]"])
+
+
+@pytest.fixture
+def _pool_keys(tmp_path):
+    (tmp_path / "pool.keys").write_bytes(ProvingKeys.development().to_bytes())
+
+
+def test_a_new_network_has_the_second_vault_and_no_pool_yet(load):
+    exchange = load().founding.exchange
+    assert (exchange.vault_version, exchange.pool) == (2, None)
+
+
+@pytest.mark.usefixtures("_pool_keys")
+def test_a_pool_has_the_keys_of_its_file_and_amounts_that_follow_from_void_bonds(load):
+    plan = load(with_pool('fees = { eth = "0.002" }', "daily = { XOM = 7 }"))
+    terms = plan.founding.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=31_337), 1).exchange
+    assert terms.pool == PoolTerms(development_keys(), [10**6, 200_000], [7 * 10**8, 10**8])
+    with pytest.raises(InvalidGenesis, match="keys of a ceremony"):
+        plan.founding.genesis(DEPLOYMENT, 1)
+
+
+def test_a_pool_without_its_file_or_with_another_token_is_refused(load):
+    with pytest.raises(KeysUnusable, match=r"pool\.keys"):
+        load(with_pool())
+    with pytest.raises(GenesisInvalid, match="there is no token BTC, only XOM, ETH"):
+        load(with_pool("fees = { BTC = 1 }"))
 
 
 def test_an_amount_may_stand_there_without_quotes(load):
