@@ -30,8 +30,9 @@ async def done(trader, sent):
     trader.check_actions(await trader.wait_executed(sent.id))
 
 
-async def trade(alice, bob):
-    """Deposits, trades, orders that rest, a subaccount, and a withdrawal that nobody claims."""
+async def trade(alice, bob, carol_key):
+    """Deposits, trades, orders that rest, a subaccount, private notes, and a withdrawal that nobody
+    claims."""
     for trader, token in ((alice, "XOM"), (bob, "USD")):
         await trader.wait_credited(await trader.deposit(token, "1000"))
         await done(trader, await trader.authorize())
@@ -39,15 +40,33 @@ async def trade(alice, bob):
     await done(bob, await bob.buy(MARKET, "20", "1.20"))
     await done(bob, await bob.buy(MARKET, "100", "0.90"))
     await done(bob, await bob.transfer("USD", "150", 2))
+    await pay_privately(alice, bob, carol_key)
     await done(bob, await bob.withdraw("USD", "40"))
     with trio.fail_after(COMMAND_S):
         while not [item for item in await bob.withdrawals() if item.state == "payable"]:
             await trio.sleep(0.1)
 
 
+async def pay_privately(alice, bob, carol_key):
+    """Notes of two tokens, spent ones among them; Carol has no account, and is away."""
+    await done(alice, await alice.shield("XOM", "200"))
+    await done(bob, await bob.shield("USD", "300"))
+    carol = bob.purse(carol_key).address
+    bobs = bob.purse(bob.wallet)
+    await bobs.pay("USD", "120", carol)
+    await bobs.pay("USD", "5", carol)
+    await bobs.withdraw("USD", "30", alice.wallet.account)
+
+
+async def units_in_notes(viewer, key):
+    """By token."""
+    held = {item.token: item.units for item in await viewer.purse(key).balances()}
+    return [held.get(token, 0) for token in range(len(TOKENS))]
+
+
 async def units_owned(trader):
-    """What an owner has in all his accounts, and can claim, by token."""
-    sums = [0] * len(TOKENS)
+    """What an owner has in accounts and notes, and can claim, by token."""
+    sums = await units_in_notes(trader, trader.wallet)
     for account in await trader.accounts():
         for item in account.balances:
             sums[item.token] += item.free + item.reserved
@@ -82,8 +101,10 @@ async def test_when_all_validators_are_dead_everybody_takes_his_money_out(cluste
         Trader.connect(cluster.node("v0").api, alice_key, evm=state.evm) as alice,
         Trader.connect(cluster.node("v1").api, bob_key, evm=state.evm) as bob,
     ):
-        await trade(alice, bob)
-        owned = [await units_owned(alice), await units_owned(bob), [0] * len(TOKENS)]
+        await trade(alice, bob, carol_key)
+        owned = [await units_owned(alice), await units_owned(bob)]
+        owned.append(await units_in_notes(bob, carol_key))
+        assert owned[2][1] > 0
         await done(alice, await alice.withdraw("XOM", "7"))  # too late for any rollup block
     for node in state.nodes:
         cluster.kill(node.name)
