@@ -1,0 +1,87 @@
+"""What can be wrong with a ceremony.
+
+LocalFault
+  CeremonyUnusable    E145  its file cannot be read or written, or is something else
+  CeremonyExists      E146  a new one would replace a file
+  CeremonyInUse       E147  another process is changing its file
+  OtherStatements     E148  it is for other statements than this release has
+RemoteFault
+  ContributionWrong   E149  a signature or a proof of knowledge does not hold
+  PointsWrong         E150  the points are not what the contributions make of them
+  OutOfTurn           E151  this step is not the next one
+  ContributorMissing  E152  somebody who is expected has not contributed to both rounds
+  NotItsKeys          E153  a file of keys is not its result
+"""
+
+from pathlib import Path
+
+from outcry.primitives.faults import LocalFault, RemoteFault
+
+_GO_BACK = "do not use this file, and go on from the newest copy that passes outcry ceremony verify"
+
+
+class CeremonyUnusable(LocalFault):
+    """A ceremony's file cannot be read or written, is damaged, or is something else."""
+
+    code = "E145"
+    advice = "check the path and its permissions, or ask its sender for the file again"
+
+
+class CeremonyExists(LocalFault):
+    """A ceremony would write over a file that is there."""
+
+    code = "E146"
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(f"{path} exists already; choose another name")
+
+
+class CeremonyInUse(LocalFault):
+    """Another process is changing the ceremony's file."""
+
+    code = "E147"
+
+    def __init__(self, path: Path, holder: str) -> None:
+        super().__init__(f"process {holder} is changing {path}; wait until it has ended")
+
+
+class OtherStatements(LocalFault):
+    """The ceremony is for other statements than this release has."""
+
+    code = "E148"
+    advice = "install the release of Outcry with which the ceremony was begun"
+
+
+class ContributionWrong(RemoteFault):
+    """A contribution to a ceremony lacks its signature or its proof of knowledge."""
+
+    code = "E149"
+    advice = _GO_BACK
+
+
+class PointsWrong(RemoteFault):
+    """The points of a ceremony are not those that its contributions give."""
+
+    code = "E150"
+    advice = _GO_BACK
+
+
+class OutOfTurn(RemoteFault):
+    """The ceremony is not ready for this step, or has passed it."""
+
+    code = "E151"
+    advice = "see what comes next with outcry ceremony status"
+
+
+class ContributorMissing(RemoteFault):
+    """An expected account has not contributed to both rounds of the ceremony."""
+
+    code = "E152"
+    advice = "do not vote for these keys before you know why"
+
+
+class NotItsKeys(RemoteFault):
+    """A file of keys is not the result of this ceremony."""
+
+    code = "E153"
+    advice = "do not vote for that file, and make the right one with outcry ceremony finish"

@@ -1,0 +1,113 @@
+"""A ceremony in the one file that contributors pass on: a line that names its format, and a record.
+
+    create(path, Ceremony.begin(circuits))
+    change(path, lambda ceremony: ceremony.joined(circuits, key))
+    read(path).check(circuits)
+
+The file is replaced at once, after all work is done. So a step that is killed has changed nothing.
+"""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Final
+
+from outcry.primitives import codec
+from outcry.primitives.durable import replace_file
+from outcry.primitives.formats import WRITTEN_LATER, is_later
+from outcry.primitives.locking import FileLock
+from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.privacy.ceremony.arithmetic import Meter
+from outcry.privacy.ceremony.ceremony import Ceremony, Circuits
+from outcry.privacy.ceremony.faults import (
+    CeremonyExists,
+    CeremonyInUse,
+    CeremonyUnusable,
+    NotItsKeys,
+)
+from outcry.privacy.keys import ProvingKeys
+
+FORMAT: Final = "outcry/ceremony/1"
+FILE_BYTES_MAX: Final = 128 << 20  # a longer file is refused with E145
+
+_FORMAT_BYTES_MAX: Final = 64  # of the first line are read
+
+
+def create(path: Path, ceremony: Ceremony) -> None:
+    """Errors: `CeremonyExists`, `CeremonyInUse`, `CeremonyUnusable`."""
+    if path.exists():
+        raise CeremonyExists(path)
+    with _locked(path):
+        _write(path, ceremony)
+
+
+def read(path: Path) -> Ceremony:
+    """What the file says; nothing is checked but its form. Errors: `CeremonyUnusable`."""
+    with _explained(path, "read"), path.open("rb") as file:
+        found = file.readline(_FORMAT_BYTES_MAX).decode(errors="replace").strip()
+        if is_later(found, FORMAT):
+            raise CeremonyUnusable(f"{path} {WRITTEN_LATER}")
+        if found != FORMAT:
+            raise CeremonyUnusable(f"{path} is not the file of a ceremony")
+        content = file.read(FILE_BYTES_MAX + 1)
+    try:
+        return codec.decode(Ceremony, content, bytes_max=FILE_BYTES_MAX)
+    except (codec.Malformed, codec.Oversized):
+        raise CeremonyUnusable(f"{path} is damaged, or was not copied to its end") from None
+
+
+def change(path: Path, step: Callable[[Ceremony], Ceremony]) -> Ceremony:
+    """Replace the ceremony in a file by what a `step` makes of it, and return that.
+
+    Errors: `CeremonyInUse`, `CeremonyUnusable`, those of the step.
+    """
+    with _explained(path, "read"):
+        target = path.resolve(strict=True)  # a link stays one, and its target gets the change
+    with _locked(target):
+        changed = step(read(path))
+        _write(target, changed)
+    return changed
+
+
+def write_keys(path: Path, keys: ProvingKeys) -> None:
+    """Errors: `CeremonyExists` if the file holds something else; `CeremonyUnusable`."""
+    content = keys.to_bytes()
+    with _explained(path, "written"):
+        if not path.exists():
+            replace_file(path, content)
+        elif path.stat().st_size != len(content) or path.read_bytes() != content:
+            raise CeremonyExists(path)
+
+
+def compare_keys(path: Path, ceremony: Ceremony, circuits: Circuits, meter: Meter) -> VerifyingKeys:
+    """Check a ceremony, and that this file holds its result.
+
+    Errors: `NotItsKeys`, `KeysUnusable`, those of `Ceremony.result`.
+    """
+    found = ProvingKeys.load(path).verifying
+    if found != ceremony.result(circuits, meter).verifying:
+        raise NotItsKeys(f"{path} is not the result of this ceremony")
+    return found
+
+
+def _write(path: Path, ceremony: Ceremony) -> None:
+    with _explained(path, "written"):
+        replace_file(path, f"{FORMAT}\n".encode() + codec.encode(ceremony))
+
+
+@contextmanager
+def _locked(path: Path) -> Iterator[None]:
+    with _explained(path, "written"):
+        lock = FileLock(path, CeremonyInUse)
+    try:
+        yield
+    finally:
+        lock.release()
+
+
+@contextmanager
+def _explained(path: Path, done: str) -> Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        raise CeremonyUnusable(f"{path} cannot be {done}: {error.strerror}") from None

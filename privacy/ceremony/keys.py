@@ -1,0 +1,182 @@
+"""The points of the second round: a proving key for each statement, with its own secret delta.
+
+    keys = derive(circuits, powers, meter)           # delta is 1; so is gamma, and stays so
+    keys = times(keys, deltas, meter)
+    check(key, circuit, powers, mark)
+
+Deriving takes a product of a point for each entry of the rows. Checking does not repeat that: it
+gives the wires random values, and compares the key's sums with what the powers give for them.
+"""
+
+from collections.abc import Iterable, Sequence
+from itertools import accumulate, pairwise
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
+
+from outcry.primitives.bn254.curve import G1, G2, Group
+from outcry.primitives.bn254.domain import Domain
+from outcry.primitives.bn254.field import ORDER, pack_scalars, unpack_scalars
+from outcry.primitives.bn254.pairing import in_g2
+from outcry.privacy.ceremony.arithmetic import (
+    Meter,
+    Multiplier,
+    butterflies,
+    cut,
+    is_multiple,
+    is_same_secret,
+    lagrange_steps,
+    multiplying,
+    random_weights,
+)
+from outcry.privacy.ceremony.powers import Powers
+from outcry.privacy.circuit import Compiled, Matrix
+from outcry.privacy.circuit.compiled import unpack_indices
+from outcry.privacy.groth16.proving_key import ProvingKey
+
+_PUBLIC_AT: Final = G1.point_bytes + 3 * G2.point_bytes  # in a verifying key
+
+
+class _Rows(NamedTuple):
+    """The series of `Powers`, with a row's Lagrange polynomial in place of each power of tau."""
+
+    tau: bytes
+    alpha: bytes
+    beta: bytes
+    tau_in_g2: bytes
+
+
+def derive(circuits: Sequence[Compiled], powers: Powers, meter: Meter) -> tuple[ProvingKey, ...]:
+    """The keys with which the second round begins. Anybody can forge with them."""
+    domains = {Domain.covering(circuit.rows) for circuit in circuits}
+    steps = len(_Rows._fields) * sum(map(lagrange_steps, domains)) + sum(
+        len(unpack_indices(matrix.wires))
+        for circuit in circuits
+        for matrix in (circuit.a, circuit.b, circuit.a, circuit.b, circuit.c)
+    )
+    with multiplying(meter, "deriving the keys", steps) as multiplier:
+        rows = {
+            domain: _Rows(
+                multiplier.lagrange(G1, powers.tau, domain),
+                multiplier.lagrange(G1, powers.alpha, domain),
+                multiplier.lagrange(G1, powers.beta, domain),
+                multiplier.lagrange(G2, powers.tau_in_g2, domain),
+            )
+            for domain in domains
+        }
+        return tuple(
+            _derived(circuit, powers, rows[Domain.covering(circuit.rows)], multiplier)
+            for circuit in circuits
+        )
+
+
+def times(
+    keys: Sequence[ProvingKey], deltas: Sequence[int], meter: Meter
+) -> tuple[ProvingKey, ...]:
+    """The keys whose deltas are these times the present ones."""
+    steps = sum(G1.count(key.private) + G1.count(key.quotient) for key in keys)
+    with multiplying(meter, "adding your secrets", steps) as multiplier:
+        return tuple(
+            replace(
+                key,
+                verifying=_with_delta(key.verifying, G2.multiply(key.anchors.delta, delta)),
+                private=multiplier.all(G1, key.private, pow(delta, -1, ORDER)),
+                quotient=multiplier.all(G1, key.quotient, pow(delta, -1, ORDER)),
+            )
+            for key, delta in zip(keys, deltas, strict=True)
+        )
+
+
+def check(key: ProvingKey, circuit: Compiled, powers: Powers, mark: bytes) -> None:
+    """Refuse any key but the one of these right `powers` whose delta has this `mark` in G1.
+
+    Errors: ValueError, which says why.
+    """
+    if key.rows != circuit.encode():
+        raise ValueError("it has other rows")
+    key.circuit()  # counts the points
+    delta, public = key.anchors.delta, key.verifying[_PUBLIC_AT:]
+    if key.verifying != _verifying(powers, delta, public) or G1.count(public) != 1 + circuit.inputs:
+        raise ValueError("its verifying key does not fit the first round, or the claim")
+    if not in_g2(delta + key.b):
+        raise ValueError("a point is not in G2")
+    if not is_same_secret(mark, delta):
+        raise ValueError("it has another delta than the contributions")
+    _check_wires(key, circuit, powers)
+    _check_quotient(key, Domain.covering(circuit.rows), powers)
+
+
+def _derived(circuit: Compiled, powers: Powers, rows: _Rows, multiplier: Multiplier) -> ProvingKey:
+    def by_wire(group: Group, *parts: tuple[Matrix, bytes]) -> bytes:
+        """For each wire, the sum of its factors in each matrix times the points of their rows."""
+        points: list[list[bytes]] = [[] for _ in range(circuit.wires)]
+        factors: list[list[int]] = [[] for _ in range(circuit.wires)]
+        for matrix, of_rows in parts:
+            for row, wire, factor in circuit.terms(matrix):
+                points[wire].append(cut(group, of_rows, row, row + 1))
+                factors[wire].append(factor)
+        flat = [factor for of_wire in factors for factor in of_wire]
+        products = multiplier.each(group, b"".join(map(b"".join, points)), flat)
+        return _sums(group, products, map(len, factors))
+
+    joined = by_wire(G1, (circuit.a, rows.beta), (circuit.b, rows.alpha), (circuit.c, rows.tau))
+    size, public = G1.count(rows.tau), cut(G1, joined, 0, 1 + circuit.inputs)
+    higher, lower = cut(G1, powers.tau, size, 2 * size - 1), cut(G1, powers.tau, 0, size - 1)
+    return ProvingKey(
+        rows=circuit.encode(),
+        verifying=_verifying(powers, G2.generator, public),
+        a=by_wire(G1, (circuit.a, rows.tau)),
+        b=by_wire(G2, (circuit.b, rows.tau_in_g2)),
+        private=joined[len(public) :],
+        quotient=butterflies(G1, higher, lower).differences,
+    )
+
+
+def _sums(group: Group, points: bytes, counts: Iterable[int]) -> bytes:
+    bounds = pairwise(accumulate(counts, initial=0))
+    return b"".join(group.add(cut(group, points, start, stop)) for start, stop in bounds)
+
+
+def _verifying(powers: Powers, delta: bytes, public: bytes) -> bytes:
+    return cut(G1, powers.alpha, 0, 1) + powers.beta_in_g2 + G2.generator + delta + public
+
+
+def _with_delta(verifying: bytes, delta: bytes) -> bytes:
+    return verifying[: _PUBLIC_AT - len(delta)] + delta + verifying[_PUBLIC_AT:]
+
+
+def _check_wires(key: ProvingKey, circuit: Compiled, powers: Powers) -> None:
+    wires = random_weights(circuit.wires)
+    a, b, c = (_polynomial(circuit, matrix, wires) for matrix in (circuit.a, circuit.b, circuit.c))
+    if G1.sum_of_products(key.a, wires) != _at_tau(G1, powers.tau, a):
+        raise ValueError("its points for A are wrong")
+    if G2.sum_of_products(key.b, wires) != _at_tau(G2, powers.tau_in_g2, b):
+        raise ValueError("its points for B are wrong")
+    joined = G1.add(
+        _at_tau(G1, powers.beta, a), _at_tau(G1, powers.alpha, b), _at_tau(G1, powers.tau, c)
+    )
+    public = G1.sum_of_products(key.verifying[_PUBLIC_AT:], wires[: 1 + circuit.inputs])
+    private = G1.sum_of_products(key.private, wires[1 + circuit.inputs :])
+    if not is_multiple(G1.add(joined, G1.negate(public)), private, key.anchors.delta):
+        raise ValueError("its points for the claim or for the other wires are wrong")
+
+
+def _check_quotient(key: ProvingKey, domain: Domain, powers: Powers) -> None:
+    weights = random_weights(domain.size - 1)
+    times_vanishing = [*(-weight for weight in weights), 0, *weights]  # times X^size - 1
+    divided = G1.sum_of_products(key.quotient, weights)
+    if not is_multiple(_at_tau(G1, powers.tau, times_vanishing), divided, key.anchors.delta):
+        raise ValueError("its points for the quotient are wrong")
+
+
+def _polynomial(circuit: Compiled, matrix: Matrix, wires: Sequence[int]) -> list[int]:
+    """The coefficients of the one whose values are the rows' sums of these wires."""
+    values = [0] * circuit.rows
+    for row, wire, factor in circuit.terms(matrix):
+        values[row] += factor * wires[wire]
+    packed = pack_scalars(value % ORDER for value in values)
+    return unpack_scalars(Domain.covering(circuit.rows).interpolate(packed))
+
+
+def _at_tau(group: Group, powers: bytes, coefficients: Sequence[int]) -> bytes:
+    return group.sum_of_products(cut(group, powers, 0, len(coefficients)), coefficients)
