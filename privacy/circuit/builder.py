@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from itertools import accumulate
 from typing import Final, NamedTuple, TypeAlias
 
-from outcry.primitives.bn254.field import ORDER
+from outcry.primitives.bn254.field import ORDER, pack_scalars
 from outcry.privacy.circuit.compiled import (
     RANGE_BITS_MAX,
     Compiled,
@@ -25,7 +25,6 @@ from outcry.privacy.circuit.compiled import (
     Matrix,
     Step,
     pack_indices,
-    pack_scalars,
 )
 
 Terms: TypeAlias = dict[int, int]

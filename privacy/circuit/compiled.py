@@ -5,13 +5,13 @@ wires are the claim. All numbers are little-endian, as the kernel reads them.
 """
 
 import struct
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from enum import IntEnum
 from itertools import pairwise
 from typing import Final, Self
 
 from outcry.primitives import codec
-from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES
+from outcry.primitives.bn254.field import ORDER, unpack_scalars
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.hashing import digest
 
@@ -141,21 +141,6 @@ def pack_indices(indices: Sequence[int]) -> bytes:
 
 def unpack_indices(packed: bytes) -> list[int]:
     """What `pack_indices` was given. Errors: ValueError."""
-    return list(struct.unpack(f"<{_count(packed, _INDEX_BYTES)}I", packed))
-
-
-def pack_scalars(scalars: Iterable[int]) -> bytes:
-    """An array of 256-bit numbers."""
-    return b"".join([scalar.to_bytes(SCALAR_BYTES, "little") for scalar in scalars])
-
-
-def unpack_scalars(packed: bytes) -> list[int]:
-    """What `pack_scalars` was given, such as the wires of a witness. Errors: ValueError."""
-    starts = range(0, _count(packed, SCALAR_BYTES) * SCALAR_BYTES, SCALAR_BYTES)
-    return [int.from_bytes(packed[start : start + SCALAR_BYTES], "little") for start in starts]
-
-
-def _count(packed: bytes, item_bytes: int) -> int:
-    if len(packed) % item_bytes:
-        raise ValueError(f"{len(packed)} bytes are no array of items of {item_bytes}")
-    return len(packed) // item_bytes
+    if len(packed) % _INDEX_BYTES:
+        raise ValueError(f"{len(packed)} bytes are no array of indices")
+    return list(struct.unpack(f"<{len(packed) // _INDEX_BYTES}I", packed))

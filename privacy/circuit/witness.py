@@ -6,8 +6,8 @@ from typing import NamedTuple
 from msgspec.structs import astuple
 
 from outcry.primitives.bn254 import kernel
-from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES
-from outcry.privacy.circuit.compiled import Compiled, pack_scalars
+from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES, pack_scalars
+from outcry.privacy.circuit.compiled import Compiled
 
 
 class Solution(NamedTuple):

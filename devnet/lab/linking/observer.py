@@ -1,0 +1,24 @@
+"""Whom an observer names for a withdrawal, who does not know which of the clues are true."""
+
+from typing import NamedTuple
+
+from outcry.privacy.clues import Sign, Trail, Withdrawal
+
+
+class Suspicion(NamedTuple):
+    """The `accounts` that fit best, all equally; the most telling `sign` that they bear, if any."""
+
+    accounts: frozenset[bytes]
+    sign: Sign | None
+
+
+def suspect(trail: Trail, withdrawal: Withdrawal) -> Suspicion:
+    """The recipient, if it has shielded; else follow each clue in turn that leaves somebody."""
+    accounts, followed = trail.able(withdrawal), []
+    for clue in trail.clues(withdrawal):
+        if clue.sign is Sign.RECIPIENT:
+            return Suspicion(clue.accounts, clue.sign)
+        if narrowed := accounts & clue.accounts:
+            accounts = narrowed
+            followed.append(clue.sign)
+    return Suspicion(accounts, min(followed, default=None))
