@@ -6,7 +6,6 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from decimal import Decimal
 from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Annotated, Any
@@ -20,6 +19,7 @@ from outcry.cli._cluster import (
     JsonFileOption,
     running_cluster,
 )
+from outcry.cli._demo_tables import show_demo
 from outcry.cli._output import check_folder, check_target, print_table, say, write_json
 from outcry.cli._run import run, sigterm_interrupts
 from outcry.cli.attacks import EXAMPLES as ATTACKS_EXAMPLES
@@ -29,8 +29,12 @@ from outcry.cli.crash import EXAMPLE as CRASH_EXAMPLE
 from outcry.cli.crash import crash
 from outcry.cli.devnet_env import EXAMPLE as ENV_EXAMPLE
 from outcry.cli.devnet_env import env
+from outcry.cli.devnet_payments import EXAMPLE as PAYMENTS_EXAMPLE
+from outcry.cli.devnet_payments import payments
 from outcry.cli.devnet_prices import PRICE_EXAMPLE, price, source
 from outcry.cli.flow import RECORD_EXAMPLE, REPLAY_EXAMPLE, record_flow, replay_flow
+from outcry.cli.linking import EXAMPLES as LINKING_EXAMPLES
+from outcry.cli.linking import linking
 from outcry.cli.live import EXAMPLE as LIVE_EXAMPLE
 from outcry.cli.live import live, trade_while_up
 from outcry.cli.membership import join, leave, release, rotate, start, stop
@@ -43,7 +47,6 @@ from outcry.cli.twins import twins
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster
     from outcry.devnet.load import LoadReport
-    from outcry.devnet.report import DemoReport
 
 VALIDATORS_MAX = 16
 GATEWAYS_MAX = 8
@@ -63,7 +66,9 @@ app.command(epilog=CRASH_EXAMPLE)(crash)
 app.command(epilog=ENV_EXAMPLE)(env)
 app.command(epilog="Example: outcry devnet join --wait")(join)
 app.command(epilog="Example: outcry devnet leave v5 --wait")(leave)
+app.command(epilog=LINKING_EXAMPLES)(linking)
 app.command(epilog=LIVE_EXAMPLE)(live)
+app.command(epilog=PAYMENTS_EXAMPLE)(payments)
 app.command(epilog=PRICE_EXAMPLE)(price)
 app.command("record-flow", epilog=RECORD_EXAMPLE)(record_flow)
 app.command("replay-flow", epilog=REPLAY_EXAMPLE)(replay_flow)
@@ -228,7 +233,7 @@ def demo(
         cluster.up(_plan(validators, 0, 4, evm))
         report = run(lambda: run_demo(cluster, say))
         write_json(json_file or cluster.layout.root / "report.json", report)
-        _show_demo(report)
+        show_demo(report)
     typer.echo(f"The demo took {time.monotonic() - started:.1f} s.")
     where = shlex.quote(str(json_file or directory / "report.json"))
     typer.echo(f"Check the report before the next demo: .venv/bin/outcry devnet check {where}")
@@ -440,60 +445,3 @@ def _show_load(report: "LoadReport") -> None:
     )
     if report.refused:
         typer.echo(f"refused: {report.refused}")
-
-
-def _show_demo(report: "DemoReport") -> None:
-    from outcry.devnet.creation import TOKENS
-
-    print_table(
-        "validators",
-        ["id", "pid>", "height>", "checkpoint>", "root", "peers>", "memory MB>"],
-        [
-            (
-                item.id,
-                item.pid,
-                item.height,
-                item.checkpoint_height,
-                item.checkpoint_root[:16],
-                item.peers,
-                item.rss_mb,
-            )
-            for item in report.validators
-        ],
-    )
-    latency = report.latency_ms
-    typer.echo(
-        f"{len(report.fills)} fills; time until another node has executed an order: "
-        f"{latency.p50} ms (median of {latency.count}), {latency.p99} ms (p99)."
-    )
-    print_table(
-        "on chain",
-        ["what", "block>", "gas>", "transaction"],
-        [(item.what, item.block, item.gas, item.tx) for item in report.settlement],
-    )
-    decimals = {token.symbol: token.decimals for token in TOKENS}
-
-    def amount(units: int, token: str) -> Decimal:
-        return Decimal(units).scaleb(-decimals[token])
-
-    print_table(
-        "balances on chain",
-        ["trader", "token", "before>", "after>", "change>"],
-        [
-            (
-                item.trader,
-                item.token,
-                f"{amount(item.before, item.token):,}",
-                f"{amount(item.after, item.token):,}",
-                f"{amount(item.after - item.before, item.token):+,}",
-            )
-            for item in report.balances
-        ],
-    )
-    typer.echo("Together the traders have less than before: the difference is the exchange's fees.")
-    same = (
-        "the same on all nodes" if report.chat.equal_on_all_nodes else "NOT the same on all nodes"
-    )
-    typer.echo(f"room {report.chat.room}: {len(report.chat.messages)} messages, {same}")
-    for text in report.chat.messages:
-        typer.echo(f"  > {text}")

@@ -54,7 +54,7 @@ async def audit(cluster: Cluster, viewer: Viewer) -> list[Finding]:
         funds.margins + funds.pots == funds.held,
         f"{text(funds.margins, token)} + {text(funds.pots, token)} of {money(funds.held)}",
     )
-    roots = await _roots(cluster, funds.height)
+    roots = await roots_at(cluster, funds.height)
     return [counted, covered(vault, funds.supply, money), agreed(roots, funds.height)]
 
 
@@ -76,7 +76,8 @@ def agreed(roots: dict[str, str], height: int) -> Finding:
     return Finding(f"running nodes have the same root at height {height}", is_one, ", ".join(seen))
 
 
-async def _roots(cluster: Cluster, height: int) -> dict[str, str]:
+async def roots_at(cluster: Cluster, height: int) -> dict[str, str]:
+    """That of each node that runs; empty if it does not answer in time."""
     cluster.refresh()
     stopped = cluster.stopped()
     roots = {node.name: "" for node in cluster.state.nodes if node.name not in stopped}

@@ -4,12 +4,15 @@ import inspect
 
 from outcry.cli import crash
 from outcry.cli import devnet as cli
+from outcry.cli.devnet_payments import payments
 from outcry.cli.participation import participation
 from outcry.devnet.crash import CrashPlan, crowd
 from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
+from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
 from outcry.devnet.outcomes import TROUBLE_S_MAX
+from outcry.devnet.payments.drill import PEOPLE_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.perpetuals.guards import CALM_UPDATES, JUMP_PPM_MAX
@@ -39,6 +42,9 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
+    f"makes {inspect.signature(payments).parameters['count'].default} [private payments]",
+    f"has {BONDS // 10 ** TOKENS[STAKE_TOKEN].decimals} XOM for its bonds",
+    f"Up to {PEOPLE_MAX} people shield",
     f"The state is in `{_UP['directory']}`",
     f"from {_LOAD['accounts']} new accounts",
     f"| `--validators` | {_PLAN.validators} | up to {cli.VALIDATORS_MAX} |",
