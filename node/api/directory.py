@@ -25,7 +25,8 @@ async def read_directory(call: Call[Nothing, Nothing]) -> DirectoryView:
 
 async def read_vault(call: Call[Nothing, Nothing]) -> VaultView:
     genesis = call.node.genesis
-    return VaultView(hexed(genesis.vault), genesis.exchange.chain_id, artifacts.load("Vault").abi)
+    vault = artifacts.load("Vault" if genesis.exchange.vault_version > 1 else artifacts.FIRST_VAULT)
+    return VaultView(hexed(genesis.vault), genesis.exchange.chain_id, vault.abi)
 
 
 async def list_errors(_call: Call[Nothing, Nothing]) -> Errors:

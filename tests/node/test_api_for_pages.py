@@ -138,4 +138,4 @@ async def test_every_code_has_a_sentence_and_a_next_step(world):
 async def test_the_vault_is_told_with_its_abi(world):
     told, known = await read(world, "/v1/vault"), await read(world, "/v1/settlement")
     assert (told["address"], told["chain_id"]) == (known["vault"], known["chain_id"])
-    assert told["abi"] == artifacts.load("Vault").abi
+    assert told["abi"] == artifacts.load(artifacts.FIRST_VAULT).abi

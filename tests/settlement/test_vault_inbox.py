@@ -137,7 +137,7 @@ def test_a_signature_replaces_an_approval(make_bench):
     bench.send("permit", me, vault, amount, expires, v, r, s, contract=bench.tokens[0])
     bench.send("deposit_with_permit", 0, 5, ACCOUNT, *signed)
     assert bench.ask("entry_count") == 2
-    assert bench.refusal("deposit_with_permit", 2, 5, ACCOUNT, *signed) == ""
+    assert bench.refusal("deposit_with_permit", 2, 5, ACCOUNT, *signed) == "unknown token"
 
 
 def test_the_vault_remembers_who_paid_for_somebody_else(bench):
