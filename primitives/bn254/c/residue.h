@@ -80,7 +80,9 @@ INLINE bool u256_is_zero(const u256 *a) {
 #ifdef KERNEL_FAST
 #include "residue_adx.h"
 #else
-#include "residue_plain.h"
+void residue_mul(u256 *r, const u256 *a, const u256 *b, const modulus *m);
+void residue_add(u256 *r, const u256 *a, const u256 *b, const modulus *m);
+void residue_sub(u256 *r, const u256 *a, const u256 *b, const modulus *m);
 #endif
 
 /* The lowest limbs decide nearly always. */

@@ -1,4 +1,4 @@
-/* What residue_plain.h computes, for x86-64 with BMI2 and ADX. Part of residue.h.
+/* What residue_plain.c computes, for x86-64 with BMI2 and ADX. Part of residue.h.
 
    mulx leaves the flags alone, and adcx and adox carry on one flag each. So the low and the high
    halves of a row of products are added in two chains at once, which no compiler does. */

@@ -1,7 +1,8 @@
-/* Product, sum and difference of residues, for any processor of 64 bits. Part of residue.h. */
-#pragma once
+/* Product, sum and difference of residues, for any processor of 64 bits; see residue.h. */
+#ifndef KERNEL_FAST
+#include "residue.h"
 
-INLINE void residue_mul(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
+void residue_mul(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
     u256 t = {{0}};
 #pragma GCC unroll 4
     for (int i = 0; i < LIMBS; i++) {
@@ -21,7 +22,7 @@ INLINE void residue_mul(u256 *r, const u256 *a, const u256 *b, const modulus *m)
 }
 
 /* a - b, and 2p more if that is below 0. */
-INLINE void residue_sub(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
+void residue_sub(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
     u256 difference, correction;
     u64 below = -(u64)u256_sub(&difference, a, b);
 #pragma GCC unroll 4
@@ -29,8 +30,9 @@ INLINE void residue_sub(u256 *r, const u256 *a, const u256 *b, const modulus *m)
     u256_add(r, &difference, &correction);
 }
 
-INLINE void residue_add(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
+void residue_add(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
     u256 sum;
     u256_add(&sum, a, b);
     residue_sub(r, &sum, &m->twice, m);
 }
+#endif
