@@ -11,10 +11,10 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.primitives.codec import Record, Unsigned
 
 DAY_PARTS: Final = 4  # one of so many may leave in a day, or the `day_units`; more: E126
-PER_SECOND_MAX: Final = 200  # proofs, and as many shieldings; more: E130
+SECOND_ITEMS_MAX: Final = 200  # proofs, and as many shieldings; more: E130
 SAVED_MS_MAX: Final = 2_000  # what a quiet time leaves unused counts for so long
 
-_STEP_MS: Final = 1_000 // PER_SECOND_MAX
+_STEP_MS: Final = 1_000 // SECOND_ITEMS_MAX
 
 
 class Rate:

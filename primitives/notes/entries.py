@@ -26,7 +26,7 @@ EMPTY_LOG: Final = bytes(32)
 NO_RECIPIENT: Final = bytes(20)
 NO_NOTES: Final = b"no notes".ljust(BOX_BYTES, b"\x00")
 """The box of a spending that takes whole notes out and makes nothing, so that it needs no room in
-the tree. What its new notes would hold is lost, and a position stays as it was."""
+the tree. Units in its new notes are lost, and a position stays as it was."""
 
 ShieldBox = Annotated[bytes, msgspec.Meta(min_length=SHIELD_BOX_BYTES, max_length=SHIELD_BOX_BYTES)]
 Box = Annotated[bytes, msgspec.Meta(min_length=BOX_BYTES, max_length=BOX_BYTES)]

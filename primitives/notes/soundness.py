@@ -17,6 +17,7 @@ from outcry.primitives.notes.claims import (
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKeys
 
+_CHECKED_ITEMS_MAX: Final = 8  # sets of keys whose verdict is kept; older ones are checked again
 _INPUTS: Final = {
     "transaction": len(TransactionClaim._fields),
     "liquidation": len(LiquidationClaim._fields),
@@ -26,7 +27,7 @@ _INPUTS: Final = {
 _SECRET_POINTS: Final = (slice(0, 64), slice(64, 192), slice(320, 448))  # alpha, beta, delta
 
 
-@lru_cache(maxsize=8)  # whenever an exchange is restored, its genesis is checked again
+@lru_cache(_CHECKED_ITEMS_MAX)  # whenever an exchange is restored, its genesis is checked again
 def flaw_of(keys: VerifyingKeys) -> str:
     """Why these are no keys of the four statements; empty if they could be."""
     for statement, inputs in _INPUTS.items():

@@ -6,7 +6,7 @@ import pytest
 
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.notes import feature
-from outcry.exchange.notes.limits import PER_SECOND_MAX, SAVED_MS_MAX, Rate
+from outcry.exchange.notes.limits import SAVED_MS_MAX, SECOND_ITEMS_MAX, Rate
 from outcry.exchange.types import faults
 from tests.exchange.pool_world import DAY_UNITS, FEE, STRANGER, WRONG, filled
 from tests.exchange.world import BASE, QUOTE, codes
@@ -60,19 +60,19 @@ def test_payments_go_on_at_the_limit_but_no_carrier_takes_money_past_it():
 
 def test_a_rate_saves_up_two_seconds_and_loses_nothing_to_short_blocks():
     rate, allowed = Rate(), 0
-    assert rate.room(0) == rate.room(DAY_MS) == PER_SECOND_MAX * SAVED_MS_MAX // 1_000
+    assert rate.room(0) == rate.room(DAY_MS) == SECOND_ITEMS_MAX * SAVED_MS_MAX // 1_000
     for time_ms in range(DAY_MS, DAY_MS + 3_001, 3):
         while rate.room(time_ms):
             rate.use(time_ms)
             allowed += 1
-    assert allowed == (2 + 3) * PER_SECOND_MAX
+    assert allowed == (2 + 3) * SECOND_ITEMS_MAX
 
 
 def test_wrong_proofs_count_for_the_rate_and_what_is_beyond_it_costs_nothing():
     world = filled()
     world.use_up_proofs()
     spends = world.spend(proof=WRONG), world.spend(), world.spend(proof=WRONG)
-    result = world.carry(*spends, time_ms=world.exchange.time_ms + 2_000 // PER_SECOND_MAX)
+    result = world.carry(*spends, time_ms=world.exchange.time_ms + 2_000 // SECOND_ITEMS_MAX)
     assert codes(result) == [faults.ProofWrong.code, faults.PoolBusy.code]
     assert world.notes.view().wrong_proofs == 1
 

@@ -7,7 +7,7 @@ from msgspec import structs
 
 from outcry.exchange import BlockInput, Refused
 from outcry.exchange.notes import Check
-from outcry.exchange.notes.limits import PER_SECOND_MAX
+from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.exchange.types import faults
 from outcry.exchange.types.actions import Pay, Together
 from outcry.exchange.types.events import ActionRejected, Forfeited
@@ -113,7 +113,7 @@ def test_no_more_is_checked_than_the_next_block_has_room_for(passed_ms):
     world.use_up_proofs()
     transactions = [world.bob.envelope(*(world.spend() for _ in range(9)))]
     time_ms = world.exchange.time_ms + passed_ms
-    room = passed_ms * PER_SECOND_MAX // 1_000
+    room = passed_ms * SECOND_ITEMS_MAX // 1_000
     assert len(world.notes.claims(transactions, time_ms)) == room
     assert codes(world.run(*transactions, time_ms=time_ms)) == [faults.PoolBusy.code] * (9 - room)
 
