@@ -58,6 +58,12 @@ export interface GasView {
   rollups: number;
 }
 
+/** The pool of private notes, whose log has so many `entries`. */
+export interface PoolStatus {
+  entries: number;
+  not_carrying: string;
+}
+
 /** The state of a node at one moment. */
 export interface Status {
   name: string;
@@ -93,6 +99,7 @@ export interface Status {
   signer_trouble: string;
   wait_ms: number;
   ends_ms: number;
+  pool: PoolStatus | null;
 }
 
 /** The node takes orders. */
