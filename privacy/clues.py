@@ -9,8 +9,7 @@
 Wallets warn by it (`privacy.habits`), and `outcry devnet linking` measures it.
 """
 
-import math
-from bisect import bisect_left
+from bisect import bisect_left, insort
 from collections import defaultdict, deque
 from collections.abc import Iterator
 from enum import IntEnum
@@ -25,8 +24,6 @@ SIMILAR_PERCENT_MAX: Final = 1  # an amount that lacks more is not similar
 RELATED_WITHDRAWALS_MAX: Final = 8  # of one hour or one recipient; earlier ones give no own clue
 BURST_PARTS_MAX: Final = 4  # an amount that leaves in more parts is not put together
 MATCHES_TRIED_MAX: Final = 64  # if more shieldings are equal to a withdrawal, nobody is struck off
-
-_SHELF_RATIO: Final = 1.01  # between the largest and the smallest amount on one shelf
 
 
 class Withdrawal(NamedTuple):
@@ -127,11 +124,14 @@ class _Token:
         self._remember(_Amount(self.left[account], time_ms, account))
 
     def _remember(self, amount: _Amount) -> None:
-        self._shelves[_shelf(amount.units)].append(amount)
+        """Amounts of one length share a sorted shelf, so that few move to make room."""
+        insort(self._shelves[amount.units.bit_length()], amount)
 
     def _among(self, amounts: range) -> Iterator[_Amount]:
-        for shelf in range(_shelf(amounts.start), _shelf(amounts.stop) + 1):
-            yield from (each for each in self._shelves.get(shelf, ()) if each.units in amounts)
+        for bits in range(amounts.start.bit_length(), amounts.stop.bit_length() + 1):
+            shelf = self._shelves[bits]
+            start, stop = bisect_left(shelf, (amounts.start,)), bisect_left(shelf, (amounts.stop,))
+            yield from map(shelf.__getitem__, range(start, stop))
 
 
 class Trail:
@@ -192,7 +192,3 @@ class Trail:
             yield Clue(Sign.EARLIER, token.recent(each.time_ms))
         for other in sorted({each.token for each in earlier} - {last.token}):
             yield Clue(Sign.EARLIER, frozenset(self._tokens[other].left))
-
-
-def _shelf(units: int) -> int:
-    return int(math.log(units + 1, _SHELF_RATIO))
