@@ -194,6 +194,14 @@ def test_each_series_of_powers_is_checked_from_end_to_end(name):
             replace(ceremony, powers=replace(ceremony.powers, **{name: changed})).check(CIRCUITS)
 
 
+def test_each_power_in_g2_is_checked_for_its_group_because_a_random_sum_may_miss_small_orders():
+    ceremony = first_round()
+    points = ceremony.powers.tau_in_g2
+    points = with_point(points, G2, -1, G2.add(points[-G2.point_bytes :], strangers()["small"]))
+    with pytest.raises(PointsWrong, match="not in G2"):
+        replace(ceremony, powers=replace(ceremony.powers, tau_in_g2=points)).check(CIRCUITS)
+
+
 def test_two_wrong_powers_do_not_cancel():
     ceremony = first_round()
     alpha = ceremony.powers.alpha
