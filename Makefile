@@ -17,8 +17,9 @@ export PYTHONDONTWRITEBYTECODE :=
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
-setup: tools ## make .venv from the lock, compile hot modules, build the page; at once when nothing changed
+setup: tools ## make .venv from the lock, compile hot modules and the kernel, build the page; at once when nothing changed
 	@.venv/bin/python scripts/compile
+	@.venv/bin/python scripts/kernel
 	@.venv/bin/python scripts/page
 
 compile: setup  # `make setup` compiles; scripts may still ask for it by this name
@@ -66,7 +67,7 @@ lock: ## write requirements.lock from pyproject.toml; ARGS=--upgrade for newer v
 clean: ## remove caches and build output; keeps .venv, .extras and networks' state
 	@rm -rf build dist .pytest_cache .mypy_cache .ruff_cache .hypothesis .import_linter_cache \
 	    .coverage .coverage.* .setup benchmarks/out
-	@rm -rf outcry/__compiled__
+	@rm -rf outcry/__compiled__ primitives/bn254/__compiled__
 	@find . -path ./.venv -prune -o -path ./.extras -prune -o -path ./.git -prune -o \
 	    -type d -name __pycache__ -print0 | xargs -0 -r rm -rf
 

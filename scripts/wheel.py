@@ -1,8 +1,9 @@
-"""Puts into a package what is made, not written: the trading page and the compiled modules.
+"""Puts into a package what is made, not written: the trading page, the kernel, compiled modules.
 
-The page is built here if it is not current; see `scripts/page`. A wheel gets the compiled modules
-if `make setup` has made them from the same sources. It is then for this platform and version of
-Python. Otherwise, and with OUTCRY_PURE=1 in the environment, it is for all.
+The page and the kernel for private payments are built here if they are not current; see
+`scripts/page` and `scripts/kernel`. A wheel gets the compiled modules if `make setup` has made them
+from the same sources. It is for this platform and version of Python. With OUTCRY_PURE=1 in the
+environment it is for all, and compiles its kernel at the first use.
 """
 
 import os
@@ -29,8 +30,12 @@ class MadeFiles(BuildHookInterface[Any]):
         if version == "editable":  # `make setup` makes both, where people see what it says
             return
         self._add_page(build_data)
-        if self.target_name == "wheel":
-            self._add_compiled_modules(build_data)
+        rules = self._script("primitives/compiled.py")
+        if self.target_name == "wheel" and not os.environ.get(rules["SWITCH"]):
+            native = self._kernel() | self._compiled_modules(rules)
+            build_data["force_include"] |= native
+            build_data["pure_python"] = not native
+            build_data["infer_tag"] = bool(native)
 
     def _add_page(self, build_data: dict[str, Any]) -> None:
         page = self._script("scripts/page")
@@ -38,15 +43,21 @@ class MadeFiles(BuildHookInterface[Any]):
         if page["is_current"]():
             build_data["force_include"][str(page["PAGE"])] = "node/page"
 
-    def _add_compiled_modules(self, build_data: dict[str, Any]) -> None:
-        rules = self._script("primitives/compiled.py")
-        digest = rules["digest_of_sources"](Path(self.root))
-        folder = Path(self.root, "outcry", rules["FOLDER"], digest)
-        if os.environ.get(rules["SWITCH"]) or not folder.exists():
-            return
-        build_data["pure_python"] = False
-        build_data["infer_tag"] = True
-        build_data["force_include"][str(folder)] = f"outcry/{rules['FOLDER']}/{digest}"
+    def _kernel(self) -> dict[str, str]:
+        """All flavours, because a wheel may go to another processor."""
+        building = self._script("primitives/bn254/building.py")
+        try:
+            libraries = [building["build"](flavour) for flavour in building["flavours"]()]
+        except building["BuildFailed"] as error:
+            self.app.display_warning(f"{error}\nthis goes on without private payments: no kernel")
+            return {}
+        root = Path(self.root).resolve()
+        return {str(path): f"outcry/{path.relative_to(root)}" for path in libraries}
+
+    def _compiled_modules(self, rules: dict[str, Any]) -> dict[str, str]:
+        place = f"outcry/{rules['FOLDER']}/{rules['digest_of_sources'](Path(self.root))}"
+        folder = Path(self.root, place)
+        return {str(folder): place} if folder.exists() else {}
 
     def _script(self, path: str) -> dict[str, Any]:
         return runpy.run_path(str(Path(self.root, path)))

@@ -16,15 +16,17 @@ ROOT = Path(__file__).resolve().parent.parent
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 ROOMS: dict[str, str] = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
 STEP_TIMEOUT_S = 240
+SHIPPED = {".py", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
 OFFLINE = {"npm_config_offline": "true"}  # as on a machine that reaches no registry
 
 
-def run(*command: str | Path, cwd: Path) -> str:
+def run(*command: str | Path, cwd: Path, **variables: str) -> str:
     """Standard output of a command that must succeed, in an environment without our paths."""
     done = subprocess.run(
         [str(word) for word in command],
         cwd=cwd,
-        env={"PATH": "/usr/bin:/bin", "HOME": str(cwd), "PYTHONDONTWRITEBYTECODE": "1", **OFFLINE},
+        env={"PATH": "/usr/bin:/bin", "HOME": str(cwd), "PYTHONDONTWRITEBYTECODE": "1", **OFFLINE}
+        | variables,
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
@@ -80,7 +82,7 @@ def test_the_wheel_holds_every_file_that_a_room_needs(contents: set[str]) -> Non
         f"outcry/{path.relative_to(ROOT)}"
         for room in ROOMS
         for path in (ROOT / room).rglob("*")
-        if path.suffix in {".py", ".json", ".vy", ".typed", ".toml", ".sql"} and path.is_file()
+        if path.suffix in SHIPPED and path.is_file()
     }
     assert needed - contents == set()
     assert {
@@ -125,6 +127,14 @@ def test_the_installed_artifacts_can_be_read(environment: Path) -> None:
     )
     told = run(environment / "bin" / "python", "-I", "-c", program, cwd=Path("/"))
     assert str(environment) in told
+
+
+@pytest.mark.parametrize("switch", ["", "plain"])
+def test_the_installed_kernel_needs_no_compiler(environment: Path, switch: str) -> None:
+    program = "from outcry.primitives.bn254 import kernel; print(kernel.library()._name)"
+    python = environment / "bin" / "python"
+    told = run(python, "-I", "-c", program, cwd=Path("/"), CC="false", OUTCRY_KERNEL=switch)
+    assert Path(told.strip()).is_relative_to(environment.resolve())
 
 
 def test_a_program_beside_files_with_the_names_of_rooms_imports_outcry(
@@ -172,7 +182,9 @@ def test_a_clone_can_be_installed_by_its_address(tmp_path: Path) -> None:
     run("git", "clone", "-q", "--no-hardlinks", ROOT, tmp_path / "clone", cwd=tmp_path)
     source = f"git+file://{tmp_path / 'clone'}"
     install = ["install", "--no-deps", "--no-build-isolation", "--no-cache-dir", "--no-compile"]
-    run(sys.executable, "-m", "pip", *install, "--target", tmp_path / "site", source, cwd=tmp_path)
+    pip = [sys.executable, "-m", "pip", *install, "--target", tmp_path / "site", source]
+    run(*pip, cwd=tmp_path, CC="false")
+    assert not list((tmp_path / "site").rglob("*.so"))  # the kernel needs a compiler
     found = {path.name for path in (tmp_path / "site").iterdir() if path.suffix != ".dist-info"}
     assert found <= {"outcry", "bin"}
     assert (tmp_path / "site" / "outcry" / "client" / "trader.py").is_file()
