@@ -8,6 +8,9 @@
 accounts. All that is cheap is checked before a proof, and a wrong proof costs its carrier a bond.
 The network's fee goes where the fees of trades go.
 
+The log grows no faster than the chain takes it. A rollup block is committed only behind all its
+entries, so a flood of them would keep the next one out until anybody may stop the vault.
+
 The state root binds the log, the tree's root, `hidden` and the keys. Nullifiers, former roots and
 limits follow from the log and from the times of blocks.
 """
@@ -20,6 +23,7 @@ from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.notes.forecast import spends_in
@@ -61,11 +65,12 @@ from outcry.primitives.notes.tree import LEAVES_MAX
 from outcry.primitives.sections import Form, Unreadable
 
 UNPUBLISHED_WANTED_ITEMS = 500  # with so many entries in no rollup block, the next one is due
-UNPUBLISHED_ITEMS_MAX = 200_000  # with so many the vault is far behind, and one more is E130
+BACKLOG_ITEMS_MAX = 20_000  # entries that the vault may lack, some 500 parts; one more is E130
 
 
 class NotesRecord(Record):
     """Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
+    `unsettled` are those that the vault lacks: the number of each, and how many entries it adds.
 
     `former_roots` are with the block time at which each was replaced. Proofs and shieldings have
     used up their rates to the block times `proofs_ms` and `shieldings_ms`.
@@ -79,6 +84,7 @@ class NotesRecord(Record):
     shieldings_ms: int
     wrong_proofs: Unsigned
     published: Unsigned
+    unsettled: list[tuple[Unsigned, Unsigned]]
     annex: Annex | None
 
 
@@ -101,6 +107,7 @@ class Notes(Feature):
         self._foreseen = Rate()
         self._wrong_proofs = 0
         self._published = 0
+        self._unsettled: list[tuple[int, int]] = []
         self._counted = [0] * tokens  # `hidden` when conservation was last checked
         self._adopt(floor.genesis.pool)
         floor.the(Rollups).attach(self)
@@ -165,8 +172,9 @@ class Notes(Feature):
     # ---- a block ------------------------------------------------------------------------------
 
     def begin_block(self) -> None:
-        """Forget old roots, and let a new day have its limit."""
-        time_ms = self.floor.time_ms
+        """Forget old roots and what the vault has now, and let a new day have its limit."""
+        time_ms, settled = self.floor.time_ms, self.floor.the(Inbox).settled
+        self._unsettled = [(number, count) for number, count in self._unsettled if number > settled]
         self._former_roots.forget_old(time_ms)
         if self.terms is not None and self._day.is_over(time_ms):
             self._day = Day.beginning(time_ms, self._log.hidden, self.terms.day_units)
@@ -334,7 +342,7 @@ class Notes(Feature):
         """Errors: `PoolBusy`."""
         if not rate.room(self.floor.time_ms):
             raise PoolBusy(f"the pool has all the work that it takes at once; {PoolBusy.advice}")
-        if self._unpublished >= UNPUBLISHED_ITEMS_MAX:
+        if self._unpublished + sum(count for _, count in self._unsettled) >= BACKLOG_ITEMS_MAX:
             raise PoolBusy("the vault lacks too much of the pool's log; wait for a rollup block")
 
     # ---- proofs -------------------------------------------------------------------------------
@@ -385,6 +393,7 @@ class Notes(Feature):
             keys = vault_keys_hash(self._open_terms().keys)
             self.annex = Annex(log.root, log.hash_nullifiers(), keys, list(log.hidden))
             self._published = len(log.entries)
+            self._unsettled.append((self.floor.the(Rollups).number, len(fresh)))
         return fresh
 
     # ---- what must hold, and what is kept -----------------------------------------------------
@@ -429,6 +438,7 @@ class Notes(Feature):
             self._shieldings.used_ms,
             self._wrong_proofs,
             self._published,
+            self._unsettled,
             self.annex,
         )
 
@@ -442,6 +452,7 @@ class Notes(Feature):
         self._proofs, self._shieldings = Rate(record.proofs_ms), Rate(record.shieldings_ms)
         self._wrong_proofs = record.wrong_proofs
         self._published, self.annex = record.published, record.annex
+        self._unsettled = list(record.unsettled)
         self._counted = list(self._log.hidden)
 
 

@@ -9,7 +9,7 @@ from outcry.exchange.notes import feature
 from outcry.exchange.notes.limits import SAVED_MS_MAX, SECOND_ITEMS_MAX, Rate
 from outcry.exchange.types import faults
 from tests.exchange.pool_world import DAY_UNITS, FEE, STRANGER, WRONG, filled
-from tests.exchange.world import BASE, QUOTE, codes
+from tests.exchange.world import BASE, QUOTE, codes, restored
 
 
 def next_morning(units):
@@ -85,10 +85,16 @@ def test_shieldings_have_a_rate_of_their_own():
     assert world.notes.view().entries == 1 + 400 + 1
 
 
-def test_the_log_stops_growing_if_the_vault_is_far_behind():
+def test_the_log_grows_no_faster_than_the_chain_takes_it():
+    """Else the rollup block that answers a request is too late, and anybody ends the exchange."""
     world = filled()
-    with patch.object(feature, "UNPUBLISHED_ITEMS_MAX", 1):
+    world.exchange.inbox.settled = world.exchange.rollups.number
+    with patch.object(feature, "BACKLOG_ITEMS_MAX", 2):
+        first = world.cut()
+        assert codes(world.carry(world.spend(), world.spend())) == [faults.PoolBusy.code]
+        world.cut()
+        world.exchange = restored(world.exchange)
         world.refuses(world.bob, world.spend(), faults.PoolBusy)
         world.refuses(world.alice, world.shield(1), faults.PoolBusy)
-        world.cut()
-        assert codes(world.carry(world.spend())) == []
+        world.exchange.inbox.settled = first.number
+        assert codes(world.carry(world.spend(), world.spend())) == [faults.PoolBusy.code]

@@ -2,6 +2,7 @@
 
 from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 
+from outcry.exchange.notes.feature import BACKLOG_ITEMS_MAX
 from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.node.api import allowance, connection, door, recent, sending, server, stream
 from outcry.node.api.channels import watched
@@ -97,4 +98,5 @@ FIGURES = [
     f"a block waits for no more | {proofs.OFFERED_AT_ONCE_MAX} |",
     f"that are not executed yet | {account.UNDER_WAY_ITEMS_MAX} |",
     f"of a second, right or wrong | {SECOND_ITEMS_MAX} |",
+    f"that are not on the chain yet | {BACKLOG_ITEMS_MAX:,} |",
 ]
