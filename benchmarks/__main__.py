@@ -42,6 +42,9 @@ MINUTES = {  # that each part takes on two cores
     "settlement": 3,
     "cluster": 8,
     "workers": 2,
+    "proofs": 1,
+    "notes": 1,
+    "pool": 2,
     "joining": 10,
     "chat": 15,
 }
@@ -107,6 +110,9 @@ def main() -> None:
         "settlement": settlement.measure,
         "cluster": lambda: cluster.measure(arguments.seconds),
         "workers": workers.measure,
+        "proofs": lambda: _measure("proofs"),
+        "notes": lambda: _measure("notes"),
+        "pool": lambda: _measure("pool"),
         "joining": joining.measure,
         "chat": chat.measure,
     }

@@ -56,7 +56,7 @@ class AssociationSet:
         """
         lines = enumerate((_cells(line) for line in text.splitlines()), 1)
         filled = [(number, cells) for number, cells in lines if cells]
-        accounts = []
+        accounts: list[bytes] = []
         for number, cells in filled:
             found = [match[1] for cell in cells if (match := _ADDRESS.fullmatch(cell))]
             is_cut = any(

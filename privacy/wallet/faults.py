@@ -29,7 +29,7 @@ class Mistyped(WalletFault):
 
 
 class MemoTooLong(WalletFault):
-    """A memo has at most 60 bytes in a payment and 32 in a shielding, and no zero byte."""
+    """A memo has at most 60 bytes, or 32 when shielding, and no zero byte."""
 
     code = "E171"
     advice = "shorten the memo"
@@ -83,7 +83,7 @@ class ListUnusable(WalletFault):
 
 
 class WalletUnreadable(WalletFault):
-    """What was saved of a wallet's notes is damaged, or belongs to other keys."""
+    """The saved notes of a wallet are damaged, or belong to other keys."""
 
     code = "E178"
     advice = "read the pool's log again from its start"

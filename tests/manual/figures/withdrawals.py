@@ -1,6 +1,7 @@
 """Limits and defaults in docs/withdrawals.md."""
 
 from outcry.cli import main
+from outcry.cli._exit_notes import PROOFS_MAX
 from outcry.cli.exits import CLAIMS_ITEMS_MAX
 from outcry.client._rpc import ATTEMPT_S_MAX, CALL_S_MAX
 from outcry.client._under_way import KEPT_MS
@@ -25,4 +26,5 @@ FIGURES = [
     f"before {', '.join(_INSISTING[:-1])} or {_INSISTING[-1]}",
     f"has up to {ACTIONS_BYTES_MAX:,} bytes",
     f"pays the {CLAIMS_ITEMS_MAX} largest withdrawals",
+    f"Each run sends at most {PROOFS_MAX}, the largest notes first",
 ]

@@ -136,6 +136,14 @@ def test_notes_count_as_spent_even_if_their_box_cannot_be_read(log, ann, bob):
     assert (ann.wallet.history[1].payee, ann.wallet.balances()) == (None, {})
 
 
+def test_a_stub_that_keeps_more_than_its_leaf_is_not_believed(log, ann, bob):
+    ann.shield(100)
+    paid = log.entries[ann.pay(bob, 30)]
+    stub = boxes.open_stub(ann.key.viewing, paid)._replace(change=1_000)
+    log.entries[-1] = replace(paid, box=boxes.seal_spending(ann.key.viewing, stub, 30, "")[0])
+    assert ann.wallet.balances() == {}
+
+
 def test_a_copied_box_of_a_shielding_makes_no_note(log, ann):
     ann.shield(100)
     log.entries.append(replace(log.entries[0], address=to_word(7)))
