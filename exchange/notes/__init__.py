@@ -2,7 +2,6 @@
 
 feature   what is checked, and who is paid
 log       the entries, and all that follows from them
-roots     the trees that a proof may speak of
 limits    what may leave in a day, and how much work a second may bring
 proofs    verdicts on proofs, which a node can have made before a block is executed
 forecast  which spends are worth that

@@ -11,8 +11,11 @@ The network's fee goes where the fees of trades go.
 The log grows no faster than the chain takes it. A rollup block is committed only behind all its
 entries, so a flood of them would keep the next one out until anybody may stop the vault.
 
+A proof may speak of any root that the tree has had: one that comes through the vault's inbox can be
+a day old. That lets nobody spend twice, because nullifiers are never forgotten either.
+
 The state root binds the log, the tree's root, `hidden` and the keys. Nullifiers, former roots and
-limits follow from the log and from the times of blocks.
+limits follow from the log and from the blocks.
 """
 
 from collections import Counter
@@ -30,7 +33,6 @@ from outcry.exchange.notes.forecast import spends_in
 from outcry.exchange.notes.limits import Day, Rate
 from outcry.exchange.notes.log import Log, LogRecord
 from outcry.exchange.notes.proofs import Check
-from outcry.exchange.notes.roots import FormerRoots
 from outcry.exchange.orders.asked import Asked
 from outcry.exchange.types.events import Carried, Shielded, Unshielded
 from outcry.exchange.types.faults import (
@@ -72,13 +74,13 @@ class NotesRecord(Record):
     """Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
     `unsettled` are those that the vault lacks: the number of each, and how many entries it adds.
 
-    `former_roots` are with the block time at which each was replaced. Proofs and shieldings have
-    used up their rates to the block times `proofs_ms` and `shieldings_ms`.
+    Proofs and shieldings have used up their rates to the block times `proofs_ms` and
+    `shieldings_ms`.
     """
 
     terms: PoolTerms | None
     log: LogRecord
-    former_roots: list[tuple[Bytes32, Unsigned]]
+    roots: list[Bytes32]
     day: Day
     proofs_ms: int
     shieldings_ms: int
@@ -101,7 +103,7 @@ class Notes(Feature):
         self.annex: Annex | None = None
         self._keys_digest = b""
         self._log = Log(tokens)
-        self._former_roots = FormerRoots()
+        self._roots = dict.fromkeys([self._log.root])  # a set that keeps their order
         self._day = Day(0, [0] * tokens)
         self._proofs, self._shieldings = Rate(), Rate()
         self._foreseen = Rate()
@@ -172,10 +174,9 @@ class Notes(Feature):
     # ---- a block ------------------------------------------------------------------------------
 
     def begin_block(self) -> None:
-        """Forget old roots and what the vault has now, and let a new day have its limit."""
+        """Note what the vault has now, and let a new day have its limit."""
         time_ms, settled = self.floor.time_ms, self.floor.the(Inbox).settled
         self._unsettled = [(number, count) for number, count in self._unsettled if number > settled]
-        self._former_roots.forget_old(time_ms)
         if self.terms is not None and self._day.is_over(time_ms):
             self._day = Day.beginning(time_ms, self._log.hidden, self.terms.day_units)
 
@@ -188,10 +189,8 @@ class Notes(Feature):
 
     def end_block(self) -> None:
         """Let the tree have the block's leaves: from the next one on they can be spent."""
-        before = self._log.root
         self._log.grow()
-        if self._log.root != before:
-            self._former_roots.add(before, self.floor.time_ms)
+        self._roots[self._log.root] = None
 
     def _shield(self, asked: Asked, shield: Shield) -> None:
         """Turn free units into a note, whose origin is the account.
@@ -255,7 +254,7 @@ class Notes(Feature):
     def check(self, spend: Spend, carrier: bytes, height: int) -> None:
         """Whether a block at `height` would now take a spend, if its proof holds; changes nothing.
 
-        Roots, day and rate are judged by the time of the last block.
+        Day and rate are judged by the time of the last block.
         Errors: `PoolClosed`, `UnknownToken`, `NotAScalar`, `SpendExpired`, `PoolFeeWrong`,
             `UnknownRecipient`, `NoteSpent`, `RootUnknown`, `PoolShort`, `DayLimitReached`,
             `TreeFull`, `CarrierBondMissing`, `PoolBusy`; in this order.
@@ -280,8 +279,8 @@ class Notes(Feature):
             )
         self._check_recipient(spend)
         self._check_unused(spend.nullifiers)
-        if spend.root != self._log.root and spend.root not in self._former_roots:
-            raise RootUnknown(f"the proof is for an old or unknown tree; {RootUnknown.advice}")
+        if spend.root not in self._roots:
+            raise RootUnknown(f"the proof is for an unknown tree; {RootUnknown.advice}")
         self._check_leaving(spend, network_fee)
         self._check_room(0 if spend.box == NO_NOTES else len(spend.leaves))
 
@@ -432,7 +431,7 @@ class Notes(Feature):
         return NotesRecord(
             self.terms,
             self._log.record(),
-            self._former_roots.record(),
+            list(self._roots),
             self._day,
             self._proofs.used_ms,
             self._shieldings.used_ms,
@@ -448,7 +447,7 @@ class Notes(Feature):
         except RemoteFault as fault:
             raise Unreadable(f"an entry of the pool is damaged: {fault.sentence}") from None
         self._adopt(record.terms)
-        self._former_roots, self._day = FormerRoots(record.former_roots), record.day
+        self._roots, self._day = dict.fromkeys(record.roots), record.day
         self._proofs, self._shieldings = Rate(record.proofs_ms), Rate(record.shieldings_ms)
         self._wrong_proofs = record.wrong_proofs
         self._published, self.annex = record.published, record.annex

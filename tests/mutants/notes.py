@@ -14,7 +14,6 @@ from outcry.exchange.notes import Notes
 from outcry.exchange.notes.feature import _check_scalars
 from outcry.exchange.notes.limits import Day, Rate
 from outcry.exchange.notes.proofs import Check
-from outcry.exchange.notes.roots import FormerRoots
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.notes import Spend
 from outcry.primitives.notes.entries import nullifiers_of
@@ -85,10 +84,10 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (nullifiers_of, "nullifiers[:2]", "nullifiers")),
     ("any-tree", "A proof may speak of a tree that its maker has filled.",
      payments.test_a_tree_of_ones_own_is_refused,
-     (FormerRoots.__contains__, "root in self._replaced_ms", "True")),
-    ("roots-for-ever", "No root is ever forgotten.",
-     payments.test_a_root_holds_for_ten_minutes_after_it_was_replaced,
-     (Notes.begin_block, "self._former_roots.forget_old(time_ms)", "pass")),
+     (Notes._check_spend, "spend.root not in self._roots", "False")),
+    ("newest-root-only", "A proof that comes through the vault is too late.",
+     payments.test_a_root_holds_for_ever,
+     (Notes._check_spend, "not in self._roots", "!= self._log.root")),
     ("proof-for-ever", "A proof can be brought after its owner has given it up.",
      payments.test_a_proof_holds_up_to_its_last_height,
      (Notes._check_spend, "spend.last_valid < height", "False")),

@@ -55,7 +55,7 @@ class NoteSpent(ActionFault):
 
 
 class RootUnknown(ActionFault):
-    """The proof is for a tree of notes that the pool has not had in the last 10 minutes."""
+    """The proof is for a tree of notes that the pool has never had."""
 
     code = "E125"
     advice = "repeat the payment, which makes a new proof"

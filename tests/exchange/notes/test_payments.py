@@ -7,8 +7,8 @@ from msgspec import structs
 
 from outcry.exchange import admit, unsealed
 from outcry.exchange.envelope import Scope, seal_envelope
+from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.notes import feature
-from outcry.exchange.notes.roots import ROOT_MS_MAX
 from outcry.exchange.types import faults
 from outcry.exchange.types.events import Carried, Shielded, Unshielded
 from outcry.primitives import codec
@@ -20,7 +20,7 @@ from outcry.primitives.notes.formulas import blank_of, note_of, origin_of
 from outcry.primitives.notes.tree import NoteTree
 from tests.exchange.pool_world import FEE, STRANGER, PoolWorld, filled
 from tests.exchange.test_sealed import GROUP, opened
-from tests.exchange.world import BASE, DOMAIN, FEES, NETWORK, QUOTE, codes
+from tests.exchange.world import BASE, DOMAIN, FEES, NETWORK, QUOTE, codes, restored
 
 
 def test_shielding_makes_a_note_whose_origin_is_the_account():
@@ -145,14 +145,15 @@ def test_no_hash_has_a_second_spelling():
         world.refuses(world.bob, structs.replace(spend, **change), faults.NotAScalar)
 
 
-def test_a_root_holds_for_ten_minutes_after_it_was_replaced():
+def test_a_root_holds_for_ever():
+    """The vault's inbox may take a day, and its sender may know only the last rollup block."""
     world = filled()
-    old = world.notes.view().root
-    world.run(time_ms=world.exchange.time_ms + 5 * ROOT_MS_MAX)
-    assert codes(world.carry(world.spend(root=old))) == [], "the newest holds however old it is"
-    ends_ms = world.exchange.time_ms + ROOT_MS_MAX
-    assert codes(world.carry(world.spend(root=old), time_ms=ends_ms - 1)) == []
-    assert codes(world.carry(world.spend(root=old), time_ms=ends_ms)) == [faults.RootUnknown.code]
+    world.chain.act(world.bob.address, world.proved(world.spend(700, STRANGER)))
+    world.fill(1)
+    world.run(time_ms=30 * DAY_MS)
+    world.exchange = restored(world.exchange)
+    assert codes(world.run(report=world.chain.entries)) == []
+    assert world.exchange.account(STRANGER).balances[BASE] == (700, 0)
 
 
 def test_a_tree_of_ones_own_is_refused():
