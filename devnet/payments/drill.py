@@ -101,10 +101,14 @@ async def run_drill(cluster: Cluster, drill: Drill, progress: Progress) -> Drill
         seconds = await paying.run()
         checks = [*await paying.check(), await _check_nodes(cluster, viewer, len(running))]
         carried = _carried(cluster, await viewer.pool_log(), people)
-    typical, longest = median(paying.took_s), max(paying.took_s)
-    times = (round(value, 1) for value in (seconds, typical, longest))
     return DrillReport(
-        len(paying.took_s), *times, carried=carried, cheat=cheater.name, checks=checks
+        payments=len(paying.took_s),
+        seconds=round(seconds, 1),
+        median_s=round(median(paying.took_s), 1),
+        longest_s=round(max(paying.took_s), 1),
+        carried=carried,
+        cheat=cheater.name,
+        checks=checks,
     )
 
 

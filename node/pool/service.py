@@ -158,9 +158,9 @@ class Pool:
             PoolTokenView(number, token.symbol, hidden, may_leave, fee)
             for number, (token, hidden, may_leave, fee) in enumerate(amounts)
         ]
-        tree = pool.entries, pool.leaves, _hexed(pool.root)
+        told = *now, pool.entries, pool.leaves, _hexed(pool.root)
         offer = None if self.carrier is None else self.carrier.offer()
-        return PoolView(True, *now, *tree, tokens, self._keys_view(terms.keys), offer)
+        return PoolView(True, *told, tokens, self._keys_view(terms.keys), offer)
 
     def _keys_view(self, keys: VerifyingKeys) -> PoolKeysView:
         return PoolKeysView(
