@@ -30,6 +30,7 @@ from outcry.client.faults import (
 from outcry.client.wallet import Wallet
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.primitives.anchors import keccak
+from outcry.primitives.calldata import calldata
 from outcry.primitives.eip712 import TypedMessage
 from outcry.primitives.secp256k1 import checksum_address
 
@@ -410,12 +411,3 @@ class Chain:
 
     async def _quantity(self, method: str, *params: Any) -> int:
         return integer(await self._rpc.call(method, *params))
-
-
-def calldata(signature: str, *arguments: Any) -> bytes:
-    """The call of a contract's function by its signature, such as `approve(address,uint256)`."""
-    # Half a second to import, and most programs never call a contract.
-    from eth_abi.abi import encode
-
-    types = [kind for kind in signature[signature.index("(") + 1 : -1].split(",") if kind]
-    return keccak(signature.encode())[:4] + encode(types, arguments)

@@ -2,40 +2,22 @@
 
 from typing import Any
 
-from eth_abi.abi import decode, encode
+from eth_abi.abi import decode
 from eth_abi.exceptions import DecodingError
 
 from outcry.primitives.anchors import keccak
+from outcry.primitives.calldata import SELECTOR_BYTES, selector, types_in
 from outcry.primitives.secp256k1 import checksum_address
-
-_SELECTOR_BYTES = 4
-
-
-def calldata(signature: str, *arguments: Any) -> bytes:
-    """The call of a contract's function, such as `approve(address,uint256)`."""
-    types = types_in(signature)
-    return keccak(signature.encode())[:_SELECTOR_BYTES] + encode(types, arguments)
 
 
 def arguments(signature: str, data: bytes) -> tuple[Any, ...] | None:
     """What a call of that function was given; None for any other call."""
-    if data[:_SELECTOR_BYTES] != keccak(signature.encode())[:_SELECTOR_BYTES]:
+    if data[:SELECTOR_BYTES] != selector(signature):
         return None
     try:
-        return tuple(decode(types_in(signature), data[_SELECTOR_BYTES:]))
+        return tuple(decode(types_in(signature), data[SELECTOR_BYTES:]))
     except (DecodingError, OverflowError):
         return None
-
-
-def types_in(signature: str) -> list[str]:
-    """The types in `name(uint256,(address,bytes32[]))`."""
-    types: list[str] = []
-    for piece in filter(None, signature[signature.index("(") + 1 : -1].split(",")):
-        if types and types[-1].count("(") > types[-1].count(")"):
-            types[-1] += f",{piece}"
-        else:
-            types.append(piece)
-    return types
 
 
 def address_created(sender: bytes, nonce: int) -> str:

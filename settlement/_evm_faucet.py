@@ -14,8 +14,9 @@ from functools import cached_property
 
 from eth_account import Account
 
+from outcry.primitives.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._calls import address_created, calldata
+from outcry.settlement._calls import address_created
 from outcry.settlement._evm_chain import TIP_WEI, CallRequest, EmbeddedChain, Reverted
 from outcry.settlement.dev_accounts import ACCOUNTS_FUNDED, dev_key
 

@@ -22,9 +22,9 @@ from web3 import Web3
 from web3.exceptions import ContractLogicError, Web3Exception, Web3RPCError
 
 from outcry.primitives import anchors, bls
+from outcry.primitives.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._calls import calldata
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._inbox import VAULT_HEAD, ChainView, Confirmations, InboxLedger
 from outcry.settlement._outcome import outcome

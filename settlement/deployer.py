@@ -14,9 +14,9 @@ from collections.abc import Sequence
 from msgspec import structs
 from web3 import Web3
 
+from outcry.primitives.calldata import calldata
 from outcry.primitives.closing import Closing
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._calls import calldata
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._sender import Receipt, Sender, Sent
 from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan

@@ -17,10 +17,11 @@ import msgspec
 from web3 import Web3
 
 from outcry.primitives.balances import Balances
+from outcry.primitives.calldata import calldata
 from outcry.primitives.closing import Closing
 from outcry.primitives.eip712 import TypedMessage, vault_separator
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
-from outcry.settlement._calls import arguments, calldata
+from outcry.settlement._calls import arguments
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import read_block, view
 from outcry.settlement.discovery import discover

@@ -20,11 +20,12 @@ from outcry.primitives.anchors import WORD_BYTES, keccak
 from outcry.primitives.annex import Annex, LaterToken, Loans
 from outcry.primitives.balances import Balances
 from outcry.primitives.bn254.field import from_word
+from outcry.primitives.calldata import calldata
 from outcry.primitives.notes.claims import OpeningClaim, TransactionClaim
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.nullifiers import Gap
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._calls import address_created, calldata
+from outcry.settlement._calls import address_created
 from outcry.settlement._reading import view
 
 SETTLING_CONTEXT = 0  # of an opening that is not the owner's: it pays nobody

@@ -17,9 +17,10 @@ import msgspec
 from eth_abi.abi import encode
 
 from outcry.primitives.anchors import keccak, signers_hash
+from outcry.primitives.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._calls import address_created, calldata
+from outcry.settlement._calls import address_created
 from outcry.settlement._sender import Call, Sent
 from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan
 from outcry.settlement.faults import ChainUnfit, GasMoneyMissing

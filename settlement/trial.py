@@ -11,9 +11,9 @@ from collections.abc import Iterator, Sequence
 from web3 import Web3
 
 from outcry.primitives.anchors import keccak
+from outcry.primitives.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._calls import calldata
 from outcry.settlement._reading import Event, LogReader, RpcRefused, ask, decoded, read_block, view
 from outcry.settlement.deployment import Deployment, TokenDeployment
 from outcry.settlement.faults import ChainContradiction, TokenUnsound

@@ -19,11 +19,12 @@ from outcry.client import (
     Wallet,
     WrongChain,
 )
-from outcry.client.chain import ALLOWANCE, APPROVE, BALANCE_OF, CLAIM, DEPOSIT, IS_CLAIMED, calldata
+from outcry.client.chain import ALLOWANCE, APPROVE, BALANCE_OF, CLAIM, DEPOSIT, IS_CLAIMED
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives import keccak_tree
 from outcry.primitives.anchors import data_hash, signers_hash, withdrawal_leaf
 from outcry.primitives.bls import AnchorKey
+from outcry.primitives.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain as SettlementChain
 from outcry.settlement import Deployer, RollupStatement, TokenDeployment, artifacts, dev_key

@@ -13,7 +13,8 @@ import trio
 from outcry.client import CancelAll, Chain, ChainRefused, Replaced, Trader, Unmined, Wallet
 from outcry.client._http import Nodes
 from outcry.client._rpc import SEND, Rpc
-from outcry.client.chain import ACCUMULATOR_AT, calldata
+from outcry.client.chain import ACCUMULATOR_AT
+from outcry.primitives.calldata import calldata
 from tests.providers import (
     Busy,
     Hangs,

@@ -9,6 +9,7 @@ from web3.exceptions import ContractLogicError
 from outcry.primitives.annex import Annex, encode_annex
 from outcry.primitives.balances import Balances, encode_changes
 from outcry.primitives.bn254.field import to_word
+from outcry.primitives.calldata import calldata
 from outcry.primitives.notes.claims import (
     OpeningClaim,
     TransactionClaim,
@@ -18,7 +19,6 @@ from outcry.primitives.notes.claims import (
 from outcry.primitives.notes.nullifiers import Nullifiers
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import TokenDeployment, artifacts
-from outcry.settlement._calls import calldata
 from outcry.settlement._sender import reason_of
 from outcry.settlement.pool import (
     SETTLING_CONTEXT,

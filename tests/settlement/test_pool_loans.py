@@ -7,6 +7,7 @@ from msgspec import structs
 
 from outcry.primitives.annex import Loans
 from outcry.primitives.bn254.field import to_word
+from outcry.primitives.calldata import calldata
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import OpeningClaim, exit_context
 from outcry.primitives.notes.development import development_keys
@@ -26,7 +27,6 @@ from outcry.privacy.statements import (
     seizure,
     transaction_claim,
 )
-from outcry.settlement._calls import calldata
 from outcry.settlement.pool import OPEN, PRESENT, collect_call, present_call, unlock_call
 from tests.privacy.proving import prove
 from tests.settlement.conftest import CHAIN_ID

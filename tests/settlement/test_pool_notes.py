@@ -5,9 +5,9 @@ from msgspec import structs
 
 from outcry.primitives.anchors import keccak
 from outcry.primitives.bn254.field import ORDER, to_word
+from outcry.primitives.calldata import calldata
 from outcry.primitives.notes.claims import TransactionClaim, exit_context, payment_context
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._calls import calldata
 from outcry.settlement.pool import notes_call, open_call
 from tests.exchange.pool_world import GAMMA, KEYS, forge, known_key
 from tests.settlement.conftest import CHAIN_ID
