@@ -72,7 +72,7 @@ BACKLOG_ITEMS_MAX = 20_000  # entries that the vault may lack, some 500 parts; o
 
 class NotesRecord(Record):
     """Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
-    `unsettled` are those that the vault lacks: the number of each, and how many entries it adds.
+    `unsettled` are those that the vault lacked then: the number of each, and its count of entries.
 
     Proofs and shieldings have used up their rates to the block times `proofs_ms` and
     `shieldings_ms`.
@@ -104,7 +104,7 @@ class Notes(Feature):
         self._keys_digest = b""
         self._log = Log(tokens)
         self._roots = dict.fromkeys([self._log.root])  # a set that keeps their order
-        self._day = Day(0, [0] * tokens)
+        self._day = Day(0, [0] * tokens, [0] * tokens)
         self._proofs, self._shieldings = Rate(), Rate()
         self._foreseen = Rate()
         self._wrong_proofs = 0
@@ -152,7 +152,7 @@ class Notes(Feature):
         """Take notes from now on. Errors: `TermsRefused`; then nothing changed."""
         self.check_terms(terms)
         self._adopt(terms)
-        self._day = Day.beginning(self.floor.time_ms, self._log.hidden, terms.day_units)
+        self._day = self._day.next(self.floor.time_ms, self._log.hidden, terms.day_units)
 
     def _adopt(self, terms: PoolTerms | None) -> None:
         self.terms = terms
@@ -174,11 +174,10 @@ class Notes(Feature):
     # ---- a block ------------------------------------------------------------------------------
 
     def begin_block(self) -> None:
-        """Note what the vault has now, and let a new day have its limit."""
-        time_ms, settled = self.floor.time_ms, self.floor.the(Inbox).settled
-        self._unsettled = [(number, count) for number, count in self._unsettled if number > settled]
+        """Let a new day have its limit."""
+        time_ms = self.floor.time_ms
         if self.terms is not None and self._day.is_over(time_ms):
-            self._day = Day.beginning(time_ms, self._log.hidden, self.terms.day_units)
+            self._day = self._day.next(time_ms, self._log.hidden, self.terms.day_units)
 
     def act(self, asked: Asked) -> None:
         """Errors: those of `_shield` and `_spend`."""
@@ -240,7 +239,7 @@ class Notes(Feature):
         """Divide what a spend has made public between network, carrier and recipient."""
         floor, carrier, token = self.floor, asked.account, spend.token
         place, network_fee = (asked.source, asked.position), self._network_fee(token)
-        self._day = self._day.exempting(token, network_fee)
+        self._day = self._day.after(token, self._log.hidden[token], network_fee)
         floor.the(Fees).collect(token, network_fee)
         earned, rest = spend.fee - network_fee, spend.out - spend.fee
         floor.money.give(carrier, token, earned)
@@ -341,7 +340,7 @@ class Notes(Feature):
         """Errors: `PoolBusy`."""
         if not rate.room(self.floor.time_ms):
             raise PoolBusy(f"the pool has all the work that it takes at once; {PoolBusy.advice}")
-        if self._unpublished + sum(count for _, count in self._unsettled) >= BACKLOG_ITEMS_MAX:
+        if self._unpublished + sum(count for _, count in self._lacking()) >= BACKLOG_ITEMS_MAX:
             raise PoolBusy("the vault lacks too much of the pool's log; wait for a rollup block")
 
     # ---- proofs -------------------------------------------------------------------------------
@@ -381,6 +380,11 @@ class Notes(Feature):
     def _unpublished(self) -> int:
         return len(self._log.entries) - self._published
 
+    def _lacking(self) -> list[tuple[int, int]]:
+        """The rollup blocks with entries that the vault does not have yet."""
+        settled = self.floor.the(Inbox).settled
+        return [(number, count) for number, count in self._unsettled if number > settled]
+
     def wants_rollup(self) -> bool:
         """Whether so much is unpublished that the next rollup block is due."""
         return self._unpublished >= UNPUBLISHED_WANTED_ITEMS
@@ -392,7 +396,7 @@ class Notes(Feature):
             keys = vault_keys_hash(self._open_terms().keys)
             self.annex = Annex(log.root, log.hash_nullifiers(), keys, list(log.hidden))
             self._published = len(log.entries)
-            self._unsettled.append((self.floor.the(Rollups).number, len(fresh)))
+            self._unsettled = [*self._lacking(), (self.floor.the(Rollups).number, len(fresh))]
         return fresh
 
     # ---- what must hold, and what is kept -----------------------------------------------------

@@ -2,6 +2,9 @@
 
 Whoever can forge proofs gets a quarter of the pool a day, and others have time to notice. What is
 refused waits in its notes and not in a queue, where a forger would be first for all days to come.
+
+The quarter is that of the least that the pool held on the day before. If midnight alone counted,
+whoever shields just before it and withdraws just after it would use up the room of every day.
 """
 
 from collections.abc import Sequence
@@ -35,27 +38,30 @@ class Rate:
 class Day(Record):
     """Day `number` of block time (UTC), and the units by token that stay in the pool until it ends.
 
-    So what is shielded makes room at once.
+    So what is shielded makes room at once. `lowest` is the least that the pool has held in it.
     """
 
     number: Unsigned
     staying: list[Unsigned]
+    lowest: list[Unsigned]
 
-    @staticmethod
-    def beginning(time_ms: int, hidden: Sequence[int], day_units: Sequence[int]) -> "Day":
-        """The day of this time, if the pool holds `hidden` when it begins."""
+    def next(self, time_ms: int, hidden: Sequence[int], day_units: Sequence[int]) -> "Day":
+        """The later day of this time, if the pool holds `hidden` when it begins."""
+        number = time_ms // DAY_MS
+        held = self.lowest if number == self.number + 1 else hidden
         staying = [
             max(0, units - max(units // DAY_PARTS, least))
-            for units, least in zip(hidden, day_units, strict=True)
+            for units, least in zip(held, day_units, strict=True)
         ]
-        return Day(time_ms // DAY_MS, staying)
+        return Day(number, staying, list(hidden))
 
     def is_over(self, time_ms: int) -> bool:
         """Whether another one has begun by this time."""
         return time_ms // DAY_MS != self.number
 
-    def exempting(self, token: int, units: int) -> "Day":
-        """The day after units have left that take nobody's room."""
-        staying = list(self.staying)
-        staying[token] = max(0, staying[token] - units)
-        return Day(self.number, staying)
+    def after(self, token: int, hidden: int, exempt: int) -> "Day":
+        """The day after a spend has left `hidden` units; `exempt` ones have taken nobody's room."""
+        staying, lowest = list(self.staying), list(self.lowest)
+        staying[token] = max(0, staying[token] - exempt)
+        lowest[token] = min(lowest[token], hidden)
+        return Day(self.number, staying, lowest)

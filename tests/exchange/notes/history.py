@@ -3,8 +3,8 @@
 conserved   accounts and the pool hold what came in less what went out, for each token
 hidden      what all notes hold is `hidden`
 refused     a refused action changes nothing, but for the bond of a wrong proof
-daily       beside the network's fees, a day takes out at most what it brings in and a quarter of
-            the pool, rounded down, or the daily amount; and nothing less is refused
+daily       beside the network's fees, a day ends with three quarters of the least that the pool
+            held on the day before, or with that less the daily amount; and nothing else is refused
 published   the rollup blocks alone give the tree, the nullifiers and all that the vault owes
 """
 
@@ -49,12 +49,14 @@ class Note:
 
 
 class History:
-    """`notes` are those that are not spent, `room` is what may still leave today."""
+    """`notes` are those that are not spent, `room` is what may still leave today, and `lowest`
+    the least that all notes have held today."""
 
     def __init__(self, seed):
         self.dice, self.world = Random(seed), PoolWorld()
         self.notes, self.carried, self.refusals = [], [], set()
         self.supply, self.room = [2_000_000] * 2, [DAY_UNITS] * 2
+        self.lowest = [0] * 2
 
     def step(self):
         steps = [self.shield, self.pay, self.pay, self.pay, self.lie, self.sleep, self.publish]
@@ -62,6 +64,7 @@ class History:
         view, accounts = self.world.notes.view(), self.world.exchange.accounts.by_index
         law("hidden", view.hidden == tuple(map(self.hidden, TOKENS)))
         for token in TOKENS:
+            self.lowest[token] = min(self.lowest[token], self.hidden(token))
             held = sum(account.wallets[token].free for account in accounts)
             law("conserved", held + view.hidden[token] == self.supply[token])
             law("daily", view.may_leave[token] == min(self.room[token], view.hidden[token]))
@@ -130,7 +133,9 @@ class History:
         world = self.world
         world.exchange = restored(world.exchange)
         world.run(time_ms=(world.exchange.time_ms // DAY_MS + 1) * DAY_MS)
-        self.room = [max(self.hidden(token) // 4, DAY_UNITS) for token in TOKENS]
+        for token, lowest in enumerate(self.lowest):
+            self.room[token] = self.hidden(token) - lowest + max(lowest // 4, DAY_UNITS)
+        self.lowest = list(map(self.hidden, TOKENS))
 
     def publish(self):
         world, known = self.world, self.world.balances

@@ -72,7 +72,7 @@ def test_the_state_root_binds_the_pool_under_a_tag():
 
 def test_a_snapshot_has_the_whole_log_and_all_that_refuses():
     world = filled()
-    world.run(time_ms=DAY_MS)
+    world.run(time_ms=2 * DAY_MS)
     used = world.spend(25_000, STRANGER)
     world.carry(used, world.spend(proof=WRONG))
     world.cut()

@@ -13,9 +13,10 @@ from tests.exchange.world import BASE, QUOTE, codes, restored
 
 
 def next_morning(units):
-    """A pool that held so many units when the day began."""
+    """A pool that held so many units all through the day before."""
     world = filled(units)
     world.run(time_ms=DAY_MS)
+    world.run(time_ms=2 * DAY_MS)
     return world
 
 
@@ -33,8 +34,8 @@ def test_a_quarter_leaves_in_a_day_and_the_rest_waits_for_the_next():
     world.refuses(world.bob, world.spend(5_001, STRANGER), faults.DayLimitReached)
     assert codes(world.carry(world.spend(5_000, STRANGER))) == []
     waiting = world.spend(1, STRANGER)
-    assert codes(world.carry(waiting, time_ms=2 * DAY_MS - 1)) == [faults.DayLimitReached.code]
-    assert codes(world.carry(waiting, time_ms=2 * DAY_MS)) == []
+    assert codes(world.carry(waiting, time_ms=3 * DAY_MS - 1)) == [faults.DayLimitReached.code]
+    assert codes(world.carry(waiting, time_ms=3 * DAY_MS)) == []
     assert world.notes.view().may_leave[BASE] == (75_003 - 2 * FEE) // 4 - 1
 
 
@@ -49,6 +50,20 @@ def test_shielding_makes_room_at_once():
     world.fill(300)
     assert world.notes.view().may_leave[BASE] == 300
     assert codes(world.carry(world.spend(300, STRANGER))) == []
+
+
+def test_who_shields_over_midnight_cannot_keep_the_others_in():
+    world = next_morning(75_000)
+    world.run(time_ms=3 * DAY_MS - 1_000)
+    world.fill(25_000)
+    assert codes(world.carry(world.spend(25_000, STRANGER), time_ms=3 * DAY_MS)) == []
+    assert world.notes.view().may_leave[BASE] == 75_000 // 4
+
+
+def test_a_day_without_blocks_is_one_in_which_nothing_left():
+    world = filled(100_000)
+    world.run(time_ms=2 * DAY_MS)
+    assert world.notes.view().may_leave[BASE] == 25_000
 
 
 def test_payments_go_on_at_the_limit_but_no_carrier_takes_money_past_it():
