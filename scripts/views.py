@@ -18,8 +18,8 @@ from outcry.answers.account_events import EventView
 FOLDER = Path(__file__).resolve().parent.parent / "web" / "protocol" / "src" / "views"
 LINE_CHARS_MAX = 100
 MODULES = (
-    "account_events", "accounts", "blocks", "chat", "margin_events", "markets", "node", "orders",
-    "perpetuals", "pool_events", "settlement", "stake_events", "validators",
+    "account_events", "accounts", "blocks", "chat", "directory", "margin_events", "markets", "node",
+    "orders", "perpetuals", "pool_events", "settlement", "stake_events", "validators",
 )  # fmt: skip
 UNIONS = {
     "account_events": "EventView",

@@ -34,7 +34,7 @@ RESOLUTION_ROUTES = [
     Route(
         "GET",
         "/v1/resolutions",
-        "What operators vote on, and the network that succeeds this one",
+        "The votes of operators, and the network that succeeds this one",
         read_resolutions,
         ResolutionsView,
     )

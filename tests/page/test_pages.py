@@ -157,3 +157,12 @@ def test_an_address_without_a_deposit_has_no_portfolio(cluster, visit):
     page = visit(path="#/portfolio", screen=PHONE)
     watch(page, BrowserWallet(cluster.layout).address)
     expect(page.get_by_text("This address has no account yet")).to_be_visible()
+
+
+def test_a_visitor_is_told_that_the_network_has_a_successor(visit):
+    def answer(route):
+        route.fulfill(json=route.fetch().json() | {"ends_ms": 1_800_000_000_000})
+
+    page = visit(before=lambda new: new.route("**/v1/status*", answer))
+    expect(page.get_by_role("region", name="Notices")).to_contain_text("Jan 15 2027")
+    page.unroute_all(behavior="wait")

@@ -1,24 +1,20 @@
 // The page's way to the network. Whoever imports this runs once a node has answered.
 
-import { Api, Network, nodeAddress, pause, Stream, type Topic } from "@outcry/protocol";
+import {
+  Api,
+  type DirectoryView,
+  Network,
+  nodeAddress,
+  pause,
+  type Status,
+  Stream,
+  type Topic,
+} from "@outcry/protocol";
 import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { explain } from "./notices.ts";
+import { explain, notify } from "./notices.ts";
 import { remembered } from "./remembered.ts";
 import { t } from "./texts.ts";
-
-/** What a node's operator has published: other nodes, and the EVM chain's public endpoints. */
-export interface Directory {
-  nodes: string[];
-  chain: {
-    id: number;
-    name: string;
-    currency: { name: string; symbol: string; decimals: number };
-    endpoints: string[];
-    explorer: string | null;
-  };
-  faucet: string | null;
-}
 
 /** From whoever serves the page: the nodes to ask, if not itself, and the network to expect. */
 interface Start {
@@ -36,11 +32,12 @@ export const addedNodes = remembered<string[]>(
   (found) => Array.isArray(found) && found.every((item) => nodeAddress(String(item)) === item),
 );
 export const isLive = signal(false);
-export const directory = signal<Directory | null>(null);
+/** What a node's operator has published: other nodes, and the EVM chain's public endpoints. */
+export const directory = signal<DirectoryView | null>(null);
 export const { api, network } = await reach();
 export const stream = new Stream(api, (live) => {
   isLive.value = live;
-  if (live && !directory.peek()) void readDirectory();
+  if (live && !directory.peek()) void readNews();
 });
 
 /** Use a node from now on, also after a reload; false if the text is no address. */
@@ -78,12 +75,15 @@ async function reach(): Promise<{ api: Api; network: Network }> {
   }
 }
 
-async function readDirectory(): Promise<void> {
+/** What a visitor learns once: the directory, and that the network has a successor. */
+async function readNews(): Promise<void> {
   try {
-    const found = await api.get<Directory>("/v1/directory");
+    const found = await api.get<DirectoryView>("/v1/directory");
     api.add(found.nodes);
     directory.value = found;
+    const { ends_ms } = await api.get<Status>("/v1/status");
+    if (ends_ms) notify(t("app.successor", { day: new Date(ends_ms).toDateString() }), "error");
   } catch {
-    // Trading needs no directory; it is asked for again with the next connection.
+    // Trading needs neither; without a directory the next connection asks again.
   }
 }
