@@ -30,7 +30,7 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.notes.forecast import spends_in
-from outcry.exchange.notes.limits import Day, Rate
+from outcry.exchange.notes.limits import Day, Rate, exempt
 from outcry.exchange.notes.log import Log, LogRecord
 from outcry.exchange.notes.proofs import Check
 from outcry.exchange.orders.asked import Asked
@@ -239,7 +239,7 @@ class Notes(Feature):
         """Divide what a spend has made public between network, carrier and recipient."""
         floor, carrier, token = self.floor, asked.account, spend.token
         place, network_fee = (asked.source, asked.position), self._network_fee(token)
-        self._day = self._day.after(token, self._log.hidden[token], network_fee)
+        self._day = self._day.after(token, self._log.hidden[token], exempt(spend.fee, network_fee))
         floor.the(Fees).collect(token, network_fee)
         earned, rest = spend.fee - network_fee, spend.out - spend.fee
         floor.money.give(carrier, token, earned)
@@ -312,14 +312,15 @@ class Notes(Feature):
                 f"the pool holds {self._log.hidden[token]} units of token {token}, and the proof "
                 f"takes out {spend.out}; {PoolShort.advice}"
             )
-        if spend.out - network_fee > may_leave:
+        leaving = spend.out - exempt(spend.fee, network_fee)
+        if leaving > may_leave:
             raise DayLimitReached(
                 f"{may_leave} more units of token {token} may leave the pool today, and this takes "
-                f"{spend.out - network_fee} with the carrier's fee; {DayLimitReached.advice}"
+                f"{leaving} beside the usual fees; {DayLimitReached.advice}"
             )
 
     def _may_leave(self, token: int) -> int:
-        """Today, in units, beside the network's fees."""
+        """Today, in units, beside the usual fees."""
         return self._log.hidden[token] - self._day.staying[token]
 
     def _check_room(self, leaves: int) -> None:

@@ -35,6 +35,12 @@ class Rate:
         self.used_ms = max(self.used_ms, time_ms - SAVED_MS_MAX) + _STEP_MS
 
 
+def exempt(fee: int, network_fee: int) -> int:
+    """The units of a spend's fee that take no room of the day, so that payments go on without any:
+    the network's, and as many of the carrier's."""
+    return min(fee, 2 * network_fee)
+
+
 class Day(Record):
     """Day `number` of block time (UTC), and the units by token that stay in the pool until it ends.
 
@@ -59,9 +65,9 @@ class Day(Record):
         """Whether another one has begun by this time."""
         return time_ms // DAY_MS != self.number
 
-    def after(self, token: int, hidden: int, exempt: int) -> "Day":
-        """The day after a spend has left `hidden` units; `exempt` ones have taken nobody's room."""
+    def after(self, token: int, hidden: int, fees: int) -> "Day":
+        """The day after a spend has left `hidden` units; its `exempt` fees have taken no room."""
         staying, lowest = list(self.staying), list(self.lowest)
-        staying[token] = max(0, staying[token] - exempt)
+        staying[token] = max(0, staying[token] - fees)
         lowest[token] = min(lowest[token], hidden)
         return Day(self.number, staying, lowest)

@@ -3,7 +3,7 @@
 conserved   accounts and the pool hold what came in less what went out, for each token
 hidden      what all notes hold is `hidden`
 refused     a refused action changes nothing, but for the bond of a wrong proof
-daily       beside the network's fees, a day ends with three quarters of the least that the pool
+daily       beside the usual fees, a day ends with three quarters of the least that the pool
             held on the day before, or with that less the daily amount; and nothing else is refused
 published   the rollup blocks alone give the tree, the nullifiers and all that the vault owes
 """
@@ -88,7 +88,7 @@ class History:
         own = [note for note in self.notes if note.token == token]
         spent = dice.sample(own, min(len(own), dice.randint(1, 2)))
         total, network_fee = sum(note.units for note in spent), TERMS.fee_units[token]
-        fee = network_fee + dice.choice([0, 0, 7])
+        fee = network_fee + dice.choice([0, 7, 27])
         if total < fee:
             return
         units = dice.choice([0, dice.randint(0, total - fee), total - fee])
@@ -96,7 +96,7 @@ class History:
         box = NO_NOTES if units + fee == total and dice.random() < 0.5 else bytes(BOX_BYTES)
         nullifiers = (*(note.nullifier for note in spent), world.scalar(), world.scalar())[:3]
         spend = world.spend(units, to, fee, token=token, nullifiers=nullifiers, box=box)
-        leaving = spend.out - network_fee
+        leaving = spend.out - min(fee, 2 * network_fee)
         if leaving > self.room[token]:
             self.refuse(spend, DayLimitReached)
             return

@@ -66,11 +66,13 @@ def test_a_day_without_blocks_is_one_in_which_nothing_left():
     assert world.notes.view().may_leave[BASE] == 25_000
 
 
-def test_payments_go_on_at_the_limit_but_no_carrier_takes_money_past_it():
+def test_payments_go_on_at_the_limit_but_no_carrier_takes_more_than_the_network():
     world = next_morning(100_000)
     world.carry(world.spend(25_000, STRANGER))
-    assert codes(world.carry(world.spend(), world.spend())) == []
-    world.refuses(world.bob, world.spend(fee=FEE + 1), faults.DayLimitReached)
+    as_nodes_ask = 2 * FEE
+    assert codes(world.carry(world.spend(), world.spend(fee=as_nodes_ask))) == []
+    world.refuses(world.bob, world.spend(fee=as_nodes_ask + 1), faults.DayLimitReached)
+    world.refuses(world.bob, world.spend(1, STRANGER), faults.DayLimitReached)
 
 
 def test_a_rate_saves_up_two_seconds_and_loses_nothing_to_short_blocks():
