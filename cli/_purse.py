@@ -23,7 +23,6 @@ ViewingKeyOption = Annotated[
     str,
     typer.Option(
         "--viewing-key",
-        envvar="OUTCRY_VIEWING_KEY",
         metavar="FILE|KEY",
         help="Read with this viewing key instead of a wallet.",
     ),

@@ -83,7 +83,7 @@ def history(
 
 
 def row_of(viewer: "Viewer", moved: "Movement") -> dict[str, Any]:
-    """A movement for programs."""
+    """A movement for programs; it has a fee if notes paid one."""
     from outcry.primitives.secp256k1 import checksum_address
 
     return {
@@ -91,7 +91,7 @@ def row_of(viewer: "Viewer", moved: "Movement") -> dict[str, Any]:
         "time_ms": moved.time_ms,
         "kind": moved.kind.value,
         **money(viewer, moved.token, moved.units),
-        "fee": money(viewer, moved.token, moved.fee)["amount"],
+        "fee": money(viewer, moved.token, moved.fee)["amount"] if moved.spent else None,
         "account": checksum_address(moved.account) if moved.account else None,
         "payee": moved.payee.text() if moved.payee else None,
         "memo": moved.memo,
@@ -129,26 +129,23 @@ def receive(
     from outcry.client.notes.purse import viewing_key_of
 
     key = key_of(wallet, viewing_key)
-    told: dict[str, Any] = {"address": viewing_key_of(key).address.text()}
+    address = viewing_key_of(key).address.text()
 
-    async def work(viewer: "Viewer", line: StatusLine) -> list[dict[str, Any]]:
-        purse = viewer.purse(key, progress=line)
-        last = max((moved.entry for moved in await purse.history()), default=-1)
-        line.clear()
+    async def work(viewer: "Viewer", _: StatusLine) -> list[dict[str, Any]]:
+        purse, last = viewer.purse(key), (await viewer.pool()).entries - 1
+        typer.echo(address, err=as_json)
         say("waiting for a payment; Ctrl-C stops, and payments arrive all the same")
-        silent = viewer.purse(key)
-        while not (found := await silent.wait_received(after=last)):
+        while not (found := await purse.wait_received(after=last)):
             pass
         return [row_of(viewer, moved) for moved in found]
 
-    if not as_json:
-        typer.echo(told["address"])
-    if wait:
-        told["received"] = with_viewer(node, work)
+    received = with_viewer(node, work) if wait else []
     if as_json:
-        print_json(told)
+        print_json({"address": address, "received": received})
         return
-    for row in told.get("received", ()):
+    if not wait:
+        typer.echo(address)
+    for row in received:
         memo = f', memo "{memo_text(row["memo"])}"' if row["memo"] else ""
         typer.echo(f"received {row['amount']} {row['token']} in entry {row['entry']}{memo}")
 

@@ -106,9 +106,7 @@ async def _all_but_the_fee(trader: "Trader", token: str) -> str:
 def pay(
     token: TokenArgument,
     amount: SentArgument,
-    address: Annotated[
-        str, typer.Argument(help="What outcry private receive printed for the payee, or its file.")
-    ],
+    address: Annotated[str, typer.Argument(help="The payee's private address, or a file with it.")],
     memo: Annotated[
         str, typer.Option("--memo", help="A few words that only you and the payee read.")
     ] = "",

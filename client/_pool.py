@@ -27,7 +27,7 @@ class Pool:
     network: bytes
 
     async def pool(self) -> PoolView:
-        """What the pool of private notes holds, its fees, and the node's offer to carry proofs.
+        """The sums in the pool of private notes, its fees, and the node's offer to carry proofs.
         Errors: `NoPool` if the network's vault cannot pay notes.
         """
         if not self.genesis.exchange.pays_notes:  # its nodes may not know the question

@@ -2,12 +2,13 @@
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from math import inf
 
 import trio
 
 from outcry.answers.pool import PoolView
 from outcry.client.notes._log import PAGE_ENTRIES, ProvenLog
-from outcry.client.notes.progress import SCANNING, Stages
+from outcry.client.notes.progress import HASHING, SCANNING, Stages
 from outcry.privacy.wallet.faults import WalletUnreadable
 from outcry.privacy.wallet.keys import ViewingKey
 from outcry.privacy.wallet.wallet import Wallet
@@ -25,7 +26,7 @@ class Holdings:
         self._file = "notes-" + viewing.derive("name of the saved wallet").hex()
         self._wallet: Wallet | None = None
         self._reading = trio.Lock()
-        self._caught_up_at = float("-inf")
+        self._caught_up_at = -inf
 
     @asynccontextmanager
     async def newest(self, age_s: float = 0) -> AsyncIterator[Wallet]:
@@ -45,6 +46,12 @@ class Holdings:
                 self._wallet = Wallet(self._viewing)
                 await self._scan(self._wallet)
             yield self._wallet
+
+    async def hash_tree(self) -> None:
+        """Do now what only a proof needs: the first time it takes seconds for a long log."""
+        async with self.newest(age_s=inf) as wallet:
+            self._progress(HASHING, 0, 0)
+            await trio.to_thread.run_sync(lambda: wallet.root)
 
     async def _scan(self, wallet: Wallet) -> None:
         entries, first = self.pool.entries, wallet.entries

@@ -4,11 +4,17 @@ All of it is public or encrypted, and follows from the log. So a file that is mi
 cannot be written costs time and nothing else, and programs that share the folder need no lock.
 """
 
+from pathlib import Path
+from threading import Lock
+from typing import Final
+
 from outcry.client._logs import get_logger
 from outcry.primitives.durable import replace_file
 from outcry.privacy.cache import cache_folder
 
 log = get_logger(__name__)
+
+_WRITING: Final = Lock()  # `replace_file` has one temporary name for all threads of a process
 
 
 class Shelf:
@@ -26,8 +32,14 @@ class Shelf:
 
     def put(self, name: str, data: bytes) -> None:
         """Keep it, if the disk allows."""
-        try:
-            self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            replace_file(self._folder / name, data, mode=0o600)
-        except OSError as error:
-            log.warning("pool_not_cached", folder=str(self._folder), fault=error.strerror)
+        put_file(self._folder / name, data)
+
+
+def put_file(path: Path, data: bytes) -> None:
+    """Write a file of the cache, if the disk allows."""
+    try:
+        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        with _WRITING:
+            replace_file(path, data, mode=0o600)
+    except OSError as error:
+        log.warning("not_cached", folder=str(path.parent), fault=error.strerror)

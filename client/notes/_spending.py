@@ -130,6 +130,7 @@ class Sending:
         Errors: the first carrier's refusal if all have refused, else `Unsettled`.
         """
         await self._prover.ready()
+        await self._holdings.hash_tree()
         faults: list[ClientFault] = []
         for carrier in carriers[:CARRIERS_ITEMS_MAX]:
             if (made := await self._draft(step, carrier)) is None:

@@ -11,18 +11,15 @@ from typing import Final
 import trio
 
 from outcry.client._http import Nodes
-from outcry.client._logs import get_logger
 from outcry.client.faults import ClientFault, NodeMisbehaved
 from outcry.client.notes._log import ProvenLog
+from outcry.client.notes._shelf import put_file
 from outcry.client.notes.faults import NoProvingKeys
 from outcry.client.notes.progress import FETCHING_KEYS, LOADING_KEYS, PROVING, Stages
-from outcry.primitives.durable import replace_file
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
 from outcry.privacy.keys import FILE_BYTES_MAX, KeysUnusable, ProvingKeys, kept_at
-
-log = get_logger(__name__)
 
 FETCH_DEADLINE_S: Final = 900.0  # for the file from one node; then the next is asked
 
@@ -99,10 +96,5 @@ def kept_keys(verifying: VerifyingKeys) -> ProvingKeys | None:
 
 
 def _keep(content: bytes, verifying: VerifyingKeys) -> ProvingKeys:
-    path = kept_at(verifying)
-    try:
-        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        replace_file(path, content)
-    except OSError as error:
-        log.warning("keys_not_cached", path=str(path), fault=error.strerror)
+    put_file(kept_at(verifying), content)
     return ProvingKeys.from_bytes(content, verifying)

@@ -86,13 +86,13 @@ class Purse:
 
     @property
     def viewing_key(self) -> str:
-        """What reads all notes and payments of the wallet, for ever, and spends nothing."""
+        """A key that reads all notes and payments of the wallet, for ever, and spends nothing."""
         return self._viewing.text()
 
     # Reading
 
     async def balances(self) -> list[PrivateBalance]:
-        """What unspent notes hold, for each token that has some."""
+        """The sum of the unspent notes, for each token that has some."""
         tokens = self._viewer.genesis.exchange.tokens
         async with self._holdings.newest() as wallet:
             notes = Counter(note.token for note in wallet.notes())

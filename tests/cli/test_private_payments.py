@@ -3,15 +3,18 @@
 import io
 import json
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 import typer
 
+from outcry.cli import private_notes
 from outcry.cli._purse import status_line
 from outcry.client.notes import _shelf
 from outcry.client.notes._carriers import NodeCarrier
+from outcry.client.synchronous import Viewer
 from outcry.primitives.secp256k1 import checksum_address
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _shared_pool  # noqa: F401
@@ -95,6 +98,19 @@ def test_an_interrupted_payment_is_finished_by_the_same_command(private, monkeyp
         assert "the same command" in private(f"pay USD 1 {private.bob}", code=130).err
     assert "nothing was sent a second time" in private(f"pay USD 1 {private.bob}").out
     assert private("balance --json --wallet bob.json")["tokens"][0]["amount"] == "1"
+
+
+def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
+    def pay() -> None:
+        with Viewer.connect(net.urls) as viewer:
+            viewer.purse(private.wallet).pay("USD", "2", private.bob, memo="the new one")
+
+    private(f"pay USD 1 {private.bob}")
+    with ThreadPoolExecutor(1) as payer:
+        monkeypatch.setattr(private_notes, "say", lambda _: payer.submit(pay).result())
+        address, got = private("receive --wait --wallet bob.json").out.splitlines()
+    assert address == private.bob
+    assert got == f'received 2 USD in entry {net.entries - 1}, memo "the new one"'
 
 
 def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, tmp_path) -> None:

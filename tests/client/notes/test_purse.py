@@ -270,6 +270,14 @@ async def test_the_cache_shows_nothing_and_may_be_damaged(net, viewer, payee, tm
         assert await held(viewer.purse(wallet)) == 4 * USD - FEE
 
 
+async def test_purses_share_the_cache_at_the_same_time(net, viewer, caplog) -> None:
+    wallet = net.owner(5)
+    async with trio.open_nursery() as nursery:
+        for _ in range(8):
+            nursery.start_soon(viewer.purse(wallet).balances)
+    assert "not_cached" not in caplog.text
+
+
 async def test_a_cache_that_cannot_be_written_costs_only_time(net, viewer, tmp_path) -> None:
     (tmp_path / "cache").write_text("a file")
     assert await held(viewer.purse(net.owner(5))) == 5 * USD
