@@ -1,6 +1,7 @@
 """Hashes, signatures and the key file."""
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from eth_account import Account
@@ -10,7 +11,7 @@ from hypothesis import strategies as st
 
 from outcry.primitives import ed25519, hashing, keccak_tree, keystore, secp256k1
 from outcry.primitives.anchors import entry_accumulator, withdrawal_leaf
-from outcry.primitives.durable import replace_file
+from outcry.primitives.durable import replace_file, replacing
 from outcry.primitives.eip712 import Domain, TypedMessage
 from outcry.primitives.keystore import KeystoreUnreadable, WrongPassphrase
 from tests.saved_files import SAVED
@@ -242,3 +243,11 @@ def test_a_file_is_replaced_whole_or_not_at_all(tmp_path):
         replace_file(path, "text is not bytes")  # type: ignore[arg-type]
     assert path.read_bytes() == b"old"
     assert [entry.name for entry in tmp_path.iterdir()] == ["file"]
+
+
+def test_two_threads_can_replace_one_file_at_the_same_time(tmp_path):
+    path = tmp_path / "file"
+    with replacing(path) as slow, ThreadPoolExecutor() as threads:
+        slow.write(b"slow")
+        threads.submit(replace_file, path, b"quick").result()
+    assert path.read_bytes() == b"slow"
