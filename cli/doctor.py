@@ -28,7 +28,7 @@ def doctor(
     ] = "",
     as_json: JsonOption = False,
 ) -> None:
-    """Check a node's keys, journal, disk, ports, peers, clock, release, oracle, chain and IPFS.
+    """Check a node's keys, journal, disk, ports, peers, clock, release, oracle, pool, chain, IPFS.
 
     Each problem is shown with what to do about it. The node may be running. Exit code: 0 if no
     check failed, 1 otherwise.
@@ -60,7 +60,7 @@ def report(findings: "list[Finding]", *, as_json: bool) -> None:
 
 def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     # A second of imports: consensus, storage and the keys of libp2p.
-    from outcry.cli import _checks, _vault_checks
+    from outcry.cli import _checks, _pool_check, _vault_checks
     from outcry.cli._findings import ok
     from outcry.cli._run import quiet_logs
     from outcry.node.config import load_config
@@ -86,6 +86,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         *of_running,
         *_checks.check_protocol(config, genesis),
         *_checks.check_oracle(config, genesis),
+        *_pool_check.check_pool(config, genesis),
         _checks.check_disk(config),
         *_checks.check_ports(config, is_running=in_use or running is not None),
         *_checks.check_peers(config, keys),

@@ -12,6 +12,7 @@ from typing import Final
 import trio
 
 from outcry.node.faults import ConfigInvalid, NotFound
+from outcry.primitives.notes.keys import VerifyingKeys
 
 PIECE_BYTES: Final = 1 << 18
 
@@ -35,6 +36,14 @@ class KeyFile:
             raise ConfigInvalid(
                 f"cannot read {path}: {error.strerror}; correct keys under [pool] in node.toml"
             ) from None
+
+    def check(self, keys: VerifyingKeys) -> None:
+        """Errors: `ConfigInvalid` unless it has the proving keys for these."""
+        if self.sha256 != keys.proving:
+            raise ConfigInvalid(
+                f"{self.path} does not hold the proving keys of this network; get them from "
+                "/v1/pool/keys of another node, or take keys under [pool] out of node.toml"
+            )
 
     async def pieces(self) -> AsyncIterator[bytes]:
         """Its bytes. Errors: `NotFound` if it has gone or shrunk since."""

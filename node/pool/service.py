@@ -134,11 +134,8 @@ class Pool:
             return
         path = self._config.path(self._config.pool.keys)
         self._key_file = await trio.to_thread.run_sync(KeyFile.read, path)
-        if self.is_open and not self._serves(open_pool(self._exchange)[1].keys):
-            raise ConfigInvalid(
-                f"{path} does not hold the proving keys of this network; get them from "
-                "/v1/pool/keys of another node, or take keys under [pool] out of node.toml"
-            )
+        if self.is_open:
+            self._key_file.check(open_pool(self._exchange)[1].keys)
 
     @property
     def is_open(self) -> bool:

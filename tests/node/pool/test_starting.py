@@ -3,6 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
+from outcry.cli._pool_check import check_pool
 from outcry.node.config import Config, EvmSection, NodeSection
 from outcry.node.faults import ConfigInvalid
 from outcry.node.founding.genesis import save_genesis
@@ -65,3 +66,23 @@ async def test_a_key_file_that_is_missing_or_of_another_network_is_refused(tmp_p
             node.config = replace(node.config, pool=PoolSection(keys=str(tmp_path / name)))
             with pytest.raises(ConfigInvalid, match=said):
                 await Pool(node, world.keys[0], node.ledger.proofs, node.ledger.groups).run()
+
+
+def states_by_doctor(directory, genesis, **pool):
+    node, evm = NodeSection("solo"), EvmSection(["http://127.0.0.1:1"])
+    config = Config(node, evm, pool=PoolSection(**pool), directory=str(directory))
+    return [finding.state for finding in check_pool(config, genesis)]
+
+
+def test_the_doctor_finds_the_settings_that_would_stop_a_node(tmp_path):
+    (tmp_path / "other").write_bytes(b"other keys")
+    genesis = pool_genesis(KEYS)
+    assert states_by_doctor(tmp_path, make_genesis(KEYS, staked=False)) == []
+    assert states_by_doctor(tmp_path, genesis) == ["ok"]
+    assert states_by_doctor(tmp_path, genesis, fees={"DOGE": 1}) == ["fail"]
+    assert states_by_doctor(tmp_path, genesis, keys="other") == ["fail"]
+
+
+@pytest.mark.usefixtures("no_compiler")
+def test_the_doctor_misses_the_kernel(tmp_path):
+    assert states_by_doctor(tmp_path, pool_genesis(KEYS)) == ["fail"]
