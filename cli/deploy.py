@@ -58,11 +58,7 @@ def deploy(
     check_target(to)
     if to.exists():
         raise NodeExists(to, "--to")
-    url, *others = chain_endpoints(rpc)
-    if others:
-        raise typer.BadParameter(
-            "--rpc: give one address; a second may not know new transactions yet"
-        )
+    url = _only_endpoint(rpc)
     from outcry.cli._fee_checks import check_fees
     from outcry.cli._run import quiet_logs
     from outcry.node.founding.genesis import save_genesis
@@ -139,6 +135,16 @@ def _wei(coins: str) -> int:
         return 1_000_000_000 * units(coins, COIN_DIGITS - GWEI_DIGITS)
     except Malformed as fault:
         raise typer.BadParameter(f"--gas-money: {fault}") from None
+
+
+def _only_endpoint(rpc: str) -> str:
+    """Errors: BadParameter if there are several."""
+    url, *others = chain_endpoints(rpc)
+    if others:
+        raise typer.BadParameter(
+            "--rpc: give one address; a second may not know new transactions yet"
+        )
+    return url
 
 
 def _begun(path: Path, order: "Order") -> "Prepared | None":

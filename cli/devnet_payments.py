@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from outcry.devnet.payments.drill import DrillReport
 
 PAYMENTS_MAX = 100_000
-WRONG_MAX = 100
+WRONG_PROOFS_MAX = 100
 EXAMPLE = "Example: outcry devnet payments --count 200 --wrong 20 --cheat v4"
 
 
@@ -22,7 +22,7 @@ def payments(
         int, typer.Option(min=1, max=PAYMENTS_MAX, help="Private payments, each with a real proof.")
     ] = 200,
     wrong: Annotated[
-        int, typer.Option(min=0, max=WRONG_MAX, help="Wrong proofs that come in between.")
+        int, typer.Option(min=0, max=WRONG_PROOFS_MAX, help="Wrong proofs that come in between.")
     ] = 20,
     cheat: Annotated[
         str,

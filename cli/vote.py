@@ -52,7 +52,7 @@ def pool(
         typer.Option(
             "--daily",
             metavar="TOKEN=AMOUNT",
-            help="What may leave the pool in a day even if that is more than a quarter of it.",
+            help="So much may leave the pool in a day, even if that exceeds a quarter of it.",
         ),
     ] = None,
     node: NodeOption = NODE_DEFAULT,

@@ -194,8 +194,11 @@ def deposit(
         told = run(work)
     if as_json:
         print_json(told)
-        return
-    what = f"{told['amount']} {token.upper()}"
+    else:
+        _say_deposited(told, f"{told['amount']} {token.upper()}")
+
+
+def _say_deposited(told: dict[str, Any], what: str) -> None:
     if told["begun_ms"] is None:
         typer.echo(f"deposited {what} in transaction {told['tx']}")
     else:

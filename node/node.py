@@ -116,8 +116,7 @@ class Node:
     ) -> None:
         """`state` is that of the newest usable snapshot in `folder`, or of the genesis."""
         self.config = config
-        self.name = config.node.name
-        self.role = config.node.role
+        self.name, self.role = config.node.name, config.node.role
         self.genesis = genesis
         self.network = genesis.network_id()
         self.index = index

@@ -19,7 +19,7 @@ import msgspec
 LENGTH: Final = struct.Struct(">I")
 
 Findings: TypeAlias = list[bytes | None]
-"""What was found of each item; None leaves it to the parent."""
+"""The finding on each item; None leaves it to the parent."""
 
 Finder: TypeAlias = Callable[[bytes], bytes | None]
 Prepare: TypeAlias = Callable[[bytes], Finder | None]

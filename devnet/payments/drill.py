@@ -34,7 +34,7 @@ from outcry.primitives.notes.entries import Spending, decode_entry
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.wallet.records import Kind
 
-PEOPLE_MAX: Final = 20  # who pay at the same time
+PEOPLE_ITEMS_MAX: Final = 20  # who pay at the same time
 TOLD_TIMES: Final = 10  # that the progress is told
 _DOLLAR: Final = TOKENS[DOLLAR_TOKEN]
 _DOLLAR_UNITS: Final[int] = 10**_DOLLAR.decimals  # shielded for each payment, with its fee
@@ -82,7 +82,9 @@ async def run_drill(cluster: Cluster, drill: Drill, progress: Progress) -> Drill
     cheater = _cheater(cluster, drill.cheat)
     running = running_nodes(cluster)
     carriers = [api for api in running if api != cheater.api] or running
-    names = [f"private payer {number}" for number in range(max(2, min(PEOPLE_MAX, drill.payments)))]
+    names = [
+        f"private payer {number}" for number in range(max(2, min(PEOPLE_ITEMS_MAX, drill.payments)))
+    ]
     async with AsyncExitStack() as stack:
         viewer = await stack.enter_async_context(Viewer.connect(carriers))
         if not (await viewer.pool()).is_open:

@@ -18,7 +18,7 @@ from outcry.node.crew import Crew, Job
 from outcry.privacy import checks
 
 TURN_ITEMS_MAX: Final = 8  # proofs for one worker at a time; more are shared with others, or wait
-OFFERED_AT_ONCE_MAX: Final = 4  # proofs of clients that a block may have to wait for; more wait
+OFFERED_ITEMS_MAX: Final = 4  # proofs of clients that a block may have to wait for; more wait
 PROOFS: Final = Job(checks.__name__, "proofs", TURN_ITEMS_MAX)
 
 
@@ -42,7 +42,7 @@ class Proofs:
     def __init__(self) -> None:
         self._crew = Crew(PROOFS)
         self._needed = trio.Event()
-        self._offered = trio.Semaphore(OFFERED_AT_ONCE_MAX)
+        self._offered = trio.Semaphore(OFFERED_ITEMS_MAX)
         self._checked = 0
         self._delegated = 0
 

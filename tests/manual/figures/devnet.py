@@ -12,7 +12,7 @@ from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
 from outcry.devnet.outcomes import TROUBLE_S_MAX
-from outcry.devnet.payments.drill import PEOPLE_MAX
+from outcry.devnet.payments.drill import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.perpetuals.guards import CALM_UPDATES, JUMP_PPM_MAX
@@ -44,7 +44,7 @@ assert TROUBLE_S_MAX == 60
 FIGURES = [
     f"makes {inspect.signature(payments).parameters['count'].default} [private payments]",
     f"has {BONDS // 10 ** TOKENS[STAKE_TOKEN].decimals} XOM for its bonds",
-    f"Up to {PEOPLE_MAX} people shield",
+    f"Up to {PEOPLE_ITEMS_MAX} people shield",
     f"The state is in `{_UP['directory']}`",
     f"from {_LOAD['accounts']} new accounts",
     f"| `--validators` | {_PLAN.validators} | up to {cli.VALIDATORS_MAX} |",

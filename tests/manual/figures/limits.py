@@ -95,7 +95,7 @@ FIGURES = [
     f"returns to the system within {_SPANS[int(2 * LOOK_S_MAX)]}",
     f"| proofs of one client in a second | {allowance.PROOFS_PER_SECOND_MAX} |",
     f"that wait for their check | {carrier.UNCHECKED_ITEMS_MAX} |",
-    f"a block waits for no more | {proofs.OFFERED_AT_ONCE_MAX} |",
+    f"a block waits for no more | {proofs.OFFERED_ITEMS_MAX} |",
     f"that are not executed yet | {account.UNDER_WAY_ITEMS_MAX} |",
     f"of a second, right or wrong | {SECOND_ITEMS_MAX} |",
     f"that are not on the chain yet | {BACKLOG_ITEMS_MAX:,} |",
