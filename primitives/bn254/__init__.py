@@ -1,1 +1,9 @@
-"""The curve BN254 and the hash Poseidon over its scalars, computed by a kernel in C."""
+"""The curve BN254 and the hash Poseidon over its scalars, computed by a kernel in C.
+
+field     the two primes, and how numbers are written
+curve     sums and multiples of points in G1 and G2
+pairing   whether a product of pairings is one
+domain    polynomials by their values
+poseidon  the hash; `grain` derives its constants
+kernel    loads the C in `c/`, which `building` compiles; read `c/kernel.h` first
+"""

@@ -38,7 +38,8 @@ class Flavour(NamedTuple):
 PLAIN: Final = Flavour("plain")
 FAST: Final = Flavour(
     "fast",
-    ("-DKERNEL_FAST", "-mbmi2", "-madx", "-mavx2", "-mfma", "-frounding-math"),
+    # Tuned so, gcc loads constant vectors from memory. Building them each time costs an eighth.
+    ("-DKERNEL_FAST", "-mbmi2", "-madx", "-mavx2", "-mfma", "-frounding-math", "-mtune=amdfam10"),
     frozenset({"bmi2", "adx", "avx2", "fma"}),
 )
 _BY_MACHINE: Final[Mapping[str, tuple[Flavour, ...]]] = {"x86_64": (FAST, PLAIN)}

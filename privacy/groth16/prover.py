@@ -4,9 +4,9 @@
 
 A proof is first made without randomness, and then replaced by one that is drawn evenly from all
 valid proofs of its claim (Baghery, Kohlweiss, Siim and Volkhov, 2021). That hides as much as
-Groth's way, and saves the sum of B in G1. As every proof is checked before it leaves, not even a
-dishonest key can make it tell a secret. The time that proving takes does depend on the secrets:
-so prove on the owner's machine.
+Groth's way, and saves the sum of B in G1. As every proof is checked before it leaves, a
+dishonest key learns no more than whether a proof came out. The time that proving takes does depend
+on the secrets: so prove on the owner's machine.
 """
 
 import os
@@ -107,9 +107,8 @@ class Prover:
         rows, table = self._compiled.rows, self._compiled.coefficients
         values = bytearray(rows * SCALAR_BYTES)
         sparse = rows, matrix.starts, matrix.wires, matrix.coefficients
-        kernel.call(
-            "polynomial_values", values, *sparse, table, len(table) // SCALAR_BYTES, witness
-        )
+        factors = table, len(table) // SCALAR_BYTES
+        kernel.call("polynomial_values", values, *sparse, *factors, witness)
         return bytes(values)
 
     def _randomised(self, proof: _Points) -> _Points:

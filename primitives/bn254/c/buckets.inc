@@ -7,7 +7,7 @@
 enum {
     DIGIT_BITS_MAX = 15, /* a digit fits into 16 bits with its sign */
     HEAP_TERMS = 8192,   /* about so many are added up together: their sums stay in the cache */
-    TERMS_AHEAD = 16,    /* so many are on their way from memory */
+    TERMS_AHEAD = 48,    /* so many are on their way from memory */
 };
 
 /* Terms that are to be added up. */

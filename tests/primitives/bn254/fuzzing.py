@@ -14,12 +14,13 @@ from pathlib import Path
 from random import Random
 
 from outcry.primitives import groth16
-from outcry.primitives.bn254 import building
+from outcry.primitives.bn254 import building, pairing
 from outcry.primitives.bn254.curve import G1, G2, Bases, Group
 from outcry.primitives.bn254.domain import Domain
 from outcry.primitives.bn254.field import ORDER, PRIME, pack_scalars, to_word, unpack_scalars
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes.tree import NoteTree
+from outcry.privacy.ceremony.arithmetic import butterflies
 from outcry.privacy.groth16.prover import Prover
 from tests.privacy.proving import CUBE, tiny_key
 
@@ -62,7 +63,19 @@ def products(chance: Random, group: Group, count: int) -> Iterator[bytes]:
     bases, shares = Bases(group, points), chance.choice((1, 2, 5, 40))
     parts = [bases.sum_of_products(pack_scalars(factors), i, shares) for i in range(shares)]
     assert group.add(*parts) == group.add(each) == group.multiply(group.generator, sum(expected))
-    yield from (points, each, *parts)
+
+    sums, differences = butterflies(group, points, each)
+    assert group.add(sums, differences) == group.add(points, points)
+    yield from (points, each, *parts, sums, differences)
+
+
+def pairings(chance: Random) -> None:
+    x, y = scalar(chance), scalar(chance)
+    pair = G1.multiply(G1.generator, x), G2.multiply(G2.generator, y)
+    assert pairing.in_g2(pair[1])
+    for error in (0, 1):
+        other = G1.multiply(G1.generator, error - x * y), G2.generator
+        assert pairing.product_is_one([pair, other]) == (not error)
 
 
 def edges(chance: Random) -> Iterator[bytes]:
@@ -122,6 +135,7 @@ def fuzz(seed: int, rounds: int) -> str:
             results += products(chance, group, chance.choice(COUNTS))
             strangers(chance, group)
         results += (*edges(chance), *polynomials(chance), *hashes(chance))
+        pairings(chance)
         proofs(chance)
     return sha256(b"".join(results)).hexdigest()
 
