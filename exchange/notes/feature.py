@@ -230,9 +230,9 @@ class Notes(Feature):
             self._wrong_proofs += 1
             floor.the(VoidBonds).charge(carrier, asked.source, asked.position, "proof")
             raise ProofWrong(f"the proof does not hold; {ProofWrong.advice}")
-        public = spend.token, spend.out, spend.fee, spend.recipient
-        made = spend.nullifiers, spend.leaves, spend.blank, spend.told, spend.box
-        entry = self._log.append(Spending(floor.time_ms, *public, *made, carrier.address))
+        public = floor.time_ms, spend.token, spend.out, spend.fee, spend.recipient
+        made = spend.blank, spend.told, spend.box, carrier.address
+        entry = self._log.append(Spending(*public, spend.nullifiers, spend.leaves, *made))
         self._pay_out(asked, spend, entry)
 
     def _pay_out(self, asked: Asked, spend: Spend, entry: int) -> None:

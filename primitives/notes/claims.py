@@ -113,7 +113,8 @@ def payment_context(
 
 def exit_context(chain_id: int, pool: bytes, recipient: bytes, fee: int) -> int:
     """The context of a proof for the vault's contract `pool`, whose caller gets the `fee`."""
-    return _scalar(keccak(keccak(_EXIT) + b"".join(map(word, (chain_id, pool, recipient, fee)))))
+    told = word(chain_id) + word(pool) + word(recipient) + word(fee)
+    return _scalar(keccak(keccak(_EXIT) + told))
 
 
 def _scalar(hashed: bytes) -> int:
