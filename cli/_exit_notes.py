@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Final
 
 from outcry.cli._output import counted, progress
+from outcry.cli._vault import KEYS_FILE, KIT_DEFAULT
 from outcry.client import Wallet
 from outcry.primitives.notes.development import development_keys
 from outcry.privacy.cache import cache_folder
@@ -47,13 +48,15 @@ class Leaving:
         """What each step would pay. Without a proof there is nothing to send yet."""
         return [Payment("notes", NOTES, step.token, self._out(step), b"") for step in self.steps]
 
-    def prove(self, file: Path | None, recipient: bytes, offered_ppm: int = 0) -> list[Payment]:
+    def prove(
+        self, file: Path | None, recipient: bytes, offered_ppm: int = 0, kit: Path = KIT_DEFAULT
+    ) -> list[Payment]:
         """The payments for the first steps, of which their sender gets the part that is offered.
 
         Errors: `PoolKeysMissing`, `KeysUnusable`, `PoolLogDiffers`.
         """
         with progress("loading the proving keys"):
-            keys = self._keys(file)
+            keys = find_keys(self.way, file, kit / KEYS_FILE)
         steps, payments = self.steps[:PROOFS_MAX], []
         with counted("proving", len(steps)) as tell:
             for step in steps:
@@ -68,16 +71,36 @@ class Leaving:
     def _out(self, step: Step) -> int:
         return sum(self._units[place] for place in step.places)
 
-    def _keys(self, file: Path | None) -> ProvingKeys:
-        if file is not None:
-            keys = ProvingKeys.load(file)
-            if not self.way.takes(keys.verifying):
-                raise PoolKeysMissing(f"{file} has other proving keys than this vault's")
-            return keys
-        if self.way.takes(development_keys()):
-            return ProvingKeys.development()
-        for kept in sorted(cache_folder().glob("*.keys")):
-            with suppress(KeysUnusable):
-                if self.way.takes((keys := ProvingKeys.load(kept)).verifying):
-                    return keys
-        raise PoolKeysMissing("this machine does not have the proving keys for this vault")
+
+def keep_keys(way: PoolExit, file: Path | None, kept: Path) -> None:
+    """Have the vault's proving keys at `kept`, unless every machine can derive them.
+
+    Errors: those of `find_keys`.
+    """
+    if file is not None or not (way.takes(development_keys()) or _first_taken(way, [kept])):
+        find_keys(way, file).save(kept)
+
+
+def find_keys(way: PoolExit, file: Path | None, *spare: Path) -> ProvingKeys:
+    """The vault's proving keys: from the `file` if one is named, else from anywhere.
+
+    Errors: `PoolKeysMissing`; `KeysUnusable` for the `file`.
+    """
+    if file is not None:
+        keys = ProvingKeys.load(file)
+        if not way.takes(keys.verifying):
+            raise PoolKeysMissing(f"{file} has other proving keys than this vault's")
+        return keys
+    if way.takes(development_keys()):
+        return ProvingKeys.development()
+    if found := _first_taken(way, [*sorted(cache_folder().glob("*.keys")), *spare]):
+        return found
+    raise PoolKeysMissing("this machine does not have the proving keys for this vault")
+
+
+def _first_taken(way: PoolExit, files: list[Path]) -> ProvingKeys | None:
+    for file in files:
+        with suppress(KeysUnusable):
+            if way.takes((keys := ProvingKeys.load(file)).verifying):
+                return keys
+    return None

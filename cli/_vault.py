@@ -49,6 +49,9 @@ NotesToOption = Annotated[
         help="Address that gets the private notes; default: the wallet's.",
     ),
 ]
+KIT_DEFAULT = Path("outcry-exit")
+KEYS_FILE = "proving.keys"  # in a kit
+
 KeysOption = Annotated[
     Path | None,
     typer.Option(

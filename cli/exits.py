@@ -24,6 +24,8 @@ from outcry.cli._output import (
     say,
 )
 from outcry.cli._vault import (
+    KEYS_FILE,
+    KIT_DEFAULT,
     KeysOption,
     NotesToOption,
     RpcOption,
@@ -46,7 +48,6 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-KIT_DEFAULT = Path("outcry-exit")
 POOL_FILE = "pool.bin"
 CLAIMS_ITEMS_MAX = 32  # withdrawals paid by one command, the largest first; others are "not yet"
 WATCH_INTERVAL_S = 15.0
@@ -102,7 +103,7 @@ def take_out(
         try:
             leaving = run.find_notes()
             if leaving and run.standing.stopped and not dry_run:
-                run.send_notes(leaving, keys, recipient)
+                run.send_notes(leaving, keys, recipient, _folder_of(kit or KIT_DEFAULT))
         except Fault:  # what keeps the notes in has not kept the rest in: tell of that first
             if run.owed:
                 show()
@@ -149,8 +150,10 @@ class _Run:
         self.owed += leaving.owed() if leaving else []
         return leaving
 
-    def send_notes(self, leaving: "Leaving", keys: Path | None, recipient: bytes) -> None:
-        proven, first = leaving.prove(keys, recipient), len(self.owed) - len(leaving.steps)
+    def send_notes(
+        self, leaving: "Leaving", keys: Path | None, recipient: bytes, kit: Path
+    ) -> None:
+        proven, first = leaving.prove(keys, recipient, kit=kit), len(self.owed) - len(leaving.steps)
         self.owed[first : first + len(proven)] = proven
         opening = leaving.way.opening()
         self.done |= self._send(lambda chain: pay_notes(chain, opening, proven))
@@ -206,13 +209,14 @@ def save_kit(
     watch: Annotated[
         bool, typer.Option("--watch", help="Save it again after each rollup block, until Ctrl-C.")
     ] = False,
+    keys: KeysOption = None,
     as_json: JsonOption = False,
 ) -> None:
     """Save an exit kit, to withdraw your money later even without any node or this program.
 
     The kit is a folder with your proofs as of the last rollup block, and a program that needs only
-    Python. If there are private notes, it has their public log for outcry exit --kit. It contains
-    no secrets, so you can keep copies anywhere.
+    Python. If there are private notes, it has their public log and the proving keys, for outcry
+    exit --kit. It contains no secrets, so you can keep copies anywhere.
     """
     from outcry.primitives.faults import RemoteFault
 
@@ -220,14 +224,14 @@ def save_kit(
     owner, _ = whose(address, MAIN_ACCOUNT, wallet)
     with open_vault(rpc, vault, owner) as exits:
         follow(exits)
-        _save(exits, owner, directory, as_json=as_json)
+        _save(exits, owner, directory, keys, as_json=as_json)
         while watch:
             time.sleep(WATCH_INTERVAL_S)
             saved = exits.number
             try:
                 follow(exits)
                 if exits.number != saved:
-                    _save(exits, owner, directory, as_json=as_json)
+                    _save(exits, owner, directory, keys, as_json=as_json)
             except RemoteFault as fault:
                 what = fault.sentence.partition(";")[0]
                 say(f"{what}; the kit of rollup block {saved} is kept")
@@ -244,7 +248,9 @@ def _whole(module: str) -> str:
     return _OWN_IMPORT.sub(lambda found: _whole(found[1]), source)
 
 
-def _save(exits: "Exits", owner: bytes, directory: Path, *, as_json: bool) -> None:
+def _save(
+    exits: "Exits", owner: bytes, directory: Path, keys: Path | None, *, as_json: bool
+) -> None:
     import msgspec
 
     from outcry.primitives import codec
@@ -272,6 +278,8 @@ def _save(exits: "Exits", owner: bytes, directory: Path, *, as_json: bool) -> No
         replace_file(directory.absolute() / POOL_FILE, codec.encode(pool))
     replace_file(directory.absolute() / "exit.py", program().encode())
     replace_file(directory.absolute() / "kit.json", msgspec.json.format(msgspec.json.encode(kit)))
+    if pool is not None:
+        _save_keys(exits, pool, keys, directory)
     if as_json:
         print_json_line({"directory": str(directory), "rollup": exits.number, "steps": len(steps)})
     else:
@@ -279,6 +287,25 @@ def _save(exits: "Exits", owner: bytes, directory: Path, *, as_json: bool) -> No
             f"saved after rollup block {exits.number}: {len(steps) - 1} payments. To use the kit: "
             f"python {quote(str(directory / 'exit.py'))} URL"
         )
+
+
+def _save_keys(exits: "Exits", pool: "LastPool", keys: Path | None, directory: Path) -> None:
+    """Errors: `PoolKeysMissing` and `KeysUnusable`, for `keys` that were named."""
+    from outcry.cli._exit_notes import keep_keys
+    from outcry.settlement.faults import PoolKeysMissing
+    from outcry.settlement.pool_exit import PoolExit
+
+    try:
+        keep_keys(PoolExit(exits, pool), keys, directory.absolute() / KEYS_FILE)
+    except PoolKeysMissing:
+        if keys is not None:
+            raise
+        say("the kit has no proving keys, without which private notes cannot leave. If you have")
+        say("notes, fetch the keys while a node runs, and repeat this: outcry private balance")
+
+
+def _folder_of(kit: Path) -> Path:
+    return kit.parent if kit.is_file() else kit
 
 
 def _saved_pool(kit: Path) -> "LastPool":

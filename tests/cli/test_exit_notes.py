@@ -173,8 +173,12 @@ def test_without_the_proving_keys_accounts_are_paid_and_notes_wait(
     assert exchange.held(ANN.account) == [IN_ACCOUNT, 0]
     assert "E140" in outcry("exit", "--keys", "bob.json").err
     kept_at(keys.verifying).parent.mkdir(parents=True, exist_ok=True)
+    assert "no proving keys" in outcry("exit-kit").err
     keys.save(kept_at(keys.verifying))
-    assert paid("exit") == [("private notes", True)]
+    assert "no proving keys" not in outcry("exit-kit").err
+    kept_at(keys.verifying).unlink()
+    assert "no proving keys" not in outcry("exit-kit").err, "a kit keeps those that it has"
+    assert paid("exit", "--kit", "outcry-exit") == [("private notes", True)]
 
 
 @pytest.mark.parametrize(
