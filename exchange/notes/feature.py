@@ -62,8 +62,13 @@ from outcry.primitives.bn254.field import is_scalar
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.claims import vault_keys_hash
-from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Shielding, Spending
-from outcry.primitives.notes.tree import LEAVES_MAX
+from outcry.primitives.notes.entries import (
+    KEPT_LEAVES_MAX,
+    NO_NOTES,
+    NO_RECIPIENT,
+    Shielding,
+    Spending,
+)
 from outcry.primitives.sections import Form, Unreadable
 
 UNPUBLISHED_WANTED_ITEMS = 500  # with so many entries in no rollup block, the next one is due
@@ -325,7 +330,7 @@ class Notes(Feature):
 
     def _check_room(self, leaves: int) -> None:
         """Errors: `TreeFull`."""
-        if self._log.leaves + leaves > LEAVES_MAX:
+        if self._log.leaves + leaves > KEPT_LEAVES_MAX:
             raise TreeFull(f"the tree of notes is full; {TreeFull.advice}")
 
     def _check_bond(self, carrier: bytes) -> None:

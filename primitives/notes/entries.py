@@ -22,6 +22,8 @@ from outcry.primitives.notes.formulas import blank_of, note_of, origin_of
 SHIELD_BOX_BYTES: Final = 64
 BOX_BYTES: Final = 256
 ENTRY_BYTES_MAX: Final = 1_024  # longer: refused with E002
+KEPT_LEAVES_MAX: Final = 1 << 22  # far fewer than the tree has room for, because nodes keep their
+#                                   entries in memory; then E128, and only whole notes are withdrawn
 EMPTY_LOG: Final = bytes(32)
 NO_RECIPIENT: Final = bytes(20)
 NO_NOTES: Final = b"no notes".ljust(BOX_BYTES, b"\x00")

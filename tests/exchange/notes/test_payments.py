@@ -163,7 +163,7 @@ def test_a_tree_of_ones_own_is_refused():
 
 def test_a_full_tree_takes_no_notes_and_lets_whole_ones_out():
     world = filled()
-    with patch.object(feature, "LEAVES_MAX", 5):
+    with patch.object(feature, "KEPT_LEAVES_MAX", 5):
         assert codes(world.carry(world.spend())) == []
         world.refuses(world.bob, world.spend(), faults.TreeFull)
         assert codes(world.fill()) == []

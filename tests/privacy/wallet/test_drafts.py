@@ -3,8 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT
-from outcry.primitives.notes.tree import LEAVES_MAX
+from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT
 from outcry.privacy.statements import TRANSACTION
 from outcry.privacy.wallet.drafts import draft, draft_exit, shield
 from outcry.privacy.wallet.faults import MemoTooLong, NoteGone, NotEnough, NoTransfer
@@ -84,7 +83,7 @@ def test_from_a_full_tree_whole_notes_are_withdrawn_without_new_leaves(log, ann,
     ann.shield(10)
     step = Step(0, [0], FEE, Withdrawal(0, 10 - FEE, b"R" * 20))
     assert ann.draft(step).box != NO_NOTES
-    monkeypatch.setattr(Wallet, "leaves", LEAVES_MAX - 2)
+    monkeypatch.setattr(Wallet, "leaves", KEPT_LEAVES_MAX - 2)
     action, root = ann.draft(step).spend(NO_PROOF), ann.wallet.root
     log.spend(action)
     assert (action.box, ann.wallet.root, ann.wallet.balances()) == (NO_NOTES, root, {})
