@@ -82,9 +82,8 @@ async def run_drill(cluster: Cluster, drill: Drill, progress: Progress) -> Drill
     cheater = _cheater(cluster, drill.cheat)
     running = running_nodes(cluster)
     carriers = [api for api in running if api != cheater.api] or running
-    names = [
-        f"private payer {number}" for number in range(max(2, min(PEOPLE_ITEMS_MAX, drill.payments)))
-    ]
+    size = max(2, min(PEOPLE_ITEMS_MAX, drill.payments))
+    names = [f"private payer {number}" for number in range(size)]
     async with AsyncExitStack() as stack:
         viewer = await stack.enter_async_context(Viewer.connect(carriers))
         if not (await viewer.pool()).is_open:

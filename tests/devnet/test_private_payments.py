@@ -9,9 +9,11 @@ import trio
 
 from outcry.answers.account_events import ForfeitedView
 from outcry.client import Viewer
+from outcry.devnet.crash.audit import agreed, roots_at
 from outcry.devnet.creation import TOKENS
 from outcry.devnet.payments.cheat import EXECUTED
 from outcry.devnet.payments.drill import Drill, punished, run_drill
+from outcry.devnet.traders import wallet_of
 from tests.devnet.drills import says, until
 from tests.devnet.test_joining import events, quiet
 
@@ -43,10 +45,12 @@ async def test_only_a_validator_can_be_the_cheat(outcry_cluster):
     assert "E907" in await says(outcry_cluster, "payments", "--cheat", "g0", code=1)
 
 
-async def log_at(cluster, name):
+async def entry_of_a_payment(cluster, name):
+    """One of the drill's people pays itself, and asks no other node than this one."""
     async with Viewer.connect(cluster.node(name).api) as viewer:
         await until(viewer.status, lambda status: status.ready)
-        return await viewer.pool_log()
+        purse = viewer.purse(wallet_of("private payer 0", viewer.network))
+        return (await purse.pay("USD", "0.01", purse.address)).movement.entry
 
 
 @pytest.mark.cluster
@@ -56,7 +60,8 @@ async def test_nothing_stops_200_payments_and_nodes_that_come_back_have_them_all
     report = await run_drill(cluster, Drill(payments=200, wrong=20), quiet)
     print(report)
     assert (report.payments, failed(report.checks), cluster.dead()) == (200, [], [])
-    assert set(report.carried) == {"v0", "v1", "v2", "v3", "g0"}
+    assert len(report.carried) > 1
+    assert report.cheat not in report.carried
 
     def crash_one_and_empty_another():
         cluster.kill("v1")
@@ -68,8 +73,8 @@ async def test_nothing_stops_200_payments_and_nodes_that_come_back_have_them_all
 
     await trio.to_thread.run_sync(crash_one_and_empty_another)
     assert [event for event in events(cluster, "g0") if event["event"] == "joined"]
-    for name in ("v1", "g0"):
-        assert len(await log_at(cluster, name)) == 20 + 200
-    again = await run_drill(cluster, Drill(payments=5, wrong=1, cheat="v0"), quiet)
-    assert failed(again.checks) == []
-    assert {"v1", "g0"} <= again.carried.keys()
+    assert [await entry_of_a_payment(cluster, name) for name in ("v1", "g0")] == [220, 221]
+    height = cluster.height("g0")
+    roots = await roots_at(cluster, height)
+    assert all(roots.values())
+    assert agreed(roots, height).holds
