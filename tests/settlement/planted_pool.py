@@ -86,7 +86,7 @@ _TOKENS = [
     ),
     ("a token replaced", " and self._named_by[token] == 0", ""),
     ("a token without a bit", 'assert token < TOKENS_MAX, "too many tokens"', "pass"),
-    ("a token that thieves named", "disputes.check_final(self._named_by[token])", "pass"),
+    ("a token that thieves named", "check_final(self._named_by[token])", "check_final(0)"),
     ("no fees in later tokens", "tokens = max(tokens, one.token + 1)", "tokens = 16"),
 ]
 BY_TESTS = {"pool_notes": _NOTES, "pool_loans": _LOANS, "vault_later_tokens": _TOKENS}
