@@ -94,5 +94,5 @@ def _tell(moved: "list[Moved]", node: str) -> None:
                 f"{part.kept} {part.token} stay in the wallet: the successor cannot take them"
             )
     if not moved:
-        typer.echo("nothing is left in this network")
+        typer.echo("nothing is left in your accounts here; for notes see: outcry private balance")
     typer.echo(f"from now on use --node {node}, and change OUTCRY_NETWORK if you have set it")

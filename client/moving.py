@@ -5,7 +5,8 @@
         await move(old, new, Path("wallet.move"))
 
 The money passes through the owner's own address on the chain. A file says how far it has come, so a
-call that was interrupted can be repeated, and deposits nothing twice.
+call that was interrupted can be repeated, and deposits nothing twice. Only a node names the
+amounts, so no more is deposited than the chain shows that the wallet has gained.
 
 ClientFault
   NoSuccessor     E197  the validators have not named this successor
@@ -14,6 +15,7 @@ LocalFault
   MoveUnreadable  E199  the file of an interrupted move is damaged, or that of another move
 """
 
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -25,6 +27,7 @@ import trio
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client._polling import poll
+from outcry.client.chain import COIN
 from outcry.client.faults import ClientFault
 from outcry.client.trader import Trader
 from outcry.client.viewer import Viewer
@@ -68,13 +71,17 @@ class Moved:
 
 
 class _Progress(msgspec.Struct):
-    """`done` are the withdrawals (rollup block, index) that were paid before the move, or are
-    deposited. `awaited` others come at least, once the account `is_closed`."""
+    """Before the move, the withdrawals in `done` (rollup block, index) were paid, and the wallet
+    `owned` so much of each token on the chain. `awaited` others come at least, once the account
+    `is_closed`. They give the `parts`, of which the first ones are `deposited`."""
 
     successor: str
     done: set[tuple[int, int]]
     awaited: int
+    owned: list[int]
     is_closed: bool = False
+    parts: list[Moved] | None = None
+    deposited: int = 0
 
 
 def _unheard(_step: str) -> None:
@@ -113,29 +120,35 @@ async def move(
         await old.confirm(await old.close())
         progress.is_closed = True
         _save(path, progress)
-    on_step("waiting until the old vault pays")
-    withdrawals = await _payable(old, progress)
-    await old.claim()
-    moved = []
-    for withdrawal in withdrawals:
-        moved.append(part := _split(old, new, withdrawal))
+    if progress.parts is None:
+        on_step("waiting until the old vault pays")
+        withdrawals = await _payable(old, progress)
+        await old.claim()
+        arrived = await _arrived(old, withdrawals, progress.owned)
+        progress.parts = [_split(old, new, *paid) for paid in arrived.items() if paid[1]]
+        _save(path, progress)
+    for part in progress.parts[progress.deposited :]:
         sent = None
         if part.deposited:
             on_step(f"depositing {part.deposited} {part.token}")
             sent = await new.deposit(part.token, part.deposited, until_credited=True)
-        progress.done.add((withdrawal.rollup, withdrawal.index))
-        progress.awaited -= 1
+        progress.deposited += 1
         _save(path, progress)
         if sent is not None:
             await new.wait_credited(sent)
     await trio.Path(path).unlink()
-    return moved
+    return progress.parts
 
 
 async def _begun(old: Trader, named: Moving) -> _Progress:
-    paid = {(item.rollup, item.index) for item in await old.withdrawals() if item.state == "paid"}
+    owned = [await old.chain.token_balance(token) for token in range(len(old.genesis.contracts))]
+    paid = {
+        (item.rollup, item.index)
+        for item in await old.withdrawals()
+        if item.state == "paid" or await old.chain.is_claimed(item.rollup, item.index)
+    }
     held = {item.token for one in await old.accounts() for item in one.balances if item.free}
-    return _Progress(named.network.hex(), paid, awaited=len(held))
+    return _Progress(named.network.hex(), paid, len(held), owned)
 
 
 def _resumed(path: Path, named: Moving) -> _Progress | None:
@@ -171,10 +184,31 @@ async def _payable(old: Trader, progress: _Progress) -> list[ClaimView]:
     return withdrawals
 
 
-def _split(old: Trader, new: Trader, withdrawal: ClaimView) -> Moved:
-    """What the successor takes of a withdrawal: whole units of the same contract."""
-    contract = old.genesis.contracts[withdrawal.token]
-    token, units = old.genesis.exchange.tokens[withdrawal.token], withdrawal.units - withdrawal.fee
+async def _arrived(old: Trader, withdrawals: list[ClaimView], owned: list[int]) -> dict[int, int]:
+    """The units that these have brought the wallet, by token. Gas has taken some of the coin.
+
+    Errors: `MoveUnpaid`.
+    """
+    told: Counter[int] = Counter()
+    for withdrawal in withdrawals:
+        told[withdrawal.token] += withdrawal.units - withdrawal.fee
+    arrived = {}
+    for number, contract in enumerate(old.genesis.contracts):
+        gained = max(0, await old.chain.token_balance(number) - owned[number]) // contract.scale
+        if gained < told[number] and contract.address != COIN:
+            token = old.genesis.exchange.tokens[number]
+            raise MoveUnpaid(
+                f"the node says that the vault has paid {amounts.text(told[number], token)} "
+                f"{token.symbol}, and the wallet has gained {amounts.text(gained, token)}; ask "
+                "another node, or if you have spent some, deposit the rest: outcry wallet deposit"
+            )
+        arrived[number] = min(gained, told[number])
+    return arrived
+
+
+def _split(old: Trader, new: Trader, number: int, units: int) -> Moved:
+    """What the successor takes of a token's units: whole ones of the same contract."""
+    contract, token = old.genesis.contracts[number], old.genesis.exchange.tokens[number]
     for there, known in zip(new.genesis.contracts, new.genesis.exchange.tokens, strict=True):
         taken, rest = divmod(units * contract.scale, there.scale)
         if there.address == contract.address and taken:

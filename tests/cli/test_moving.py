@@ -99,7 +99,7 @@ def test_a_trader_follows_the_successor_although_the_command_is_killed(networks,
     assert free == [{"USD": "0", "BTC": "0"}, {"USD": "251.5", "BTC": "2"}]
 
 
-def test_only_the_successor_opens_a_pool_and_with_the_keys_of_the_vote(networks, run):
+def test_the_successor_opens_its_pool_by_vote_and_takes_a_proof_through_its_vault(networks, run):
     keys = ProvingKeys.development()
     keys.save(Path("pool.keys"))
     vote = ("vote", "pool", "pool.keys", "--fee", "usd=0.5", "--wallet", "operator.json")
@@ -110,6 +110,13 @@ def test_only_the_successor_opens_a_pool_and_with_the_keys_of_the_vote(networks,
     run("private", "shield", "USD", "4", "--node", networks.new.url)
     balances = run("account", "--node", networks.new.url, "--json")["balances"]
     assert balances[0]["free"] == "5.5"
+
+    out = ("private", "withdraw", "USD", "3", "me", "--yes", "--node", networks.new.url)
+    requests = run("status", "--node", networks.new.url, "--json")["evm"]["entries_consumed"]
+    assert "everybody will see" in run("--through-vault", networks.new.bank.url, *out).err
+    told = run("status", "--node", networks.new.url, "--json")["evm"]["entries_consumed"]
+    balances = run("account", "--node", networks.new.url, "--json")["balances"]
+    assert (told, balances[0]["free"]) == (requests + 1, "8.5")
 
 
 def test_no_money_goes_to_a_network_that_the_validators_have_not_named(networks, tmp_path):
@@ -124,7 +131,7 @@ def test_no_money_goes_to_a_network_that_the_validators_have_not_named(networks,
         trio.run(back)
 
 
-@pytest.mark.parametrize("left", [b"{", b'{"successor": "00", "done": [], "awaited": 0}'])
+@pytest.mark.parametrize("left", [b"{", b'{"successor":"00","done":[],"awaited":0,"owned":[]}'])
 def test_the_file_of_another_move_is_not_continued(tmp_path, left):
     (tmp_path / "move").write_bytes(left)
     with pytest.raises(moving.MoveUnreadable):
@@ -136,7 +143,7 @@ def test_a_move_that_the_vault_has_not_paid_says_so(networks, monkeypatch):
 
     async def wait():
         async with Trader.connect(networks.old.url, OPERATOR) as old:
-            await moving._payable(old, moving._Progress("", set(), awaited=1))
+            await moving._payable(old, moving._Progress("", set(), awaited=1, owned=[]))
 
     with pytest.raises(moving.MoveUnpaid):
         trio.run(wait)

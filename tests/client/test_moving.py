@@ -1,0 +1,81 @@
+"""A move deposits what the old vault has paid, whatever a node says of that."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from outcry.answers.settlement import ClaimView
+from outcry.client import moving
+from outcry.client.chain import COIN
+from outcry.exchange.types.genesis import Token
+from outcry.exchange.types.network import TokenContract
+
+NETWORK, VAULT = b"n" * 32, b"v" * 20
+USD, ETH = 0, 1
+SAVINGS = 1_000
+
+
+class Both:
+    """The old network and its successor. Closing brings the wallet `gains`, and a node `tells`."""
+
+    network, address = NETWORK, b"a" * 20
+    genesis = SimpleNamespace(
+        vault=VAULT,
+        contracts=[TokenContract(b"u" * 20, 1), TokenContract(COIN, 1)],
+        exchange=SimpleNamespace(tokens=[Token("USD", 0), Token("ETH", 0)]),
+    )
+
+    def __init__(self, tells, gains):
+        self.chain, self.tells, self.gains = self, tells, gains
+        self.is_closed, self.deposits = False, []
+
+    async def proven_counter(self, _tag):
+        return NETWORK, VAULT, "http://new", 0
+
+    async def token_balance(self, token):
+        return SAVINGS + self.is_closed * self.gains.get(token, 0)
+
+    async def withdrawals(self):
+        told = enumerate(self.tells if self.is_closed else [])
+        return [ClaimView(1, index, "", *paid, 0, [], "paid") for index, paid in told]
+
+    async def close(self):
+        self.is_closed = True
+
+    async def account(self, _address):
+        return SimpleNamespace(waiting_withdrawals=0)
+
+    async def deposit(self, *wanted, **_how):
+        self.deposits.append(wanted)
+        return wanted
+
+    async def _nothing(self, *_):
+        return []
+
+    accounts = authorize = confirm = claim = wait_credited = _nothing
+
+
+async def test_a_node_cannot_have_other_money_of_the_wallet_deposited(tmp_path):
+    both = Both(tells=[(USD, SAVINGS)], gains={USD: 5})
+    with pytest.raises(moving.MoveUnpaid, match="paid 1000 USD, and the wallet has gained 5"):
+        await moving.move(both, both, tmp_path / "move")
+    assert not both.deposits
+
+
+async def test_each_token_takes_one_deposit_and_gas_comes_out_of_the_coin(tmp_path):
+    both = Both(tells=[(USD, 5), (ETH, 9), (USD, 1), (USD, 1)], gains={USD: 8, ETH: 7})
+    await moving.move(both, both, tmp_path / "move")
+    assert both.deposits == [("USD", "7"), ("ETH", "7")]
+
+
+async def test_a_move_that_goes_on_tells_all_that_was_deposited(tmp_path):
+    both = Both(tells=[(USD, 5)], gains={USD: 5})
+
+    async def die(_sent):
+        raise InterruptedError
+
+    both.wait_credited = die
+    with pytest.raises(InterruptedError):
+        await moving.move(both, both, tmp_path / "move")
+    assert await moving.move(both, both, tmp_path / "move") == [moving.Moved("USD", "5", "")]
+    assert len(both.deposits) == 1
