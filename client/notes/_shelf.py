@@ -5,16 +5,12 @@ cannot be written costs time and nothing else, and programs that share the folde
 """
 
 from pathlib import Path
-from threading import Lock
-from typing import Final
 
 from outcry.client._logs import get_logger
 from outcry.primitives.durable import replace_file
 from outcry.privacy.cache import cache_folder
 
 log = get_logger(__name__)
-
-_WRITING: Final = Lock()  # `replace_file` has one temporary name for all threads of a process
 
 
 class Shelf:
@@ -39,7 +35,6 @@ def put_file(path: Path, data: bytes) -> None:
     """Write a file of the cache, if the disk allows."""
     try:
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        with _WRITING:
-            replace_file(path, data, mode=0o600)
+        replace_file(path, data, mode=0o600)
     except OSError as error:
         log.warning("not_cached", folder=str(path.parent), fault=error.strerror)
