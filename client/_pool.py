@@ -34,7 +34,9 @@ class Pool:
             from outcry.client.notes.faults import NoPool
 
             raise NoPool
-        return await self._nodes.get("/v1/pool", PoolView)
+        from outcry.client.notes._told import pool_of
+
+        return await pool_of(self._nodes, len(self.genesis.exchange.tokens))
 
     async def pool_log(self, *, progress: Stages = silent) -> list[bytes]:
         """All that is public of private payments, as validators have signed it: the entries for

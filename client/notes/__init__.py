@@ -12,6 +12,7 @@ purse       what owners do
 _spending   sends a transfer once, with `_carriers`, `_fees` and `_begun`
 checks      what anybody can check
 _log        the pool's log under the validators' signatures; `_holdings` are one key's notes in it
+_told       what a node says without proof
 keys        the proving keys
 _shelf      what is cached of all that
 """

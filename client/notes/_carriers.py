@@ -1,15 +1,21 @@
 """Who brings a proof to the exchange: a node for a fee, or the payer's own account."""
 
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from dataclasses import dataclass
+from math import inf
 from typing import TYPE_CHECKING, Final, Protocol
+
+import trio
 
 from outcry.answers.pool import CarriedView, PoolView
 from outcry.client._http import Nodes
 from outcry.client._outcomes import EXECUTED_DEADLINE_S
 from outcry.client._polling import poll
 from outcry.client._submission import EXECUTED
-from outcry.client.faults import NodeUnreachable, NotExecuted, RefusedByNode, Unanswered
+from outcry.client.faults import NodeUnreachable, RefusedByNode, Unanswered
 from outcry.client.meanings import meaning
+from outcry.client.notes._told import makes_sense
 from outcry.client.viewer import open_nodes
 from outcry.client.views import EnvelopeView
 from outcry.exchange.types.notes import Spend
@@ -31,6 +37,12 @@ class Carrier(Protocol):
     @property
     def fee(self) -> int: ...
 
+    async def height(self) -> int:
+        """The newest, as it says. One from another node could be a mark to know the spend by.
+
+        Errors: those of any request.
+        """
+
     async def carry(self, spend: Spend) -> None:
         """Return when it says that the spend is executed.
 
@@ -47,16 +59,31 @@ class NodeCarrier:
     account: bytes
     fee: int
 
+    async def height(self) -> int:
+        async with self._asked() as node:
+            told = await node.get("/v1/pool", PoolView)
+        if not makes_sense(told, len(told.tokens)):
+            raise NodeUnreachable(self.endpoint, "it names no height")
+        return told.height
+
     async def carry(self, spend: Spend) -> None:
-        async with open_nodes(self.endpoint) as node:
+        async with self._asked() as node:
             body = {"spend": "0x" + codec.encode(spend).hex()}
             carried = (await node.post("/v1/pool/spends", body)).read(CarriedView)
-            ended = await poll(lambda: _ended(node, carried), EXECUTED_DEADLINE_S)
-        if ended is None:
-            raise NotExecuted(bytes.fromhex(carried.envelope.removeprefix("0x")), "waiting")
+            ended = await poll(lambda: _ended(node, carried), inf)
+        assert ended is not None
         if code := ended.code or dict(ended.rejections).get(carried.position):
             why, advice = meaning(code)
             raise RefusedByNode(code, f"refused when its turn came: {why}", advice)
+
+    @asynccontextmanager
+    async def _asked(self) -> AsyncIterator[Nodes]:
+        """Errors: `Unanswered` if the work in here takes too long, however slowly bytes come."""
+        with trio.move_on_after(EXECUTED_DEADLINE_S):
+            async with open_nodes(self.endpoint) as node:
+                yield node
+                return
+        raise Unanswered("the carrier takes too long")
 
 
 @dataclass(frozen=True)
@@ -70,13 +97,16 @@ class OwnCarrier:
     def account(self) -> bytes:
         return self.trader.address
 
+    async def height(self) -> int:
+        return (await self.trader.pool()).height
+
     async def carry(self, spend: Spend) -> None:
         sent = await self.trader.batch([spend])
         await self.trader.confirm(sent)
 
 
-async def offering(nodes: Nodes, token: int) -> list[Carrier]:
-    """The nodes that carry proofs in a token now, the cheapest first."""
+async def offering(nodes: Nodes, token: int, tokens: int) -> list[Carrier]:
+    """The nodes that carry proofs in one of so many tokens now, the cheapest first."""
     told = await nodes.get_each("/v1/pool", PoolView)
     if not told:  # all are slow, or gone
         view = await nodes.get("/v1/pool", PoolView)
@@ -84,7 +114,8 @@ async def offering(nodes: Nodes, token: int) -> list[Carrier]:
     found: list[Carrier] = [
         NodeCarrier(endpoint, bytes.fromhex(offer.account.removeprefix("0x")), offer.fees[token])
         for endpoint in nodes.endpoints
-        if endpoint in told and (offer := told[endpoint].carrier) and token < len(offer.fees)
+        if endpoint in told and makes_sense(told[endpoint], tokens)
+        if (offer := told[endpoint].carrier)
     ]
     return sorted(found, key=lambda carrier: carrier.fee)
 

@@ -16,18 +16,31 @@ import trio
 
 from outcry.answers.pool import PoolPage, PoolView
 from outcry.client._http import Nodes
-from outcry.client.faults import NodeUnreachable, Unanswered
+from outcry.client.faults import (
+    ClientFault,
+    NodeMisbehaved,
+    NodeUnreachable,
+    RefusedByNode,
+    Unanswered,
+)
 from outcry.client.notes._shelf import Shelf
 from outcry.client.notes.faults import LogUnproven, NoPool, NoSuchEntry
 from outcry.client.notes.progress import FETCHING, SIGNING, Stages
 from outcry.primitives import codec
-from outcry.primitives.notes.entries import EMPTY_LOG, PoolEntry, continued, decode_entry
+from outcry.primitives.notes.entries import (
+    EMPTY_LOG,
+    ENTRY_BYTES_MAX,
+    PoolEntry,
+    continued,
+    decode_entry,
+)
 from outcry.primitives.notes.keys import VerifyingKeys
 
 if TYPE_CHECKING:
     from outcry.client.viewer import Viewer
 
 PAGE_ENTRIES: Final = 2_000  # in one request, and in one file
+PAGE_DEADLINE_S: Final = 300.0  # for so many; then the next node is asked
 
 _COUNTER: Final = "notes"
 _KEYS_FILE: Final = "verifying-keys"
@@ -73,16 +86,18 @@ class ProvenLog:
         """
         if self._keys is None:
             await trio.to_thread.run_sync(self._load)
-        fault: LogUnproven | NoPool = NoPool()
+        fault: ClientFault = NoPool()
         for _ in tuple(self._nodes.endpoints):
-            told = await self._viewer.pool()
             try:
+                told = await self._viewer.pool()
                 if told.keys is not None:
                     if self._keys is None or told.entries > len(self.entries):
                         await self._extend(told.keys.verifying)
                     return told
             except _UNPROVEN as error:
                 fault = LogUnproven(self._nodes.endpoints[0], str(error))
+            except (NodeMisbehaved, RefusedByNode) as error:
+                fault = error
             self.change_node()
         raise fault
 
@@ -113,17 +128,23 @@ class ProvenLog:
         found: list[bytes] = []
         while missing := end - first - len(found):
             self._progress(FETCHING, len(found), end - first)
-            wanted = min(missing, PAGE_ENTRIES)
-            asked = {"from": first + len(found), "limit": PAGE_ENTRIES}
-            try:
-                answer = await self._nodes.ask("GET", "/v1/pool/entries", parameters=asked)
-            except Unanswered as fault:
-                raise NodeUnreachable(", ".join(self._nodes.endpoints), fault.reason) from None
-            page = msgspec.msgpack.decode(answer.body, type=PoolPage).entries[:wanted]
-            if not page:
-                raise ValueError("it lacks entries that the validators signed")
-            found += page
+            found += await self._page(first + len(found), min(missing, PAGE_ENTRIES))
         return found
+
+    async def _page(self, first: int, wanted: int) -> list[bytes]:
+        """Only the last one can be held against the signatures: till then, each has its bounds."""
+        asked = {"from": first, "limit": PAGE_ENTRIES}
+        try:
+            with trio.fail_after(PAGE_DEADLINE_S):
+                answer = await self._nodes.ask("GET", "/v1/pool/entries", parameters=asked)
+        except trio.TooSlowError:
+            raise ValueError("it sends the entries too slowly") from None
+        except Unanswered as fault:
+            raise NodeUnreachable(", ".join(self._nodes.endpoints), fault.reason) from None
+        page = msgspec.msgpack.decode(answer.body, type=PoolPage).entries[:wanted]
+        if len(page) < wanted or max(map(len, page)) > ENTRY_BYTES_MAX:
+            raise ValueError("it lacks entries that the validators signed")
+        return page
 
     def _save(self, first: int, running: bytes) -> None:
         """Write the pages with the entries from `first` on; `running` is the hash before those."""

@@ -133,9 +133,9 @@ class Sending:
         await self._holdings.hash_tree()
         faults: list[ClientFault] = []
         for carrier in carriers[:CARRIERS_ITEMS_MAX]:
-            if (made := await self._draft(step, carrier)) is None:
-                break
             try:
+                if (made := await self._draft(step, carrier)) is None:
+                    break
                 return await self._attempt(step, made, carrier)
             except ClientFault as fault:
                 faults.append(fault)
@@ -150,7 +150,7 @@ class Sending:
         async with self._holdings.newest(RECENT_S) as wallet:
             if _spender(wallet, step) or carrier.fee > max(step.fee, _fee_room(wallet, step)):
                 return None
-            last_valid = self._holdings.told.height + LIFETIME_BLOCKS
+            last_valid = await carrier.height() + LIFETIME_BLOCKS
             carriage = Carriage(self._network, carrier.account, last_valid)
             paying = msgspec.structs.replace(step, fee=carrier.fee)
             return await trio.to_thread.run_sync(draft, wallet, self._key, paying, carriage)

@@ -1,10 +1,15 @@
-"""The proving keys of a network: found or fetched at their first use, and kept.
+"""The proving keys of a network: found or fetched, and kept.
+
+A wallet needs them most when no node is left, to take its notes out of the vault. So it fetches
+them when it first reads the log: with or without notes, which is not for a node to learn.
 
 Whoever could pass off other keys could make proofs that betray their secrets. So a file is used
 only if its hash is the one that the validators have signed, wherever it comes from.
 """
 
+from contextlib import suppress
 from hashlib import sha256
+from os.path import isfile  # which, unlike a Path, is false in a folder that cannot be read
 from pathlib import Path
 from typing import Final
 
@@ -22,6 +27,7 @@ from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
 from outcry.privacy.keys import FILE_BYTES_MAX, KeysUnusable, ProvingKeys, kept_at
 
 FETCH_DEADLINE_S: Final = 900.0  # for the file from one node; then the next is asked
+KEEP_DEADLINE_S: Final = 120.0  # for all nodes, if no proof waits; then the next purse tries again
 
 
 class Prover:
@@ -33,6 +39,15 @@ class Prover:
         self._file = file
         self._progress = progress
         self._keys: ProvingKeys | None = None
+        self._has_tried = False
+
+    async def keep(self) -> bool:
+        """Whether this machine has the keys, or can derive them. The first call fetches them."""
+        if not (self._has_tried or _is_at_hand(self._pool.keys)):
+            self._has_tried = True
+            with trio.move_on_after(KEEP_DEADLINE_S), suppress(NoProvingKeys):
+                await self.ready()
+        return _is_at_hand(self._pool.keys)
 
     async def ready(self) -> ProvingKeys:
         """The keys. Errors: `NoProvingKeys`; `KeysUnusable` for a `file` with others."""
@@ -55,7 +70,10 @@ class Prover:
 
     def _local(self) -> ProvingKeys | None:
         if self._file is not None:
-            return ProvingKeys.load(self._file, self._pool.keys)
+            keys = ProvingKeys.load(self._file, self._pool.keys)
+            if not _is_at_hand(keys.verifying):
+                put_file(kept_at(keys.verifying), keys.to_bytes())
+            return keys
         return kept_keys(self._pool.keys)
 
     async def _fetch(self) -> ProvingKeys:
@@ -93,6 +111,10 @@ def kept_keys(verifying: VerifyingKeys) -> ProvingKeys | None:
         return ProvingKeys.load(kept_at(verifying), verifying)
     except KeysUnusable:
         return None
+
+
+def _is_at_hand(verifying: VerifyingKeys) -> bool:
+    return verifying == development_keys() or isfile(kept_at(verifying))
 
 
 def _keep(content: bytes, verifying: VerifyingKeys) -> ProvingKeys:

@@ -1,7 +1,9 @@
 """The private notes of one wallet on one network."""
 
+import time
 from collections import Counter
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
 from copy import copy
 from dataclasses import dataclass
 from functools import partial
@@ -12,6 +14,7 @@ import trio
 
 from outcry.client import amounts
 from outcry.client._http import Nodes
+from outcry.client._logs import get_logger
 from outcry.client._polling import poll
 from outcry.client.amounts import Amount
 from outcry.client.genesis import check_receiver, find_token
@@ -39,10 +42,14 @@ from outcry.privacy.wallet.disclosure import disclose
 from outcry.privacy.wallet.keys import PrivateAddress, SpendingKey, ViewingKey
 from outcry.privacy.wallet.planning import Payment, Transfer, Withdrawal, check_transfer, most
 from outcry.privacy.wallet.records import Kind, Movement
+from outcry.privacy.wallet.wallet import Wallet as NoteWallet
+
+log = get_logger(__name__)
 
 RECEIVED_DEADLINE_S: Final = 3_600.0  # then `wait_received` returns nothing
 
 _ALL: Final = "all"
+_KEYS_MISSING: Final = "get their file from a validator: no note leaves the vault without it"
 
 Approval = Callable[[int, Assessment], None]
 """Is given the units of a withdrawal and how well it hides; raises to stop it."""
@@ -62,7 +69,8 @@ class Purse:
     """The private notes of one wallet. Made by `Viewer.purse`.
 
     Each call first reads what the pool's log has gained. It raises `NoPool` or `LogUnproven` if no
-    node proves that.
+    node proves that. The first one on a machine also fetches the proving keys: without them, notes
+    cannot leave the vault once the nodes are gone.
     """
 
     def __init__(
@@ -94,7 +102,7 @@ class Purse:
     async def balances(self) -> list[PrivateBalance]:
         """The sum of the unspent notes, for each token that has some."""
         tokens = self._viewer.genesis.exchange.tokens
-        async with self._holdings.newest() as wallet:
+        async with self._looking() as wallet:
             notes = Counter(note.token for note in wallet.notes())
             return [
                 PrivateBalance(token, tokens[token].symbol, units, notes[token])
@@ -103,7 +111,7 @@ class Purse:
 
     async def history(self) -> list[Movement]:
         """All that was shielded, received, paid, withdrawn and merged, newest first."""
-        async with self._holdings.newest() as wallet:
+        async with self._looking() as wallet:
             return wallet.history[::-1]
 
     async def wait_received(
@@ -112,7 +120,7 @@ class Purse:
         """Wait for payments to the wallet, from now on or behind the entry `after`. Returns them
         oldest first, or none after `deadline_s` seconds.
         """
-        async with self._holdings.newest() as wallet:
+        async with self._looking() as wallet:
             first = wallet.entries if after is None else after + 1
 
         async def ask() -> list[Movement] | None:
@@ -121,6 +129,14 @@ class Purse:
             return [moved for moved in new if moved.kind is Kind.RECEIVED] or None
 
         return await poll(ask, deadline_s) or []
+
+    @asynccontextmanager
+    async def _looking(self) -> AsyncIterator[NoteWallet]:
+        """The newest notes; a wallet sees to it that it could take them out of the vault."""
+        async with self._holdings.newest() as wallet:
+            if self._wallet is not None and not await self._prover.keep() and wallet.notes():
+                log.warning("proving_keys_missing", meaning=_KEYS_MISSING)
+            yield wallet
 
     # Spending
 
@@ -138,7 +154,7 @@ class Purse:
         """
         number, _ = find_token(self._viewer.genesis, token)
         payee = PrivateAddress.parse(to)
-        payment = partial(Payment, number, payee=payee, memo=memo)
+        payment = partial(Payment, number, payee=payee, memo=memo.encode(errors="replace").decode())
         return await self._send(number, amount, payment, fee_max, _nothing)
 
     async def withdraw(
@@ -231,7 +247,7 @@ class Purse:
             await check(covered, fee)
             return transfer_of(covered)
 
-        wish = Wish(partial(self._carriers, token, units or 0, allowed), transfer)
+        wish = Wish(partial(self._carriers, token, allowed), transfer)
         wanted = self._viewer.network + codec.encode(transfer_of(units or 0))
         key = SpendingKey.of(wallet.evm.secret)
         async with self._turn:
@@ -239,13 +255,15 @@ class Purse:
                 parts = self._holdings, self._prover, begun, self._progress
                 return await Sending(self._viewer.network, key, *parts).send(wish)
 
-    async def _carriers(self, token: int, units: int, allowed: int | None) -> list[Carrier]:
+    async def _carriers(self, token: int, allowed: int | None) -> list[Carrier]:
         """Errors: `NoCarrier`, `CarrierTooDear`."""
-        if self._carrying is not None:  # what the network does not take of its fee comes back
-            return [OwnCarrier(self._carrying, self._holdings.told.tokens[token].fee)]
+        exchange = self._viewer.genesis.exchange
         if allowed is None:
-            allowed = fee_allowed(self._viewer.genesis.exchange, token, units)
-        found = await offering(self._nodes, token)
+            allowed = fee_allowed(exchange, token)
+        if self._carrying is None:
+            found = await offering(self._nodes, token, len(exchange.tokens))
+        else:  # what the network does not take of its fee comes back, but in public
+            found = [OwnCarrier(self._carrying, self._holdings.told.tokens[token].fee)]
         if not found:
             raise NoCarrier
         if found[0].fee > allowed:
@@ -272,7 +290,9 @@ class Purse:
     async def _assess(self, token: int, units: int, fee: int, to: bytes) -> Assessment:
         async with self._holdings.newest(RECENT_S) as wallet:
             entries = map(decode_entry, self._pool.entries)
-            asked = wallet.history, token, units, to, self._holdings.told.time_ms, fee
+            # A node that names a later time would take the warnings away.
+            now_ms = min(self._holdings.told.time_ms, time.time_ns() // 1_000_000)
+            asked = wallet.history, token, units, to, now_ms, fee
             return await trio.to_thread.run_sync(assess, entries, *asked)
 
     def _owner(self) -> Wallet:

@@ -1,5 +1,6 @@
 """What owners do with their notes, through nodes that are honest or are not."""
 
+import time
 from collections.abc import AsyncIterator
 from random import Random
 
@@ -12,12 +13,14 @@ from outcry.client import (
     PaidToNobody,
     RefusedByNode,
     Trader,
+    Unanswered,
     Viewer,
     Wallet,
     synchronous,
 )
 from outcry.client._http import Nodes
-from outcry.client.notes import _log, _spending, faults, keys
+from outcry.client._submission import LIFETIME_BLOCKS
+from outcry.client.notes import _carriers, _log, _spending, faults, keys
 from outcry.client.notes._carriers import NodeCarrier
 from outcry.client.notes.progress import MERGING, PROVING
 from outcry.exchange.types.faults import DayLimitReached
@@ -283,6 +286,44 @@ async def test_a_cache_that_cannot_be_written_costs_only_time(net, viewer, tmp_p
     assert await held(viewer.purse(net.owner(5))) == 5 * USD
 
 
+@pytest.mark.parametrize("swollen", [lambda entries: entries[:1], lambda _: [bytes(2_000)] * 2])
+async def test_nor_feed_it_slowly_or_without_end(net, monkeypatch, swollen) -> None:
+    monkeypatch.setattr(_log, "PAGE_ENTRIES", 2)
+    wallet, pages = net.owner(1, 1, 1), []
+
+    def page(*asked):
+        pages.append(net.pool.page(*asked))
+        return replace(pages[-1], entries=swollen(pages[-1].entries))
+
+    net.nodes[0].pool.page = page
+    async with Viewer.connect(net.urls[0]) as alone:
+        with pytest.raises(faults.LogUnproven):
+            await alone.purse(wallet).balances()
+    assert len(pages) == 1
+
+
+@pytest.mark.parametrize(
+    "nonsense",
+    [
+        lambda told: replace(told, tokens=[]),
+        lambda told: replace(told, carrier=replace(told.carrier, account="0xno")),
+        lambda told: replace(told, carrier=replace(told.carrier, fees=[-1] * 3)),
+        lambda told: replace(told, height=-(2**63)),
+    ],
+)
+async def test_a_node_that_talks_nonsense_is_passed_over(net, viewer, nonsense) -> None:
+    net.nodes[0].pool.view = lambda: nonsense(net.pool.view())
+    assert (await viewer.purse(net.owner(10)).withdraw("USD", "1", b"r" * 20)).fees == FEE
+
+
+async def test_a_nodes_clock_does_not_hide_a_habit(net, viewer, monkeypatch) -> None:
+    wallet, told = net.owner(10), net.pool.view()
+    monkeypatch.setattr(time, "time_ns", lambda: told.time_ms * 10**6)
+    net.nodes[0].pool.view = lambda: replace(told, time_ms=2 * told.time_ms + 86_400_000)
+    assessment = await viewer.purse(wallet).assess("USD", "1", b"r" * 20)
+    assert Habit.AT_ONCE in [caution.habit for caution in assessment.warnings]
+
+
 # ---- carriers ---------------------------------------------------------------------------------
 
 
@@ -294,6 +335,53 @@ async def test_the_cheapest_carrier_is_used_and_none_that_is_too_dear(net, viewe
     with pytest.raises(faults.CarrierTooDear, match=r"asks 1 USD for a proof, and 0\.1 USD"):
         await purse.pay("USD", "1", payee.address)
     assert (await purse.pay("USD", "1", payee.address, fee_max="1")).fees == USD
+
+
+async def test_the_fee_that_is_accepted_does_not_tell_the_amount(net, viewer, payee) -> None:
+    offers(net, 0, fees=[USD] * 3)
+    offers(net, 1, fees=[USD] * 3)
+    with pytest.raises(faults.CarrierTooDear):
+        await viewer.purse(net.owner(2_000)).pay("USD", "1000", payee.address)
+
+
+async def test_a_node_cannot_have_notes_made_public_as_a_fee(net, viewer, payee) -> None:
+    wallet = net.trader()
+    net.give(wallet, 10)
+    net.nodes[0].pool.view = lambda: replace(
+        told := net.pool.view(), tokens=[replace(one, fee=8 * USD) for one in told.tokens]
+    )
+    with pytest.raises(faults.CarrierTooDear):
+        await viewer.purse(wallet).through_account().pay("USD", "1", payee.address)
+
+
+async def test_the_node_that_is_read_cannot_mark_what_another_carries(net, viewer, payee) -> None:
+    carried = []
+
+    async def carry(spend):
+        carried.append(spend.last_valid)
+        return await net.pool.carry(spend)
+
+    wallet = net.owner(10)
+    net.nodes[0].pool.view = lambda: replace(net.pool.view(), height=10**9, carrier=None)
+    carries(net, carry)
+    height = net.pool.view().height
+    await viewer.purse(wallet).pay("USD", "1", payee.address)
+    assert carried == [height + LIFETIME_BLOCKS]
+
+
+async def test_a_carrier_that_never_finishes_its_answer_is_left(monkeypatch) -> None:
+    async def drip(*_):
+        await trio.sleep(5)
+
+    monkeypatch.setattr(_carriers, "EXECUTED_DEADLINE_S", 0.01)
+    monkeypatch.setattr(Nodes, "_attempt", drip)
+    with pytest.raises(Unanswered):
+        await NodeCarrier(NOBODY, bytes(20), FEE).height()
+
+
+async def test_a_memo_from_a_terminal_without_unicode_is_paid_once(net, viewer, payee) -> None:
+    sent = await viewer.purse(net.owner(10)).pay("USD", "1", payee.address, memo="caf\udce9")
+    assert (sent.movement.memo, await held(payee)) == ("caf?", USD)
 
 
 @pytest.mark.parametrize("refusal", [NotCarrying("it is tired"), SpendEndsTooSoon(1, 2)])
@@ -425,3 +513,20 @@ async def test_keys_are_fetched_checked_kept_and_prove(
     assert await held(payee) == USD
     assert any(stage == PROVING and 0 < done == total for stage, done, total in stages)
     assert KEPT_KEYS(verifying).verifying == verifying
+
+
+async def test_keys_are_kept_before_they_are_needed(
+    net, viewer, monkeypatch, tmp_path, caplog
+) -> None:
+    """Also by a wallet without notes, or the question would tell the node that it has some."""
+    ProvingKeys.development().save(file := tmp_path / "right.keys")
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
+    kept = kept_at(keys.development_keys())
+    monkeypatch.setattr(keys, "development_keys", lambda: None)
+    assert await held(viewer.purse(net.owner(1))) == USD
+    assert "proving_keys_missing" in caplog.text
+
+    net.nodes[1].pool.key_file = lambda: KeyFile.read(file)
+    await viewer.purse(net.newcomer()).balances()
+    assert kept.read_bytes() == file.read_bytes()
