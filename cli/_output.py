@@ -13,7 +13,7 @@ from typing import Any
 import typer
 
 from outcry.primitives.faults import Fault
-from outcry.primitives.human_text import harmless
+from outcry.primitives.human_text import escaped, harmless
 
 LINE_S = 10.0  # between two progress lines if there is no terminal
 _STEP = 1_000  # from a unit of bytes to the next
@@ -58,7 +58,7 @@ def print_json(value: Any) -> None:
     import msgspec
 
     text = msgspec.json.format(msgspec.json.encode(value, enc_hook=_encoded), indent=2)
-    typer.echo(text.decode())
+    typer.echo(escaped(text.decode()))
 
 
 def check_target(path: Path | None) -> None:
@@ -102,7 +102,7 @@ def print_json_line(value: Any) -> None:
     """`value` as one line of JSON, flushed: for commands that go on printing."""
     import msgspec
 
-    typer.echo(msgspec.json.encode(value, enc_hook=_encoded).decode())
+    typer.echo(escaped(msgspec.json.encode(value, enc_hook=_encoded).decode()))
     sys.stdout.flush()
 
 

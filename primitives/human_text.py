@@ -31,6 +31,11 @@ def harmless(text: str) -> str:
     return _SURROGATE.sub("\ufffd", _TAGS.sub(lambda found: found[1] or "", text))
 
 
+def escaped(json: str) -> str:
+    """The same JSON value, written so that no sign in it steers a terminal."""
+    return _STEERING.sub(lambda found: f"\\u{ord(found[0]):04x}", json)
+
+
 def is_harmless(name: str) -> bool:
     """Whether a name of one line is shown as it is."""
     return harmless(name) == name and not {"\n", "\t"} & set(name)

@@ -1,5 +1,7 @@
 """What commands print on terminals and elsewhere."""
 
+import json
+
 import pytest
 
 from outcry.cli import _output
@@ -37,3 +39,12 @@ def test_the_next_step_is_told_once_if_money_may_be_left():
     assert first == "error E442: no node answered at http://node.example (refused)"
     assert step.startswith("  next: check the address in --node")
     assert step.endswith("withdraw your money from the vault with: outcry exit")
+
+
+@pytest.mark.parametrize("printer", [_output.print_json, _output.print_json_line])
+def test_json_has_a_strangers_text_as_it_is_and_steers_no_terminal(capsys, printer):
+    memo = "é\x9b2J\u202e\\\x7f"
+    printer({"memo": memo})
+    printed = capsys.readouterr().out
+    assert json.loads(printed) == {"memo": memo}
+    assert {sign for sign in printed if not sign.isprintable()} == {"\n"}
