@@ -15,7 +15,7 @@ from outcry.cli._options import (
     WalletOption,
     YesOption,
 )
-from outcry.cli._output import confirm, print_json, print_rows, say
+from outcry.cli._output import confirm, instant, print_json, print_rows, say
 from outcry.cli._purse import StatusLine, ViewingKeyOption, key_of, money, with_purse, with_viewer
 from outcry.primitives.human_text import harmless
 
@@ -131,8 +131,10 @@ def receive(
     key = key_of(wallet, viewing_key)
     address = viewing_key_of(key).address.text()
 
-    async def work(viewer: "Viewer", _: StatusLine) -> list[dict[str, Any]]:
-        purse, last = viewer.purse(key), (await viewer.pool()).entries - 1
+    async def work(viewer: "Viewer", line: StatusLine) -> list[dict[str, Any]]:
+        # By its mere word for the length, a node could pass an old payment off as the next one.
+        purse, last = viewer.purse(key), len(await viewer.pool_log(progress=line)) - 1
+        line.clear()
         typer.echo(address, err=as_json)
         say("waiting for a payment; Ctrl-C stops, and payments arrive all the same")
         while not (found := await purse.wait_received(after=last)):
@@ -147,7 +149,8 @@ def receive(
         typer.echo(address)
     for row in received:
         memo = f', memo "{memo_text(row["memo"])}"' if row["memo"] else ""
-        typer.echo(f"received {row['amount']} {row['token']} in entry {row['entry']}{memo}")
+        when = f"in entry {row['entry']} at {instant(row['time_ms'])}"
+        typer.echo(f"received {row['amount']} {row['token']} {when}{memo}")
 
 
 def viewing_key(

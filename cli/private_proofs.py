@@ -76,8 +76,12 @@ def check(
         print_json(told)
         return
     lines = {"paid to": told["payee"], "memo": memo_text(told["memo"]) or "-"}
-    lines["shown by"] = "the payer" if told["by_payer"] else "the payee"
     _print_true("payment", told, lines)
+    if not told["by_payer"]:
+        typer.echo(
+            "this is a payee's proof. From a payer it does not show that the payee got the money: "
+            "a payer has one that does"
+        )
 
 
 @association.command(

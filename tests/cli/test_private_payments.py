@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -9,6 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 import typer
+from msgspec.structs import replace
 
 from outcry.cli import private_notes
 from outcry.cli._purse import status_line
@@ -64,7 +66,10 @@ def test_a_payment_is_made_seen_and_shown(private) -> None:
 
     Path("proof.txt").write_text(private(f"show {paid['entry']}").out)
     checked = private("check proof.txt").out
-    assert all(part in checked for part in ("true", "12.5 USD", private.bob, "the payer"))
+    assert all(part in checked for part in ("true", "12.5 USD", private.bob))
+    assert "a payee's proof" not in checked
+    payees = private(f"show {paid['entry']} --wallet bob.json").out
+    assert "From a payer it does not show" in private("check", payees).out
 
 
 def test_a_withdrawal_tells_its_habits_and_asks(net, private, monkeypatch) -> None:
@@ -106,11 +111,13 @@ def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
             viewer.purse(private.wallet).pay("USD", "2", private.bob, memo="the new one")
 
     private(f"pay USD 1 {private.bob}")
+    lies = [replace(net.pool.view(), entries=0)]  # as if the old payment were still to come
+    net.nodes[0].pool.view = lambda: lies.pop() if lies else net.pool.view()
     with ThreadPoolExecutor(1) as payer:
         monkeypatch.setattr(private_notes, "say", lambda _: payer.submit(pay).result())
         address, got = private("receive --wait --wallet bob.json").out.splitlines()
     assert address == private.bob
-    assert got == f'received 2 USD in entry {net.entries - 1}, memo "the new one"'
+    assert re.fullmatch(f'received 2 USD in entry {net.entries - 1} at .+, memo "the new one"', got)
 
 
 def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, tmp_path) -> None:
