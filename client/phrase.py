@@ -59,9 +59,10 @@ def wallet_of(phrase: str, *, number: int = 0, passphrase: str = "") -> Wallet:
 
 
 def words_in(text: str) -> list[str]:
-    """The words of a phrase as somebody wrote it down."""
+    """The words of a phrase as somebody wrote it down, without a heading before the mark."""
     parts = text[:PHRASE_CHARS_MAX].lower().split()
-    return [word for part in parts for word in _WORD.findall(harmless(part))]
+    words = [word for part in parts for word in _WORD.findall(harmless(part))]
+    return words[max((place for place, word in enumerate(words) if word == MARK), default=0) :]
 
 
 def _checked(written: list[str], counts: list[int]) -> list[str]:

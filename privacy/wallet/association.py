@@ -32,7 +32,7 @@ from outcry.privacy.wallet.records import GIVEN_UP
 ACCOUNTS_MAX: Final[int] = CHILDREN**ASSOCIATION_DEPTH  # more: refused with E177
 
 _CONTEXT: Final = "outcry/notes/association/1"
-_BETWEEN: Final = re.compile(r"""[\s,;"'\[\]\ufeff]+""")
+_BETWEEN: Final = re.compile(r"""[\s,;"'\[\]{}\ufeff]+""")
 _ADDRESS: Final = re.compile(r"(?:0x)?([0-9a-f]{40})", re.IGNORECASE)
 
 

@@ -7,6 +7,7 @@ A prefix says what it is; the rest is base58check of the prefix' number and the 
 of one kind never passes for another, and a double click selects all of it.
 """
 
+import re
 from typing import Final, NamedTuple, TypeVar
 
 import base58
@@ -18,7 +19,7 @@ TEXT_SIGNS_MAX: Final = 1_024  # longer: refused with E170
 
 T = TypeVar("T")
 
-_AROUND: Final = "\ufeff\"'"
+_ADDED: Final = re.compile(r"\W")  # by editors, mails and chats; the checksum guards the rest
 
 
 class Form(NamedTuple):
@@ -38,7 +39,7 @@ class Form(NamedTuple):
 
         Errors: `Mistyped`, which never repeats the text: it may be a secret.
         """
-        prefix, _, rest = "".join(text.split()).strip(_AROUND).partition("_")
+        prefix, _, rest = _ADDED.sub("", text).partition("_")
         found = next((form for form in _FORMS if form.prefix == prefix.lower()), None)
         if found is None:
             raise Mistyped(f"this is not {self.name}, which begins with {self.prefix}_")

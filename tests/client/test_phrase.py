@@ -31,6 +31,8 @@ def test_every_wallet_comes_back(secret: bytes) -> None:
     "written",
     [
         PHRASE.upper(),
+        f'{{"address": "0xfade", "phrase": "{PHRASE}"}}',
+        f"My Outcry wallet:\n{PHRASE}",
         "\ufeff" + PHRASE.replace(" ", "\r\n") + "\r\n",
         PHRASE.replace(" ", ", "),
         PHRASE.replace(" ", "\t"),

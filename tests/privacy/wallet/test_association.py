@@ -62,6 +62,7 @@ def test_what_cannot_be_shown_says_why(log, ann, bob):
         f"\ufeff# friends\r\n\r\n{ONE.upper()}  # Ann\r\n{TWO[2:]}",
         f'name;address\nAnn;"{ONE}"\nBob Smith;{TWO}\n',
         json.dumps([ONE, TWO], indent=2),
+        json.dumps({"accounts": [ONE, TWO]}, indent=2),
         f"{ONE}, {TWO}, 0x{'00' * 20}",
     ],
 )

@@ -49,6 +49,8 @@ def test_only_a_whole_secret_makes_a_key():
         f'  "{ADDRESS}" ',
         f"{ADDRESS[:40]}\n  {ADDRESS[40:]}",
         ADDRESS.replace("outcry", "Outcry"),
+        f"\u201c{ADDRESS[:40]}\u00ad\u200b{ADDRESS[40:]}\u201d.",
+        f"<`{ADDRESS}`>",
     ],
 )
 def test_an_address_survives_editors_and_mails(text):
