@@ -1,9 +1,10 @@
 """Fixtures for all tests of purses."""
 
-from collections.abc import Iterator
+from collections.abc import AsyncIterator, Iterator
 
 import pytest
 
+from outcry.client import Viewer
 from outcry.client.notes import _shelf, keys
 from tests.client.notes.pool_network import Forger, PoolNetwork, pool_network
 
@@ -21,3 +22,18 @@ def _net(shared_pool, monkeypatch, tmp_path) -> PoolNetwork:
     monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
     shared_pool.be_honest()
     return shared_pool
+
+
+@pytest.fixture(name="viewer")
+async def _viewer(net) -> AsyncIterator[Viewer]:
+    async with Viewer.connect(net.urls) as connected:
+        yield connected
+
+
+@pytest.fixture(name="payee")
+def _payee(net, viewer):
+    return viewer.purse(net.newcomer())
+
+
+async def held(purse) -> int:
+    return sum(balance.units for balance in await purse.balances())

@@ -1,7 +1,6 @@
 """What owners do with their notes, through nodes that are honest or are not."""
 
 import time
-from collections.abc import AsyncIterator
 from random import Random
 
 import pytest
@@ -22,33 +21,18 @@ from outcry.client._http import Nodes
 from outcry.client._submission import LIFETIME_BLOCKS
 from outcry.client.notes import _carriers, _log, _spending, faults, keys
 from outcry.client.notes._carriers import NodeCarrier
-from outcry.client.notes.progress import MERGING, PROVING
+from outcry.client.notes.progress import MERGING
 from outcry.exchange.types.faults import DayLimitReached
 from outcry.node.pool.faults import NotCarrying, SpendEndsTooSoon
-from outcry.node.pool.key_file import KeyFile
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import decode_entry
 from outcry.privacy.habits import Habit
-from outcry.privacy.keys import ProvingKeys, kept_at
 from outcry.privacy.wallet.association import AssociationSet
 from outcry.privacy.wallet.faults import FalseDisclosure
 from tests.client.nobody import NOBODY
 from tests.client.notes.pool_network import DAY_UNITS, FEE, NETWORK_FEE, USD
-from tests.client.notes.shared import _net, _shared_pool  # noqa: F401
+from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401
 from tests.still_node import still_node
-
-KEPT_KEYS = keys.kept_keys
-
-
-@pytest.fixture
-async def viewer(net) -> AsyncIterator[Viewer]:
-    async with Viewer.connect(net.urls) as connected:
-        yield connected
-
-
-@pytest.fixture
-def payee(net, viewer):
-    return viewer.purse(net.newcomer())
 
 
 @pytest.fixture
@@ -56,10 +40,6 @@ def saved(net, tmp_path):
     """Starts the program of an owner of two notes of 10 USD anew: its wallet comes from a file."""
     net.owner(10, 10).save(tmp_path / "wallet.json", "secret", light=True)
     return lambda: Wallet.load(tmp_path / "wallet.json", "secret")
-
-
-async def held(purse) -> int:
-    return sum(balance.units for balance in await purse.balances())
 
 
 def offers(net, door: int, **changes) -> None:
@@ -485,48 +465,3 @@ async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
     monkeypatch.setattr(NodeCarrier, "carry", fall_silent)
     assert (await viewer.purse(saved()).pay("USD", "1", payee.address)).begun_ms is None
     assert await held(payee) == USD
-
-
-# ---- proving keys -----------------------------------------------------------------------------
-
-
-async def test_keys_are_fetched_checked_kept_and_prove(
-    net, viewer, payee, monkeypatch, tmp_path
-) -> None:
-    right, wrong = tmp_path / "right.keys", tmp_path / "wrong.keys"
-    ProvingKeys.development().save(right)
-    wrong.write_bytes(b"other keys")
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
-    verifying = keys.development_keys()
-    monkeypatch.setattr(keys, "development_keys", lambda: None)  # as after a ceremony
-    stages = []
-    purse = viewer.purse(net.owner(10), progress=lambda *told: stages.append(told))
-
-    net.nodes[0].pool.key_file = lambda: KeyFile.read(wrong)
-    with pytest.raises(faults.NoProvingKeys):
-        await purse.pay("USD", "1", payee.address)
-    assert not kept_at(verifying).exists()
-
-    net.nodes[1].pool.key_file = lambda: KeyFile.read(right)
-    await purse.pay("USD", "1", payee.address)
-    assert await held(payee) == USD
-    assert any(stage == PROVING and 0 < done == total for stage, done, total in stages)
-    assert KEPT_KEYS(verifying).verifying == verifying
-
-
-async def test_keys_are_kept_before_they_are_needed(
-    net, viewer, monkeypatch, tmp_path, caplog
-) -> None:
-    """Also by a wallet without notes, or the question would tell the node that it has some."""
-    ProvingKeys.development().save(file := tmp_path / "right.keys")
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
-    kept = kept_at(keys.development_keys())
-    monkeypatch.setattr(keys, "development_keys", lambda: None)
-    assert await held(viewer.purse(net.owner(1))) == USD
-    assert "proving_keys_missing" in caplog.text
-
-    net.nodes[1].pool.key_file = lambda: KeyFile.read(file)
-    await viewer.purse(net.newcomer()).balances()
-    assert kept.read_bytes() == file.read_bytes()

@@ -1,0 +1,54 @@
+"""How a purse comes by the proving keys of a ceremony."""
+
+import pytest
+
+from outcry.client.notes import faults, keys
+from outcry.client.notes.progress import PROVING
+from outcry.node.pool.key_file import KeyFile
+from outcry.privacy.keys import ProvingKeys, kept_at
+from tests.client.notes.pool_network import USD
+from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401
+
+KEPT_KEYS = keys.kept_keys
+
+
+async def test_keys_are_fetched_checked_kept_and_prove(
+    net, viewer, payee, monkeypatch, tmp_path
+) -> None:
+    right, wrong = tmp_path / "right.keys", tmp_path / "wrong.keys"
+    ProvingKeys.development().save(right)
+    wrong.write_bytes(b"other keys")
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
+    verifying = keys.development_keys()
+    monkeypatch.setattr(keys, "development_keys", lambda: None)  # as after a ceremony
+    stages = []
+    purse = viewer.purse(net.owner(10), progress=lambda *told: stages.append(told))
+
+    net.nodes[0].pool.key_file = lambda: KeyFile.read(wrong)
+    with pytest.raises(faults.NoProvingKeys):
+        await purse.pay("USD", "1", payee.address)
+    assert not kept_at(verifying).exists()
+
+    net.nodes[1].pool.key_file = lambda: KeyFile.read(right)
+    await purse.pay("USD", "1", payee.address)
+    assert await held(payee) == USD
+    assert any(stage == PROVING and 0 < done == total for stage, done, total in stages)
+    assert KEPT_KEYS(verifying).verifying == verifying
+
+
+async def test_keys_are_kept_before_they_are_needed(
+    net, viewer, monkeypatch, tmp_path, caplog
+) -> None:
+    """Also by a wallet without notes, or the question would tell the node that it has some."""
+    ProvingKeys.development().save(file := tmp_path / "right.keys")
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
+    kept = kept_at(keys.development_keys())
+    monkeypatch.setattr(keys, "development_keys", lambda: None)
+    assert await held(viewer.purse(net.owner(1))) == USD
+    assert "proving_keys_missing" in caplog.text
+
+    net.nodes[1].pool.key_file = lambda: KeyFile.read(file)
+    await viewer.purse(net.newcomer()).balances()
+    assert kept.read_bytes() == file.read_bytes()
