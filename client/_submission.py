@@ -47,6 +47,7 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, check_receipt
+from outcry.exchange.types.resolutions import OpenPool
 from outcry.primitives import document
 from outcry.primitives.codec import Malformed
 from outcry.primitives.sealing import Group
@@ -70,7 +71,8 @@ NONCE_USED = "E104"
 _EXPIRED, _NOT_FOUND = "E103", 404
 _BAD_SEAL, _NO_BOND = "E020", "E237"
 _PLACING = (Place, PlaceUntil, Replace)
-_UNSEALED = (Join, RotateKeys)  # their proofs are looked at before they get a place
+# The proofs of registrations are looked at before they get a place; a pool's keys fit into no seal.
+_UNSEALED = (Join, RotateKeys, OpenPool)
 
 
 @dataclass(frozen=True, slots=True)
