@@ -97,6 +97,11 @@ def speak_through_vault(evm: str) -> None:
     _VAULT_ENDPOINTS[:] = chain_endpoints(evm) if evm else []
 
 
+def speaks_through_vault() -> bool:
+    """Whether `speak_through_vault` was given an endpoint."""
+    return bool(_VAULT_ENDPOINTS)
+
+
 @asynccontextmanager
 async def open_trader(
     node: str,

@@ -7,7 +7,15 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._all import is_all
-from outcry.cli._connect import finish, open_trader, open_wallet, say_done, sending_may_end
+from outcry.cli._connect import (
+    finish,
+    open_trader,
+    open_viewer,
+    open_wallet,
+    say_done,
+    sending_may_end,
+    speaks_through_vault,
+)
 from outcry.cli._options import (
     MAIN_ACCOUNT,
     NODE_DEFAULT,
@@ -22,7 +30,7 @@ from outcry.cli._options import (
     YesOption,
 )
 from outcry.cli._output import confirm, instant, print_json, say, waiting_may_end
-from outcry.cli._purse import KeysOption, StatusLine, money, text_of, with_viewer
+from outcry.cli._purse import KeysOption, StatusLine, money, status_line, text_of
 from outcry.cli._who import check_who, is_name, receiver_of
 from outcry.cli.private_notes import row_of
 
@@ -127,12 +135,9 @@ def pay(
     payee = PrivateAddress.parse(text_of(address)).text()
 
     async def work(_: "Viewer", purse: "Purse", _line: StatusLine) -> "Sent":
-        carried = purse.through_account() if through_account else purse
-        return await carried.pay(token, amount, payee, memo=memo, fee_max=fee_max)
+        return await purse.pay(token, amount, payee, memo=memo, fee_max=fee_max)
 
-    if through_account:
-        say("warning: everybody will see that your account made a private payment")
-    told = _send(node, open_wallet(wallet), keys, work)
+    told = _send(node, open_wallet(wallet), keys, work, "a private payment", own=through_account)
     if as_json:
         print_json(told)
     else:
@@ -179,12 +184,9 @@ def withdraw(
                 confirm(f"Withdraw {what['amount']} {what['token']}?")
 
         to = opened.account if account == _OWN else await receiver_of(viewer, account)
-        carried = purse.through_account() if through_account else purse
-        return await carried.withdraw(token, amount, to, fee_max=fee_max, approve=approve)
+        return await purse.withdraw(token, amount, to, fee_max=fee_max, approve=approve)
 
-    if through_account:
-        say("warning: everybody will see that your account made this withdrawal")
-    told = _send(node, opened, keys, work) | assessed
+    told = _send(node, opened, keys, work, "this withdrawal", own=through_account) | assessed
     if as_json:
         print_json(told)
     else:
@@ -208,16 +210,27 @@ def _send(
     wallet: "Wallet",
     keys: Path | None,
     work: "Callable[[Viewer, Purse, StatusLine], Awaitable[Sent]]",
+    what: str,
+    *,
+    own: bool,
 ) -> dict[str, Any]:
-    """What `work` has sent, for programs."""
+    """What `work` has sent, for programs. Through the vault the wallet's `own` account always
+    carries it."""
+    from outcry.cli._run import run
 
-    async def sending(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
-        sent = await work(viewer, viewer.purse(wallet, keys=keys, progress=line), line)
+    if own := own or speaks_through_vault():
+        say(f"warning: everybody will see that your account made {what}")
+
+    async def sending() -> dict[str, Any]:
+        async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
+            with status_line() as line:
+                purse = viewer.purse(wallet, keys=keys, progress=line)
+                sent = await work(viewer, purse.through_account() if own else purse, line)
         fees = money(viewer, sent.movement.token, sent.fees)["amount"]
         return row_of(viewer, sent.movement) | {"fees": fees, "begun_ms": sent.begun_ms}
 
     with waiting_may_end("the same command, which pays only once"):
-        return with_viewer(node, sending)
+        return run(sending)
 
 
 def _print_sent(told: dict[str, Any], done: str) -> None:

@@ -12,7 +12,7 @@ from outcry.answers.pool import CarriedView, PoolView
 from outcry.client._http import Nodes
 from outcry.client._outcomes import EXECUTED_DEADLINE_S
 from outcry.client._polling import poll
-from outcry.client._submission import EXECUTED
+from outcry.client._submission import EXECUTED, LIFETIME_BLOCKS
 from outcry.client.faults import NodeUnreachable, RefusedByNode, Unanswered
 from outcry.client.meanings import meaning
 from outcry.client.notes._told import makes_sense
@@ -37,8 +37,8 @@ class Carrier(Protocol):
     @property
     def fee(self) -> int: ...
 
-    async def height(self) -> int:
-        """The newest, as it says. One from another node could be a mark to know the spend by.
+    async def last_valid(self) -> int:
+        """For a new spend, by its own height: another node's could be a mark to know that by.
 
         Errors: those of any request.
         """
@@ -59,12 +59,12 @@ class NodeCarrier:
     account: bytes
     fee: int
 
-    async def height(self) -> int:
+    async def last_valid(self) -> int:
         async with self._asked() as node:
             told = await node.get("/v1/pool", PoolView)
         if not makes_sense(told, len(told.tokens)):
             raise NodeUnreachable(self.endpoint, "it names no height")
-        return told.height
+        return told.height + LIFETIME_BLOCKS
 
     async def carry(self, spend: Spend) -> None:
         async with self._asked() as node:
@@ -97,8 +97,10 @@ class OwnCarrier:
     def account(self) -> bytes:
         return self.trader.address
 
-    async def height(self) -> int:
-        return (await self.trader.pool()).height
+    async def last_valid(self) -> int:
+        if self.trader._is_insisting:  # else validators could let it expire in the vault's inbox
+            return codec.AMOUNT_MAX
+        return (await self.trader.pool()).height + LIFETIME_BLOCKS
 
     async def carry(self, spend: Spend) -> None:
         sent = await self.trader.batch([spend])

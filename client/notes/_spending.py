@@ -13,7 +13,6 @@ import msgspec
 import trio
 
 from outcry.client._polling import poll
-from outcry.client._submission import LIFETIME_BLOCKS
 from outcry.client.faults import ClientFault, NodeUnreachable, RefusedByNode
 from outcry.client.notes._begun import Begun
 from outcry.client.notes._carriers import Carrier
@@ -150,8 +149,7 @@ class Sending:
         async with self._holdings.newest(RECENT_S) as wallet:
             if _spender(wallet, step) or carrier.fee > max(step.fee, _fee_room(wallet, step)):
                 return None
-            last_valid = await carrier.height() + LIFETIME_BLOCKS
-            carriage = Carriage(self._network, carrier.account, last_valid)
+            carriage = Carriage(self._network, carrier.account, await carrier.last_valid())
             paying = msgspec.structs.replace(step, fee=carrier.fee)
             return await trio.to_thread.run_sync(draft, wallet, self._key, paying, carriage)
 

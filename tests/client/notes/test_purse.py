@@ -356,7 +356,7 @@ async def test_a_carrier_that_never_finishes_its_answer_is_left(monkeypatch) -> 
     monkeypatch.setattr(_carriers, "EXECUTED_DEADLINE_S", 0.01)
     monkeypatch.setattr(Nodes, "_attempt", drip)
     with pytest.raises(Unanswered):
-        await NodeCarrier(NOBODY, bytes(20), FEE).height()
+        await NodeCarrier(NOBODY, bytes(20), FEE).last_valid()
 
 
 async def test_a_memo_from_a_terminal_without_unicode_is_paid_once(net, viewer, payee) -> None:
