@@ -26,6 +26,7 @@ from outcry.client.faults import (
 from outcry.client.notes._shelf import Shelf
 from outcry.client.notes.faults import LogUnproven, NoPool, NoSuchEntry
 from outcry.client.notes.progress import FETCHING, SIGNING, Stages
+from outcry.exchange.types.notes import PoolCounters
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
@@ -105,14 +106,31 @@ class ProvenLog:
         """Ask another one from now on, if there is one."""
         self._nodes.demote(self._nodes.endpoints[0])
 
-    async def _extend(self, verifying: str) -> None:
-        """Up to the next state that validators sign. Errors: those of `_UNPROVEN`."""
-        self._progress(SIGNING, 0, 0)
+    async def network_fee(self, token: int) -> int:
+        """The units that the network takes for a proof, by the genesis or by signatures.
+
+        Errors: `LogUnproven`, `KeysUnproven`, and those of any request.
+        """
+        if (terms := self._viewer.genesis.exchange.pool) is not None:
+            return terms.fee_units[token]
+        try:
+            return (await self._signed()).fees[token]
+        except _UNPROVEN as error:
+            raise LogUnproven(self._nodes.endpoints[0], str(error)) from None
+
+    async def _signed(self) -> PoolCounters:
+        """Errors: those of `_UNPROVEN`."""
         signed = await self._viewer.proven_counter(_COUNTER)
         if signed is None:
             raise ValueError("the signed state has no pool")
-        total, running, _root, _hidden, keys_digest = signed
-        keys = _named_keys(bytes.fromhex(verifying.removeprefix("0x")), keys_digest)
+        return PoolCounters(*signed)
+
+    async def _extend(self, verifying: str) -> None:
+        """Up to the next state that validators sign. Errors: those of `_UNPROVEN`."""
+        self._progress(SIGNING, 0, 0)
+        signed = await self._signed()
+        total, running = signed.entries, signed.running
+        keys = _named_keys(bytes.fromhex(verifying.removeprefix("0x")), signed.keys)
         known = len(self.entries)
         if total < known:
             raise ValueError("the signed state is older than one that was seen before")

@@ -259,7 +259,7 @@ class Purse:
         """Errors: `NoCarrier`, `CarrierTooDear`."""
         exchange = self._viewer.genesis.exchange
         if allowed is None:
-            allowed = fee_allowed(exchange, token)
+            allowed = fee_allowed(exchange.tokens[token], await self._pool.network_fee(token))
         if self._carrying is None:
             found = await offering(self._nodes, token, len(exchange.tokens))
         else:  # what the network does not take of its fee comes back, but in public

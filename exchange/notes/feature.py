@@ -435,7 +435,7 @@ class Notes(Feature):
             return ()
         log = self._log
         bound = len(log.entries), log.running, log.root, log.hidden, self._keys_digest
-        return (PoolCounters(*bound),)
+        return (PoolCounters(*bound, self.terms.fee_units),)
 
     def record(self) -> NotesRecord:
         return NotesRecord(

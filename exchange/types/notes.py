@@ -62,6 +62,7 @@ class PoolCounters(Record, tag="notes"):
     root     of the tree of notes
     hidden   by token, the units in all notes together
     keys     the digest of the verifying keys
+    fees     by token, the units that the network takes for a proof
     """
 
     entries: Unsigned
@@ -69,6 +70,7 @@ class PoolCounters(Record, tag="notes"):
     root: Bytes32
     hidden: list[Unsigned]
     keys: Bytes32
+    fees: list[Unsigned]
 
 
 _WITHOUT_POSITION = tuple(TransactionClaim._field_defaults.values())

@@ -67,7 +67,7 @@ def test_the_state_root_binds_the_pool_under_a_tag():
     (found,) = [item for item in counters if type(item) is list and item[:1] == ["notes"]]
     view = world.notes.view()
     bound = 1, view.running, view.root, [100_000, 0], KEYS.digest()
-    assert PoolCounters(*found[1:]) == PoolCounters(*bound)
+    assert PoolCounters(*found[1:]) == PoolCounters(*bound, world.notes.terms.fee_units)
 
 
 def test_a_snapshot_has_the_whole_log_and_all_that_refuses():
