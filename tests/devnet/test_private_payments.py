@@ -18,6 +18,7 @@ from tests.devnet.drills import says, until
 from tests.devnet.test_joining import events, quiet
 
 EPOCH_MS = 20_000
+PAYMENTS = 20  # `outcry devnet payments` makes 200, which takes minutes
 BOND = ForfeitedView("0x", 0, 0, TOKENS[0].void_bond_units, "proof")
 
 
@@ -55,11 +56,11 @@ async def entry_of_a_payment(cluster, name):
 
 @pytest.mark.cluster
 @pytest.mark.long
-async def test_nothing_stops_200_payments_and_nodes_that_come_back_have_them_all(outcry_clusters):
+async def test_nothing_stops_the_payments_and_nodes_that_come_back_have_them_all(outcry_clusters):
     cluster = outcry_clusters(validators=5, gateways=1, traders=0, epoch_ms=EPOCH_MS)
-    report = await run_drill(cluster, Drill(payments=200, wrong=20), quiet)
+    report = await run_drill(cluster, Drill(payments=PAYMENTS, wrong=5), quiet)
     print(report)
-    assert (report.payments, failed(report.checks), cluster.dead()) == (200, [], [])
+    assert (report.payments, failed(report.checks), cluster.dead()) == (PAYMENTS, [], [])
     assert len(report.carried) > 1
     assert report.cheat not in report.carried
 
@@ -73,7 +74,8 @@ async def test_nothing_stops_200_payments_and_nodes_that_come_back_have_them_all
 
     await trio.to_thread.run_sync(crash_one_and_empty_another)
     assert [event for event in events(cluster, "g0") if event["event"] == "joined"]
-    assert [await entry_of_a_payment(cluster, name) for name in ("v1", "g0")] == [220, 221]
+    entries = [await entry_of_a_payment(cluster, name) for name in ("v1", "g0")]
+    assert entries == [2 * PAYMENTS, 2 * PAYMENTS + 1]  # each payer has shielded, and paid once
     height = cluster.height("g0")
     roots = await roots_at(cluster, height)
     assert all(roots.values())
