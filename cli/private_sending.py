@@ -15,6 +15,7 @@ from outcry.cli._connect import (
     say_done,
     sending_may_end,
     speaks_through_vault,
+    telling_more,
 )
 from outcry.cli._options import (
     MAIN_ACCOUNT,
@@ -83,6 +84,8 @@ def shield(
         async with open_trader(node, opened, account=account) as trader:
             shielded = await _all_but_the_fee(trader, token) if is_all(amount) else amount
             told = await finish(trader, await trader.shield(token, shielded, memo=memo), wait=wait)
+            with telling_more():
+                await _keep_proving_keys(trader)
             return told | {"token": token.upper(), "amount": shielded}
 
     with sending_may_end():
@@ -92,6 +95,14 @@ def shield(
     else:
         say_done(told, f"{told['amount']} {told['token']} shielded")
         say("only your wallet's key finds notes again; write it down: outcry wallet phrase")
+
+
+async def _keep_proving_keys(trader: "Trader") -> None:
+    """Those of a ceremony, as a purse does at its first look. The note may need them to leave."""
+    keys = (await trader.pool()).keys
+    if keys is not None and keys.ceremony is not None:
+        with status_line() as line:
+            await trader.purse(trader.wallet, progress=line).balances()
 
 
 async def _all_but_the_fee(trader: "Trader", token: str) -> str:

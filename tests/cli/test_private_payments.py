@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from outcry.cli import private_notes
 from outcry.cli._purse import status_line
-from outcry.client.notes import _shelf
+from outcry.client.notes import _shelf, keys
 from outcry.client.notes._carriers import NodeCarrier
 from outcry.client.synchronous import Viewer
 from outcry.primitives.secp256k1 import checksum_address
@@ -118,6 +118,20 @@ def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
         address, got = private("receive --wait --wallet bob.json").out.splitlines()
     assert address == private.bob
     assert re.fullmatch(f'received 2 USD in entry {net.entries - 1} at .+, memo "the new one"', got)
+
+
+def test_shielding_fetches_the_keys_of_a_ceremony(net, private, monkeypatch) -> None:
+    asked = []
+
+    def view():
+        told = net.pool.view()
+        return replace(told, keys=replace(told.keys, ceremony="0x" + "c" * 64))
+
+    net.nodes[0].pool.view = view
+    monkeypatch.setattr(keys, "_is_at_hand", lambda _: False)
+    monkeypatch.setattr(keys, "kept_keys", asked.append)
+    assert "1 USD shielded" in private("shield USD 1").out, "also if no node has them"
+    assert asked
 
 
 def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, tmp_path) -> None:
