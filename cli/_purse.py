@@ -95,7 +95,8 @@ def text_of(given: str) -> str:
     """
     from os.path import isfile  # which, unlike a Path, takes a text that is too long for a name
 
-    return read_file(Path(given), TEXT_BYTES_MAX) if isfile(given) else given
+    names_file = isfile(given) or given.endswith(".txt")  # so a missing one is called missing
+    return read_file(Path(given), TEXT_BYTES_MAX) if names_file else given
 
 
 def read_file(path: Path, bytes_max: int) -> str:

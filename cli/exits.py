@@ -193,7 +193,17 @@ class _Run:
         return [_told(self.exits, item) | self.done.get(item, waiting) for item in self.owed]
 
     def _send(self, work: "Callable[[Chain], Awaitable[T]]") -> T:
-        return send(self.exits, self.rpc, self.wallet, work)
+        from outcry.settlement.faults import TransactionRefused
+
+        try:
+            return send(self.exits, self.rpc, self.wallet, work)
+        except TransactionRefused as fault:
+            if "insufficient funds" in fault.sentence.lower():  # usual for one who was only paid
+                fault.advice = (
+                    f"send coins for gas to {self.wallet.address}, or, once the exchange is "
+                    "stopped, let somebody else pay for it: outcry exit-offer"
+                )
+            raise
 
 
 def save_kit(

@@ -143,7 +143,13 @@ def pay(
     """
     from outcry.privacy.wallet.keys import PrivateAddress
 
-    payee = PrivateAddress.parse(text_of(address)).text()
+    written = text_of(address)
+    if written.startswith("0x"):
+        raise typer.BadParameter(
+            "this is the address of an account; ask the payee for what outcry private receive "
+            "prints, or pay the account in public with: outcry private withdraw"
+        )
+    payee = PrivateAddress.parse(written).text()
 
     async def work(_: "Viewer", purse: "Purse", _line: StatusLine) -> "Sent":
         return await purse.pay(token, amount, payee, memo=memo, fee_max=fee_max)

@@ -36,7 +36,7 @@ def list_motions(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -
         _show(found)
 
 
-@app.command("pool", epilog="Example: outcry vote pool ceremony.keys --fee USD=0.05")
+@app.command("pool", epilog="Example: outcry vote pool pool.keys --fee USD=0.05")
 def pool(
     keys: Annotated[
         Path, typer.Argument(metavar="FILE", help="The keys that outcry ceremony finish wrote.")
@@ -90,7 +90,7 @@ def _units(genesis: "NetworkGenesis", given: list[str]) -> dict[str, int]:
     return found
 
 
-@app.command("move", epilog="Example: outcry vote move https://new.example.org --days 90")
+@app.command("move", epilog="Example: outcry vote move https://example.org --genesis genesis.json")
 def move(
     successor: Annotated[
         str, typer.Argument(metavar="URL", help="A node of the successor that traders can reach.")

@@ -17,6 +17,7 @@ from outcry.client._http import Nodes
 from outcry.client._logs import get_logger
 from outcry.client._polling import poll
 from outcry.client.amounts import Amount
+from outcry.client.faults import InvalidKey
 from outcry.client.genesis import check_receiver, find_token
 from outcry.client.notes._begun import Begun
 from outcry.client.notes._carriers import Carrier, OwnCarrier, offering
@@ -35,6 +36,7 @@ from outcry.exchange.types.faults import DayLimitReached
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import decode_entry
+from outcry.primitives.secp256k1 import ADDRESS_BYTES
 from outcry.privacy.habits import Assessment, assess
 from outcry.privacy.statements import ASSOCIATION
 from outcry.privacy.wallet.association import Association, AssociationSet, draft_association
@@ -170,9 +172,10 @@ class Purse:
         Before anything is sent, `approve` is called with the units and their `Assessment`, and can
         raise to stop. It is safe to repeat, like `pay`.
 
-        Errors: those of `pay`; `PaidToNobody`; `DayLimitReached`.
+        Errors: those of `pay`; `InvalidKey`; `PaidToNobody`; `DayLimitReached`.
         """
         number, _ = find_token(self._viewer.genesis, token)
+        _check_account(to)
         check_receiver(self._viewer.genesis, to)
 
         async def check(units: int, fee: int) -> None:
@@ -186,6 +189,7 @@ class Purse:
 
     async def assess(self, token: str, amount: Amount, to: bytes) -> Assessment:
         """Among how many owners a withdrawal would hide now, and the habits that give it away."""
+        _check_account(to)
         number, parameters = find_token(self._viewer.genesis, token)
         units = amounts.units(amount, parameters)
         async with self._holdings.newest():
@@ -312,3 +316,11 @@ def viewing_key_of(key: Wallet | str) -> ViewingKey:
 
 async def _nothing(_units: int, _fee: int) -> None:
     pass
+
+
+def _check_account(to: object) -> None:
+    """Errors: `InvalidKey`, above all for text, which is how `pay` takes its address."""
+    if not isinstance(to, bytes) or len(to) != ADDRESS_BYTES:
+        raise InvalidKey(
+            f"an account is given as {ADDRESS_BYTES} bytes; convert its text with parse_address"
+        )

@@ -94,6 +94,14 @@ def test_every_command_explains_itself_with_an_example(path: tuple[str, ...]) ->
     assert f"outcry {' '.join(path)}" in (command.epilog or "")
 
 
+@pytest.mark.parametrize("path", ALL, ids=" ".join)
+def test_an_example_has_all_options_that_must_be_given(path: tuple[str, ...]) -> None:
+    command = find(path)
+    for item in command.params:
+        if item.required and item.param_type_name == "option" and not item.envvar:
+            assert any(name in (command.epilog or "") for name in item.opts)
+
+
 @pytest.mark.parametrize("path", [path for path in ALL if path[0] != "devnet"], ids=" ".join)
 def test_every_command_that_prints_a_result_can_print_json(path: tuple[str, ...]) -> None:
     names = {name for item in find(path).params for name in item.opts}

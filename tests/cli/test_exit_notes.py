@@ -105,6 +105,9 @@ def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_
     assert "private notes: 0.0098 USD, " in outcry("settlement", "rebuild").out
     exchange.end()
     assert paid("exit", "--dry-run") == waiting
+    without_gas = outcry("exit", "--wallet", "bob.json").err
+    assert BOB.address in without_gas
+    assert "outcry exit-offer" in without_gas
     assert not exchange.bench.ask("stopped")
 
     elsewhere = "--notes-to", checksum_address(ELSEWHERE)

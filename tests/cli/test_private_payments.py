@@ -147,7 +147,9 @@ def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, 
 def test_wrong_use_says_what_to_do(private) -> None:
     viewing_key = private("viewing-key --yes").out.strip()
     for words, code, told in [
-        (f"pay USD 1 {STRANGER}", 2, "begins with outcry_"),
+        (f"pay USD 1 {STRANGER}", 2, "outcry private receive"),
+        ("pay USD 1 bob", 2, "begins with outcry_"),
+        ("pay USD 1 nowhere.txt", 2, "nowhere.txt cannot be read"),
         (f"pay USD 1 {private.bob[:-1]}", 2, "a sign is wrong or missing"),
         (f"pay USD 1 {viewing_key}", 2, "this is a viewing key"),
         (f"pay USD 1 {private.bob} --memo {'x' * 61}", 2, "shorten the memo"),

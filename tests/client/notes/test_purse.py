@@ -8,6 +8,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import (
+    InvalidKey,
     NodeUnreachable,
     PaidToNobody,
     RefusedByNode,
@@ -127,6 +128,9 @@ async def test_what_cannot_be_sent_is_refused_before_any_proof(net, viewer, paye
         await purse.pay("BTC", "all", payee.address)
     with pytest.raises(PaidToNobody):
         await purse.withdraw("USD", "1", viewer.genesis.vault)
+    for call in (purse.withdraw, purse.assess):
+        with pytest.raises(InvalidKey, match="parse_address"):
+            await call("USD", "1", "0x" + "72" * 20)
     net.nodes[0].pool.view = lambda: replace(
         told := net.pool.view(), tokens=[replace(one, may_leave=USD) for one in told.tokens]
     )
