@@ -224,16 +224,6 @@ def wallet_passphrase() -> str:
     return passphrase(of="the wallet") if given is None else given
 
 
-def first_wallet_passphrase() -> str:
-    """That of a new wallet, found where `wallet_passphrase` will look. Errors: as `passphrase`."""
-    given = given_passphrase(WALLET_PASSPHRASE_VARIABLE, _warn)
-    if given is None:
-        return passphrase(confirm=True)
-    # A terminal of a development network has one that everybody knows.
-    _warn(f"the new wallet gets the passphrase of {WALLET_PASSPHRASE_VARIABLE}")
-    return given
-
-
 def new_passphrase() -> str:
     """The passphrase that a wallet is to get, found as its old one is, or asked for twice.
 

@@ -13,7 +13,7 @@ from outcry.cli._options import (
     JsonOption,
     LightOption,
     WalletOption,
-    first_wallet_passphrase,
+    passphrase,
     wallet_passphrase,
 )
 from outcry.cli._output import print_json, progress, say
@@ -131,7 +131,7 @@ def _store(made: "Wallet", path: Path, *, replace: bool, light: bool, as_json: b
 
     if path.exists() and not replace:
         raise WalletExists(path)
-    given = first_wallet_passphrase()
+    given = passphrase(confirm=True)
     with progress("encrypting the keys"):
         made.save(path, given, replace=replace, light=light)
     _describe(made, path, as_json=as_json)

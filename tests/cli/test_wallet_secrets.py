@@ -23,13 +23,6 @@ def same(one, other):
     return (one.evm.secret, one.trading_seed) == (other.evm.secret, other.trading_seed)
 
 
-def test_a_new_wallet_gets_the_passphrase_with_which_it_will_be_opened(outcry, monkeypatch):
-    monkeypatch.setenv("OUTCRY_WALLET_PASSPHRASE", "another")
-    made = outcry("wallet", "new", "--light")
-    assert outcry("wallet", "show").out == made.out
-    assert "OUTCRY_WALLET_PASSPHRASE" in made.err
-
-
 @pytest.mark.parametrize("is_in_file", [False, True])
 def test_the_new_passphrase_opens_the_same_keys(outcry, wallet, monkeypatch, tmp_path, is_in_file):
     if is_in_file:
