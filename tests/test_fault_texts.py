@@ -10,6 +10,7 @@ from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
+from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.exchange.orders.commitments import (
     BOND_RATIO,
     WAITING_ITEMS_MAX,
@@ -24,6 +25,7 @@ from outcry.exchange.people.rooms import ROOMS_ITEMS_MAX
 from outcry.exchange.staking.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.network import NODE_RECORD_BYTES_MAX
+from outcry.exchange.types.resolutions import NOTICE_DAYS_MIN
 from outcry.primitives.dagpb import LINKS_MAX
 from outcry.primitives.faults import Fault
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
@@ -33,6 +35,8 @@ ROOMS = ["primitives", "exchange", "consensus", "settlement"]
 NUMBER = re.compile(r"(?<![\w-])\d[\d,]*(?:th|rd)?\b")
 REST_DAYS = f"{REST_MS // 86_400_000} days"
 LIMITS = {
+    "E130": [f"{SECOND_ITEMS_MAX} proofs and {SECOND_ITEMS_MAX} shieldings"],
+    "E196": [f"{NOTICE_DAYS_MIN} days"],
     "E004": [f"at most {LINKS_MAX:,} links"],
     "E023": [f"exceed the {PLAIN_BYTES_MAX:,} bytes of a sealed"],
     "E106": [f"more than {ENVELOPE_BYTES_MAX:,} bytes"],
