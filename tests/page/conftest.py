@@ -81,6 +81,7 @@ def visit(browser, address_of):
         page = contexts[-1].new_page()
         page.on("pageerror", lambda error: mistakes.append(error.stack or error.message))
         page.on("console", hear)
+        page.on("requestfailed", lambda lost: print(lost.url, lost.failure))  # shown on a failure
         if before:
             before(page)
         page.goto((url or address_of(node)) + path)

@@ -166,3 +166,8 @@ def test_a_visitor_is_told_that_the_network_has_a_successor(visit):
     page = visit(before=lambda new: new.route("**/v1/status*", answer))
     expect(page.get_by_role("region", name="Notices")).to_contain_text("Jan 15 2027")
     page.unroute_all(behavior="wait")
+
+
+def test_the_page_starts_although_its_first_request_is_never_answered(visit):
+    page = visit(before=lambda new: new.route("**/start.json", lambda _: None, times=1))
+    expect(page.get_by_role("banner")).to_be_visible()

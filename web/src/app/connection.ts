@@ -23,6 +23,7 @@ interface Start {
 }
 
 const RETRY_MS = 3_000;
+const START_MS_MAX = 10_000; // for the file with which the page begins; then it is asked for again
 const ADDED_NODES_MAX = 8;
 
 /** The nodes that the user has named. A link cannot name any: it could lead to a false network. */
@@ -61,7 +62,8 @@ export function useTopic<T>(topic: Topic | null, hear: (data: T, isSnapshot: boo
 async function reach(): Promise<{ api: Api; network: Network }> {
   for (;;) {
     try {
-      const start: Start = await (await fetch("start.json")).json();
+      const deadline = AbortSignal.timeout(START_MS_MAX);
+      const start: Start = await (await fetch("start.json", { signal: deadline })).json();
       const own = new URL(".", location.href).href.replace(/\/$/, "");
       const api = new Api(start.nodes.length > 0 ? start.nodes : [own]);
       const network = await Network.open(api, start.network ?? undefined);
