@@ -43,7 +43,7 @@ test-long: setup ## long drills, laws on more examples, a search for failures (O
 mutants: tools ## plant every known mistake; a table of what caught it (--json F, --only NAME, --list)
 	@.venv/bin/python -m tests.mutants $(ARGS)
 
-contract-mutants: tools ## plant mistakes in the vault's contract; a quarter of an hour (--only NAME)
+contract-mutants: tools ## plant mistakes in the vault and its pool; half an hour (--only NAME)
 	@.venv/bin/python -m tests.settlement.planted $(ARGS)
 
 setup-extras: ## bring anvil, Kubo and Prometheus into .extras, for some tests; optional
