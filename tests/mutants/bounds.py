@@ -99,7 +99,8 @@ def forgive_what_is_refused_anyway() -> AbstractContextManager[None]:
 
 def charge_for_every_key() -> AbstractContextManager[None]:
     def take(self, void):
-        self._charge(self.floor.accounts.known(void.admitted.transaction.account), void.id)
+        account = self.floor.accounts.known(void.admitted.transaction.account)
+        self.charge(account, void.id, 0, "void")
 
     return patched((VoidBonds, "take", take))
 
