@@ -17,7 +17,7 @@ from outcry.devnet.traders import wallet_of
 from tests.devnet.drills import says, until
 from tests.devnet.test_joining import events, quiet
 
-EPOCH_MS = 20_000
+EPOCH_MS = 10_000
 PAYMENTS = 20  # `outcry devnet payments` makes 200, which takes minutes
 BOND = ForfeitedView("0x", 0, 0, TOKENS[0].void_bond_units, "proof")
 
@@ -63,6 +63,9 @@ async def test_nothing_stops_the_payments_and_nodes_that_come_back_have_them_all
     assert (report.payments, failed(report.checks), cluster.dead()) == (PAYMENTS, [], [])
     assert len(report.carried) > 1
     assert report.cheat not in report.carried
+    async with Viewer.connect(cluster.node("v0").api) as viewer:  # until a snapshot has them all
+        paid = await viewer.status()
+        await until(viewer.status, lambda status: status.epoch > paid.epoch + 2)
 
     def crash_one_and_empty_another():
         cluster.kill("v1")
