@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
 WATCH_PAUSE_S = 1.0  # between two looks at whether the processes of a network run
 UP_DIRECTORY = Path("devnet-state") / "default"
+SEEDS_END = 1 << 53  # every JSON reader keeps a smaller number
 
 DirectoryOption = Annotated[
     Path, typer.Option("--dir", metavar="DIR", help="The network's directory.")
@@ -20,6 +21,14 @@ DirectoryOption = Annotated[
 JsonFileOption = Annotated[
     Path | None,
     typer.Option("--json", metavar="FILE", help="Also write the result to FILE as JSON."),
+]
+SeedOption = Annotated[
+    int,
+    typer.Option(
+        min=0,
+        max=SEEDS_END - 1,
+        help="Seed of the random numbers; the same seed gives the same result.",
+    ),
 ]
 
 

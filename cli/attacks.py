@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli._cluster import JsonFileOption, SeedOption
 from outcry.cli._output import check_target, counted, print_table, write_json
 from outcry.cli._run import sigterm_interrupts
 
@@ -13,7 +14,6 @@ if TYPE_CHECKING:
 
 VALIDATORS = (5, 9, 13)
 TRIALS_MIN, TRIALS_MAX = 500, 10_000_000
-_SEEDS_END = 1 << 53  # every JSON reader keeps a smaller number
 EXAMPLES = (
     "Examples: outcry devnet attacks | "
     "outcry devnet attacks --json attacks.json --plot attacks.png | "
@@ -31,18 +31,8 @@ def attacks(
             min=TRIALS_MIN, max=TRIALS_MAX, help="Number of attackers that try to read an order."
         ),
     ] = 100_000,
-    seed: Annotated[
-        int,
-        typer.Option(
-            min=0,
-            max=_SEEDS_END - 1,
-            help="Seed of the random numbers; the same seed gives the same result.",
-        ),
-    ] = 1,
-    json_file: Annotated[
-        Path | None,
-        typer.Option("--json", metavar="FILE", help="Also write the result to FILE as JSON."),
-    ] = None,
+    seed: SeedOption = 1,
+    json_file: JsonFileOption = None,
     plot: Annotated[
         Path | None, typer.Option(metavar="FILE", help="Draw the success rates into FILE, a PNG.")
     ] = None,

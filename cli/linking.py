@@ -1,10 +1,10 @@
 """`outcry devnet linking`: how often an observer finds out whose money a withdrawal is."""
 
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli._cluster import JsonFileOption, SeedOption
 from outcry.cli._output import check_target, counted, print_table, write_json
 
 if TYPE_CHECKING:
@@ -12,7 +12,6 @@ if TYPE_CHECKING:
 
 PEOPLE_DEFAULT = 700
 PERSONS_MIN, PERSONS_MAX = 7, 20_000  # one for each habit; the time grows with the square
-_SEEDS_END = 1 << 53  # every JSON reader keeps a smaller number
 EXAMPLES = (
     "Examples: outcry devnet linking | outcry devnet linking --people 7000 --json linking.json | "
     "outcry devnet linking --node http://127.0.0.1:8001"
@@ -23,22 +22,12 @@ def linking(
     people: Annotated[
         int, typer.Option(min=PERSONS_MIN, max=PERSONS_MAX, help="Number of simulated people.")
     ] = PEOPLE_DEFAULT,
-    seed: Annotated[
-        int,
-        typer.Option(
-            min=0,
-            max=_SEEDS_END - 1,
-            help="Seed of the random numbers; the same seed gives the same result.",
-        ),
-    ] = 1,
+    seed: SeedOption = 1,
     node: Annotated[
         str | None,
         typer.Option(metavar="URL[,URL]", help="Observe this network instead of a simulated one."),
     ] = None,
-    json_file: Annotated[
-        Path | None,
-        typer.Option("--json", metavar="FILE", help="Also write the result to FILE as JSON."),
-    ] = None,
+    json_file: JsonFileOption = None,
 ) -> None:
     """Try to link private withdrawals to those who shielded the money, from what is public.
 

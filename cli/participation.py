@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli._cluster import JsonFileOption, SeedOption
 from outcry.cli._output import check_target, counted, print_table, write_json
 from outcry.cli._run import sigterm_interrupts
 
@@ -13,7 +14,6 @@ if TYPE_CHECKING:
 
 EPOCHS_MIN, EPOCHS_MAX = 2, 2_000
 BLOCKS_MIN, BLOCKS_MAX = 16, 200
-_SEEDS_END = 1 << 53  # every JSON reader keeps a smaller number
 EXAMPLES = (
     "Examples: outcry devnet participation | "
     "outcry devnet participation --json participation.json --plot participation.png | "
@@ -31,18 +31,8 @@ def participation(
             min=BLOCKS_MIN, max=BLOCKS_MAX, help="Approximate number of blocks in an epoch."
         ),
     ] = 24,
-    seed: Annotated[
-        int,
-        typer.Option(
-            min=0,
-            max=_SEEDS_END - 1,
-            help="Seed of the random numbers; the same seed gives the same result.",
-        ),
-    ] = 1,
-    json_file: Annotated[
-        Path | None,
-        typer.Option("--json", metavar="FILE", help="Also write the result to FILE as JSON."),
-    ] = None,
+    seed: SeedOption = 1,
+    json_file: JsonFileOption = None,
     plot: Annotated[
         Path | None,
         typer.Option(metavar="FILE", help="Draw the power of each profile into FILE, a PNG."),

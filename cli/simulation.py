@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli._cluster import SEEDS_END, JsonFileOption
 from outcry.cli._output import check_folder, check_target, print_table, write_json
 from outcry.cli._run import sigterm_interrupts
 
@@ -17,7 +18,6 @@ if TYPE_CHECKING:
 WORKERS_MAX = 256
 VALIDATORS_MIN, VALIDATORS_MAX = 4, 16
 SEEDS_ITEMS_MAX = 100_000_000  # in one range; more is wrong use
-_SEEDS_END = 1 << 53  # every JSON reader keeps such a number
 FAILURES_SHOWN_ITEMS_MAX = 10  # more are only counted
 KEEP = Path("devnet-state") / "failures"
 FATES = ("crashes>", "messages>", "lost>", "evidence>")
@@ -64,10 +64,7 @@ def simulate(
     keep: Annotated[
         Path, typer.Option(metavar="DIR", help="Directory for the files of failing seeds.")
     ] = KEEP,
-    json_file: Annotated[
-        Path | None,
-        typer.Option("--json", metavar="FILE", help="Also write the result to FILE as JSON."),
-    ] = None,
+    json_file: JsonFileOption = None,
     explain: Annotated[
         int | None,
         typer.Option(min=0, metavar="SEED", help="Only describe the scenario of this seed."),
@@ -108,8 +105,8 @@ def _range(text: str) -> tuple[int, int]:
         stop = int(end) if colon else start + 1
     except ValueError:
         raise typer.BadParameter(f"{text!r} is not a range; write --seeds 0:100") from None
-    if start < 0 or stop > _SEEDS_END:
-        raise typer.BadParameter(f"seeds go from 0 to {_SEEDS_END - 1}")
+    if start < 0 or stop > SEEDS_END:
+        raise typer.BadParameter(f"seeds go from 0 to {SEEDS_END - 1}")
     if stop <= start:
         raise typer.BadParameter(f"{text!r} contains no seed: the second number is not included")
     if stop - start > SEEDS_ITEMS_MAX:

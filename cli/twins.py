@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli._cluster import JsonFileOption
 from outcry.cli._output import check_folder, check_target, print_table, write_json
 from outcry.cli._run import sigterm_interrupts
 
@@ -54,10 +55,7 @@ def twins(
     keep: Annotated[
         Path, typer.Option(metavar="DIR", help="Directory for the files of failing scenarios.")
     ] = KEEP,
-    json_file: Annotated[
-        Path | None,
-        typer.Option("--json", metavar="FILE", help="Also write the result to FILE as JSON."),
-    ] = None,
+    json_file: JsonFileOption = None,
     index: Annotated[
         int | None, typer.Option(min=0, help="Play only this scenario, and show every step.")
     ] = None,
