@@ -29,7 +29,8 @@ What an owner is called stands in the leaf of his main account. Which names rest
 `Named`, and which rooms there are from `RoomSet` and `RoomClosed`.
 
 Where there is an oracle, a block is encoded with its price reports. Marks follow from these, and
-margins and positions from their events. An open pool of private notes is in the counters.
+margins and positions from their events. An open pool of private notes is in the counters, and so
+are its lenders.
 """
 
 from collections.abc import Iterable, Sequence
@@ -40,6 +41,8 @@ from outcry.exchange.envelope import Admitted, Authorization, Refused, SealedEnv
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.ground import TimeRecord
+from outcry.exchange.lacking import refusal_without_feature
+from outcry.exchange.loans import Loans
 from outcry.exchange.money.accounts import Account, TradingKey
 from outcry.exchange.money.conservation import Conservation
 from outcry.exchange.money.deposits import Deposits
@@ -74,8 +77,6 @@ from outcry.exchange.types.faults import (
     LifetimeTooLong,
     MalformedEnvelope,
     NoStaking,
-    NotPerpetual,
-    PoolClosed,
     SealedWrongly,
 )
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
@@ -86,8 +87,6 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
 
 LIFETIME_HEIGHTS_MAX = 20_000  # an envelope valid further ahead is refused with E110
-NO_DOLLARS = "this network has no dollar token, and so no perpetual markets; trade in spot markets"
-NO_POOL = "this network's vault cannot pay private notes; pay in public"
 
 _STATE = "outcry/state/1"
 _HISTORY = "outcry/history/1"
@@ -155,6 +154,7 @@ class Exchange(Queries):
         self.inbox, self.fees, self.rollups = floor.the(Inbox), floor.the(Fees), floor.the(Rollups)
         self.staking, self.leases = floor.get(Staking), floor.get(Leases)
         self.perpetuals, self.notes = floor.get(Perpetuals), floor.get(Notes)
+        self.loans = floor.get(Loans)
         self.triggers, self._owners = floor.the(Triggers), floor.the(Owners)
 
     # ---- blocks -------------------------------------------------------------------------------
@@ -437,10 +437,8 @@ class Exchange(Queries):
             self.engine.cancel(account, action)  # type: ignore[arg-type]
         elif kind in self._handlers:
             self._handlers[kind](Asked(account, action, source, position, waited))
-        elif kind in Notes.actions:
-            raise PoolClosed(NO_POOL)
         else:
-            raise NotPerpetual(NO_DOLLARS) if kind in Perpetuals.actions else NoStaking
+            raise refusal_without_feature(kind)
 
     # ---- roots ---------------------------------------------------------------------------------
 

@@ -12,19 +12,17 @@ because it would change nothing), the 32 bytes of its leaf, and an `Annexed` to 
 """
 
 from collections.abc import Iterable
-from typing import Final, TypeAlias
+from typing import Final
 
 from outcry.primitives import codec
 from outcry.primitives.anchors import WORD_BYTES, keccak, word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.notes.deeds import BySlot
 
 MARK: Final = bytes(2)
 NOTHING: Final = bytes(WORD_BYTES)
 
 _LEAF: Final = b"\x02"
-
-BySlot: TypeAlias = tuple[Unsigned, Unsigned, Unsigned, Unsigned]
-"""One number for each pledge of a position."""
 
 
 class LaterToken(Record):

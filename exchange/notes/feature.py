@@ -8,9 +8,6 @@
 accounts. All that is cheap is checked before a proof, and a wrong proof costs its carrier a bond.
 The network's fee goes where the fees of trades go.
 
-The log grows no faster than the chain takes it. A rollup block is committed only behind all its
-entries, so a flood of them would keep the next one out until anybody may stop the vault.
-
 A proof may speak of any root that the tree has had: one that comes through the vault's inbox can be
 a day old. That lets nobody spend twice, because nullifiers are never forgotten either.
 
@@ -19,33 +16,27 @@ limits follow from the log and from the blocks.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
-from itertools import islice
+from collections.abc import Iterable, Sequence
 
 from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.money.fees import Fees
-from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
-from outcry.exchange.money.void_bonds import VoidBonds
-from outcry.exchange.notes.forecast import spends_in
 from outcry.exchange.notes.limits import Day, Rate, exempt
 from outcry.exchange.notes.log import Log, LogRecord
 from outcry.exchange.notes.proofs import Check
+from outcry.exchange.notes.publishing import Publisher
+from outcry.exchange.notes.verifying import Case, Verifier
 from outcry.exchange.orders.asked import Asked
 from outcry.exchange.types.events import Carried, Shielded, Unshielded
 from outcry.exchange.types.faults import (
-    ActionFault,
-    CarrierBondMissing,
     DayLimitReached,
     NotAScalar,
     NoteSpent,
-    PoolBusy,
     PoolClosed,
     PoolFeeWrong,
     PoolShort,
-    ProofWrong,
     RootUnknown,
     SpendExpired,
     StateCorrupt,
@@ -61,18 +52,8 @@ from outcry.primitives.annex import Annex
 from outcry.primitives.bn254.field import is_scalar
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.notes.claims import vault_keys_hash
-from outcry.primitives.notes.entries import (
-    KEPT_LEAVES_MAX,
-    NO_NOTES,
-    NO_RECIPIENT,
-    Shielding,
-    Spending,
-)
+from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Shielding
 from outcry.primitives.sections import Form, Unreadable
-
-UNPUBLISHED_WANTED_ITEMS = 500  # with so many entries in no rollup block, the next one is due
-BACKLOG_ITEMS_MAX = 20_000  # entries that the vault may lack, some 500 parts; one more is E130
 
 
 class NotesRecord(Record):
@@ -96,7 +77,7 @@ class NotesRecord(Record):
 
 
 class Notes(Feature):
-    """The pool, which is open once it has `terms`. `annex` is that of the last rollup block."""
+    """The pool, which is open once it has `terms`. `exchange.loans` builds on its public face."""
 
     actions = (Shield, Spend)
     form = Form("notes", 1, NotesRecord)
@@ -105,19 +86,17 @@ class Notes(Feature):
         super().__init__(floor)
         tokens = len(floor.supply)
         self.terms: PoolTerms | None = None
-        self.annex: Annex | None = None
+        self.log = Log(tokens)
+        self.verifier = Verifier(floor)
+        self.publisher = Publisher(floor, self.log)
         self._keys_digest = b""
-        self._log = Log(tokens)
-        self._roots = dict.fromkeys([self._log.root])  # a set that keeps their order
+        self._roots = dict.fromkeys([self.log.root])  # a set that keeps their order
         self._day = Day(0, [0] * tokens, [0] * tokens)
-        self._proofs, self._shieldings = Rate(), Rate()
-        self._foreseen = Rate()
-        self._wrong_proofs = 0
-        self._published = 0
-        self._unsettled: list[tuple[int, int]] = []
+        self._shieldings = Rate()
         self._counted = [0] * tokens  # `hidden` when conservation was last checked
         self._adopt(floor.genesis.pool)
-        floor.the(Rollups).attach(self)
+        self.verifier.learn(Spend, self._check_spend)
+        floor.the(Rollups).attach(self.publisher)
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
@@ -126,11 +105,11 @@ class Notes(Feature):
     @property
     def entries(self) -> list[bytes]:
         """The whole log, which only grows: `primitives.notes.entries`."""
-        return self._log.entries
+        return self.log.entries
 
     def view(self) -> PoolView:
         """What is public of the pool after the last block."""
-        log = self._log
+        log = self.log
         return PoolView(
             self.terms,
             len(log.entries),
@@ -139,8 +118,8 @@ class Notes(Feature):
             log.root,
             tuple(log.hidden),
             tuple(map(self._may_leave, range(len(log.hidden)))),
-            self._published,
-            self._wrong_proofs,
+            self.publisher.published,
+            self.verifier.wrong,
         )
 
     # ---- terms --------------------------------------------------------------------------------
@@ -157,21 +136,22 @@ class Notes(Feature):
         """Take notes from now on. Errors: `TermsRefused`; then nothing changed."""
         self.check_terms(terms)
         self._adopt(terms)
-        self._day = self._day.next(self.floor.time_ms, self._log.hidden, terms.day_units)
+        self._day = self._day.next(self.floor.time_ms, self._held(), terms.day_units)
 
     def _adopt(self, terms: PoolTerms | None) -> None:
         self.terms = terms
         self._keys_digest = b"" if terms is None else terms.keys.digest()
+        self.publisher.keys = None if terms is None else terms.keys
 
-    def _open_terms(self) -> PoolTerms:
+    def open_terms(self) -> PoolTerms:
         """Errors: `PoolClosed`."""
         if self.terms is None:
             raise PoolClosed(f"the pool of private notes is not open yet; {PoolClosed.advice}")
         return self.terms
 
-    def _network_fee(self, token: int) -> int:
+    def network_fee(self, token: int) -> int:
         """In units. Errors: `PoolClosed`, `UnknownToken`."""
-        fees = self._open_terms().fee_units
+        fees = self.open_terms().fee_units
         if token >= len(fees):
             raise UnknownToken(f"there is no token {token}; tokens are 0..{len(fees) - 1}")
         return fees[token]
@@ -182,7 +162,7 @@ class Notes(Feature):
         """Let a new day have its limit."""
         time_ms = self.floor.time_ms
         if self.terms is not None and self._day.is_over(time_ms):
-            self._day = self._day.next(time_ms, self._log.hidden, self.terms.day_units)
+            self._day = self._day.next(time_ms, self._held(), self.terms.day_units)
 
     def act(self, asked: Asked) -> None:
         """Errors: those of `_shield` and `_spend`."""
@@ -193,8 +173,8 @@ class Notes(Feature):
 
     def end_block(self) -> None:
         """Let the tree have the block's leaves: from the next one on they can be spent."""
-        self._log.grow()
-        self._roots[self._log.root] = None
+        self.log.grow()
+        self._roots[self.log.root] = None
 
     def _shield(self, asked: Asked, shield: Shield) -> None:
         """Turn free units into a note, whose origin is the account.
@@ -206,16 +186,17 @@ class Notes(Feature):
             `PoolBusy`; then nothing changed.
         """
         floor, account, token, units = self.floor, asked.account, shield.token, shield.units
-        fee = self._network_fee(token)
-        _check_scalars(shield.address)
+        fee = self.network_fee(token)
+        check_scalars(shield.address)
         floor.money.check_free(account, token, units + fee, "shielding with its fee")
-        self._check_room(1)
-        self._check_rate(self._shieldings)
+        self.check_room(1)
+        self.verifier.check_rate(self._shieldings, 1)
+        self.publisher.check_backlog()
         self._shieldings.use(floor.time_ms)
         floor.money.take(account, token, units + fee)
         floor.the(Fees).collect(token, fee)
         shielded = account.address, token, units
-        entry = self._log.append(Shielding(floor.time_ms, *shielded, shield.address, shield.box))
+        entry = self.log.append(Shielding(floor.time_ms, *shielded, shield.address, shield.box))
         floor.engine.emit(Shielded(asked.source, asked.position, *shielded, fee, entry))
 
     def _spend(self, asked: Asked, spend: Spend) -> None:
@@ -227,66 +208,64 @@ class Notes(Feature):
             be; an entry, with its nullifiers and leaves.
         Errors: those of `check`, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
-        floor, carrier = self.floor, asked.account
-        self.check(spend, carrier.address, floor.height)
-        self._proofs.use(floor.time_ms)
-        key = self._open_terms().keys.transaction
-        if not self._proof_check(spend, carrier.address).holds(key, floor.verdicts):
-            self._wrong_proofs += 1
-            floor.the(VoidBonds).charge(carrier, asked.source, asked.position, "proof")
-            raise ProofWrong(f"the proof does not hold; {ProofWrong.advice}")
-        public = floor.time_ms, spend.token, spend.out, spend.fee, spend.recipient
-        made = spend.blank, spend.told, spend.box, carrier.address
-        entry = self._log.append(Spending(*public, spend.nullifiers, spend.leaves, *made))
-        self._pay_out(asked, spend, entry)
+        floor, carrier = self.floor, asked.account.address
+        self.verifier.verify(asked, self.check(spend, carrier, floor.height))
+        entry = self.log.append(spend.entry(floor.time_ms, carrier))
+        self.pay_fee(asked, spend.token, spend.fee, entry)
+        if rest := spend.out - spend.fee:
+            floor.money.give(floor.accounts.open(spend.recipient), spend.token, rest)
+            paid = spend.recipient, spend.token, rest
+            floor.engine.emit(Unshielded(asked.source, asked.position, *paid, entry))
 
-    def _pay_out(self, asked: Asked, spend: Spend, entry: int) -> None:
-        """Divide what a spend has made public between network, carrier and recipient."""
-        floor, carrier, token = self.floor, asked.account, spend.token
-        place, network_fee = (asked.source, asked.position), self._network_fee(token)
-        self._day = self._day.after(token, self._log.hidden[token], exempt(spend.fee, network_fee))
+    def pay_fee(self, asked: Asked, token: int, fee: int, entry: int) -> None:
+        """Divide a fee that has left the pool between network and carrier. Effects: `Carried`."""
+        floor, carrier, network_fee = self.floor, asked.account, self.network_fee(token)
+        self._day = self._day.after(token, self._held()[token], exempt(fee, network_fee))
         floor.the(Fees).collect(token, network_fee)
-        earned, rest = spend.fee - network_fee, spend.out - spend.fee
+        earned = fee - network_fee
         floor.money.give(carrier, token, earned)
-        floor.engine.emit(Carried(*place, carrier.address, token, earned, entry))
-        if rest:
-            floor.money.give(floor.accounts.open(spend.recipient), token, rest)
-            floor.engine.emit(Unshielded(*place, spend.recipient, token, rest, entry))
+        told = carrier.address, token, earned, entry
+        floor.engine.emit(Carried(asked.source, asked.position, *told))
+
+    def note_trade(self, token: int, units: int) -> None:
+        """The lenders have got so many units from accounts, or given them if below 0."""
+        self._day = self._day.traded(token, units, self._held()[token])
 
     # ---- checks -------------------------------------------------------------------------------
 
-    def check(self, spend: Spend, carrier: bytes, height: int) -> None:
+    def check(self, spend: Spend, carrier: bytes, height: int) -> Case:
         """Whether a block at `height` would now take a spend, if its proof holds; changes nothing.
 
         Day and rate are judged by the time of the last block.
         Errors: `PoolClosed`, `UnknownToken`, `NotAScalar`, `SpendExpired`, `PoolFeeWrong`,
             `UnknownRecipient`, `NoteSpent`, `RootUnknown`, `PoolShort`, `DayLimitReached`,
-            `TreeFull`, `CarrierBondMissing`, `PoolBusy`; in this order.
+            `TreeFull`, `CarrierBondMissing`, `PoolBusy`; in this order. For a spend with a deed,
+            also those of `exchange.loans`.
         """
-        self._check_spend(spend, height)
-        self._check_bond(carrier)
-        self._check_rate(self._proofs)
+        case = self.verifier.check(spend, carrier, height)
+        self.publisher.check_backlog()
+        return case
 
-    def _check_spend(self, spend: Spend, height: int) -> None:
-        """All that does not depend on who brings it, and when."""
-        network_fee = self._network_fee(spend.token)
-        _check_scalars(spend.root, *spend.nullifiers, *spend.leaves, spend.blank, spend.told)
-        if spend.last_valid < height:
-            raise SpendExpired(
-                f"the proof held up to height {spend.last_valid}, and the network is at {height}; "
-                f"{SpendExpired.advice}"
-            )
+    def _check_spend(self, spend: Spend, carrier: bytes, height: int) -> Case:
+        """All that does not depend on the carrier's means, and on the time."""
+        network_fee = self.network_fee(spend.token)
+        check_form(spend, height)
         if not network_fee <= spend.fee <= spend.out:
             raise PoolFeeWrong(
                 f"a fee of {spend.fee} units must cover the network's {network_fee}, and be a part "
                 f"of the {spend.out} that become public; {PoolFeeWrong.advice}"
             )
         self._check_recipient(spend)
-        self._check_unused(spend.nullifiers)
-        if spend.root not in self._roots:
-            raise RootUnknown(f"the proof is for an unknown tree; {RootUnknown.advice}")
-        self._check_leaving(spend, network_fee)
-        self._check_room(0 if spend.box == NO_NOTES else len(spend.leaves))
+        self.check_unspent(spend.root, spend.nullifiers)
+        self.check_hidden(spend.token, spend.out)
+        self.check_leaving(spend.token, spend.out, spend.fee)
+        self.check_room(0 if spend.box == NO_NOTES else len(spend.leaves))
+        return self.case_of(spend, carrier)
+
+    def case_of(self, spend: Spend, carrier: bytes) -> Case:
+        """What is left to check of a spend that has passed all else."""
+        key, claim = self.open_terms().keys.transaction, spend.claim(self.floor.network, carrier)
+        return Case(spend.nullifiers, [Check.of(key, spend.proof, claim)], self.verifier.rate)
 
     def _check_recipient(self, spend: Spend) -> None:
         """Errors: `UnknownRecipient`."""
@@ -303,21 +282,28 @@ class Notes(Feature):
                 f"0x{recipient.hex()} can have no account; withdraw to an address that has one"
             )
 
-    def _check_unused(self, nullifiers: tuple[bytes, ...]) -> None:
-        """Errors: `NoteSpent`."""
-        used = self._log.nullifiers
+    def check_unspent(self, root: bytes, nullifiers: Sequence[bytes]) -> None:
+        """Errors: `NoteSpent`, `RootUnknown`."""
+        used = self.log.nullifiers
         if len(set(nullifiers)) < len(nullifiers) or any(item in used for item in nullifiers):
-            raise NoteSpent(f"a note of the payment is spent; {NoteSpent.advice}")
+            raise NoteSpent(f"a note or a position is used already; {NoteSpent.advice}")
+        if root not in self._roots:
+            raise RootUnknown(f"the proof is for an unknown tree; {RootUnknown.advice}")
 
-    def _check_leaving(self, spend: Spend, network_fee: int) -> None:
-        """Errors: `PoolShort`, `DayLimitReached`."""
-        token, may_leave = spend.token, self._may_leave(spend.token)
-        if spend.out > self._log.hidden[token]:
+    def check_hidden(self, token: int, units: int) -> None:
+        """Whether notes and positions can have lost so many units. Errors: `PoolShort`."""
+        if units > self.log.hidden[token]:
             raise PoolShort(
-                f"the pool holds {self._log.hidden[token]} units of token {token}, and the proof "
-                f"takes out {spend.out}; {PoolShort.advice}"
+                f"the pool holds {self.log.hidden[token]} units of token {token}, and the proof "
+                f"takes out {units}; {PoolShort.advice}"
             )
-        leaving = spend.out - exempt(spend.fee, network_fee)
+
+    def check_leaving(self, token: int, units: int, fee: int) -> None:
+        """Whether so many units, with this fee among them, may go to accounts today.
+
+        Errors: `DayLimitReached`.
+        """
+        may_leave, leaving = self._may_leave(token), units - exempt(fee, self.network_fee(token))
         if leaving > may_leave:
             raise DayLimitReached(
                 f"{may_leave} more units of token {token} may leave the pool today, and this takes "
@@ -326,100 +312,36 @@ class Notes(Feature):
 
     def _may_leave(self, token: int) -> int:
         """Today, in units, beside the usual fees."""
-        return self._log.hidden[token] - self._day.staying[token]
+        return self._held()[token] - self._day.staying[token]
 
-    def _check_room(self, leaves: int) -> None:
+    def _held(self) -> list[int]:
+        """The daily limit counts what lenders own, too: else a forger would lend, and borrow."""
+        return self.publisher.held()
+
+    def check_room(self, leaves: int) -> None:
         """Errors: `TreeFull`."""
-        if self._log.leaves + leaves > KEPT_LEAVES_MAX:
+        if self.log.leaves + leaves > KEPT_LEAVES_MAX:
             raise TreeFull(f"the tree of notes is full; {TreeFull.advice}")
 
-    def _check_bond(self, carrier: bytes) -> None:
-        """Errors: `CarrierBondMissing`."""
-        account = self.floor.accounts.get(carrier)
-        if account is None or not self.floor.the(VoidBonds).has_bond(account):
-            raise CarrierBondMissing(
-                f"account 0x{carrier.hex()} could not pay for a wrong proof; "
-                f"{CarrierBondMissing.advice}"
-            )
-
-    def _check_rate(self, rate: Rate) -> None:
-        """Errors: `PoolBusy`."""
-        if not rate.room(self.floor.time_ms):
-            raise PoolBusy(f"the pool has all the work that it takes at once; {PoolBusy.advice}")
-        if self._unpublished + sum(count for _, count in self._lacking()) >= BACKLOG_ITEMS_MAX:
-            raise PoolBusy("the vault lacks too much of the pool's log; wait for a rollup block")
-
-    # ---- proofs -------------------------------------------------------------------------------
-
     def claims(self, transactions: Iterable[Admitted | Refused], time_ms: int) -> list[Check]:
-        """The proofs that the next block, of this time, is likely to ask about; ask once a block.
-
-        None is of notes that an earlier one spends, and they are no more than the block has room
-        for. They keep a rate of their own, which is no part of the state: whoever has proofs
-        checked that the block then refuses for nothing cannot do so in every block.
-        """
-        room = min(self._proofs.room(time_ms), self._foreseen.room(time_ms))
-        checks = list(islice(self._claims(transactions), room))
-        for _ in checks:
-            self._foreseen.use(time_ms)
-        return checks
-
-    def _claims(self, transactions: Iterable[Admitted | Refused]) -> Iterator[Check]:
-        taken: set[bytes] = set()
-        for carrier, spend in spends_in(transactions, self.floor):
-            try:
-                self._check_spend(spend, self.floor.height + 1)
-                self._check_bond(carrier)
-            except ActionFault:
-                continue
-            if taken.isdisjoint(spend.nullifiers):
-                taken.update(spend.nullifiers)
-                yield self._proof_check(spend, carrier)
-
-    def _proof_check(self, spend: Spend, carrier: bytes) -> Check:
-        key = self._open_terms().keys.transaction
-        return Check.of(key, spend.proof, spend.claim(self.floor.network, carrier))
-
-    # ---- rollup blocks ------------------------------------------------------------------------
-
-    @property
-    def _unpublished(self) -> int:
-        return len(self._log.entries) - self._published
-
-    def _lacking(self) -> list[tuple[int, int]]:
-        """The rollup blocks with entries that the vault does not have yet."""
-        settled = self.floor.the(Inbox).settled
-        return [(number, count) for number, count in self._unsettled if number > settled]
-
-    def wants_rollup(self) -> bool:
-        """Whether so much is unpublished that the next rollup block is due."""
-        return self._unpublished >= UNPUBLISHED_WANTED_ITEMS
-
-    def publish(self) -> list[bytes]:
-        """Bring the `annex` up to date for a rollup block; the entries that it adds."""
-        log, fresh = self._log, self._log.entries[self._published :]
-        if fresh:
-            keys = vault_keys_hash(self._open_terms().keys)
-            self.annex = Annex(log.root, log.hash_nullifiers(), keys, list(log.hidden))
-            self._published = len(log.entries)
-            self._unsettled = [*self._lacking(), (self.floor.the(Rollups).number, len(fresh))]
-        return fresh
+        """See `Verifier.claims`."""
+        return self.verifier.claims(transactions, time_ms)
 
     # ---- what must hold, and what is kept -----------------------------------------------------
 
     def count_held(self, held: list[int]) -> None:
-        for token, units in enumerate(self._log.hidden):
+        for token, units in enumerate(self.log.hidden):
             if units < 0:
                 raise StateCorrupt(f"the pool holds {units} units of token {token}")
             held[token] += units - self._counted[token]
             self._counted[token] = units
 
     def in_care(self) -> Counter[int]:
-        return Counter(dict(enumerate(self._log.hidden)))
+        return Counter(dict(enumerate(self.log.hidden)))
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` if the entries give another pool, or too much has left today."""
-        log = self._log
+        log = self.log
         again = Log.replayed(len(log.hidden), log.entries)
         kept, found = (
             (one.running, one.root, one.leaves, one.hidden, len(one.nullifiers))
@@ -433,39 +355,48 @@ class Notes(Feature):
     def counters(self) -> tuple[PoolCounters, ...]:
         if self.terms is None:
             return ()
-        log = self._log
+        log = self.log
         bound = len(log.entries), log.running, log.root, log.hidden, self._keys_digest
         return (PoolCounters(*bound, self.terms.fee_units),)
 
     def record(self) -> NotesRecord:
         return NotesRecord(
             self.terms,
-            self._log.record(),
+            self.log.record(),
             list(self._roots),
             self._day,
-            self._proofs.used_ms,
+            self.verifier.rate.used_ms,
             self._shieldings.used_ms,
-            self._wrong_proofs,
-            self._published,
-            self._unsettled,
-            self.annex,
+            self.verifier.wrong,
+            self.publisher.published,
+            self.publisher.unsettled,
+            self.publisher.annex,
         )
 
     def restore(self, record: NotesRecord) -> None:
         try:
-            self._log = Log.restored(len(self._counted), record.log)
+            self.log = Log.restored(len(self._counted), record.log)
         except RemoteFault as fault:
             raise Unreadable(f"an entry of the pool is damaged: {fault.sentence}") from None
         self._adopt(record.terms)
         self._roots, self._day = dict.fromkeys(record.roots), record.day
-        self._proofs, self._shieldings = Rate(record.proofs_ms), Rate(record.shieldings_ms)
-        self._wrong_proofs = record.wrong_proofs
-        self._published, self.annex = record.published, record.annex
-        self._unsettled = list(record.unsettled)
-        self._counted = list(self._log.hidden)
+        self.verifier.rate, self._shieldings = Rate(record.proofs_ms), Rate(record.shieldings_ms)
+        self.verifier.wrong = record.wrong_proofs
+        self.publisher.restore(self.log, record.published, record.unsettled, record.annex)
+        self._counted = list(self.log.hidden)
 
 
-def _check_scalars(*words: bytes) -> None:
+def check_form(spend: Spend, height: int) -> None:
+    """What needs no state. Errors: `NotAScalar`, `SpendExpired`."""
+    check_scalars(spend.root, *spend.nullifiers, *spend.leaves, spend.blank, spend.told)
+    if spend.last_valid < height:
+        raise SpendExpired(
+            f"the proof held up to height {spend.last_valid}, and the network is at {height}; "
+            f"{SpendExpired.advice}"
+        )
+
+
+def check_scalars(*words: bytes) -> None:
     """Errors: `NotAScalar`; with the order added, a nullifier would be new and its proof hold."""
     if not all(map(is_scalar, words)):
         raise NotAScalar(f"a hash is too large for the field; {NotAScalar.advice}")

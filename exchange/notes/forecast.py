@@ -1,10 +1,10 @@
-"""Which spends of the next block will get as far as the pool, by the state before that block.
+"""Which proofs of the next block will get as far as the pool, by the state before that block.
 
 It is a guess, and no result depends on it: an earlier transaction of the block can authorize a key,
 or revoke it.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 
 from outcry.exchange.envelope import (
     Admitted,
@@ -15,13 +15,15 @@ from outcry.exchange.envelope import (
     Void,
 )
 from outcry.exchange.floor import Floor
-from outcry.exchange.types.actions import Together
+from outcry.exchange.types.actions import Action, Together
 from outcry.exchange.types.faults import EnvelopeFault
 from outcry.exchange.types.notes import Spend
 
 
-def spends_in(items: Iterable[Admitted | Refused], floor: Floor) -> Iterator[tuple[bytes, Spend]]:
-    """The spends in envelopes that would be executed, in order, each with its carrier."""
+def actions_in(
+    items: Iterable[Admitted | Refused], kinds: Container[type[Action]], floor: Floor
+) -> Iterator[tuple[bytes, Action]]:
+    """Those of some kinds in envelopes that would be executed, in order, each with its account."""
     nonces: set[tuple[bytes, int]] = set()
     for item in items:
         admitted = item.admitted if isinstance(item, Void) else item
@@ -31,9 +33,9 @@ def spends_in(items: Iterable[Admitted | Refused], floor: Floor) -> Iterator[tup
         if (envelope.key, envelope.nonce) in nonces:
             continue
         nonces.add((envelope.key, envelope.nonce))
-        spends = [action for action in actions if isinstance(action, Spend)]
-        if spends and Together not in map(type, actions) and _is_valid(envelope, floor):
-            yield from ((envelope.account, spend) for spend in spends)
+        found = [action for action in actions if type(action) in kinds]
+        if found and Together not in map(type, actions) and _is_valid(envelope, floor):
+            yield from ((envelope.account, action) for action in found)
 
 
 def _is_valid(envelope: Envelope | SealedEnvelope, floor: Floor) -> bool:

@@ -17,22 +17,21 @@ DAY_PARTS: Final = 4  # one of so many may leave in a day, or the `day_units`; m
 SECOND_ITEMS_MAX: Final = 200  # proofs, and as many shieldings; more: E130
 SAVED_MS_MAX: Final = 2_000  # what a quiet time leaves unused counts for so long
 
-_STEP_MS: Final = 1_000 // SECOND_ITEMS_MAX
-
 
 class Rate:
     """A bucket in block time: all that it has allowed so far has used up the time to `used_ms`."""
 
-    def __init__(self, used_ms: int = -SAVED_MS_MAX) -> None:
+    def __init__(self, used_ms: int = -SAVED_MS_MAX, per_second: int = SECOND_ITEMS_MAX) -> None:
         self.used_ms = used_ms
+        self._step_ms = 1_000 // per_second
 
     def room(self, time_ms: int) -> int:
         """How many more a block of this time may have."""
-        return min(time_ms - self.used_ms, SAVED_MS_MAX) // _STEP_MS
+        return min(time_ms - self.used_ms, SAVED_MS_MAX) // self._step_ms
 
     def use(self, time_ms: int) -> None:
         """Count one, for which there is room."""
-        self.used_ms = max(self.used_ms, time_ms - SAVED_MS_MAX) + _STEP_MS
+        self.used_ms = max(self.used_ms, time_ms - SAVED_MS_MAX) + self._step_ms
 
 
 def exempt(fee: int, network_fee: int) -> int:
@@ -71,3 +70,8 @@ class Day(Record):
         staying[token] = max(0, staying[token] - fees)
         lowest[token] = min(lowest[token], hidden)
         return Day(self.number, staying, lowest)
+
+    def traded(self, token: int, units: int, hidden: int) -> "Day":
+        """The day after an auction has brought the pool so many units, or taken them if below 0,
+        and left it `hidden`. That takes no room, and makes none."""
+        return self.after(token, hidden, -units)

@@ -16,9 +16,9 @@ from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     PoolEntry,
-    Shielding,
     continued,
     decode_entry,
+    hidden_by,
     leaves_of,
     nullifiers_of,
 )
@@ -38,7 +38,7 @@ class LogRecord(Record):
 
 class Log:
     """`entries` are as they are sent, `running` is their hash, and `hidden` are the units in all
-    notes together, by token. `root` is that of the tree when it grew last."""
+    notes and positions together, by token. `root` is that of the tree when it grew last."""
 
     def __init__(self, tokens: int) -> None:
         self.entries: list[bytes] = []
@@ -78,7 +78,9 @@ class Log:
     def _enter(self, entry: PoolEntry, wire: bytes) -> None:
         self.entries.append(wire)
         self.running = continued(self.running, wire)
-        self.hidden[entry.token] += entry.units if isinstance(entry, Shielding) else -entry.out
+        for token, units in hidden_by(entry):
+            if token < len(self.hidden):  # the lenders count their shares themselves
+                self.hidden[token] += units
         for nullifier in nullifiers_of(entry):
             self.nullifiers.add(nullifier)
 

@@ -9,7 +9,7 @@ time. A file says what its version changes, and nothing else says so.
 
 from typing import Final
 
-from outcry.exchange.protocol import version_1, version_2, version_3, version_4
+from outcry.exchange.protocol import version_1, version_2, version_3, version_4, version_5
 from outcry.exchange.protocol.rules import Rules
 
 VERSIONS: Final[tuple[Rules, ...]] = (
@@ -17,6 +17,7 @@ VERSIONS: Final[tuple[Rules, ...]] = (
     version_2.RULES,
     version_3.RULES,
     version_4.RULES,
+    version_5.RULES,
 )
 """All that this program knows, ascending from 1 without a gap."""
 

@@ -9,7 +9,7 @@ from outcry.exchange.types.scopes import Scope
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.notes.claims import Proof, TransactionClaim, payment_context
-from outcry.primitives.notes.entries import Box, ShieldBox, Three
+from outcry.primitives.notes.entries import Box, ShieldBox, Spending, Three
 
 
 class Shield(Action, tag=60):
@@ -53,6 +53,12 @@ class Spend(Action, tag=61):
         return TransactionClaim._make(
             (from_word(self.root), self.token, self.out, *made, context, *_WITHOUT_POSITION)
         )
+
+    def entry(self, time_ms: int, carrier: bytes) -> Spending:
+        """What the log keeps of it."""
+        public = time_ms, self.token, self.out, self.fee, self.recipient
+        made = self.nullifiers, self.leaves, self.blank, self.told, self.box
+        return Spending(*public, *made, carrier)
 
 
 class PoolCounters(Record, tag="notes"):

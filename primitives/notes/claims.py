@@ -14,13 +14,16 @@ import msgspec
 
 from outcry.primitives import codec
 from outcry.primitives.anchors import keccak, word
-from outcry.primitives.bn254.field import from_word
+from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.hashing import digest
+from outcry.primitives.notes.deeds import Deed
 from outcry.primitives.notes.keys import VerifyingKeys
 
 PROOF_BYTES: Final = 128
 
 _PAYMENT: Final = "outcry/notes/payment/1"
+_DEED: Final = "outcry/loans/deed/1"
+_ROUND: Final = "outcry/loans/round/1"
 _EXIT: Final = b"outcry/notes/exit/1"
 
 Proof = Annotated[bytes, msgspec.Meta(min_length=PROOF_BYTES, max_length=PROOF_BYTES)]
@@ -109,6 +112,16 @@ def payment_context(
     """The context of a transaction in the exchange."""
     told = codec.encode([carrier, recipient, fee, last_valid, box])
     return _scalar(digest(_PAYMENT, network, told))
+
+
+def deed_context(payment: int, deed: Deed) -> int:
+    """The context of a transaction that does a deed, from that which it had as a `payment`."""
+    return _scalar(digest(_DEED, to_word(payment), codec.encode(deed)))
+
+
+def round_context(network: bytes, finder: bytes) -> int:
+    """The context of a liquidation: nobody else can send it, and have the reward."""
+    return _scalar(digest(_ROUND, network, finder))
 
 
 def exit_context(chain_id: int, pool: bytes, recipient: bytes, fee: int) -> int:

@@ -1,4 +1,4 @@
-"""The pool's log: all that is public of private payments, and all that a wallet needs.
+"""The pool's log: all that is public of private payments and loans, and all that a wallet needs.
 
     wire = codec.encode(entry)
     running = continued(running, wire)       # from EMPTY_LOG on; the state root binds it
@@ -17,11 +17,12 @@ import msgspec
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.notes.deeds import BySlot, Change, Conversion, Deed, Opening, Quote
 from outcry.primitives.notes.formulas import blank_of, note_of, origin_of
 
 SHIELD_BOX_BYTES: Final = 64
 BOX_BYTES: Final = 256
-ENTRY_BYTES_MAX: Final = 1_024  # longer: refused with E002
+ENTRY_BYTES_MAX: Final = 1_536  # longer: refused with E002
 KEPT_LEAVES_MAX: Final = 1 << 22  # far fewer than the tree has room for, because nodes keep their
 #                                   entries in memory; then E128, and only whole notes are withdrawn
 EMPTY_LOG: Final = bytes(32)
@@ -66,7 +67,89 @@ class Spending(Record, tag=2):
     carrier: Bytes20 = NO_RECIPIENT
 
 
-PoolEntry: TypeAlias = Shielding | Spending
+class Dealing(Spending, tag=3):
+    """A spending that did a `deed`, and paid no recipient.
+
+    For a `Conversion` the lenders gave `proceeds` units, as a fourth leaf on the `blank`; its `fee`
+    is in the lent token either way.
+    """
+
+    carrier: Bytes20
+    deed: Deed
+    fee_token: Unsigned
+    proceeds: Unsigned
+
+
+class Opened(Record, tag=4):
+    """More than two thirds of the power can read a new position, and so it is a leaf."""
+
+    time_ms: Unsigned
+    opening: Opening
+
+
+class Round(Record, tag=5):
+    """The account `finder` has liquidated some positions at a `quote`.
+
+    positions       the nullifier of each, and the leaf of what is left of it
+    taken           the units that they lost together of the `tokens` in the first slots, for so
+                    many shares of `debt`
+    health_percent  their mean health, 100 at the limit; the finder's word, which nothing proves
+    """
+
+    time_ms: Unsigned
+    finder: Bytes20
+    quote: Quote
+    positions: list[tuple[Bytes32, Bytes32]]
+    tokens: list[Unsigned]
+    taken: BySlot
+    debt: Unsigned
+    health_percent: Unsigned
+
+
+class Purchase(Record, tag=6):
+    """The bid of an account has bought seized `units` of a token, for `paid` of the lent one."""
+
+    time_ms: Unsigned
+    account: Bytes20
+    token: Unsigned
+    units: Unsigned
+    paid_in: Unsigned
+    paid: Unsigned
+
+
+class Reward(Record, tag=7):
+    """A finder got `units` from the sale of what its rounds had taken."""
+
+    time_ms: Unsigned
+    account: Bytes20
+    token: Unsigned
+    units: Unsigned
+
+
+class Sold(Record, tag=8):
+    """All that rounds had taken is sold, for `proceeds` where lenders had a `claim`.
+
+    Of what was left over, finders got `rewards` and the reserve the rest. Of what was missing, the
+    reserve bore `reserve_loss` and all lenders the rest.
+    """
+
+    time_ms: Unsigned
+    claim: Unsigned
+    proceeds: Unsigned
+    rewards: Unsigned
+    reserve_loss: Unsigned
+
+
+class Exposed(Record, tag=9):
+    """A validator has published the `secret` z of a position, so that anybody can liquidate it."""
+
+    time_ms: Unsigned
+    secret: Bytes32
+
+
+PoolEntry: TypeAlias = (
+    Shielding | Spending | Dealing | Opened | Round | Purchase | Reward | Sold | Exposed
+)
 
 
 def decode_entry(wire: bytes) -> PoolEntry:
@@ -86,14 +169,37 @@ def continued(running: bytes, wire: bytes) -> bytes:
 
 def leaves_of(entry: PoolEntry) -> list[int]:
     """What an entry appends to the tree, in order."""
+    if isinstance(entry, Shielding):
+        blank = blank_of(origin_of(entry.account), from_word(entry.address))
+        return [note_of(entry.token, entry.units, blank)]
     if isinstance(entry, Spending):
-        return [] if entry.box == NO_NOTES else [from_word(leaf) for leaf in entry.leaves]
-    blank = blank_of(origin_of(entry.account), from_word(entry.address))
-    return [note_of(entry.token, entry.units, blank)]
+        leaves = [] if entry.box == NO_NOTES else [from_word(leaf) for leaf in entry.leaves]
+        if isinstance(entry, Dealing) and isinstance(entry.deed, Conversion):
+            leaves.append(note_of(entry.deed.into, entry.proceeds, from_word(entry.blank)))
+        return leaves
+    if isinstance(entry, Round):
+        return [from_word(leaf) for _, leaf in entry.positions]
+    return [from_word(entry.opening.leaf)] if isinstance(entry, Opened) else []
 
 
 def nullifiers_of(entry: PoolEntry) -> tuple[bytes, ...]:
     """What an entry shows as used, in order."""
+    if isinstance(entry, Spending):
+        return entry.nullifiers[:2] if entry.box == NO_NOTES else entry.nullifiers
+    return tuple(used for used, _ in entry.positions) if isinstance(entry, Round) else ()
+
+
+def hidden_by(entry: PoolEntry) -> list[tuple[int, int]]:
+    """(token, units) that an entry adds to all notes and positions, or takes if below 0."""
     if isinstance(entry, Shielding):
-        return ()
-    return entry.nullifiers[:2] if entry.box == NO_NOTES else entry.nullifiers
+        return [(entry.token, entry.units)]
+    if isinstance(entry, Round):
+        return [(token, -units) for token, units in zip(entry.tokens, entry.taken, strict=False)]
+    if not isinstance(entry, Spending):
+        return []
+    moved = [(entry.token, -entry.out)]
+    if isinstance(entry, Dealing) and isinstance(entry.deed, Change):
+        moved.append((entry.token, entry.deed.lent))
+    if isinstance(entry, Dealing) and isinstance(entry.deed, Conversion):
+        moved.append((entry.deed.into, entry.proceeds))
+    return moved

@@ -108,7 +108,7 @@ class PoolWorld(World):
 
     def use_up_proofs(self):
         """As if the last block had checked all that it may."""
-        self.notes._proofs.used_ms = self.exchange.time_ms
+        self.notes.verifier.rate.used_ms = self.exchange.time_ms
 
     def state(self):
         """The pool and all balances, but for what time alone changes."""

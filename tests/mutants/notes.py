@@ -11,9 +11,11 @@ from functools import partial
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.notes import Notes
-from outcry.exchange.notes.feature import _check_scalars
+from outcry.exchange.notes.feature import check_form, check_scalars
 from outcry.exchange.notes.limits import Day, Rate
 from outcry.exchange.notes.proofs import Check
+from outcry.exchange.notes.publishing import Publisher
+from outcry.exchange.notes.verifying import Verifier
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.notes import Spend
 from outcry.primitives.notes.entries import nullifiers_of
@@ -72,25 +74,25 @@ class Days(_Calm, BySeed):
 STORIES = [  # name, the mistake, the test, and what is changed
     ("nullifier-plus-order", "A nullifier is new again with the order of the field added.",
      payments.test_no_hash_has_a_second_spelling,
-     (_check_scalars, "not all(map(is_scalar, words))", "False")),
+     (check_scalars, "not all(map(is_scalar, words))", "False")),
     ("one-note-as-both", "One note is both of a payment.",
      payments.test_the_nullifiers_of_one_payment_differ,
-     (Notes._check_unused, "len(set(nullifiers)) < len(nullifiers) or ", "")),
+     (Notes.check_unspent, "len(set(nullifiers)) < len(nullifiers) or ", "")),
     ("position-spent-twice", "Only the nullifiers of notes are looked up.",
      payments.test_each_nullifier_is_taken_once,
-     (Notes._check_unused, "in nullifiers)", "in nullifiers[:2])")),
+     (Notes.check_unspent, "in nullifiers)", "in nullifiers[:2])")),
     ("position-burnt", "A payment that makes nothing ends a position, with its debt.",
      payments.test_a_payment_that_makes_nothing_cannot_end_a_position,
      (nullifiers_of, "nullifiers[:2]", "nullifiers")),
     ("any-tree", "A proof may speak of a tree that its maker has filled.",
      payments.test_a_tree_of_ones_own_is_refused,
-     (Notes._check_spend, "spend.root not in self._roots", "False")),
+     (Notes.check_unspent, "root not in self._roots", "False")),
     ("newest-root-only", "A proof that comes through the vault is too late.",
      payments.test_a_root_holds_for_ever,
-     (Notes._check_spend, "not in self._roots", "!= self._log.root")),
+     (Notes.check_unspent, "not in self._roots", "!= self.log.root")),
     ("proof-for-ever", "A proof can be brought after its owner has given it up.",
      payments.test_a_proof_holds_up_to_its_last_height,
-     (Notes._check_spend, "spend.last_valid < height", "False")),
+     (check_form, "spend.last_valid < height", "False")),
     ("fee-beyond-out", "A fee may be more than the notes have lost.",
      payments.test_the_fee_covers_that_of_the_network_and_is_part_of_what_becomes_public,
      (Notes._check_spend, "spend.fee <= spend.out", "spend.fee")),
@@ -108,16 +110,16 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Check.holds, "verdicts.get(self.name)", "verdicts.get(self.name, True)")),
     ("wrong-proofs-free", "A wrong proof costs nothing.",
      proofs.test_a_wrong_proof_costs_its_carrier_a_bond_and_nothing_else_happens,
-     (Notes._spend, "floor.the(VoidBonds).charge", "")),
+     (Verifier.verify, "floor.the(VoidBonds).charge", "")),
     ("proofs-on-credit", "Who has no bond left has proofs checked.",
      proofs.test_no_proof_is_checked_for_who_cannot_pay_for_a_wrong_one,
      (VoidBonds.has_bond, "not self._units", "True")),
     ("pool-overdrawn", "The network's fee is taken from an empty pool.",
      limits.test_a_forged_proof_takes_no_more_than_the_pool_holds,
-     (Notes._check_leaving, "spend.out > self._log.hidden[token]", "False")),
+     (Notes.check_hidden, "units > self.log.hidden[token]", "False")),
     ("limit-without-carriers", "A forger takes the pool out as a carrier's fee.",
      limits.test_payments_go_on_at_the_limit_but_no_carrier_takes_more_than_the_network,
-     (Notes._check_leaving, "exempt(spend.fee, network_fee)", "spend.fee")),
+     (Notes.check_leaving, "exempt(fee, self.network_fee(token))", "fee")),
     ("midnight-decides", "A shielding over midnight takes all room of the day.",
      limits.test_who_shields_over_midnight_cannot_keep_the_others_in,
      (Day.next, "number == self.number + 1", "False")),
@@ -126,10 +128,10 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Rate.room, "min(time_ms - self.used_ms, SAVED_MS_MAX)", "(time_ms - self.used_ms)")),
     ("flood-ends-exchange", "The log grows however far the vault is behind with its rollup blocks.",
      limits.test_the_log_grows_no_faster_than_the_chain_takes_it,
-     (Notes._lacking, "if number > settled", "if False")),
+     (Publisher._lacking, "if number > settled", "if False")),
     ("log-published-again", "Each rollup block publishes the whole log.",
      keeping.test_each_entry_is_published_once_and_the_annex_every_time,
-     (Notes.publish, "[self._published :]", "[:]")),
+     (Publisher.publish, "[self.published :]", "[:]")),
     ("annex-only-with-news", "A rollup block without new entries has no annex.",
      keeping.test_each_entry_is_published_once_and_the_annex_every_time,
      (Rollups._publish_annex, "self._annex is None", "not entries")),
@@ -142,13 +144,13 @@ ACCOUNTING = [  # name, the mistake, and what is changed
     ("quarter-rounded-up", "The daily limit is rounded in favour of who takes out.",
      (Day.next, "units // DAY_PARTS", "-(-units // DAY_PARTS)")),
     ("fees-use-up-the-day", "The usual fees count for the daily limit.",
-     (Notes._pay_out, "exempt(spend.fee, network_fee)", "0")),
+     (Notes.pay_fee, "exempt(fee, network_fee)", "0")),
     ("fee-paid-twice", "The carrier also gets the network's part of the fee.",
-     (Notes._pay_out, "spend.fee - network_fee", "spend.fee")),
+     (Notes.pay_fee, "fee - network_fee", "fee")),
     ("shielding-fee-from-nowhere", "Nobody pays the fee for shielding.",
      (Notes._shield, "take(account, token, units + fee)", "take(account, token, units)")),
     ("annex-without-nullifiers", "The vault is told that no note was spent.",
-     (Notes.publish, "log.hash_nullifiers()", "type(log.nullifiers)().root")),
+     (Publisher.publish, "log.hash_nullifiers()", "type(log.nullifiers)().root")),
 ]  # fmt: skip
 
 MUTANTS = [

@@ -39,6 +39,15 @@ from outcry.exchange.types.faults.halts import MarketHalted as MarketHalted
 from outcry.exchange.types.faults.leases import LeaseDiffers as LeaseDiffers
 from outcry.exchange.types.faults.leases import LeasesFull as LeasesFull
 from outcry.exchange.types.faults.leases import UnknownLease as UnknownLease
+from outcry.exchange.types.faults.loans import BidRefused as BidRefused
+from outcry.exchange.types.faults.loans import DeedMalformed as DeedMalformed
+from outcry.exchange.types.faults.loans import LendersShort as LendersShort
+from outcry.exchange.types.faults.loans import LendersWait as LendersWait
+from outcry.exchange.types.faults.loans import NoLoans as NoLoans
+from outcry.exchange.types.faults.loans import NotWatched as NotWatched
+from outcry.exchange.types.faults.loans import NoWatcher as NoWatcher
+from outcry.exchange.types.faults.loans import PricesMoved as PricesMoved
+from outcry.exchange.types.faults.loans import RoundMalformed as RoundMalformed
 from outcry.exchange.types.faults.local import BlockOutOfOrder as BlockOutOfOrder
 from outcry.exchange.types.faults.local import EpochInvalid as EpochInvalid
 from outcry.exchange.types.faults.local import InvalidGenesis as InvalidGenesis

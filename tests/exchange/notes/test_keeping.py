@@ -7,7 +7,7 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.notes import Notes, feature
+from outcry.exchange.notes import Notes, publishing
 from outcry.exchange.snapshots import take
 from outcry.exchange.types import faults
 from outcry.exchange.types.notes import PoolCounters
@@ -55,7 +55,7 @@ def test_each_entry_is_published_once_and_the_annex_every_time():
 
 def test_many_entries_bring_a_rollup_block_that_has_their_leaves():
     world = filled()
-    with patch.object(feature, "UNPUBLISHED_WANTED_ITEMS", 3):
+    with patch.object(publishing, "UNPUBLISHED_WANTED_ITEMS", 3):
         assert world.carry(world.spend(), time_ms=10_000).rollup is None
         assert world.carry(world.spend()).rollup is not None
     assert world.balances.annex.notes == world.notes.view().root
@@ -111,7 +111,7 @@ def test_a_snapshot_with_another_log_is_refused(damaged):
 
 def test_units_in_notes_out_of_nowhere_stop_the_exchange():
     world = filled()
-    world.notes._log.hidden[BASE] += 1
+    world.notes.log.hidden[BASE] += 1
     with pytest.raises(faults.StateCorrupt, match="not what the entries"):
         world.notes.audit()
     with pytest.raises(faults.StateCorrupt, match="deposits less withdrawals"):

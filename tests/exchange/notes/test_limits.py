@@ -5,7 +5,7 @@ from unittest.mock import patch
 import pytest
 
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.notes import feature
+from outcry.exchange.notes import publishing
 from outcry.exchange.notes.limits import SAVED_MS_MAX, SECOND_ITEMS_MAX, Rate
 from outcry.exchange.types import faults
 from tests.exchange.pool_world import DAY_UNITS, FEE, STRANGER, WRONG, filled
@@ -106,7 +106,7 @@ def test_the_log_grows_no_faster_than_the_chain_takes_it():
     """Else the rollup block that answers a request is too late, and anybody ends the exchange."""
     world = filled()
     world.exchange.inbox.settled = world.exchange.rollups.number
-    with patch.object(feature, "BACKLOG_ITEMS_MAX", 2):
+    with patch.object(publishing, "BACKLOG_ITEMS_MAX", 2):
         first = world.cut()
         assert codes(world.carry(world.spend(), world.spend())) == [faults.PoolBusy.code]
         world.cut()

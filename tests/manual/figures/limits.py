@@ -2,8 +2,8 @@
 
 from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 
-from outcry.exchange.notes.feature import BACKLOG_ITEMS_MAX
 from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
+from outcry.exchange.notes.publishing import BACKLOG_ITEMS_MAX
 from outcry.node.api import allowance, connection, door, recent, sending, server, stream
 from outcry.node.api.channels import watched
 from outcry.node.chat.service import CHECK_PAUSES

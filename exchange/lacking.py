@@ -1,0 +1,23 @@
+"""Why an action is refused in a network whose genesis leaves its feature out."""
+
+from typing import Final
+
+from outcry.exchange.loans import Loans
+from outcry.exchange.notes import Notes
+from outcry.exchange.perpetuals.feature import Perpetuals
+from outcry.exchange.types.actions import Action
+from outcry.exchange.types.faults import ActionFault, NoLoans, NoStaking, NotPerpetual, PoolClosed
+
+NO_DOLLARS: Final = (
+    "this network has no dollar token, and so no perpetual markets; trade in spot markets"
+)
+NO_POOL: Final = "this network's vault cannot pay private notes; pay in public"
+
+
+def refusal_without_feature(kind: type[Action]) -> ActionFault:
+    """For an action that no feature of the exchange carries out."""
+    if kind in Notes.actions:
+        return PoolClosed(NO_POOL)
+    if kind in Loans.actions:
+        return NoLoans()
+    return NotPerpetual(NO_DOLLARS) if kind in Perpetuals.actions else NoStaking()

@@ -1,0 +1,191 @@
+"""What an owner's proof may do beside paying: open a position, change one, lend, or redeem.
+
+A change names the prices and the limit by which its proof shows the position as covered. They may
+be worse for the owner than the true ones, never better: so a proof survives a small move of the
+market, and no loan is ever judged by an old price.
+
+Also a change that only helps must leave the position above the liquidation limit. Each change gives
+it a new nullifier, so a weak one could else stay ahead of every round by adding a unit at a time.
+"""
+
+from typing import Final
+
+from msgspec.structs import asdict
+
+from outcry.exchange.loans.lenders import Lenders
+from outcry.exchange.loans.quotes import Quotes
+from outcry.exchange.loans.sale import Sale
+from outcry.exchange.loans.terms import LoanTerms
+from outcry.exchange.loans.watch import Watch
+from outcry.exchange.notes.feature import Notes, check_form, check_scalars
+from outcry.exchange.notes.verifying import Case
+from outcry.exchange.orders.asked import Asked
+from outcry.exchange.types.faults import (
+    DeedMalformed,
+    LendersShort,
+    LendersWait,
+    PoolFeeWrong,
+    PoolShort,
+    PricesMoved,
+)
+from outcry.exchange.types.loans import Deal
+from outcry.primitives.notes import cover
+from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Conversion, Opening
+from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
+
+SLACK_PARTS: Final = 10_000  # an owner may give up one of so many of a loan's money; more: E135
+SPARE_LEAVES: Final = 1 << 20  # beyond a full tree, for what only gets money out of loans
+
+
+class Deals:
+    """The rules for the action `Deal`."""
+
+    def __init__(
+        self,
+        notes: Notes,
+        terms: LoanTerms,
+        lenders: Lenders,
+        quotes: Quotes,
+        watch: Watch,
+        sale: Sale,
+    ) -> None:
+        self._notes = notes
+        self._terms = terms
+        self._lenders = lenders
+        self._quotes = quotes
+        self._watch = watch
+        self._sale = sale
+        notes.verifier.learn(Deal, self._check)
+
+    def carry_out(self, asked: Asked, deal: Deal) -> None:
+        """Replace notes and a position as a proof says, and do its deed.
+
+        From: an envelope of the carrier with scope TRANSFER; the owner is nobody here.
+        Checks: those of `_check` and of `Notes.check`, then the proof.
+        Effects: `Carried`; an entry, with its nullifiers and leaves.
+        Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
+        """
+        notes, carrier, token = self._notes, asked.account.address, self.fee_token(deal)
+        notes.verifier.verify(asked, notes.check(deal, carrier, notes.floor.height))
+        proceeds = self._do(deal)
+        spending = asdict(deal.entry(notes.floor.time_ms, carrier))
+        dealing = Dealing(**spending, deed=deal.deed, fee_token=token, proceeds=proceeds)
+        entry = notes.log.append(dealing)
+        notes.pay_fee(asked, token, deal.fee, entry)
+
+    def fee_token(self, deal: Deal) -> int:
+        """The token in which network and carrier are paid: never the lenders' shares."""
+        return self._terms.token if deal.token == self._terms.shares else deal.token
+
+    def _do(self, deal: Deal) -> int:
+        """The units of the note that the lenders give, if any."""
+        deed, lenders = deal.deed, self._lenders
+        if isinstance(deed, Opening):
+            self._watch.await_vouchers(deed)
+            return 0
+        if isinstance(deed, Change):
+            lenders.lend(deed.lent, deed.debt)
+            return 0
+        proceeds = self._proceeds(deal)
+        if deal.token == self._terms.token:
+            lenders.buy(deal.out - deal.fee, proceeds)
+        else:
+            lenders.redeem(deal.out, proceeds + deal.fee)
+        return proceeds
+
+    def _proceeds(self, deal: Deal) -> int:
+        if deal.token == self._terms.token:
+            return self._lenders.shares_for(deal.out - deal.fee, self._terms.dollar)
+        return self._lenders.units_for(deal.out) - deal.fee
+
+    # ---- checks -------------------------------------------------------------------------------
+
+    def _check(self, deal: Deal, carrier: bytes, height: int) -> Case:
+        """Errors: those of `Notes.check`, and of the deed's own check."""
+        notes, deed, token = self._notes, deal.deed, self.fee_token(deal)
+        network_fee = notes.network_fee(token)
+        check_form(deal, height)
+        if deal.fee < network_fee:
+            raise PoolFeeWrong(
+                f"a fee of {deal.fee} units must cover the network's {network_fee}; "
+                f"{PoolFeeWrong.advice}"
+            )
+        if deal.recipient != NO_RECIPIENT or deal.box == NO_NOTES:
+            raise _malformed("a deed has no recipient, and always makes notes")
+        notes.check_unspent(deal.root, deal.nullifiers)
+        if isinstance(deed, Conversion):
+            self._check_conversion(deal, deed)
+        elif deal.out != deal.fee or deal.token != token:
+            raise _malformed("only the fee becomes public, and it is never paid in shares")
+        elif isinstance(deed, Change):
+            self._check_change(deal, deed)
+        else:
+            check_scalars(deed.leaf)
+            self._watch.check_key(deed.key)
+            notes.check_hidden(token, deal.fee)
+        notes.check_leaving(token, deal.fee, deal.fee)
+        notes.check_room(len(deal.leaves) + 1 - SPARE_LEAVES * self._is_way_out(deal))
+        return notes.case_of(deal, carrier)
+
+    def _is_way_out(self, deal: Deal) -> bool:
+        if isinstance(deal.deed, Change):
+            return deal.deed.debt < 0 or (not deal.deed.gains and not deal.deed.debt)
+        return deal.token == self._terms.shares
+
+    def _check_conversion(self, deal: Deal, deed: Conversion) -> None:
+        """Errors: `DeedMalformed`, `LendersWait`, `PoolShort`, `LendersShort`."""
+        terms, lenders = self._terms, self._lenders
+        if {deal.token, deed.into} != {terms.token, terms.shares}:
+            raise _malformed("lenders take the lent token for shares, and shares for it")
+        if self._sale.is_on or (lenders.owed and not all(self._quotes.good)):
+            raise LendersWait(f"the value of a share is not known now; {LendersWait.advice}")
+        if self._proceeds(deal) <= 0:
+            raise DeedMalformed("after the fee this would bring nothing; choose a larger amount")
+        if deal.token == terms.token:
+            self._notes.check_hidden(deal.token, deal.out)
+        elif deal.out > lenders.shares:
+            raise PoolShort(f"notes hold only {lenders.shares} shares; {PoolShort.advice}")
+        else:
+            self._check_cash(lenders.units_for(deal.out))
+
+    def _check_change(self, deal: Deal, change: Change) -> None:
+        """Errors: `DeedMalformed`, `PricesMoved`, `PoolShort`, `LendersShort`."""
+        if change.slot != self._terms.slot_of(deal.token):
+            raise _malformed(f"token {deal.token} does not have this slot")
+        if deal.token == self._terms.token:
+            self._check_loan(change)
+        elif change.slot is None or change.lent or change.debt:
+            raise _malformed(f"token {deal.token} is not lent, or cannot be pledged")
+        self._notes.check_hidden(deal.token, deal.out - change.lent)
+        self._check_cover(change)
+
+    def _check_loan(self, change: Change) -> None:
+        lenders, size = self._lenders, abs(change.debt)
+        if not size or size != cover.largest_standard(size, self._terms.dollar):
+            raise _malformed("a debt changes by 1, 2 or 5 times a power of ten dollars of shares")
+        due = cover.debt_units(change.debt, lenders.index)
+        if not due - cover.up(abs(due), SLACK_PARTS) <= change.lent <= due:
+            raise PricesMoved(f"these shares of debt are {abs(due)} units; {PricesMoved.advice}")
+        if lenders.owed + change.debt < 0:
+            raise PoolShort(f"positions owe only {lenders.owed} shares; {PoolShort.advice}")
+        self._check_cash(change.lent)
+
+    def _check_cover(self, change: Change) -> None:
+        """Without good prices pledges count as nothing: so they leave only if there is no debt."""
+        index, quotes = self._lenders.index, self._quotes
+        limit = (cover.liquidation_limit if change.is_relief else cover.borrowing_limit)(index)
+        prices = quotes.prices if change.is_relief or all(quotes.good) else NO_PLEDGES
+        is_too_dear = any(told > true for told, true in zip(change.prices, prices, strict=True))
+        if change.limit < limit or is_too_dear:
+            raise PricesMoved(f"the proof counts on better prices; {PricesMoved.advice}")
+
+    def _check_cash(self, units: int) -> None:
+        if units > self._lenders.cash:
+            raise LendersShort(
+                f"this needs {units} units, and the lenders have {self._lenders.cash} that are not "
+                f"lent out; {LendersShort.advice}"
+            )
+
+
+def _malformed(why: str) -> DeedMalformed:
+    return DeedMalformed(f"{why}; {DeedMalformed.advice}")

@@ -1,0 +1,216 @@
+"""The sale of all that rounds have taken: one auction for each token, every two seconds.
+
+Bids stand, and name a discount on the index: nobody could answer a round in time, and a fixed price
+would be old in a crash. All that are filled in an auction pay the price of the lowest of them.
+
+When all is sold, the proceeds go to the lenders up to their claim, then to the finders up to the
+penalty on theirs, in the order in which they came, then to the reserve.
+"""
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import Final
+
+from msgspec.structs import replace
+
+from outcry.exchange.floor import Floor
+from outcry.exchange.loans.lenders import Lenders
+from outcry.exchange.loans.quotes import Quotes
+from outcry.exchange.loans.terms import LoanTerms
+from outcry.exchange.matching.listings import NOBODY_ASKED
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.notes import Notes
+from outcry.exchange.orders.asked import Asked
+from outcry.exchange.types.faults import BidRefused
+from outcry.exchange.types.genesis import PPM
+from outcry.exchange.types.loans import (
+    DISCOUNT_PPM_MAX,
+    Bid,
+    BidSet,
+    FinderRewarded,
+    PledgesBought,
+)
+from outcry.primitives.codec import Bytes20, Record, Unsigned
+from outcry.primitives.notes.cover import ONE, PENALTY_PERCENT, up
+from outcry.primitives.notes.entries import Purchase, Reward, Sold
+
+AUCTION_MS: Final = 2_000
+FIRST_DISCOUNT_PPM: Final = 100_000  # the first auction sells no further below the index,
+LOWER_PERCENT: Final = 1  # and each later one so much lower than the one before
+BID_DOLLARS_MIN: Final = 10  # a smaller bid is refused with E144
+BIDS_ITEMS_MAX: Final = 256  # for one token; one more displaces the smallest, or is refused: E144
+
+
+class SaleRecord(Record):
+    """As `Sale`; each bid with the index of its account, in the order of their turns."""
+
+    left: list[Unsigned]
+    discounts_ppm: list[Unsigned]
+    proceeds: Unsigned
+    finders: list[tuple[Bytes20, Unsigned]]
+    bids: list[tuple[Unsigned, Bid]]
+    entries: list[Unsigned]
+
+
+class Sale:
+    """By slot, so many units are `left`, are offered down to `discounts_ppm`, and have `bids`.
+
+    `proceeds` have come so far. `entries` are the places of all ended sales in the pool's log.
+    """
+
+    def __init__(self, floor: Floor, terms: LoanTerms, lenders: Lenders, quotes: Quotes) -> None:
+        self._floor = floor
+        self._terms = terms
+        self._lenders = lenders
+        self._quotes = quotes
+        self._finders: Counter[bytes] = Counter()  # the claim that each has brought
+        self.left = [0] * len(terms.pledges)
+        self.discounts_ppm = [FIRST_DISCOUNT_PPM] * len(terms.pledges)
+        self.bids: list[dict[Account, Bid]] = [{} for _ in terms.pledges]
+        self.proceeds = 0
+        self.entries: list[int] = []
+
+    @property
+    def is_on(self) -> bool:
+        """Whether a round has not been paid for yet."""
+        return bool(self._finders)
+
+    def add(self, finder: bytes, taken: Sequence[int], claim: int) -> None:
+        """Offer what a round has taken. It does not begin at the discount of older leftovers."""
+        self._finders[finder] += claim
+        for slot, units in enumerate(taken[: len(self.left)]):
+            if units:
+                self.left[slot] += units
+                self.discounts_ppm[slot] = FIRST_DISCOUNT_PPM
+
+    # ---- bids ---------------------------------------------------------------------------------
+
+    def bid(self, asked: Asked, bid: Bid) -> None:
+        """Replace an account's bid for a token; the new one stands behind all others.
+
+        From: an envelope of the account with scope TRADE.
+        Checks: the token is a pledge; the bid is none, or large enough, and its money is free.
+        Effects: `BidSet`, also for a bid that it displaces.
+        Errors: `BidRefused`, `InsufficientFunds`; then nothing changed.
+        """
+        account, terms, slot = asked.account, self._terms, self._terms.slot_of(bid.token)
+        if slot is None or 0 < bid.units < BID_DOLLARS_MIN * terms.dollar:
+            raise BidRefused(
+                f"a bid is for one of the tokens {terms.pledged}, and has {BID_DOLLARS_MIN} "
+                f"dollars or more; {BidRefused.advice}"
+            )
+        bids = self.bids[slot]
+        before = bids[account].units if account in bids else 0
+        self._floor.money.check_free(account, terms.token, bid.units - before, "this bid")
+        if bid.units and not before and len(bids) >= BIDS_ITEMS_MAX:
+            smallest = min(reversed(bids), key=lambda other: bids[other].units)
+            if bids[smallest].units >= bid.units:
+                raise BidRefused(f"there are many bids, and none is smaller; {BidRefused.advice}")
+            self._set(smallest, slot, replace(bids[smallest], units=0), asked.source)
+        self._set(account, slot, bid, asked.source)
+
+    def queue(self, slot: int) -> list[tuple[Account, Bid]]:
+        """The bids for a pledge as they are filled: by their discounts, then as they came."""
+        return sorted(self.bids[slot].items(), key=lambda one: one[1].discount_ppm)
+
+    def leave(self, account: Account, source: bytes) -> None:
+        """End the bids of an account. Effects: `BidSet`."""
+        for slot, bids in enumerate(self.bids):
+            if account in bids:
+                self._set(account, slot, replace(bids[account], units=0), source)
+
+    def reserved(self) -> Counter[tuple[Account, int]]:
+        """What bids have set aside, by account and token."""
+        found: Counter[tuple[Account, int]] = Counter()
+        for bids in self.bids:
+            found.update({(who, self._terms.token): bid.units for who, bid in bids.items()})
+        return found
+
+    def _set(self, account: Account, slot: int, bid: Bid, source: bytes) -> None:
+        before = self.bids[slot].pop(account, None)
+        more = bid.units - (0 if before is None else before.units)
+        self._floor.money.reserve(account, self._terms.token, more)
+        if bid.units:
+            self.bids[slot][account] = bid
+        told = bid.token, bid.discount_ppm, bid.units
+        self._floor.engine.emit(BidSet(source, account.address, *told))
+
+    # ---- auctions -----------------------------------------------------------------------------
+
+    def end_block(self) -> None:
+        """Hold the auctions if it is their time; a token without a good price waits.
+
+        Effects: `PledgesBought`, `BidSet`, and when all is sold `FinderRewarded`; their entries.
+        """
+        floor = self._floor
+        if not self.is_on or floor.before_ms // AUCTION_MS == floor.time_ms // AUCTION_MS:
+            return
+        for slot, is_good in enumerate(self._quotes.good):
+            if self.left[slot] and is_good:
+                self._auction(slot, self._quotes.prices[slot])
+        if not any(self.left):
+            self._settle()
+
+    def _auction(self, slot: int, index: int) -> None:
+        """A bid wants as much as its money buys at its own price."""
+        lowest_ppm, left, price = self.discounts_ppm[slot], self.left[slot], 0
+        fills: list[tuple[Account, int, bool]] = []
+        for account, bid in self.queue(slot):
+            if not left or bid.discount_ppm > lowest_ppm:
+                break
+            offered = max(1, up(index * (PPM - bid.discount_ppm), PPM))
+            if wanted := bid.units * ONE // offered:
+                fills.append((account, min(left, wanted), wanted <= left))
+                left, price = left - min(left, wanted), offered
+        for account, units, is_whole in fills:
+            self._fill(account, slot, units, up(units * price, ONE))
+            if is_whole and account in self.bids[slot]:
+                self._set(account, slot, replace(self.bids[slot][account], units=0), NOBODY_ASKED)
+        lower = (PPM - lowest_ppm) * (100 - LOWER_PERCENT) // 100
+        next_ppm = min(PPM - lower, DISCOUNT_PPM_MAX)
+        self.discounts_ppm[slot] = next_ppm if left else FIRST_DISCOUNT_PPM
+
+    def _fill(self, account: Account, slot: int, units: int, paid: int) -> None:
+        floor, money, bid = self._floor, self._terms.token, self.bids[slot][account]
+        floor.money.change(account, money, 0, -paid)
+        floor.money.give(account, bid.token, units)
+        self.bids[slot][account] = replace(bid, units=bid.units - paid)
+        if bid.units == paid:
+            del self.bids[slot][account]
+        self.left[slot] -= units
+        self.proceeds += paid
+        floor.the(Notes).note_trade(bid.token, -units)
+        floor.the(Notes).note_trade(money, paid)
+        told = bid.token, units, money, paid
+        floor.the(Notes).log.append(Purchase(floor.time_ms, account.address, *told))
+        floor.engine.emit(PledgesBought(NOBODY_ASKED, account.address, *told))
+
+    def _settle(self) -> None:
+        floor, token, claim = self._floor, self._terms.token, self._lenders.claim
+        proceeds, notes = self.proceeds, self._floor.the(Notes)
+        for finder, brought in self._finders.items():
+            reward = min(self.proceeds - claim, brought * PENALTY_PERCENT // 100)
+            if reward > 0:
+                self.proceeds -= reward
+                floor.money.give(floor.accounts.known(finder), token, reward)
+                notes.note_trade(token, -reward)
+                notes.log.append(Reward(floor.time_ms, finder, token, reward))
+                floor.engine.emit(FinderRewarded(NOBODY_ASKED, finder, token, reward))
+        rewards, borne = proceeds - self.proceeds, self._lenders.settle(self.proceeds)
+        self.proceeds, self._finders = 0, Counter()
+        self.entries.append(notes.log.append(Sold(floor.time_ms, claim, proceeds, rewards, borne)))
+
+    # ---- what is kept -------------------------------------------------------------------------
+
+    def record(self) -> SaleRecord:
+        bids = [(account.index, bid) for bids in self.bids for account, bid in bids.items()]
+        running = self.left, self.discounts_ppm, self.proceeds, list(self._finders.items())
+        return SaleRecord(*running, bids, self.entries)
+
+    def restore(self, record: SaleRecord) -> None:
+        self.left, self.discounts_ppm = list(record.left), list(record.discounts_ppm)
+        self.proceeds, self._finders = record.proceeds, Counter(dict(record.finders))
+        self.entries = list(record.entries)
+        for index, bid in record.bids:
+            slot = self._terms.pledged.index(bid.token)
+            self.bids[slot][self._floor.accounts.by_index[index]] = bid
