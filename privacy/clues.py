@@ -16,7 +16,7 @@ from enum import IntEnum
 from itertools import combinations, islice
 from typing import Final, NamedTuple
 
-from outcry.primitives.notes.entries import NO_RECIPIENT, PoolEntry, Shielding
+from outcry.primitives.notes.entries import NO_RECIPIENT, PoolEntry, Shielding, Spending
 
 AT_ONCE_MS: Final = 3_600_000  # what is further apart is not connected by its time
 EQUAL_FEES_MAX: Final = 4  # an amount that lacks more fees is not the same
@@ -56,8 +56,8 @@ class Clue(NamedTuple):
 
 
 def withdrawal_in(entry: PoolEntry) -> Withdrawal | None:
-    """None for a shielding and for a private payment."""
-    if isinstance(entry, Shielding) or entry.recipient == NO_RECIPIENT:
+    """None for all other entries."""
+    if not isinstance(entry, Spending) or entry.recipient == NO_RECIPIENT:
         return None
     return Withdrawal(entry.time_ms, entry.token, entry.out, entry.fee, entry.recipient)
 
@@ -146,8 +146,8 @@ class Trail:
         if isinstance(entry, Shielding):
             self._tokens[entry.token].shield(entry)
         elif withdrawal := withdrawal_in(entry):
-            self._tokens[entry.token].withdraw(withdrawal)
-            self._received[entry.recipient].append(withdrawal)
+            self._tokens[withdrawal.token].withdraw(withdrawal)
+            self._received[withdrawal.recipient].append(withdrawal)
 
     def able(self, withdrawal: Withdrawal) -> frozenset[bytes]:
         """The accounts whose own money would do; if there is none, all that shielded the token."""

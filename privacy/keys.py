@@ -23,7 +23,7 @@ from outcry.privacy.cache import cache_folder
 from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
 from outcry.privacy.groth16.faults import KeysDiffer as KeysDiffer
 from outcry.privacy.groth16.faults import KeysUnusable as KeysUnusable
-from outcry.privacy.groth16.prover import OnProgress, Prover
+from outcry.privacy.groth16.prover import THREADS_MAX, OnProgress, Prover
 from outcry.privacy.groth16.proving_key import ProvingKey
 from outcry.privacy.groth16.setup import Trapdoor, derive
 from outcry.privacy.statements import STATEMENTS
@@ -108,14 +108,19 @@ class ProvingKeys:
         claim: ClaimT,
         secrets: SecretsT,
         on_progress: OnProgress | None = None,
+        threads_max: int = THREADS_MAX,
     ) -> bytes:
-        """128 bytes that show the claim; they have passed their check. Blocks, and uses all cores.
+        """128 bytes that show the claim; they have passed their check. See `Prover.prove`.
 
         Errors: `Untrue` if the secrets do not make the claim true; `KeyUnfit`, `KernelMissing`.
         """
+        return self.prepare(statement).prove(statement, claim, secrets, on_progress, threads_max)
+
+    def prepare(self, statement: Statement[ClaimT, SecretsT]) -> Prover:
+        """Make its key ready, as its first proof would. Errors: `KeyUnfit`, `KernelMissing`."""
         if statement.name not in self._provers:
             self._provers[statement.name] = Prover(self.keys[statement.name])
-        return self._provers[statement.name].prove(statement, claim, secrets, on_progress)
+        return self._provers[statement.name]
 
     def _verifying(self, content: bytes) -> VerifyingKeys:
         each = {name: key.verifying for name, key in self.keys.items()}
@@ -125,6 +130,16 @@ class ProvingKeys:
 def kept_at(verifying: VerifyingKeys) -> Path:
     """Where the user's cache has the proving keys for these, if it has them."""
     return cache_folder() / f"{verifying.proving.hex()}.keys"
+
+
+def kept_keys(verifying: VerifyingKeys) -> ProvingKeys | None:
+    """The proving keys for these, if this machine has them or can derive them."""
+    if verifying == development_keys():
+        return ProvingKeys.development()
+    try:
+        return ProvingKeys.load(kept_at(verifying), verifying)
+    except KeysUnusable:
+        return None
 
 
 @cache

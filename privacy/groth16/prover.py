@@ -59,13 +59,15 @@ class Prover:
         claim: ClaimT,
         secrets: SecretsT,
         on_progress: OnProgress | None = None,
+        threads_max: int = THREADS_MAX,
     ) -> bytes:
-        """128 bytes that show the claim, and are different each time. Blocks, and uses all cores.
+        """128 bytes that show the claim, and are different each time. Blocks, and uses all cores,
+        up to `threads_max`.
 
         Errors: `Untrue` if the secrets do not make the claim true; `KeyUnfit`.
         """
         witness = statement.witness(self._compiled, claim, secrets)
-        points = self._randomised(self._sums(witness, on_progress))
+        points = self._randomised(self._sums(witness, on_progress, threads_max))
         try:
             proof = groth16.compress(b"".join(points))
         except ValueError:
@@ -74,9 +76,9 @@ class Prover:
             raise KeyUnfit(f"the key for the statement {statement.name!r} gave an invalid proof")
         return proof
 
-    def _sums(self, witness: bytes, on_progress: OnProgress | None) -> _Points:
+    def _sums(self, witness: bytes, on_progress: OnProgress | None, threads_max: int) -> _Points:
         """A valid proof, but one that would confirm a guess of the witness."""
-        threads = min(len(os.sched_getaffinity(0)), THREADS_MAX)
+        threads = min(len(os.sched_getaffinity(0)), threads_max)
         with ThreadPoolExecutor(threads, "prover") as pool:
 
             def shared(bases: Bases, scalars: bytes) -> list[Future[bytes]]:

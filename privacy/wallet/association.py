@@ -18,7 +18,7 @@ from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes.claims import AssociationClaim, Proof
-from outcry.primitives.notes.entries import PoolEntry, Spending
+from outcry.primitives.notes.entries import NO_RECIPIENT, PoolEntry, Spending
 from outcry.primitives.notes.formulas import address_of, origin_of
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.tree import CHILDREN, NoteTree
@@ -106,7 +106,7 @@ class Association(Record):
         """Errors: `FalseDisclosure` unless it holds for this entry and these accounts."""
         if self.root != to_word(accounts.root):
             raise FalseDisclosure("this proof is for another list of accounts; ask for that list")
-        if not isinstance(entry, Spending) or entry.out == entry.fee:
+        if not isinstance(entry, Spending) or entry.recipient == NO_RECIPIENT:
             raise FalseDisclosure(f"entry {self.entry} of the pool's log is no withdrawal")
         claim = AssociationClaim(accounts.root, from_word(entry.blank), _context(network, entry))
         if not groth16.verify(keys.association, self.proof, claim):
@@ -119,7 +119,7 @@ def draft_association(
     """What the proof for one of a wallet's withdrawals is made from. Errors: `NotAssociated`."""
     if (
         not isinstance(entry, Spending)
-        or entry.out == entry.fee
+        or entry.recipient == NO_RECIPIENT
         or (stub := boxes.open_stub(viewing, entry)) is None
     ):
         raise NotAssociated("this is no withdrawal of this wallet; take one from its history")

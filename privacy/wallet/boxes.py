@@ -71,6 +71,11 @@ class Stub(NamedTuple):
         """That of the public blank, which has the origin of the change."""
         return derive_scalar(self.seed, "blank")
 
+    def has_blank(self, viewing: ViewingKey, entry: Spending) -> bool:
+        """Whether a note on the entry's blank is this key's."""
+        address = address_of(viewing.owner, self.blank_randomness)
+        return to_word(blank_of(origin_of(self.origin), address)) == entry.blank
+
 
 class Channel(NamedTuple):
     """The secret that payer and payee of one spending share, and the keys that it came from."""

@@ -55,7 +55,7 @@ class Disclosure(Record):
     def check(self, entry: PoolEntry) -> Shown:
         """The payment that it shows in this entry. Errors: `FalseDisclosure`."""
         letter = self._letter(entry)
-        if letter is None:
+        if letter is None or not isinstance(entry, Spending):
             raise FalseDisclosure(f"entry {self.entry} of the pool's log is not this payment")
         payment = entry.time_ms, entry.token, letter.units, self.payee, letter.memo
         return Shown(*payment, self.by_payer)

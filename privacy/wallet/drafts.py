@@ -12,18 +12,24 @@ only a test or a simulation replaces it.
 
 import os
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple, TypeAlias
 
+from msgspec.structs import asdict
+
+from outcry.exchange.types.loans import Deal
 from outcry.exchange.types.notes import Shield, Spend
 from outcry.primitives.bn254.field import from_word, to_word
-from outcry.primitives.notes.claims import TransactionClaim, payment_context
+from outcry.primitives.notes.claims import TransactionClaim, deed_context, payment_context
+from outcry.primitives.notes.deeds import Change, Conversion, Deed
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, origin_of
 from outcry.privacy.statements import (
     Blank,
+    Loan,
     MadeNote,
     NoPosition,
+    PositionChange,
     SpentNote,
     TransactionSecrets,
     transaction_claim,
@@ -33,6 +39,7 @@ from outcry.privacy.wallet.faults import NoteGone, NotEnough, NoTransfer
 from outcry.privacy.wallet.keys import SpendingKey, ViewingKey, derive_scalar
 from outcry.privacy.wallet.planning import (
     NOTES_PER_PROOF,
+    Intent,
     Payment,
     Step,
     Withdrawal,
@@ -44,6 +51,7 @@ from outcry.privacy.wallet.wallet import Wallet
 Entropy: TypeAlias = Callable[[int], bytes]
 
 _LEAVES_PER_PROOF: Final = 3
+_EMPTY_NOTES: Final = ("empty note", "second empty note")
 
 
 class Carriage(NamedTuple):
@@ -64,11 +72,12 @@ class Draft:
     recipient: bytes
     last_valid: int
     box: bytes
+    deed: Deed | None = None
 
     def spend(self, proof: bytes) -> Spend:
         """The action for the carrier."""
         claim = self.claim
-        return Spend(
+        spend = Spend(
             root=to_word(claim.root),
             token=claim.token,
             out=claim.out,
@@ -82,6 +91,7 @@ class Draft:
             box=self.box,
             proof=proof,
         )
+        return spend if self.deed is None else Deal(**asdict(spend), deed=self.deed)
 
 
 def shield(
@@ -102,6 +112,8 @@ def draft(
 ) -> Draft:
     """One attempt at a step. Errors: `NoteGone`, `NotEnough`, `NoTransfer`, `MemoTooLong`."""
     notes, transfer = _notes_of(wallet, step), step.transfer
+    if isinstance(transfer, Intent):
+        return _draft_deed(wallet, key, step, transfer, carriage, entropy(boxes.SEED_BYTES))
     sent, covered = 0, sum(note.units for note in notes) - step.fee
     if transfer is not None:
         check_transfer(transfer)
@@ -126,6 +138,36 @@ def draft(
     return Draft(claim, secrets, step.fee, recipient, last_valid, box)
 
 
+def _draft_deed(
+    wallet: Wallet, key: SpendingKey, step: Step, intent: Intent, carriage: Carriage, seed: bytes
+) -> Draft:
+    """It pays nobody, and keeps one note. What passes a position has no origin."""
+    notes, deed = _notes_of(wallet, step), intent.deed
+    held = sum(note.units for note in notes)
+    if held < step.due:
+        raise NotEnough(intent.units, max(0, intent.units + held - step.due))
+    origin = common_origin(notes) if intent.position is None else GIVEN_UP
+    stub = boxes.Stub(seed, key.address, held - step.due, origin)
+    box, randomness = boxes.seal_spending(key.viewing, stub, 0, "")
+    nothing = MadeNote(0, NO_ORIGIN, address_of(key.viewing.owner, randomness))
+    secrets, loan = _secrets(wallet, key, notes, nothing, stub), Loan()
+    if isinstance(deed, Change) and intent.position is not None:
+        own = wallet.position(intent.position)
+        before, pledged = replace(own.now, path=wallet.path(own.now)), intent.units + deed.lent
+        change = PositionChange(before, NO_ORIGIN, own.randomness, pledged)
+        secrets = replace(secrets, position=change)
+        loan = Loan(int(deed.gains), deed.lent, deed.debt, deed.limit, deed.slots, deed.prices)
+
+    network, carrier, last_valid = carriage
+    payment = payment_context(network, carrier, NO_RECIPIENT, step.fee, last_valid, box)
+    context = deed_context(payment, deed)
+    out = step.due if isinstance(deed, Conversion) else step.fee
+    claim = transaction_claim(
+        secrets, root=wallet.root, token=step.token, out=out, context=context, loan=loan
+    )
+    return Draft(claim, secrets, step.fee, NO_RECIPIENT, last_valid, box, deed)
+
+
 def draft_exit(
     wallet: Wallet, key: SpendingKey, step: Step, context: int, entropy: Entropy = os.urandom
 ) -> tuple[TransactionClaim, TransactionSecrets]:
@@ -140,8 +182,8 @@ def draft_exit(
 
 
 def _notes_of(wallet: Wallet, step: Step) -> list[Note]:
-    if not 0 < len(set(step.places)) == len(step.places) <= NOTES_PER_PROOF:
-        raise ValueError(f"a step spends one note or two different ones, not {step.places}")
+    if not 0 < len(set(step.leaves)) == len(step.leaves) <= NOTES_PER_PROOF:
+        raise ValueError(f"a step spends one leaf or two different ones, not {step.leaves}")
     notes = [wallet.note(place) for place in step.places]
     if any(note.token != step.token for note in notes):
         raise NoteGone(f"the notes at {step.places} do not hold token {step.token}")
@@ -155,7 +197,7 @@ def _secrets(
         raise NoteGone("these notes belong to another key")
     owner, origin = key.viewing.owner, origin_of(stub.origin)
     spent = [_spent(wallet, note) for note in notes]
-    spent.append(SpentNote.empty(derive_scalar(stub.seed, "empty note")))
+    spent += [SpentNote.empty(derive_scalar(stub.seed, name)) for name in _EMPTY_NOTES]
     return TransactionSecrets(
         spending=key.spending,
         reading=key.viewing.reading,

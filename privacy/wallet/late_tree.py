@@ -6,8 +6,8 @@ Finding one's notes needs only their places. So a wallet that only reads never p
 from typing import Self
 
 from outcry.primitives import codec
-from outcry.primitives.bn254.field import from_word, is_scalar
-from outcry.primitives.notes.entries import PoolEntry, Shielding, Spending, leaves_of
+from outcry.primitives.bn254.field import from_word, is_scalar, to_word
+from outcry.primitives.notes.entries import Dealing, PoolEntry, Shielding, leaves_of
 from outcry.primitives.notes.tree import NoteTree
 
 
@@ -43,20 +43,25 @@ class LateTree:
 
     def add(self, entry: PoolEntry) -> None:
         """Errors: `Malformed` for an entry that no exchange makes; then nothing changed."""
-        if not all(
-            map(is_scalar, entry.leaves if isinstance(entry, Spending) else [entry.address])
-        ):
-            raise codec.Malformed("an entry of the pool's log has a number that is too large")
         if isinstance(entry, Shielding):
+            _check_scalars([entry.address])
             self._waiting.append(entry)
-        elif leaves_of(entry):
-            self._waiting += entry.leaves
+        else:
+            _check_scalars([entry.blank] if isinstance(entry, Dealing) else [])
+            leaves = [to_word(leaf) for leaf in leaves_of(entry)]
+            _check_scalars(leaves)
+            self._waiting += leaves
 
     def hashed(self) -> NoteTree:
         """The whole tree."""
         self._tree.append([_leaf(waiting) for waiting in self._waiting])
         self._waiting = []
         return self._tree
+
+
+def _check_scalars(words: list[bytes]) -> None:
+    if not all(map(is_scalar, words)):
+        raise codec.Malformed("an entry of the pool's log has a number that is too large")
 
 
 def _leaf(waiting: bytes | Shielding) -> int:

@@ -9,7 +9,8 @@ first; whoever has seen that in the log plans again.
 
 A withdrawal takes notes of one origin if it can, even for more fees: only then can it be shown to
 come from an association set. Its change keeps that origin. A payment takes the fewest proofs; among
-those it mixes no origins, and spends first what has none.
+those it mixes no origins, and spends first what has none. A position takes the place of a note, so
+its change spends one at most.
 """
 
 from bisect import bisect_left
@@ -19,6 +20,7 @@ from itertools import accumulate
 from typing import Final, NamedTuple, TypeAlias
 
 from outcry.primitives.codec import Bytes20, Record
+from outcry.primitives.notes.deeds import Deed
 from outcry.primitives.notes.entries import NO_RECIPIENT
 from outcry.privacy.wallet.boxes import MEMO_BYTES_MAX, memo_bytes
 from outcry.privacy.wallet.faults import NotEnough, NoTransfer
@@ -45,7 +47,18 @@ class Withdrawal(Record, tag="withdrawal"):
     recipient: Bytes20
 
 
-Transfer: TypeAlias = Payment | Withdrawal
+class Intent(Record, tag="intent"):
+    """Notes give `units` for a `deed`, or get them if below 0; `position` is the place of the one
+    that it changes. If the `fee_token` is another one, the fee comes out of what lenders give."""
+
+    token: int
+    units: int
+    deed: Deed
+    fee_token: int
+    position: int | None = None
+
+
+Transfer: TypeAlias = Payment | Withdrawal | Intent
 
 
 class Step(Record):
@@ -59,6 +72,22 @@ class Step(Record):
     places: list[int]
     fee: int
     transfer: Transfer | None = None
+
+    @property
+    def leaves(self) -> list[int]:
+        """The places of its notes, and of its position."""
+        place = self.transfer.position if isinstance(self.transfer, Intent) else None
+        return self.places if place is None else [*self.places, place]
+
+    @property
+    def pays_fee(self) -> bool:
+        """Whether the fee is in the token of its notes."""
+        return not isinstance(self.transfer, Intent) or self.transfer.fee_token == self.token
+
+    @property
+    def due(self) -> int:
+        """The units that its notes must give; below 0 if they gain."""
+        return (self.transfer.units if self.transfer else 0) + self.fee * self.pays_fee
 
 
 class Plan(NamedTuple):
@@ -76,18 +105,54 @@ def plan(notes: Iterable[Note], transfer: Transfer, fee: int) -> Plan:
     """
     check_transfer(transfer)
     held = _largest_first(notes, transfer.token)
+    if isinstance(transfer, Intent) and transfer.position is not None:
+        return _plan_change(held, transfer, fee)
+    if isinstance(transfer, Intent) and transfer.fee_token != transfer.token:
+        return _plan_redemption(held, transfer, fee)
     by_origin = defaultdict(list)
     for note in held:
         by_origin[note.origin].append(note)
     covers = [_cover(some, transfer.units, fee) for some in (*by_origin.values(), held)]
     if not any(covers):
         raise NotEnough(transfer.units, most(held, transfer.token, fee))
-    cost = _cost_of_payment if isinstance(transfer, Payment) else _cost_of_withdrawal
+    cost = _cost_of_withdrawal if isinstance(transfer, Withdrawal) else _cost_of_payment
     chosen = min(filter(None, covers), key=cost)
     proofs = _proofs(len(chosen))
     places = [note.place for note in chosen[:NOTES_PER_PROOF]]
     step = Step(transfer.token, places, fee, transfer if proofs == 1 else None)
     return Plan(step, proofs, proofs * fee)
+
+
+def _plan_change(held: list[Note], intent: Intent, fee: int) -> Plan:
+    """No note if what comes pays the fee; else the smallest that does, or a merge towards one."""
+    due = intent.units + fee
+    fitting = [note.place for note in held if note.units >= due > 0]
+    if fitting or due <= 0:
+        return Plan(Step(intent.token, fitting[-1:], fee, intent), 1, fee)
+    merged = _cover(held, due, fee)
+    if not merged:
+        raise NotEnough(intent.units, most_for_position(held, intent.token, fee))
+    step = Step(intent.token, [note.place for note in merged[:NOTES_PER_PROOF]], fee)
+    return Plan(step, len(merged), len(merged) * fee)
+
+
+def _plan_redemption(held: list[Note], intent: Intent, fee: int) -> Plan:
+    """Shares pay no fees, so they are never merged: more than two notes take more redemptions."""
+    chosen = _cover(held[:NOTES_PER_PROOF], intent.units, 0)
+    if not chosen:
+        raise NotEnough(intent.units, most_at_once(held, intent.token))
+    return Plan(Step(intent.token, [note.place for note in chosen], fee, intent), 1, fee)
+
+
+def most_at_once(notes: Iterable[Note], token: int) -> int:
+    """The units of a token that one proof can spend."""
+    return _units(_largest_first(notes, token)[:NOTES_PER_PROOF])
+
+
+def most_for_position(notes: Iterable[Note], token: int, fee: int) -> int:
+    """The most of a token that these notes can give to a position, if each proof costs `fee`."""
+    sums = accumulate(note.units - fee for note in _largest_first(notes, token))
+    return max([0, *sums])
 
 
 def most(notes: Iterable[Note], token: int, fee: int) -> int:
@@ -111,6 +176,8 @@ def exit_steps(notes: Iterable[Note]) -> list[Step]:
 
 def check_transfer(transfer: Transfer) -> None:
     """Errors: `NoTransfer`, `MemoTooLong`."""
+    if isinstance(transfer, Intent):
+        return
     if transfer.units <= 0:
         raise NoTransfer(f"{transfer.units} units are nothing to send")
     if isinstance(transfer, Payment):

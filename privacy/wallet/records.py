@@ -33,18 +33,29 @@ class Kind(StrEnum):
     PAID = "paid"
     WITHDRAWN = "withdrawn"
     MERGED = "merged"
+    LENT = "lent"
+    REDEEMED = "redeemed"
+    OPENED = "opened"
+    PLEDGED = "pledged"
+    TAKEN_OUT = "taken out"
+    BORROWED = "borrowed"
+    REPAID = "repaid"
+    LIQUIDATED = "liquidated"
 
 
 class Movement(Record):
-    """What an `entry` of the log means to a wallet. One that pays itself is two movements.
+    """What an `entry` of the log means to a wallet. One that pays itself is two movements, and
+    a liquidation is one for each token that it takes.
 
     units    what came or left, without the fee; for a merge, what the new note holds
     fee      what the notes paid for the proof
     account  that which shielded or got the withdrawal, else empty
     payee    who was paid; None also if the box was written in a way that this wallet cannot read
     origin   of the money that came or left
-    spent    the places of the notes that it used
+    spent    the places of the notes and of the position that it used
     made     the places of the wallet's new notes
+    shares   the lenders' that were bought or redeemed, or those by which a debt changed
+    position the number of the one that changed, else 0
     """
 
     entry: int
@@ -59,6 +70,8 @@ class Movement(Record):
     origin: Bytes20 = GIVEN_UP
     spent: list[int] = msgspec.field(default_factory=list)
     made: list[int] = msgspec.field(default_factory=list)
+    shares: int = 0
+    position: int = 0
 
 
 def common_origin(notes: Iterable[Note]) -> bytes:

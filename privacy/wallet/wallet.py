@@ -1,4 +1,4 @@
-"""Finds the notes of a viewing key in the pool's log, and what became of them.
+"""Finds the notes and positions of a viewing key in the pool's log, and what became of them.
 
     wallet = Wallet(viewing)
     for movement in wallet.read(next_entries): ...
@@ -10,17 +10,21 @@ what it is given: the caller compares `running` with what validators have signed
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, Self
 
+from msgspec.structs import replace
 from nacl.exceptions import CryptoError
 from nacl.secret import Aead
 
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
+from outcry.primitives.notes.deeds import Change, Conversion
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
+    Dealing,
     PoolEntry,
+    Round,
     Shielding,
     Spending,
     continued,
@@ -29,13 +33,15 @@ from outcry.primitives.notes.entries import (
 )
 from outcry.primitives.notes.formulas import nullifier_of
 from outcry.primitives.notes.tree import Siblings
+from outcry.privacy.statements import Position
 from outcry.privacy.wallet import boxes
 from outcry.privacy.wallet.faults import NoteGone, WalletUnreadable
 from outcry.privacy.wallet.keys import PrivateAddress, ViewingKey
 from outcry.privacy.wallet.late_tree import LateTree, SavedTree
+from outcry.privacy.wallet.positions import OwnPosition, OwnPositions, SavedPosition
 from outcry.privacy.wallet.records import GIVEN_UP, Kind, Movement, Note, common_origin
 
-_SAVING: Final = "saved wallet/2"
+_SAVING: Final = "saved wallet/3"
 
 
 class _Saved(codec.Record):
@@ -44,6 +50,7 @@ class _Saved(codec.Record):
     tree: SavedTree
     unspent: list[Note]
     history: list[Movement]
+    positions: list[SavedPosition]
 
 
 class Wallet:
@@ -56,6 +63,7 @@ class Wallet:
         self.history: list[Movement] = []
         self._tree = LateTree()
         self._unspent: dict[bytes, Note] = {}
+        self._positions = OwnPositions(viewing)
 
     @classmethod
     def from_bytes(cls, viewing: ViewingKey, data: bytes) -> Self:
@@ -69,11 +77,13 @@ class Wallet:
         wallet.entries, wallet.running, wallet.history = saved.entries, saved.running, saved.history
         wallet._tree = LateTree.restored(saved.tree)
         wallet._unspent = {note.nullifier: note for note in saved.unspent}
+        wallet._positions = OwnPositions(viewing, saved.positions)
         return wallet
 
     def to_bytes(self) -> bytes:
         """All that it has read, encrypted for its viewing key."""
-        saved = _Saved(self.entries, self.running, self._tree.saved(), self.notes(), self.history)
+        held = self.notes(), self.history, self._positions.saved()
+        saved = _Saved(self.entries, self.running, self._tree.saved(), *held)
         return bytes(Aead(self.viewing.derive(_SAVING)).encrypt(codec.encode(saved)))
 
     @property
@@ -102,9 +112,20 @@ class Wallet:
                 return note
         raise NoteGone(f"the wallet has no unspent note at place {place}")
 
-    def path(self, note: Note) -> list[Siblings]:
-        """What shows that a note is below the `root`."""
-        return self._tree.hashed().path(note.place)
+    def positions(self) -> list[OwnPosition]:
+        """All that it has opened, empty ones too, in the order of their numbers."""
+        return self._positions.all()
+
+    def position(self, place: int) -> OwnPosition:
+        """The position whose present leaf is at a place. Errors: `NoteGone`."""
+        for own in self.positions():
+            if own.now.place == place:
+                return own
+        raise NoteGone(f"the wallet has no position at place {place}")
+
+    def path(self, leaf: Note | Position) -> list[Siblings]:
+        """What shows that a note or a position is below the `root`."""
+        return self._tree.hashed().path(leaf.place)
 
     def balances(self) -> dict[int, int]:
         """The units in unspent notes, for each token that has some."""
@@ -114,7 +135,7 @@ class Wallet:
         return dict(sorted(held.items()))
 
     def spender(self, place: int) -> Movement | None:
-        """The movement that has spent the note at a place; None if none has."""
+        """The movement that has used the note or position at a place; None if none has."""
         return next((moved for moved in reversed(self.history) if place in moved.spent), None)
 
     def read(self, wires: Iterable[bytes]) -> list[Movement]:
@@ -132,12 +153,24 @@ class Wallet:
 
     def _movements(self, entry: PoolEntry, place: int) -> Iterator[Movement]:
         """What an entry means whose leaves begin at `place`."""
+        changes = self._positions.read(entry, place)
+        if isinstance(entry, Shielding | Spending):
+            if isinstance(entry, Spending) and (changes or self._spends_notes(entry)):
+                moved = self._expense(entry, place)
+                yield self._deed(entry, place, moved, changes) if type(entry) is Dealing else moved
+            yield from self._income(entry, place)
+        elif isinstance(entry, Round):
+            for before, own in changes:
+                yield from self._seizures(entry, before, own)
+
+    def _spends_notes(self, entry: Spending) -> bool:
+        return not self._unspent.keys().isdisjoint(entry.nullifiers)
+
+    def _income(self, entry: Shielding | Spending, place: int) -> Iterator[Movement]:
         if isinstance(entry, Shielding):
             kind, origin = Kind.SHIELDED, entry.account
             letter = boxes.open_shielding(self.viewing, entry)
         else:
-            if not self._unspent.keys().isdisjoint(entry.nullifiers):
-                yield self._expense(entry, place)
             kind, origin = Kind.RECEIVED, GIVEN_UP
             letter = boxes.open_letter(boxes.payees_channel(self.viewing, entry.box), entry)
         if letter is not None and letter.units:
@@ -179,6 +212,53 @@ class Wallet:
             spent=[note.place for note in spent],
             made=made,
         )
+
+    def _deed(
+        self,
+        entry: Dealing,
+        place: int,
+        moved: Movement,
+        changes: Sequence[tuple[Position, OwnPosition]],
+    ) -> Movement:
+        """What a deed was, whose notes have `moved` so; keeps what the lenders gave for it."""
+        deed = entry.deed
+        if isinstance(deed, Conversion):
+            return self._conversion(entry, deed, place, moved)
+        if not isinstance(deed, Change):
+            return replace(moved, kind=Kind.OPENED, units=0)
+        for before, own in changes:
+            pledged = sum(own.now.pledges) - sum(before.pledges)
+            kinds = (Kind.BORROWED, Kind.REPAID) if deed.debt else (Kind.PLEDGED, Kind.TAKEN_OUT)
+            units, spent = deed.lent or pledged, [*moved.spent, before.place]
+            moved = replace(moved, kind=kinds[units < 0], units=abs(units), spent=spent)
+            moved = replace(moved, shares=abs(deed.debt), position=own.number)
+        return moved
+
+    def _conversion(
+        self, entry: Dealing, deed: Conversion, place: int, moved: Movement
+    ) -> Movement:
+        """A movement of the lent token, whichever way it went."""
+        made, (*_, leaf) = moved.made, leaves_of(entry)
+        if (stub := boxes.open_stub(self.viewing, entry)) and stub.has_blank(self.viewing, entry):
+            given = boxes.Letter(entry.proceeds, "", stub.blank_randomness)
+            made += self._keep(place + len(entry.leaves), leaf, deed.into, given, stub.origin)
+        if entry.token == entry.fee_token:
+            kind, units, shares = Kind.LENT, entry.out - entry.fee, entry.proceeds
+        else:
+            kind, units, shares = Kind.REDEEMED, entry.proceeds + entry.fee, entry.out
+        told = replace(moved, kind=kind, token=entry.fee_token, units=units, shares=shares)
+        return replace(told, account=b"", made=made)
+
+    def _seizures(self, entry: Round, before: Position, own: OwnPosition) -> list[Movement]:
+        """The first one has the debt."""
+        slots = zip(entry.tokens, before.pledges, own.now.pledges, strict=False)
+        taken = [(token, old - new) for token, old, new in slots if old != new]
+        told = self.entries, entry.time_ms, Kind.LIQUIDATED
+        first, *others = (
+            Movement(*told, token, units, spent=[before.place], position=own.number)
+            for token, units in taken or [(entry.tokens[0], 0)]
+        )
+        return [replace(first, shares=before.debt), *others]
 
     def _keep(
         self, place: int, leaf: int, token: int, letter: boxes.Letter, origin: bytes

@@ -1,0 +1,60 @@
+"""All positions whose secrets somebody knows, and the tree that they are in.
+
+watcher = Watcher(keeper.secret_of)      # a validator
+watcher = Watcher.of_exposed(entries)    # anybody
+watcher.read(entries[watcher.entries :])
+"""
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from typing import Self
+
+from outcry.primitives.bn254.field import from_word
+from outcry.primitives.notes.deeds import Opening
+from outcry.primitives.notes.entries import Exposed, Opened, decode_entry, leaves_of
+from outcry.primitives.notes.tree import NoteTree
+from outcry.privacy.loans.positions import Positions
+from outcry.privacy.loans.sealing import first_leaf
+from outcry.privacy.statements import Position
+
+
+class Watcher:
+    """The `positions` after the first `entries` of the log. `exposed` are the public secrets."""
+
+    def __init__(self, secret_of: Callable[[Opening], int | None]) -> None:
+        self._secret_of = secret_of
+        self._tree = NoteTree()
+        self.entries = 0
+        self.positions = Positions()
+        self.exposed: set[int] = set()
+
+    @classmethod
+    def of_exposed(cls, wires: Sequence[bytes]) -> Self:
+        """One that has read a whole log, and knows the positions that it exposes."""
+        entries = map(decode_entry, wires)
+        secrets = (from_word(entry.secret) for entry in entries if isinstance(entry, Exposed))
+        by_leaf = {first_leaf(secret): secret for secret in secrets}
+        watcher = cls(lambda opening: by_leaf.get(opening.leaf))
+        watcher.read(wires)
+        return watcher
+
+    def read(self, wires: Iterable[bytes]) -> None:
+        """Take the next entries of a log that validators have signed, or made."""
+        leaves: list[int] = []
+        for entry in map(decode_entry, wires):
+            place = self._tree.size + len(leaves)
+            if isinstance(entry, Opened):
+                if (secret := self._secret_of(entry.opening)) is not None:
+                    self.positions.open(secret, place)
+            elif isinstance(entry, Exposed):
+                self.exposed.add(from_word(entry.secret))
+            else:
+                self.positions.follow(entry, place)
+            leaves += leaves_of(entry)
+            self.entries += 1
+        self._tree.append(leaves)
+
+    def with_paths(self, nullifiers: Iterable[bytes]) -> list[Position]:
+        """These positions, ready for proofs. The log must have been read to the end of a block."""
+        found = (self.positions.by_nullifier[nullifier] for nullifier in nullifiers)
+        return [replace(position, path=self._tree.path(position.place)) for position in found]
