@@ -27,7 +27,7 @@ from outcry.primitives.worker import LENGTH, Findings, framed
 log = structlog.get_logger(__name__)
 
 START_S_MAX = 60.0  # a worker that takes longer to start is replaced
-ANSWER_S_MAX = 2.0  # likewise one that takes longer for its turn
+ANSWER_S_MAX = 2.0  # likewise one that takes longer for its turn, unless its job allows more
 RESTART_PAUSE_S = 5.0  # before a worker is replaced
 _FAILURES = (OSError, EOFError, trio.BrokenResourceError, trio.TooSlowError, msgspec.DecodeError)
 
@@ -36,12 +36,14 @@ _FAILURES = (OSError, EOFError, trio.BrokenResourceError, trio.TooSlowError, msg
 class Job:
     """The `module` that a worker runs, and what its `items` are called in the log.
 
-    It gets `turn_items_max` of them at a time; more are shared with the others, or wait.
+    It gets `turn_items_max` of them at a time; more are shared with the others, or wait. A worker
+    that takes longer than `answer_s_max` for its turn is replaced.
     """
 
     module: str
     items: str
     turn_items_max: int
+    answer_s_max: float | None = None
 
     @property
     def command(self) -> tuple[str, ...]:
@@ -94,7 +96,7 @@ class Crew:
                 log.warning(
                     "worker_failed",
                     reason=str(error) or type(error).__name__,
-                    meaning=f"the node checks {self._job.items} by itself until a new worker has "
+                    meaning=f"the node sees to {self._job.items} by itself until a new worker has "
                     "started",
                 )
             await trio.sleep(RESTART_PAUSE_S)
@@ -109,7 +111,7 @@ class Crew:
                     await self._idle.park()
                 turn = self._next_turn()
                 items = [item for part in turn for item in part.items]
-                with trio.fail_after(ANSWER_S_MAX):
+                with trio.fail_after(self._job.answer_s_max or ANSWER_S_MAX):
                     found = iter(await _ask(process, items))
                 for part in turn:
                     part.found = [next(found, None) for _ in part.items]

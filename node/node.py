@@ -53,6 +53,7 @@ from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
 from outcry.node.founding.genesis import agreement
 from outcry.node.keys import KeptElsewhere, NodeKeys
+from outcry.node.loans.service import Watching
 from outcry.node.oracle.reporting import PriceReporter
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
@@ -163,6 +164,7 @@ class Node:
             closed=self.closed,
         )
         self.pool = Pool(self, keys, self.ledger.proofs, self.unsealing.groups)
+        self.watching = Watching(self, keys, self.pool.account)
         self.talk = Talk(genesis, index, self.exchange, network, self.feed, self.members)
         self.snapshots = Snapshots(folder, index, network, self.replica, self.network, key)
         self.ledger.before = self.snapshots.before
@@ -287,6 +289,7 @@ class Node:
         await self.talk.open()
         nursery.start_soon(self.ledger.run, driver.commits)
         nursery.start_soon(self.talk.run)
+        nursery.start_soon(self.watching.run)
         nursery.start_soon(self.snapshots.run)
         nursery.start_soon(self._pruning.run)
         known, leases = self.participation, self.exchange.leases
@@ -465,6 +468,7 @@ class Node:
             "signer": self.signer,
             "oracle": self.prices,
             **self.pool.parts(),
+            **self.watching.parts(),
         }
         folder = self.config.path(self.config.node.data)
         found = [*vitals.of_node(self, parts, self._p2p.peers())]

@@ -29,6 +29,7 @@ from outcry.node.api.fees import FEE_ROUTES
 from outcry.node.api.files import FILE_ROUTES
 from outcry.node.api.hub import Hub
 from outcry.node.api.leases import LEASE_ROUTES
+from outcry.node.api.loans import LOAN_ROUTES
 from outcry.node.api.margin import MARGIN_ROUTES
 from outcry.node.api.markets import MARKET_ROUTES
 from outcry.node.api.meta import META_ROUTES
@@ -98,6 +99,7 @@ ROUTES: Final[tuple[Route, ...]] = (
     *MARGIN_ROUTES,
     *ENVELOPE_ROUTES,
     *POOL_ROUTES,
+    *LOAN_ROUTES,
     *BLOCK_ROUTES,
     *SETTLEMENT_ROUTES,
     *VALIDATOR_ROUTES,

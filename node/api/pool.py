@@ -5,12 +5,13 @@ the counters in the signed proof of any account.
 """
 
 from contextlib import ExitStack
-from typing import Annotated, Final
+from typing import Annotated, Any, Final
 
 import msgspec
 from starlette.responses import Response
 
 from outcry.answers.pool import CarriedView, PoolView
+from outcry.exchange.types.loans import Deal
 from outcry.exchange.types.notes import Spend
 from outcry.node.api.files import BYTES_MEDIA
 from outcry.node.api.route import JSON, MSGPACK, Call, Media, Nothing, Route
@@ -23,6 +24,7 @@ from outcry.primitives.codec import Malformed
 PAGE_ITEMS_MAX: Final = 2_000  # entries in one answer, some 1.2 MB; more: refused with E401
 SPEND_BYTES_MAX: Final = 4_096  # a larger body: refused with E413
 KEYS_NAME: Final = "proving.keys"
+_CARRIED: Final[Any] = Spend | Deal
 
 
 class EntriesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -31,7 +33,7 @@ class EntriesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class OneSpend(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`spend`: a `Spend` whose proof names this node's carrier, its canonical bytes in hex."""
+    """`spend`: a `Spend` or `Deal` whose proof names this node's carrier, its bytes in hex."""
 
     spend: GivenHex
 
@@ -53,7 +55,7 @@ async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
 async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
     """Errors: `BadRequest`, `TooManyRequests`, and those of `node.pool.carrier.Carrier.carry`."""
     try:
-        spend = codec.decode(Spend, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
+        spend: Spend = codec.decode(_CARRIED, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
     except Malformed as fault:
         raise BadRequest(f"this is not a spend: {fault.sentence}; see docs/api.md") from None
     call.services.allowance.spend_proof(call.client)

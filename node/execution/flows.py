@@ -7,7 +7,8 @@ costs, and what somebody gets back of fees makes it cheaper.
 Margin is no part of the balances either, so what goes there and comes back is a flow. So is what
 the insurance pays for others, and both sides of its purchases of collateral.
 
-Likewise what goes into private notes and comes out of them, and what a carrier earns there.
+Likewise what goes into private notes and comes out of them, and what a carrier or a finder
+earns there, and both sides of a purchase of seized pledges.
 """
 
 from collections.abc import Iterable
@@ -27,6 +28,7 @@ from outcry.exchange.types.events import (
     Unshielded,
     Withdrawn,
 )
+from outcry.exchange.types.loans import FinderRewarded, PledgesBought
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import MARGIN_TOKEN, FlowRow
 
@@ -42,6 +44,8 @@ Flow = (
     | Shielded
     | Carried
     | Unshielded
+    | PledgesBought
+    | FinderRewarded
 )
 FLOWS: Final[frozenset[type]] = frozenset(get_args(Flow))
 _STAKES: Final = {"bonded": -1, "released": 1}  # what else happens to a stake moves nothing here
@@ -76,5 +80,8 @@ def _moves(event: Flow, stake_token: int, insurance: bytes) -> list[tuple[bytes,
         return [(event.account, MARGIN_TOKEN, -event.units)]
     if isinstance(event, CollateralSold):
         return [(insurance, event.token, event.units), (insurance, MARGIN_TOKEN, -event.proceeds)]
+    if isinstance(event, PledgesBought):
+        buyer = event.account
+        return [(buyer, event.token, event.units), (buyer, event.paid_in, -event.paid)]
     sign = -1 if isinstance(event, Withdrawn | MarginMoved | Shielded) else 1
     return [(event.account, event.token, event.units * sign)]

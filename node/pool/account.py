@@ -1,4 +1,4 @@
-"""The node's own account at the exchange, as the sender of what the node carries.
+"""The node's own account at the exchange, as the sender of what it carries, reports and finds.
 
     account = CarryingAccount(owner, genesis.domain(), exchange, groups, node.submit)
     await account.authorize()
@@ -80,6 +80,7 @@ class CarryingAccount:
         self._submit = submit
         self._key = SigningKey(digest(_KEY, domain.network, owner.secret))
         self._nonce: int | None = None
+        self._authorizing = trio.Lock()
 
     def has_bond(self) -> bool:
         """Whether the account is there, and could pay for a wrong proof."""
@@ -88,8 +89,11 @@ class CarryingAccount:
 
     async def authorize(self) -> None:
         """See to it that the key may carry. Errors: `CarrierBusy`."""
-        if self._may_carry():
-            return
+        async with self._authorizing:
+            if not self._may_carry():
+                await self._authorize()
+
+    async def _authorize(self) -> None:
         sequence = self._exchange.accounts.known(self.address).sequence + 1
         may = Spend.scope, self._exchange.time_ms + KEY_LIFETIME_MS, sequence
         wire = sign_authorization(self._owner, self._domain, self._key.public, *may)
@@ -107,13 +111,29 @@ class CarryingAccount:
         horizon = self._exchange.height + LIFETIME_HEIGHTS_MAX
         wires, envelopes = [], []
         for load in loads:
-            nonce = self._next_nonce()
             last_valid = min(horizon, max(spend.last_valid for spend in load))
-            wires.append(self._envelope([*load], nonce, last_valid))
-            envelopes.append(Sent(envelope_id(wires[-1], self._domain.network), nonce, last_valid))
+            wire, sent = self._envelope([*load], last_valid, self._groups.newest)
+            wires.append(wire)
+            envelopes.append(sent)
             await trio.lowlevel.checkpoint()
         answers = await self._submit(wires)
         return [_refusal_in(told) or sent for told, sent in zip(answers, envelopes, strict=True)]
+
+    async def seal(self, action: Action) -> Sent:
+        """Send what nobody may read before it has its place. Errors: `CarrierBusy`."""
+        return await self._send_own([action], self._groups.newest)
+
+    async def announce(self, actions: list[Action]) -> Sent:
+        """Send what all may read at once, which spares them the opening. Errors: `CarrierBusy`."""
+        return await self._send_own(actions, 0)
+
+    async def _send_own(self, actions: list[Action], epoch: int) -> Sent:
+        await self.authorize()
+        wire, sent = self._envelope(actions, self._exchange.height + LIFETIME_HEIGHTS_MAX, epoch)
+        (answer,) = await self._submit([wire])
+        if refusal := _refusal_in(answer):
+            raise refusal
+        return sent
 
     def is_over(self, sent: Sent) -> bool:
         """Whether an envelope was executed, or never will be."""
@@ -144,11 +164,12 @@ class CarryingAccount:
             self._nonce += 1
         return self._nonce
 
-    def _envelope(self, actions: list[Action], nonce: int, last_valid: int) -> bytes:
-        told = self._key, self._domain.network, self.address, nonce, last_valid, actions
-        if not self._groups.newest:
-            return sign_envelope(*told)
-        return seal_envelope(*told, self._groups.of(self._groups.newest))
+    def _envelope(self, actions: list[Action], last_valid: int, epoch: int) -> tuple[bytes, Sent]:
+        """Sealed to the validators of an `epoch`; open if that is 0."""
+        network, nonce = self._domain.network, self._next_nonce()
+        told = self._key, network, self.address, nonce, last_valid, actions
+        wire = seal_envelope(*told, self._groups.of(epoch)) if epoch else sign_envelope(*told)
+        return wire, Sent(envelope_id(wire, network), nonce, last_valid)
 
 
 def _refusal_in(answer: Receipt | RemoteFault) -> CarrierBusy | None:

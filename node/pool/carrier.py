@@ -18,8 +18,9 @@ import trio
 from outcry.answers.pool import CarriedView, CarrierView
 from outcry.exchange import Exchange
 from outcry.exchange.notes import Notes
-from outcry.exchange.types.faults import PoolClosed
+from outcry.exchange.types.faults import NoLoans, PoolClosed
 from outcry.exchange.types.genesis import PoolTerms
+from outcry.exchange.types.loans import Deal
 from outcry.exchange.types.notes import Spend
 from outcry.node.pool.account import UNDER_WAY_ITEMS_MAX, CarryingAccount, Sent, loads_of
 from outcry.node.pool.faults import (
@@ -190,8 +191,12 @@ class Carrier:
     def _check(self, spend: Spend) -> PoolTerms:
         notes, terms = self._check_ready()
         height = self._exchange.height
+        if isinstance(spend, Deal) and self._exchange.loans is None:
+            raise NoLoans
         notes.check(spend, self._account.address, height + 1)
-        if spend.fee < (asked := self._fee(terms, spend.token)):
+        loans = self._exchange.loans
+        token = loans.deals.fee_token(spend) if loans and isinstance(spend, Deal) else spend.token
+        if spend.fee < (asked := self._fee(terms, token)):
             raise CarrierFeeTooLow(spend.fee, asked)
         if spend.last_valid < height + HEIGHTS_LEFT_MIN:
             raise SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)

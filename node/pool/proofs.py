@@ -60,12 +60,10 @@ class Proofs:
         notes = exchange.notes
         if notes is None or notes.terms is None:
             return {}
-        key, claims = notes.terms.keys.transaction, notes.claims(transactions, time_ms)
+        claims = notes.claims(transactions, time_ms)
         if not claims:
             return {}
-        questions = {
-            claim.name: checks.question_of(key, claim.proof, claim.inputs) for claim in claims
-        }
+        questions = {one.name: checks.question_of(one.key, one.proof, one.inputs) for one in claims}
         return dict(zip(questions, await self._verdicts([*questions.values()]), strict=True))
 
     async def is_right(self, key: bytes, proof: bytes, inputs: Sequence[int]) -> bool:

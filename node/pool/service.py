@@ -99,7 +99,8 @@ def carrier_fees(asked: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[i
 
 
 class Pool:
-    """See the module. `carrier` is None if the node is not to carry.
+    """See the module. `carrier` is None if the node is not to carry, and `account` if its key is
+    elsewhere.
 
     Errors: `ConfigInvalid`.
     """
@@ -115,10 +116,12 @@ class Pool:
         settings = node.config.pool
         self._why_not = _KEY_ELSEWHERE if settings.carry else _SWITCHED_OFF
         fees = carrier_fees(settings.fees, self._tokens)
-        if settings.carry and keys.evm:
+        self.account: CarryingAccount | None = None
+        if keys.evm:
             domain = node.genesis.domain()
-            account = CarryingAccount(keys.evm_key(), domain, exchange, groups, node.submit)
-            self.carrier = Carrier(account, exchange, proofs, fees, node.closed)
+            self.account = CarryingAccount(keys.evm_key(), domain, exchange, groups, node.submit)
+            if settings.carry:
+                self.carrier = Carrier(self.account, exchange, proofs, fees, node.closed)
 
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Check proofs and carry until cancelled. Errors: `ConfigInvalid`, before `started`."""

@@ -1,10 +1,11 @@
-"""`[pool]` in node.toml: what a node does for private payments.
+"""`[pool]` in node.toml: what a node does for private payments and loans.
 
 [pool]
 carry = true                # whether its own account brings the proofs of others
 fees = { USD = "0.02" }     # what it asks for each, beside the network's fee
 keys = "proving.keys"       # the file that it hands to wallets
 workers = 1                 # processes that check proofs
+provers = 4                 # processes that prove liquidations; one a core unless you say
 """
 
 from typing import Annotated, Final
@@ -24,3 +25,4 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     fees: dict[str, Amount] = {}
     keys: str = ""
     workers: Annotated[int, msgspec.Meta(ge=0, le=WORKERS_MAX)] = 1
+    provers: Annotated[int, msgspec.Meta(ge=0, le=WORKERS_MAX)] | None = None

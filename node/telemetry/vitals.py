@@ -81,6 +81,7 @@ SHOWN: Final[Mapping[str, Shown]] = {
     "pool": Shown(labels={"hidden_units": "token", "may_leave_units": "token"}),
     "proofs": Shown(frozenset({"checked", "delegated"})),
     "carrier": Shown(frozenset({"sent", "refused"}), _CODE),
+    "watch": Shown(frozenset({"unreadable", "proposals"})),
     "index": Shown(frozenset({"queries", "commits", "puts", "gets", "misses"})),
     "pruning": Shown(frozenset({"rows", "blocks", "bytes"})),
     "mirror": Shown(frozenset({"copied", "bytes", "released", "put_off", "failures"})),

@@ -1,0 +1,134 @@
+"""Loans against private positions: the lenders, the prices, the rounds and the bids.
+
+Amounts of money are units of the lent token. An index or a price is in 2^-32 of them, for one share
+of debt or one unit of a pledge. Nothing here is about one position, unless a round has only one.
+"""
+
+import msgspec
+
+from outcry.answers.texts import Hex20, Hex32, Number
+
+
+class LendersView(msgspec.Struct, frozen=True):
+    """What lenders own together: the `value` is `cash`, `debts` and the `claim` on a running sale.
+
+    It belongs to the `supply` of shares, of which the reserve has `reserve`. `lent_ppm` of it is
+    lent out, at `rate_ppm` a year. The `debts` are the shares that are `owed`, times the `index`.
+    """
+
+    value: Number
+    cash: Number
+    debts: Number
+    claim: Number
+    supply: Number
+    reserve: Number
+    lent_ppm: Number
+    rate_ppm: Number
+    owed: Number
+    index: Number
+
+
+class PledgeView(msgspec.Struct, frozen=True):
+    """A token that can be pledged, at its last good `price`; unless that `is_good` now, nobody
+    borrows or liquidates.
+
+    `on_sale` units were seized, and the next auction sells down to `discount_ppm` below the price.
+    All `bids` for them have set so much money aside.
+    """
+
+    token: Number
+    symbol: str
+    price: Number
+    is_good: bool
+    on_sale: Number
+    discount_ppm: Number
+    bids: Number
+
+
+class LoansView(msgspec.Struct, frozen=True):
+    """The loans after the block at `height`, as this node tells them.
+
+    `token` is lent, and notes of the token `shares` are the lenders'. `pledges` are in the order of
+    a position's slots. New positions are sealed to the `watch_key`; it is null until somebody has
+    lent, and while validators replace it. There have been so many `rounds`.
+    """
+
+    height: Number
+    time_ms: Number
+    token: Number
+    symbol: str
+    shares: Number
+    lenders: LendersView
+    pledges: list[PledgeView]
+    watch_key: Hex32 | None
+    is_selling: bool
+    rounds: Number
+
+
+class SeizedView(msgspec.Struct, frozen=True):
+    """A round took `units` of a token from all its positions together, at this `price`."""
+
+    token: Number
+    symbol: str
+    units: Number
+    price: Number
+
+
+class SaleView(msgspec.Struct, frozen=True):
+    """How the sale ended that had a round's pledges, and maybe those of other rounds.
+
+    It brought `proceeds` for a `claim`. Finders got `rewards` and the reserve a `surplus`; or the
+    reserve bore a `reserve_loss`, and all lenders the `lenders_loss`.
+    """
+
+    entry: Number
+    time_ms: Number
+    claim: Number
+    proceeds: Number
+    rewards: Number
+    surplus: Number
+    reserve_loss: Number
+    lenders_loss: Number
+
+
+class RoundView(msgspec.Struct, frozen=True):
+    """Liquidation round `number`, from 1, which is `entry` of the pool's log.
+
+    The account `finder` liquidated so many `positions`, which owed `debt` together. If it
+    `is_single`, these sums are those of one position. Their mean `health_percent`, 100 at the
+    limit, is the finder's word. `sale` is null while that runs.
+    """
+
+    number: Number
+    entry: Number
+    time_ms: Number
+    finder: Hex20
+    positions: Number
+    is_single: bool
+    debt: Number
+    seized: list[SeizedView]
+    health_percent: Number
+    sale: SaleView | None
+
+
+class RoundsView(msgspec.Struct, frozen=True):
+    """Liquidation rounds, the newest first."""
+
+    rounds: list[RoundView]
+
+
+class BidView(msgspec.Struct, frozen=True):
+    """An account has set `units` of money aside for seized pledges of a token, at so much below
+    their price or cheaper."""
+
+    account: Hex20
+    token: Number
+    symbol: str
+    discount_ppm: Number
+    units: Number
+
+
+class BidsView(msgspec.Struct, frozen=True):
+    """All bids for seized pledges; for each token in the order in which they are filled."""
+
+    bids: list[BidView]

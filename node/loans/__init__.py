@@ -1,0 +1,8 @@
+"""What a validator does about private positions, beside executing the rules of loans.
+
+service    all of it, put together for one node
+blocks     waiting for the next block
+reporting  its part in the watch: keys, vouchers, exposed secrets
+proposing  discovery, and its own rounds
+provers    the proofs of a round, on all cores
+"""

@@ -1,0 +1,36 @@
+"""Waiting for the next block, for tasks that may skip some because they only look at the state."""
+
+from collections.abc import Callable
+from typing import Final
+
+import trio
+
+from outcry.node.execution.feed import BlockUpdate, Feed
+
+SENT_S_MAX: Final = 10.0  # an own envelope that takes longer is given up; it may still be executed
+
+
+class Blocks:
+    """Wakes all who wait, as long as `run` runs."""
+
+    def __init__(self, feed: Feed) -> None:
+        self._feed = feed
+        self._waiting = trio.lowlevel.ParkingLot()
+
+    async def run(self) -> None:
+        """Until cancelled."""
+        while True:
+            with self._feed.subscribe() as updates:
+                async for update in updates:
+                    if isinstance(update, BlockUpdate):
+                        self._waiting.unpark_all()
+
+    async def next(self) -> None:
+        """Return when one more has been executed."""
+        await self._waiting.park()
+
+    async def until_executed(self, is_over: Callable[[], bool]) -> None:
+        """Wait for an envelope of the node's own, but not for ever."""
+        with trio.move_on_after(SENT_S_MAX):
+            while not is_over():
+                await self.next()
