@@ -21,6 +21,8 @@ _MODULES = {
     "withdraw": "outcry.cli.withdraw",
     "move": "outcry.cli.move",
     "private": "outcry.cli.private",
+    "lend": "outcry.cli.lend",
+    "loan": "outcry.cli.loan",
     "export": "outcry.cli.export",
     "exit": "outcry.cli.exits",
     "exit-kit": "outcry.cli.exits",

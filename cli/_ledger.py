@@ -10,7 +10,7 @@ market and account is in memory, however long the history is. Only the pool's lo
 from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass, replace
 from heapq import heapify, heappop, heapreplace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from outcry.client import FillView, Grid, MarginEntryView, PrivateTradeView, Viewer
@@ -157,36 +157,44 @@ async def chain_entries(
 
 
 async def pool_entries(viewer: "Viewer", accounts: dict[bytes, str]) -> AsyncIterator[Entry]:
-    """What these accounts have shielded, got out of notes, and earned as carriers; newest first."""
+    """What these accounts have shielded, got out of notes, earned as carriers and finders, and
+    bought of seized pledges; newest first."""
     from outcry.client import text
     from outcry.primitives.notes.entries import decode_entry
 
-    pool = await viewer.pool()
+    pool, tokens = await viewer.pool(), viewer.genesis.exchange.tokens
     log = await viewer.pool_log() if pool.entries else []
     for number in reversed(range(len(log))):
         item = decode_entry(log[number])
-        token, fee = viewer.genesis.exchange.tokens[item.token], pool.tokens[item.token].fee
-        for kind, address, units in _pool_moves(item, fee):
-            if not units or address not in accounts:
+        for kind, address, sides in _pool_moves(item, [one.fee for one in pool.tokens]):
+            if address not in accounts or not any(units for _, units in sides.values()):
                 continue
             entry = Entry(item.time_ms, kind, accounts[address], reference=f"pool entry {number}")
-            if units > 0:
-                yield replace(entry, received=text(units, token), received_token=token.symbol)
-            else:
-                entry = replace(entry, fee=text(fee, token), fee_token=token.symbol)
-                yield replace(entry, sent=text(-units, token), sent_token=token.symbol)
+            told: dict[str, Any] = {}
+            for side, (token, units) in sides.items():
+                told |= {side: text(units, tokens[token]), f"{side}_token": tokens[token].symbol}
+            yield replace(entry, **told)
 
 
-def _pool_moves(item: "PoolEntry", network_fee: int) -> list[tuple[str, bytes, int]]:
-    """(type, account, units that it got or below 0 gave) for an entry of the pool's log."""
-    from outcry.primitives.notes.entries import Shielding
+def _pool_moves(
+    item: "PoolEntry", fees: Sequence[int]
+) -> Iterator[tuple[str, bytes, dict[str, tuple[int, int]]]]:
+    """(type, account, token and units by the field of `Entry`) for an entry of the pool's log."""
+    from outcry.primitives.notes.entries import Dealing, Purchase, Reward, Shielding, Spending
 
     if isinstance(item, Shielding):
-        return [("shielding", item.account, -item.units - network_fee)]
-    return [
-        ("unshielding", item.recipient, item.out - item.fee),
-        ("carrier fee", item.carrier, item.fee - network_fee),
-    ]
+        fee = fees[item.token]
+        sides = {"sent": (item.token, item.units + fee), "fee": (item.token, fee)}
+        yield "shielding", item.account, sides
+    elif isinstance(item, Spending):
+        token = item.fee_token if isinstance(item, Dealing) else item.token
+        yield "unshielding", item.recipient, {"received": (token, item.out - item.fee)}
+        yield "carrier fee", item.carrier, {"received": (token, item.fee - fees[token])}
+    elif isinstance(item, Purchase):
+        sides = {"received": (item.token, item.units), "sent": (item.paid_in, item.paid)}
+        yield "pledge purchase", item.account, sides
+    elif isinstance(item, Reward):
+        yield "liquidation reward", item.account, {"received": (item.token, item.units)}
 
 
 async def newest_first(streams: Sequence[AsyncIterator[Entry]]) -> AsyncIterator[Entry]:

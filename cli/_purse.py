@@ -8,8 +8,14 @@ from typing import TYPE_CHECKING, Annotated, TypeVar
 
 import typer
 
-from outcry.cli._connect import money_may_be_left, open_viewer, open_wallet
-from outcry.cli._output import LINE_S, say
+from outcry.cli._connect import (
+    money_may_be_left,
+    open_trader,
+    open_viewer,
+    open_wallet,
+    speaks_through_vault,
+)
+from outcry.cli._output import LINE_S, say, waiting_may_end
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
@@ -33,6 +39,21 @@ KeysOption = Annotated[
         "--keys",
         metavar="FILE",
         help="The network's proving keys; default: those that a node serves.",
+    ),
+]
+FeeMaxOption = Annotated[
+    str | None,
+    typer.Option(
+        "--fee-max",
+        metavar="AMOUNT",
+        help="Highest fee for one proof; default: ten times the network's usual one.",
+    ),
+]
+ThroughAccountOption = Annotated[
+    bool,
+    typer.Option(
+        "--through-account",
+        help="Send the proof from your own account, if no node carries it. Everybody sees that.",
     ),
 ]
 
@@ -135,9 +156,36 @@ def with_purse(
         )
 
 
+def with_sending_purse(
+    node: str,
+    wallet: "Wallet",
+    keys: Path | None,
+    work: "Callable[[Viewer, Purse, StatusLine], Awaitable[T]]",
+    what: str,
+    *,
+    own: bool,
+) -> T:
+    """Likewise, for `work` that sends `what`. Through the vault the wallet's `own` account always
+    carries it."""
+    from outcry.cli._run import run
+
+    if own := own or speaks_through_vault():
+        say(f"warning: everybody will see that your account made {what}")
+
+    async def sending() -> T:
+        async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
+            with status_line() as line:
+                purse = viewer.purse(wallet, keys=keys, progress=line)
+                return await work(viewer, purse.through_account() if own else purse, line)
+
+    with waiting_may_end("the same command, which pays only once"):
+        return run(sending)
+
+
 def money(viewer: "Viewer", token: int, units: int) -> dict[str, str]:
     """An amount for programs."""
     from outcry.client import text
+    from outcry.exchange.loans.terms import note_tokens
 
-    parameters = viewer.genesis.exchange.tokens[token]
+    parameters = note_tokens(viewer.genesis.exchange)[token]
     return {"token": parameters.symbol, "amount": text(units, parameters)}

@@ -59,7 +59,8 @@ app = typer.Typer(
 )
 # Commands whose whole effect is a list of actions, as in an envelope.
 _THROUGH_VAULT = frozenset(
-    {"account", "margin", "offer", "order", "position", "private", "room", "validator", "withdraw"}
+    {"account", "lend", "loan", "margin", "offer", "order", "position", "private", "room"}
+    | {"validator", "withdraw"}
 )
 
 

@@ -61,7 +61,7 @@ def history(
     viewing_key: ViewingKeyOption = "",
     as_json: JsonOption = False,
 ) -> None:
-    """Show what you shielded, received, paid and withdrew, newest first."""
+    """Show what you shielded, received, paid, withdrew, lent and borrowed, newest first."""
 
     async def work(viewer: "Viewer", purse: "Purse") -> list[dict[str, Any]]:
         found = await purse.history()
@@ -91,10 +91,13 @@ def row_of(viewer: "Viewer", moved: "Movement") -> dict[str, Any]:
         "time_ms": moved.time_ms,
         "kind": moved.kind.value,
         **money(viewer, moved.token, moved.units),
-        "fee": money(viewer, moved.token, moved.fee)["amount"] if moved.spent else None,
+        "fee": money(viewer, moved.token, moved.fee)["amount"]
+        if moved.spent or moved.fee
+        else None,
         "account": checksum_address(moved.account) if moved.account else None,
         "payee": moved.payee.text() if moved.payee else None,
         "memo": moved.memo,
+        **({"position": moved.position} if moved.position else {}),
     }
 
 
@@ -106,9 +109,10 @@ def memo_text(memo: str) -> str:
 def _for_people(row: dict[str, Any]) -> dict[str, Any]:
     prefix, _, rest = (row["payee"] or "").partition("_")
     payee = rest and f"{prefix}_{rest[:_SHOWN_SIGNS]}…{rest[-_SHOWN_SIGNS:]}"
+    position = "position" in row and f"position {row['position']}"
     return row | {
         "time": f"{datetime.fromtimestamp(row['time_ms'] // 1_000, UTC):%Y-%m-%d %H:%M}",
-        "other": row["account"] or payee or None,
+        "other": row["account"] or payee or position or None,
         "memo": memo_text(row["memo"]),
     }
 

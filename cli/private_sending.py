@@ -10,11 +10,9 @@ from outcry.cli._all import is_all
 from outcry.cli._connect import (
     finish,
     open_trader,
-    open_viewer,
     open_wallet,
     say_done,
     sending_may_end,
-    speaks_through_vault,
     telling_more,
 )
 from outcry.cli._options import (
@@ -30,8 +28,17 @@ from outcry.cli._options import (
     WalletOption,
     YesOption,
 )
-from outcry.cli._output import confirm, instant, print_json, say, waiting_may_end
-from outcry.cli._purse import KeysOption, StatusLine, money, status_line, text_of
+from outcry.cli._output import confirm, instant, print_json, say
+from outcry.cli._purse import (
+    FeeMaxOption,
+    KeysOption,
+    StatusLine,
+    ThroughAccountOption,
+    money,
+    status_line,
+    text_of,
+    with_sending_purse,
+)
 from outcry.cli._who import check_who, is_name, receiver_of
 from outcry.cli.private_notes import row_of
 
@@ -44,21 +51,6 @@ _OWN = "me"  # too short for a name
 
 SentArgument = Annotated[
     str, typer.Argument(help="Amount in tokens, such as 12.5, or all. The fee comes on top.")
-]
-FeeMaxOption = Annotated[
-    str | None,
-    typer.Option(
-        "--fee-max",
-        metavar="AMOUNT",
-        help="Highest fee for one proof; default: ten times the network's usual one.",
-    ),
-]
-ThroughAccountOption = Annotated[
-    bool,
-    typer.Option(
-        "--through-account",
-        help="Send the proof from your own account, if no node carries it. Everybody sees that.",
-    ),
 ]
 
 
@@ -231,23 +223,14 @@ def _send(
     *,
     own: bool,
 ) -> dict[str, Any]:
-    """What `work` has sent, for programs. Through the vault the wallet's `own` account always
-    carries it."""
-    from outcry.cli._run import run
+    """What `work` has sent, for programs."""
 
-    if own := own or speaks_through_vault():
-        say(f"warning: everybody will see that your account made {what}")
-
-    async def sending() -> dict[str, Any]:
-        async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
-            with status_line() as line:
-                purse = viewer.purse(wallet, keys=keys, progress=line)
-                sent = await work(viewer, purse.through_account() if own else purse, line)
+    async def sending(viewer: "Viewer", purse: "Purse", line: StatusLine) -> dict[str, Any]:
+        sent = await work(viewer, purse, line)
         fees = money(viewer, sent.movement.token, sent.fees)["amount"]
         return row_of(viewer, sent.movement) | {"fees": fees, "begun_ms": sent.begun_ms}
 
-    with waiting_may_end("the same command, which pays only once"):
-        return run(sending)
+    return with_sending_purse(node, wallet, keys, sending, what, own=own)
 
 
 def _print_sent(told: dict[str, Any], done: str) -> None:

@@ -25,6 +25,9 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.chat import RoomView as RoomView
     from outcry.answers.files import FileView as FileView
     from outcry.answers.files import LeaseView as LeaseView
+    from outcry.answers.loans import BidView as BidView
+    from outcry.answers.loans import LoansView as LoansView
+    from outcry.answers.loans import RoundView as RoundView
     from outcry.answers.markets import AuctionView as AuctionView
     from outcry.answers.markets import BookView as BookView
     from outcry.answers.markets import CandleView as CandleView
@@ -100,18 +103,26 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import WalletExists as WalletExists
     from outcry.client.faults import WalletInvalid as WalletInvalid
     from outcry.client.faults import WrongChain as WrongChain
+    from outcry.client.notes._goals import Dealt as Dealt
+    from outcry.client.notes.borrower import LoanPosition as LoanPosition
     from outcry.client.notes.checks import ShownOrigin as ShownOrigin
     from outcry.client.notes.checks import ShownPayment as ShownPayment
+    from outcry.client.notes.faults import AmountUnfit as AmountUnfit
     from outcry.client.notes.faults import CarrierTooDear as CarrierTooDear
     from outcry.client.notes.faults import LogUnproven as LogUnproven
     from outcry.client.notes.faults import NoCarrier as NoCarrier
     from outcry.client.notes.faults import NoPool as NoPool
     from outcry.client.notes.faults import NoProvingKeys as NoProvingKeys
     from outcry.client.notes.faults import NoSuchEntry as NoSuchEntry
+    from outcry.client.notes.faults import NoSuchPosition as NoSuchPosition
+    from outcry.client.notes.faults import NotCovered as NotCovered
     from outcry.client.notes.faults import NotesTooSmall as NotesTooSmall
+    from outcry.client.notes.faults import NotOpened as NotOpened
     from outcry.client.notes.faults import OnlyViewing as OnlyViewing
+    from outcry.client.notes.faults import Overtaken as Overtaken
     from outcry.client.notes.faults import ShieldedForOther as ShieldedForOther
     from outcry.client.notes.faults import Unsettled as Unsettled
+    from outcry.client.notes.lender import LentBalance as LentBalance
     from outcry.client.notes.purse import PrivateBalance as PrivateBalance
     from outcry.client.notes.purse import Purse as Purse
     from outcry.client.notes.purse import Sent as Sent

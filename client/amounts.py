@@ -52,9 +52,9 @@ def units(value: Amount, token: Token) -> int:
     return _steps(number(value, "amount"), step, f"amount of {token.symbol}", AMOUNT_MAX)
 
 
-def ppm(percent: Amount) -> int:
-    """Parts per million for the percentage of a market's volume. Errors: `AmountOffGrid`."""
-    return _steps(number(percent, "percentage"), Decimal("0.0001"), "percentage", RATE_PPM_MAX)
+def ppm(percent: Amount, ppm_max: int = RATE_PPM_MAX) -> int:
+    """Parts per million for a percentage, such as of a market's volume. Errors: `AmountOffGrid`."""
+    return _steps(number(percent, "percentage"), Decimal("0.0001"), "percentage", ppm_max)
 
 
 def text(amount: int, token: Token) -> str:

@@ -24,6 +24,7 @@ from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
 from outcry.client._beside import beside
+from outcry.client._bids import Bids
 from outcry.client._hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client._http import BUSY_S, HttpStatistics, Nodes
 from outcry.client._leases import Leases
@@ -76,7 +77,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(Offers, Positions, Operator, Leases, Listings, Money, Outcomes):
+class Trader(Offers, Positions, Operator, Leases, Listings, Bids, Money, Outcomes):
     """A wallet on a network: all methods of a `Viewer`, and those that sign. Made by `connect`.
 
     It acts for the account at `address`, which is the wallet's main account unless `subaccount` or

@@ -43,6 +43,7 @@ from outcry.answers.validators import Contradictions, ContradictionView, ScoreVi
 from outcry.client import amounts
 from outcry.client._futures import Futures
 from outcry.client._listening import Listener
+from outcry.client._loans import Loans
 from outcry.client._pool import Pool
 from outcry.client.amounts import Amount, Grid
 from outcry.client.faults import NodeUnreachable, Unanswered
@@ -86,7 +87,7 @@ ROWS_DEFAULT = 100
 DEPTH_DEFAULT = 100
 
 
-class Viewer(Listener, Futures, Pool):
+class Viewer(Listener, Futures, Pool, Loans):
     """One network, read through its nodes, without a wallet. Made by `connect`.
 
     A call raises `NodeUnreachable`, `NodeMisbehaved` or `RefusedByNode` if no node gives an answer.

@@ -1,4 +1,4 @@
-"""Private payments: notes whose holder and amount nobody sees.
+"""Private payments and loans: notes and positions whose holder and amount nobody sees.
 
     await trader.confirm(await trader.shield("USD", "100"))
     purse = viewer.purse(wallet)
@@ -8,7 +8,9 @@
 A purse needs no account, and names none to a node. `docs/private-payments.md` says what that
 promises. Only a program that uses it loads the prover.
 
-purse       what owners do
+purse       what owners do; as a `lender` and a `borrower` too, on what `_spender` has for all
+_goals      takes several proofs to one end, once
+finder      liquidates the positions that validators have exposed
 _spending   sends a transfer once, with `_carriers`, `_fees` and `_begun`
 checks      what anybody can check
 _log        the pool's log under the validators' signatures; `_holdings` are one key's notes in it

@@ -1,16 +1,17 @@
 """The step of a transfer whose outcome is open, even after the program was killed.
 
-    with Begun(wallet.payments, viewing, wanted) as begun:
+    with Begun(Step, wallet.payments, viewing, wanted) as begun:
         begun.step                    # what an earlier call for the same has left, or None
         begun.begin(step)             # before any proof of it is sent
         begun.end()                   # the log shows what became of it
 
-All attempts at one step spend the same notes, so the exchange executes one at most. The file lies
-with those of `client._under_way`; it shows nothing to a reader without the viewing key.
+All attempts at one step spend the same notes, so the exchange executes one at most. A loan notes
+its goal in the same way. The file lies with those of `client._under_way`; it shows nothing to a
+reader without the viewing key.
 """
 
 import hmac
-from typing import Self
+from typing import Generic, Self, TypeVar
 
 from nacl.exceptions import CryptoError
 from nacl.secret import Aead
@@ -18,18 +19,20 @@ from nacl.secret import Aead
 from outcry.client._under_way import Note, Notes
 from outcry.primitives import codec
 from outcry.privacy.wallet.keys import ViewingKey
-from outcry.privacy.wallet.planning import Step
+
+T = TypeVar("T", bound=codec.Record)
 
 
-class Begun:
+class Begun(Generic[T]):
     """`since_ms` says when an earlier call began the `step`; it is None for one of this call."""
 
-    def __init__(self, files: Notes, viewing: ViewingKey, wanted: bytes) -> None:
+    def __init__(self, kind: type[T], files: Notes, viewing: ViewingKey, wanted: bytes) -> None:
+        self._kind = kind
         self._files = files
         self._cipher = Aead(viewing.derive("steps under way"))
         self._wanted = hmac.digest(viewing.derive("names of steps"), wanted, "sha256").hex()
         self._note: Note | None = None
-        self.step: Step | None = None
+        self.step: T | None = None
         self.since_ms: int | None = None
 
     def __enter__(self) -> Self:
@@ -40,7 +43,7 @@ class Begun:
             except (CryptoError, ValueError):  # not written with this key
                 self.end()
             else:
-                self.step = codec.decode(Step, plain, bytes_max=len(plain))
+                self.step = codec.decode(self._kind, plain, bytes_max=len(plain))
                 self.since_ms = self._note.since_ms
         return self
 
@@ -53,7 +56,7 @@ class Begun:
         """Whether the next program will find the step."""
         return self._note is None or self._files.is_written(self._note)
 
-    def begin(self, step: Step) -> None:
+    def begin(self, step: T) -> None:
         """Write a step down."""
         sealed = bytes(self._cipher.encrypt(codec.encode(step)))
         self._note, self.step = self._files.begin(self._wanted, sealed), step

@@ -21,11 +21,12 @@ from outcry.client.notes.faults import Unsettled
 from outcry.client.notes.keys import Prover
 from outcry.client.notes.progress import CARRYING, MERGING, Stages
 from outcry.exchange.types.faults import NoteSpent
-from outcry.primitives.notes.entries import Spending
+from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
 from outcry.privacy.statements import TRANSACTION
 from outcry.privacy.wallet.drafts import Carriage, Draft, draft
 from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import Payment, Step, Transfer, plan
+from outcry.privacy.wallet.planning import Intent, Payment, Step, Transfer, plan
 from outcry.privacy.wallet.records import Kind, Movement
 from outcry.privacy.wallet.wallet import Wallet
 
@@ -70,7 +71,7 @@ class Sending:
         key: SpendingKey,
         holdings: Holdings,
         prover: Prover,
-        begun: Begun,
+        begun: Begun[Step],
         progress: Stages,
     ) -> None:
         self._network = network
@@ -103,7 +104,7 @@ class Sending:
         entry = self._holdings.pool.entry(moved.entry)
         is_ours = isinstance(entry, Spending) and entry.leaves[0] in self._leaves
         self._fees += moved.fee if is_ours else 0
-        if step is None or not _fulfils(moved, step):
+        if step is None or not _fulfils(moved, entry, step):
             return None
         return Sent(moved, self._fees, None if is_ours else since_ms or moved.time_ms)
 
@@ -187,18 +188,25 @@ class Sending:
 
 
 def _spender(wallet: Wallet, step: Step) -> Movement | None:
-    return next(filter(None, map(wallet.spender, step.places)), None)
+    return next(filter(None, map(wallet.spender, step.leaves)), None)
 
 
 def _fee_room(wallet: Wallet, step: Step) -> int:
     """The highest fee that the notes of a step can pay."""
     held = sum(wallet.note(place).units for place in step.places)
-    return held - (step.transfer.units if step.transfer else 0)
+    return held - (step.transfer.units if step.transfer else 0) if step.pays_fee else AMOUNT_MAX
 
 
-def _fulfils(moved: Movement, step: Step) -> bool:
-    """Whether a movement is the transfer of a step."""
+def _fulfils(moved: Movement, entry: PoolEntry, step: Step) -> bool:
+    """Whether a movement is the transfer of a step. Whatever has changed a position ends a step for
+    it: the caller looks what is left to do."""
     transfer = step.transfer
+    if isinstance(transfer, Intent):
+        if transfer.position is not None:
+            return transfer.position in moved.spent
+        is_same = isinstance(entry, Dealing) and entry.deed == transfer.deed
+        given = moved.shares if moved.kind is Kind.REDEEMED else moved.units
+        return is_same and given == transfer.units
     if transfer is None or moved.units != transfer.units:
         return False
     if isinstance(transfer, Payment):

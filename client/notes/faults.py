@@ -1,6 +1,7 @@
 """What can go wrong between a purse and the nodes. `privacy.wallet.faults` has the rest.
 
 ClientFault
+  Overtaken         E169  a liquidation or another program has changed what was being changed
   NoPool            E181  the network has no open pool
   LogUnproven       E182  a node shows another log than validators have signed
   OnlyViewing       E183  a viewing key cannot spend
@@ -11,6 +12,10 @@ ClientFault
   NoSuchEntry       E188  the log is shorter
   ShieldedForOther  E189  a key that acts for another owner would shield to its own notes
   NotesTooSmall     E190  the notes do not cover an amount and its fees
+  NoSuchPosition    E191  the wallet has no such position, or several and none was named
+  NotCovered        E192  the pledges would not cover the debt
+  NotOpened         E193  validators have not taken a new position
+  AmountUnfit       E194  a position or a lender does not have so much, or it is too little
 """
 
 from outcry.client.faults import ClientFault
@@ -125,3 +130,41 @@ class NotesTooSmall(ClientFault):
             f"your notes hold {held}, of which {most} can be sent after fees; send less, or add "
             "some with: outcry private shield"
         )
+
+
+class NoSuchPosition(ClientFault):
+    """The wallet has no such position, or it has several and you named none."""
+
+    code = "E191"
+    advice = "see outcry loan list, and name one with --position"
+
+
+class NotCovered(ClientFault):
+    """Afterwards the pledges of the position would not cover its debt."""
+
+    code = "E192"
+    advice = "choose another amount: outcry loan list shows what is possible"
+
+
+class NotOpened(ClientFault):
+    """Validators have no watch key, or have not vouched for the new position in time."""
+
+    code = "E193"
+    advice = "repeat it when outcry lend status shows a watch key"
+
+
+class AmountUnfit(ClientFault):
+    """A position or a lender does not have so much, or the amount is too small."""
+
+    code = "E194"
+    advice = "choose an amount that the message allows"
+
+
+class Overtaken(ClientFault):
+    """A liquidation or another program has changed the position or the shares meanwhile."""
+
+    code = "E169"
+    advice = "see what was done, and what is left: outcry private history"
+
+    def __init__(self) -> None:
+        super().__init__("a liquidation or another program came in between, so this has stopped")

@@ -24,7 +24,7 @@ from outcry.client.notes.progress import FETCHING_KEYS, LOADING_KEYS, PROVING, S
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
-from outcry.privacy.keys import FILE_BYTES_MAX, KeysUnusable, ProvingKeys, kept_at
+from outcry.privacy.keys import FILE_BYTES_MAX, ProvingKeys, kept_at, kept_keys
 
 FETCH_DEADLINE_S: Final = 900.0  # for the file from one node; then the next is asked
 KEEP_DEADLINE_S: Final = 120.0  # for all nodes, if no proof waits; then the next purse tries again
@@ -101,16 +101,6 @@ class Prover:
         if sha256(content).digest() != self._pool.keys.proving:
             raise NodeMisbehaved(endpoint, "other keys than the validators signed")
         return bytes(content)
-
-
-def kept_keys(verifying: VerifyingKeys) -> ProvingKeys | None:
-    """The proving keys for these, if this machine has them or can derive them."""
-    if verifying == development_keys():
-        return ProvingKeys.development()
-    try:
-        return ProvingKeys.load(kept_at(verifying), verifying)
-    except KeysUnusable:
-        return None
 
 
 def _is_at_hand(verifying: VerifyingKeys) -> bool:

@@ -15,6 +15,8 @@ HASHING: Final = "building the tree of all notes"
 MERGING: Final = "merging notes"
 PROVING: Final = "proving"
 CARRYING: Final = "waiting for execution"
+WATCH_KEY: Final = "asking for the validators' watch key"
+VOUCHING: Final = "waiting for validators to vouch for the position"
 
 
 def silent(_stage: str, _done: int, _total: int) -> None:

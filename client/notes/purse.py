@@ -2,38 +2,27 @@
 
 import time
 from collections import Counter
-from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager
+from collections.abc import Awaitable, Callable
 from copy import copy
 from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 from typing import Final, Self
 
 import trio
 
 from outcry.client import amounts
-from outcry.client._http import Nodes
-from outcry.client._logs import get_logger
 from outcry.client._polling import poll
 from outcry.client.amounts import Amount
 from outcry.client.faults import InvalidKey
 from outcry.client.genesis import check_receiver, find_token
-from outcry.client.notes._begun import Begun
-from outcry.client.notes._carriers import Carrier, OwnCarrier, offering
-from outcry.client.notes._fees import fee_allowed
-from outcry.client.notes._holdings import Holdings
-from outcry.client.notes._log import ProvenLog
-from outcry.client.notes._spending import RECENT_S, Sending, Wish
+from outcry.client.notes._spender import viewing_key_of as viewing_key_of
+from outcry.client.notes._spending import RECENT_S, Wish
 from outcry.client.notes._spending import Sent as Sent
-from outcry.client.notes.faults import CarrierTooDear, NoCarrier, NotesTooSmall, OnlyViewing
-from outcry.client.notes.keys import Prover
-from outcry.client.notes.progress import Stages
+from outcry.client.notes.borrower import Borrower
+from outcry.client.notes.lender import Lender
 from outcry.client.trader import Trader
-from outcry.client.viewer import Viewer
-from outcry.client.wallet import Wallet
+from outcry.exchange.loans.terms import note_tokens
 from outcry.exchange.types.faults import DayLimitReached
-from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import decode_entry
 from outcry.primitives.secp256k1 import ADDRESS_BYTES
@@ -41,17 +30,12 @@ from outcry.privacy.habits import Assessment, assess
 from outcry.privacy.statements import ASSOCIATION
 from outcry.privacy.wallet.association import Association, AssociationSet, draft_association
 from outcry.privacy.wallet.disclosure import disclose
-from outcry.privacy.wallet.keys import PrivateAddress, SpendingKey, ViewingKey
-from outcry.privacy.wallet.planning import Payment, Transfer, Withdrawal, check_transfer, most
+from outcry.privacy.wallet.keys import PrivateAddress
+from outcry.privacy.wallet.planning import Payment, Transfer, Withdrawal, check_transfer
 from outcry.privacy.wallet.records import Kind, Movement
-from outcry.privacy.wallet.wallet import Wallet as NoteWallet
-
-log = get_logger(__name__)
 
 RECEIVED_DEADLINE_S: Final = 3_600.0  # then `wait_received` returns nothing
 
-_ALL: Final = "all"
-_KEYS_MISSING: Final = "get their file from a validator: no note leaves the vault without it"
 
 Approval = Callable[[int, Assessment], None]
 """Is given the units of a withdrawal and how well it hides; raises to stop it."""
@@ -67,27 +51,13 @@ class PrivateBalance:
     notes: int
 
 
-class Purse:
-    """The private notes of one wallet. Made by `Viewer.purse`.
+class Purse(Lender, Borrower):
+    """The private notes, shares and positions of one wallet. Made by `Viewer.purse`.
 
     Each call first reads what the pool's log has gained. It raises `NoPool` or `LogUnproven` if no
     node proves that. The first one on a machine also fetches the proving keys: without them, notes
     cannot leave the vault once the nodes are gone.
     """
-
-    def __init__(
-        self, viewer: Viewer, nodes: Nodes, key: Wallet | str, keys: Path | None, progress: Stages
-    ) -> None:
-        self._viewer = viewer
-        self._nodes = nodes
-        self._progress = progress
-        self._wallet = None if isinstance(key, str) else key
-        self._viewing = viewing_key_of(key)
-        self._pool = ProvenLog(viewer, nodes, progress)
-        self._holdings = Holdings(self._pool, self._viewing, progress)
-        self._prover = Prover(nodes, self._pool, keys, progress)
-        self._turn = trio.Lock()
-        self._carrying: Trader | None = None
 
     @property
     def address(self) -> str:
@@ -103,7 +73,7 @@ class Purse:
 
     async def balances(self) -> list[PrivateBalance]:
         """The sum of the unspent notes, for each token that has some."""
-        tokens = self._viewer.genesis.exchange.tokens
+        tokens = note_tokens(self._viewer.genesis.exchange)
         async with self._looking() as wallet:
             notes = Counter(note.token for note in wallet.notes())
             return [
@@ -112,7 +82,7 @@ class Purse:
             ]
 
     async def history(self) -> list[Movement]:
-        """All that was shielded, received, paid, withdrawn and merged, newest first."""
+        """All that came, left, was merged, lent, pledged and borrowed, newest first."""
         async with self._looking() as wallet:
             return wallet.history[::-1]
 
@@ -131,14 +101,6 @@ class Purse:
             return [moved for moved in new if moved.kind is Kind.RECEIVED] or None
 
         return await poll(ask, deadline_s) or []
-
-    @asynccontextmanager
-    async def _looking(self) -> AsyncIterator[NoteWallet]:
-        """The newest notes; a wallet sees to it that it could take them out of the vault."""
-        async with self._holdings.newest() as wallet:
-            if self._wallet is not None and not await self._prover.keep() and wallet.notes():
-                log.warning("proving_keys_missing", meaning=_KEYS_MISSING)
-            yield wallet
 
     # Spending
 
@@ -240,10 +202,8 @@ class Purse:
         check: Callable[[int, int], Awaitable[None]],
     ) -> Sent:
         """Send so many units as `amount` says, unless `check` raises for them and their fee."""
-        wallet, parameters = self._owner(), self._viewer.genesis.exchange.tokens[token]
-        is_all = str(amount).strip().lower() == _ALL
-        units = None if is_all else amounts.units(amount, parameters)
-        allowed = None if fee_max is None else amounts.units(fee_max, parameters)
+        self._owner()
+        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
         check_transfer(transfer_of(units or 1))
 
         async def transfer(fee: int) -> Transfer:
@@ -251,36 +211,8 @@ class Purse:
             await check(covered, fee)
             return transfer_of(covered)
 
-        wish = Wish(partial(self._carriers, token, allowed), transfer)
-        wanted = self._viewer.network + codec.encode(transfer_of(units or 0))
-        key = SpendingKey.of(wallet.evm.secret)
         async with self._turn:
-            with Begun(wallet.payments, self._viewing, wanted) as begun:
-                parts = self._holdings, self._prover, begun, self._progress
-                return await Sending(self._viewer.network, key, *parts).send(wish)
-
-    async def _carriers(self, token: int, allowed: int | None) -> list[Carrier]:
-        """Errors: `NoCarrier`, `CarrierTooDear`."""
-        exchange = self._viewer.genesis.exchange
-        if allowed is None:
-            allowed = fee_allowed(exchange.tokens[token], await self._pool.network_fee(token))
-        if self._carrying is None:
-            found = await offering(self._nodes, token, len(exchange.tokens))
-        else:  # what the network does not take of its fee comes back, but in public
-            found = [OwnCarrier(self._carrying, self._holdings.told.tokens[token].fee)]
-        if not found:
-            raise NoCarrier
-        if found[0].fee > allowed:
-            raise CarrierTooDear(self._text(token, found[0].fee), self._text(token, allowed))
-        return [carrier for carrier in found if carrier.fee <= allowed]
-
-    async def _covered(self, token: int, units: int | None, fee: int) -> int:
-        """These units, or without them all that can be sent. Errors: `NotesTooSmall`."""
-        async with self._holdings.newest(RECENT_S) as wallet:
-            held, limit = wallet.balances().get(token, 0), most(wallet.notes(), token, fee)
-        if not 0 < (units or limit) <= limit:
-            raise NotesTooSmall(self._text(token, held), self._text(token, limit))
-        return units or limit
+            return await self._send_once(Wish(carriers, transfer), transfer_of(units or 0))
 
     async def _check_day(self, token: int, units: int) -> None:
         """Errors: `DayLimitReached`, before notes are merged for nothing."""
@@ -298,20 +230,6 @@ class Purse:
             now_ms = min(self._holdings.told.time_ms, time.time_ns() // 1_000_000)
             asked = wallet.history, token, units, to, now_ms, fee
             return await trio.to_thread.run_sync(assess, entries, *asked)
-
-    def _owner(self) -> Wallet:
-        if self._wallet is None:
-            raise OnlyViewing
-        return self._wallet
-
-    def _text(self, token: int, units: int) -> str:
-        parameters = self._viewer.genesis.exchange.tokens[token]
-        return f"{amounts.text(units, parameters)} {parameters.symbol}"
-
-
-def viewing_key_of(key: Wallet | str) -> ViewingKey:
-    """That of a wallet, or the one in a text. Errors: `Mistyped`."""
-    return ViewingKey.parse(key) if isinstance(key, str) else SpendingKey.of(key.evm.secret).viewing
 
 
 async def _nothing(_units: int, _fee: int) -> None:

@@ -1,0 +1,26 @@
+"""`outcry loan`: borrow against a private position, and take part in liquidations."""
+
+import typer
+
+from outcry.cli.loan_positions import add, borrow, list_, open_, repay, take_out
+from outcry.cli.loan_rounds import bid, bids, liquidate, rounds, unbid
+
+app = typer.Typer(
+    help="Borrow against pledges that the public does not see.",
+    no_args_is_help=True,
+    epilog="To begin: outcry private shield ETH 2, outcry loan open, outcry loan add ETH 1",
+)
+for name, command, example in (
+    ("list", list_, ""),
+    ("open", open_, ""),
+    ("add", add, "ETH 1.5"),
+    ("borrow", borrow, "1000"),
+    ("repay", repay, "all"),
+    ("take-out", take_out, "ETH all"),
+    ("rounds", rounds, "--limit 10"),
+    ("bid", bid, "ETH 5000 --discount 3"),
+    ("unbid", unbid, "ETH"),
+    ("bids", bids, ""),
+    ("liquidate", liquidate, ""),
+):
+    app.command(name, epilog=f"Example: outcry loan {name} {example}".rstrip())(command)

@@ -1,0 +1,80 @@
+"""What is public of loans, as a part of `Viewer`. A `purse` lends and borrows."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import astuple
+
+from outcry.answers.loans import BidsView, BidView, LoansView, RoundsView, RoundView
+from outcry.client.faults import NodeMisbehaved
+from outcry.primitives.notes.cover import ONE
+from outcry.primitives.notes.deeds import Quote, by_slot
+
+if TYPE_CHECKING:
+    from outcry.client._http import Nodes
+    from outcry.exchange.loans.terms import LoanTerms
+    from outcry.exchange.types.network import NetworkGenesis
+
+ROUNDS_DEFAULT: Final = 50
+_NUMBERS: Final = range(1 << 63)
+
+
+class Loans:
+    """One network's loans. docs/loans.md has their rules."""
+
+    _nodes: Nodes
+    genesis: NetworkGenesis
+
+    async def loans(self) -> LoansView:
+        """What lenders own and earn, the prices of pledges, and what is on sale.
+        Errors: `NoLoans`.
+        """
+        terms = terms_or_refusal(self.genesis)
+        told = await self._nodes.get("/v1/loans", LoansView)
+        if not _makes_sense(told, terms):
+            raise NodeMisbehaved(self._nodes.endpoints[0], "loans that this network cannot have")
+        return told
+
+    async def loan_rounds(
+        self, *, limit: int = ROUNDS_DEFAULT, before: int | None = None
+    ) -> list[RoundView]:
+        """Liquidation rounds with their sums, newest first; `before` is the number of one."""
+        terms_or_refusal(self.genesis)
+        asked = {"limit": limit} if before is None else {"limit": limit, "before": before}
+        answer = await self._nodes.ask("GET", "/v1/loans/rounds", parameters=asked)
+        return answer.read(RoundsView).rounds
+
+    async def loan_bids(self) -> list[BidView]:
+        """Everybody's bids for seized pledges, in the order in which they are filled."""
+        terms_or_refusal(self.genesis)
+        return (await self._nodes.get("/v1/loans/bids", BidsView)).bids
+
+
+def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:
+    """Which token is lent, and which are pledged. Errors: `NoLoans`."""
+    from outcry.exchange.loans.terms import loan_terms
+    from outcry.exchange.types.faults import NoLoans
+
+    terms = loan_terms(genesis.exchange)
+    if terms is None:
+        raise NoLoans
+    return terms
+
+
+def quote_in(told: LoansView) -> Quote:
+    """The last good prices, and the present index."""
+    return Quote(by_slot([pledge.price for pledge in told.pledges]), told.lenders.index)
+
+
+def _makes_sense(told: LoansView, terms: LoanTerms) -> bool:
+    """A node's word may be untrue, which the exchange finds; but it must have a meaning."""
+    numbers = *astuple(told.lenders), *(pledge.price for pledge in told.pledges)
+    tokens = told.token, told.shares, [pledge.token for pledge in told.pledges]
+    return (
+        tokens == (terms.token, terms.shares, terms.pledged)
+        and all(number in _NUMBERS for number in numbers)
+        and ONE <= told.lenders.index <= _NUMBERS.stop // 2
+        and (told.watch_key is None or re.fullmatch("0x[0-9a-f]{64}", told.watch_key) is not None)
+    )
