@@ -1,0 +1,20 @@
+"""The laws of `tests.exchange.loans.history` hold whatever people and prices do."""
+
+from collections import Counter
+
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from tests.exchange.loans.history import play
+
+
+@settings(max_examples=4, deadline=None)
+@given(st.integers(0, 2**64 - 1))
+def test_money_is_conserved_and_only_weak_positions_lose_what_is_due(seed):
+    play(seed)
+
+
+def test_nothing_is_rare_in_these_histories():
+    done = sum((play(seed).done for seed in range(3)), Counter())
+    kinds = "lend", "redeem", "pledge", "take out", "borrow", "repay", "round", "sale", "loss"
+    assert set(done) == set(kinds)
