@@ -131,7 +131,8 @@ class InsuranceView(msgspec.Struct, frozen=True):
     by symbol. It has `paid` so much of all debts so far, and traders have `shared` so much.
 
     `margins` is the sum of all accounts' values, and `pots` is funding that is paid and not
-    received. Both add up to what is `held`: the token's `supply` in the exchange, less all wallets.
+    received. Both add up to what is `held`: the token's `supply` in the exchange, less all wallets
+    and the pool of private notes.
     """
 
     height: Number

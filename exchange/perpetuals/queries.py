@@ -6,6 +6,7 @@ from typing import Final
 
 from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.notes import Notes
 from outcry.exchange.perpetuals.alarms import Alarms
 from outcry.exchange.perpetuals.backstops import BackstopOffer
 from outcry.exchange.perpetuals.funding import IMPACT_ORDERS_MAX, real_lots
@@ -132,6 +133,8 @@ class PerpetualQueries:
         )
         if staking is not None and staking.token == token:
             elsewhere += sum(item.bonded + item.unbonding for item in accounts)
+        if (notes := self.floor.get(Notes)) is not None:
+            elsewhere += notes.publisher.held()[token]
         wallets = enumerate(house.insurance.wallets)
         return FundsView(
             token,

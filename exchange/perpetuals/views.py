@@ -143,9 +143,9 @@ class FundsView:
     """All money of perpetual futures in the margin's `token`, counted account by account.
 
     `margins` (the values of all accounts) and `pots` (funding under way) add up to what is `held`:
-    the `supply` of the token in the exchange, less what is in wallets and stakes. The `insurance`
-    is a wallet, and has `bought` units of other tokens. `insurance_paid` and `shared` are all debts
-    so far that it has paid, and that traders have.
+    the `supply` of the token in the exchange, less what is in wallets, stakes and the pool. The
+    `insurance` is a wallet, and has `bought` units of other tokens. `insurance_paid` and `shared`
+    are all debts so far that it has paid, and that traders have.
     """
 
     token: int
