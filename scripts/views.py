@@ -18,8 +18,9 @@ from outcry.answers.account_events import EventView
 FOLDER = Path(__file__).resolve().parent.parent / "web" / "protocol" / "src" / "views"
 LINE_CHARS_MAX = 100
 MODULES = (
-    "account_events", "accounts", "blocks", "chat", "directory", "margin_events", "markets", "node",
-    "orders", "perpetuals", "pool_events", "settlement", "stake_events", "validators",
+    "account_events", "accounts", "blocks", "chat", "directory", "loans", "margin_events",
+    "markets", "node", "orders", "perpetuals", "pool_events", "settlement", "stake_events",
+    "validators",
 )  # fmt: skip
 UNIONS = {
     "account_events": "EventView",
@@ -39,6 +40,12 @@ EXCEPTIONS = {
     ("CandleView", "volume"),
     ("StatisticsView", "volume"),
     ("CollectedView", "validators"),
+    *(("LendersView", name) for name in ("debts", "claim", "reserve", "owed", "index")),
+    *(("PledgeView", name) for name in ("price", "on_sale", "bids")),
+    *(("SaleView", name) for name in ("claim", "rewards", "surplus")),
+    *(("SaleView", name) for name in ("reserve_loss", "lenders_loss")),
+    ("SeizedView", "price"),
+    ("RoundView", "debt"),
 }
 PLAIN = {str: "string", bool: "boolean", float: "number", type(None): "null", Any: "unknown"}
 

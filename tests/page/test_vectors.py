@@ -4,9 +4,11 @@ import runpy
 from pathlib import Path
 
 from outcry.exchange.admission import SINCE
+from outcry.exchange.loans import Loans
 from outcry.exchange.notes import Notes
+from outcry.exchange.types.loans import Bid
 from outcry.exchange.types.scopes import Scope
-from tests.page import vectors
+from tests.page import loan_vectors, vectors
 
 VIEWS = Path(__file__).resolve().parents[2] / "scripts" / "views.py"
 
@@ -15,9 +17,16 @@ def test_the_vectors_are_current():
     assert vectors.FILE.read_text() == vectors.text(), "run: python -m tests.page.vectors"
 
 
+def test_the_vectors_of_loans_are_current():
+    assert loan_vectors.FILE.read_text() == loan_vectors.text(), loan_vectors.__doc__
+
+
 def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vector():
-    wanted = {kind for kind in SINCE if kind.scope != Scope.STAKE} - set(Notes.actions)
-    assert {type(action) for action in vectors.ACTIONS.values()} == wanted
+    wanted = {kind for kind in SINCE if kind.scope != Scope.STAKE} - {
+        *Notes.actions,
+        *Loans.actions,
+    }
+    assert {type(action) for action in vectors.ACTIONS.values()} == wanted | {Bid}
 
 
 def test_the_types_of_answers_are_current():

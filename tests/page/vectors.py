@@ -23,7 +23,7 @@ from outcry.exchange.envelope import (
 )
 from outcry.exchange.perpetuals.terms import terms_of
 from outcry.exchange.types import actions as a
-from outcry.exchange.types import listings, perpetuals
+from outcry.exchange.types import listings, loans, perpetuals
 from outcry.exchange.types.genesis import PoolTerms, Token
 from outcry.exchange.types.network import TokenContract, group_of
 from outcry.exchange.types.receipt import sign_receipt
@@ -95,6 +95,8 @@ ACTIONS = {
     "endLease": a.EndLease(CID),
     "openMarket": listings.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500),
     "closeMarket": listings.CloseMarket(300),
+    "bidForPledges": loans.Bid(2, 35_000, LARGE),
+    "bidForPledges end": loans.Bid(2, 0, 0),
 }
 
 

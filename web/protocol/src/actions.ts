@@ -213,6 +213,14 @@ export function openMarket(listing: Listing): Action {
 
 export const closeMarket = (market: number): Action => [KIND.closeMarket, market];
 
+/**
+ * Set `units` of the lent token aside to buy seized pledges of `token`, at so much below their price
+ * or cheaper. It replaces the account's bid for that token; with 0 units there is none.
+ */
+export function bidForPledges(token: number, discountPpm: number, units: Amount): Action {
+  return [KIND.bidForPledges, token, discountPpm, BigInt(units)];
+}
+
 export function addressBytes(address: string): Uint8Array {
   if (!/^0x[0-9a-f]{40}$/i.test(address))
     throw new RangeError("an address is 0x and 40 hex digits");

@@ -8,6 +8,7 @@ import { KIND } from "./kinds.ts";
 import type { Network } from "./network.ts";
 import { Refused } from "./refused.ts";
 
+export const DISCOUNT_PPM_MAX = 990_000; // of a bid for seized pledges
 const ACTIONS_MAX = 64;
 /** Actions that hold an order, or trade: nobody is to read them before their place is fixed. */
 const TRADING: readonly unknown[] = [
@@ -50,6 +51,8 @@ function check(action: Action, network: Network): void {
   } else if (kind === KIND.withdraw || kind === KIND.pay) {
     need((second as bigint) > 0n, "an amount above 0");
     checkReceiver(hex(third as Uint8Array), network);
+  } else if (kind === KIND.bidForPledges) {
+    need(isSteps(second, 0) && (second as number) <= DISCOUNT_PPM_MAX, "a discount of 0 to 99%");
   } else if (Array.isArray(first)) {
     if (kind === KIND.conditional) need(isSteps(third, 1), "a trigger above 0");
     const exits = kind === KIND.bracket ? (second as Action[]) : [];

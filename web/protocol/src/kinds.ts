@@ -38,4 +38,5 @@ export const KIND = {
   setLeverage: 52,
   isolate: 53,
   backstop: 54,
+  bidForPledges: 67,
 } as const;

@@ -7,6 +7,7 @@ export type * from "./views/accounts.ts";
 export type * from "./views/blocks.ts";
 export type * from "./views/chat.ts";
 export type * from "./views/directory.ts";
+export type * from "./views/loans.ts";
 export type * from "./views/margin_events.ts";
 export type * from "./views/markets.ts";
 export type * from "./views/node.ts";

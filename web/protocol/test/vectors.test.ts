@@ -87,6 +87,8 @@ const ACTIONS: Record<string, a.Action> = {
   endLease: a.endLease(CID),
   openMarket: a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS }),
   closeMarket: a.closeMarket(300),
+  bidForPledges: a.bidForPledges(2, 35_000, LARGE),
+  "bidForPledges end": a.bidForPledges(2, 0, 0),
 };
 
 test("values are encoded and decoded as in Python", () => {
@@ -127,6 +129,7 @@ test("what would be void, or lose money, is refused before it is signed", () => 
   refused("E101", a.place({ ...BID, clientId: "a b" }));
   refused("E101", a.bracket(a.place(BID), [a.stop(EXIT, { trigger: 0 })]));
   refused("E101", a.takeName("Alice"));
+  refused("E101", a.bidForPledges(2, 990_001, 1));
   refused("E426", a.withdraw(0, 1, network.vault));
   refused("E426", a.pay(0, 1, network.tokens[1]?.address ?? ""));
 });

@@ -5,19 +5,19 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import type { Api } from "../api.ts";
 import { SCOPE } from "../authorization.ts";
 import { kinds } from "../chat/bodies.ts";
-import { concat, decode, encode, hex, unhex } from "../codec.ts";
+import { concat, decode, hex, unhex } from "../codec.ts";
 import { digest } from "../hashing.ts";
 import type { Network } from "../network.ts";
 import { Refused } from "../refused.ts";
 import { Seals } from "../seals.ts";
-import { haveSigned, type ValidatorSet } from "../validators.ts";
+import { checkSigned, SIGNED_MS_MAX } from "../signed.ts";
+import type { ValidatorSet } from "../validators.ts";
 import type { SignedProofView } from "../views.ts";
 import { blob, list, record } from "./layout.ts";
 
 /** Until when each key of an account may chat, or could. */
 export type ChatKeys = Map<string, number>;
 
-const SIGNED_MS_MAX = 12_000; // a node waits for the next signed state: 5 s apart if all is idle
 const NOT_FOUND = 404;
 const NOBODY = hex(new Uint8Array(20));
 const ARITY = 16;
@@ -67,22 +67,18 @@ export async function provenKeys(
  * for an account in public, not decide who reads with it. Throws if anything is not proven.
  */
 export function checkedKeys(
-  { proof, epoch, signatures }: SignedProofView,
+  told: SignedProofView,
   account: string,
   validators: ValidatorSet,
   network: Uint8Array,
 ): ChatKeys {
+  const { proof } = told;
   const [content, accounts] = [unhex(proof.content), unhex(proof.accounts_root)];
   const leaf = digest("outcry/account/1", network, content);
   if (rootAbove(leaf, proof.index, proof.path) !== hex(accounts)) {
     throw new Error("the account is not in that state");
   }
-  const parts = [accounts, unhex(proof.history), unhex(proof.counters)];
-  const said = encode([epoch, proof.height, digest("outcry/state/1", network, ...parts)]);
-  const byPlace = new Map(signatures.map(({ place, signature }) => [place, unhex(signature)]));
-  if (!haveSigned(validators, digest("outcry/checkpoint/1", network, said), byPlace)) {
-    throw new Error("the validators signed another state");
-  }
+  checkSigned(told, validators, network);
   const held = decode(content);
   if (!Array.isArray(held) || kinds.hexed(20).read(held[0]) !== account) {
     throw new Error("it shows another account");
