@@ -17,6 +17,7 @@ import "./app.css";
 const VIEWS = {
   trade: TradePage,
   portfolio: lazy(async () => (await import("../portfolio/PortfolioPage.tsx")).PortfolioPage),
+  loans: lazy(async () => (await import("../loans/LoansPage.tsx")).LoansPage),
   network: lazy(async () => (await import("../network/NetworkPage.tsx")).NetworkPage),
 };
 

@@ -1,12 +1,12 @@
 // Notices for what happens to the orders and positions of a trader, who may be looking elsewhere.
 
-import type { EventView, FilledView, MarginView } from "@outcry/protocol";
+import type { EventView, FilledView, MarginView, OtherView } from "@outcry/protocol";
 import { trader } from "../account/session.ts";
 import { network } from "../app/connection.ts";
 import { notify } from "../app/notices.ts";
 import { hasText, t } from "../app/texts.ts";
 import { priceText, sizeText } from "../market/figures.ts";
-import { refusalText } from "./wording.ts";
+import { money, refusalText } from "./wording.ts";
 
 export function announce(events: readonly EventView[]): void {
   if (!trader.peek()) return;
@@ -19,6 +19,7 @@ export function announce(events: readonly EventView[]): void {
     if (event.type === "rejected" && events[at - 1]?.type === "triggered") {
       notify(t("orders.news.stopRefused", { reason: refusalText(event) }), "error");
     }
+    if (event.type === "other") announceSale(event);
     if (event.type === "closed") {
       const key = `orders.news.closed.${event.reason}`;
       if (hasText(key)) notify(t(key, { market: event.market }), "error");
@@ -35,6 +36,18 @@ export function announceHealth(before: readonly MarginView[], now: readonly Marg
     if (health === "healthy" || health === was) continue;
     for (const { market } of positions) notify(t(`orders.health.${health}`, { market }), "error");
   }
+}
+
+/** What the sale of seized pledges has brought. A bid may have been set long ago. */
+function announceSale({ name, fields }: OtherView): void {
+  const sum = (token: string, units: string) => {
+    const known = network.token(Number(fields[token]));
+    return known ? money(String(fields[units]), known) : "";
+  };
+  if (name === "pledges_bought") {
+    notify(t("loans.news.bought", { got: sum("token", "units"), paid: sum("paid_in", "paid") }));
+  }
+  if (name === "finder_rewarded") notify(t("loans.news.rewarded", { got: sum("token", "units") }));
 }
 
 function announceFills(fills: FilledView[]): void {
