@@ -1,6 +1,7 @@
 """A wallet's private notes on their way out of the vault, for `outcry exit` and `exit-offer`."""
 
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
@@ -8,15 +9,18 @@ from outcry.cli._output import counted, progress
 from outcry.cli._vault import KEYS_FILE, KIT_DEFAULT
 from outcry.client import Wallet
 from outcry.primitives.notes.development import development_keys
+from outcry.primitives.notes.formulas import NO_ORIGIN
 from outcry.privacy.cache import cache_folder
 from outcry.privacy.keys import KeysUnusable, ProvingKeys
-from outcry.privacy.statements import TRANSACTION
+from outcry.privacy.statements import OPENING, TRANSACTION, OpeningSecrets, Ownership, opening_claim
 from outcry.privacy.wallet import wallet as notes
 from outcry.privacy.wallet.drafts import draft_exit
 from outcry.privacy.wallet.keys import SpendingKey
 from outcry.privacy.wallet.planning import Step, exit_steps
+from outcry.privacy.wallet.positions import OwnPosition
 from outcry.settlement.exits import NOTES, PPM, Payment
 from outcry.settlement.faults import PoolKeysMissing
+from outcry.settlement.loan_exit import Proved
 from outcry.settlement.pool_exit import PoolExit
 
 PROOFS_MAX: Final = 32  # in one command; the smaller notes are "not yet"
@@ -24,11 +28,13 @@ PAGE_ENTRIES: Final = 5_000  # between two steps of the progress bar
 
 
 class Leaving:
-    """The notes that the vault has not paid yet, as the `steps` that take them out."""
+    """The notes that the vault has not paid yet, as the `steps` that take them out; and all
+    `positions` of the wallet with this `account`, as the last rollup block has them."""
 
     def __init__(self, way: PoolExit, owner: Wallet) -> None:
         """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""
-        self.way = way
+        self.way, self.account = way, owner.account
+        self._keys: ProvingKeys | None = None
         self._key = SpendingKey.of(owner.evm.secret)
         self._wallet = notes.Wallet(self._key.viewing)
         entries = way.last.entries
@@ -41,12 +47,19 @@ class Leaving:
         # Not sooner: a question shows the endpoint a nullifier, and whose payment it will be.
         if held and way.pool.is_open():
             held = [note for note in held if not way.pool.is_spent(note.nullifier)]
-        self.steps = exit_steps(held)
+        self.steps, self.positions = exit_steps(held), self._wallet.positions()
         self._units = {note.place: note.units for note in held}
 
     def owed(self) -> list[Payment]:
         """What each step would pay. Without a proof there is nothing to send yet."""
         return [Payment("notes", NOTES, step.token, self._out(step), b"") for step in self.steps]
+
+    def keys(self, file: Path | None, kit: Path = KIT_DEFAULT) -> ProvingKeys:
+        """Those of the vault, loaded once. Errors: those of `find_keys`."""
+        if self._keys is None:
+            with progress("loading the proving keys"):
+                self._keys = find_keys(self.way, file, kit / KEYS_FILE)
+        return self._keys
 
     def prove(
         self, file: Path | None, recipient: bytes, offered_ppm: int = 0, kit: Path = KIT_DEFAULT
@@ -55,8 +68,7 @@ class Leaving:
 
         Errors: `PoolKeysMissing`, `KeysUnusable`, `PoolLogDiffers`.
         """
-        with progress("loading the proving keys"):
-            keys = find_keys(self.way, file, kit / KEYS_FILE)
+        keys = self.keys(file, kit)
         steps, payments = self.steps[:PROOFS_MAX], []
         with counted("proving", len(steps)) as tell:
             for step in steps:
@@ -67,6 +79,14 @@ class Leaving:
                 payments.append(self.way.payment(keys.verifying, claim, proof, recipient, fee))
                 tell(len(payments))
         return payments
+
+    def prove_position(self, own: OwnPosition, keys: ProvingKeys, recipient: bytes) -> Proved:
+        """What it holds, and that its owner wants `recipient` to have that."""
+        position, key = replace(own.now, path=self._wallet.path(own.now)), self._key
+        ownership = Ownership(key.spending, key.viewing.reading, NO_ORIGIN, own.randomness)
+        secrets = OpeningSecrets(position, ownership)
+        claim = opening_claim(secrets, context=self.way.context(recipient, 0))
+        return Proved(keys.verifying, claim, keys.prove(OPENING, claim, secrets))
 
     def _out(self, step: Step) -> int:
         return sum(self._units[place] for place in step.places)

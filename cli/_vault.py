@@ -3,6 +3,7 @@
 import time
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
@@ -15,10 +16,11 @@ if TYPE_CHECKING:
     from outcry.cli._exit_notes import Leaving
     from outcry.client import Wallet
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
-    from outcry.settlement.pool_exit import LastPool
+    from outcry.settlement.pool_exit import LastPool, PoolExit
 
 TRIES_MAX = 3
 TRY_PAUSE_S = 2.0
+UNSENT: dict[str, Any] = {"tx": None, "refused": None}  # the outcome of a payment, so far
 
 T = TypeVar("T")
 
@@ -46,11 +48,12 @@ NotesToOption = Annotated[
     typer.Option(
         "--notes-to",
         metavar="ADDRESS",
-        help="Address that gets the private notes; default: the wallet's.",
+        help="Address that gets private notes, pledges and lent money; default: the wallet's.",
     ),
 ]
 KIT_DEFAULT = Path("outcry-exit")
 KEYS_FILE = "proving.keys"  # in a kit
+POOL_FILE = "pool.bin"
 
 KeysOption = Annotated[
     Path | None,
@@ -122,7 +125,7 @@ def find_notes(
     exits: "Exits", wallet: "Wallet", saved: "LastPool | None" = None
 ) -> "Leaving | None":
     """The wallet's private notes in what was read of the chain, or in a `saved` log; None if it has
-    none. Errors: those of `PoolExit` and `Leaving`."""
+    none, and nobody has lent. Errors: those of `PoolExit` and `Leaving`."""
     from outcry.settlement.pool_exit import LastPool, PoolExit
 
     last = saved or LastPool.of(exits.balances)
@@ -134,7 +137,26 @@ def find_notes(
     if saved is not None:
         way.check_current()
     leaving = Leaving(way, wallet)
-    return leaving if leaving.steps else None
+    return leaving if leaving.steps or last.annex.loans else None
+
+
+def folder_of(kit: Path) -> Path:
+    """That of a kit, which may be named by its file."""
+    return kit.parent if kit.is_file() else kit
+
+
+def saved_pool(kit: Path) -> "LastPool":
+    """The pool's log in a kit. Errors: `typer.BadParameter`, `PoolOutdated`."""
+    from outcry.settlement.pool_exit import POOL_BYTES_MAX, LastPool
+
+    path = kit if kit.is_file() else kit / POOL_FILE
+    try:
+        is_too_long = path.stat().st_size > POOL_BYTES_MAX
+        return LastPool.decode(b"" if is_too_long else path.read_bytes())
+    except OSError as error:
+        raise typer.BadParameter(
+            f"cannot read {path}: {error.strerror}; a kit has it only if there are private notes"
+        ) from None
 
 
 def send(exits: "Exits", rpc: str, wallet: "Wallet", work: "Callable[[Chain], Awaitable[T]]") -> T:
@@ -150,10 +172,10 @@ def send(exits: "Exits", rpc: str, wallet: "Wallet", work: "Callable[[Chain], Aw
 
 
 async def pay(
-    chain: "Chain", payments: "Sequence[Payment]", gas_max: int | None = None
+    chain: "Chain", payments: "Sequence[Payment]", gas_max: int | None = None, wei: int = 0
 ) -> "dict[Payment, dict[str, Any]]":
     """Send all payments. One that a token's contract refuses, or that needs more than `gas_max`,
-    does not stop the others."""
+    does not stop the others. Each brings so many `wei`."""
     from outcry.settlement import TransactionReverted
 
     done = {}
@@ -163,7 +185,7 @@ async def pay(
                 if gas_max is not None and await chain.gas_of(payment.data, payment.to) > gas_max:
                     done[payment] = {"tx": None, "refused": f"it needs more than {gas_max} gas"}
                     continue
-                mined = await chain.send(payment.data, payment.to)
+                mined = await chain.send(payment.data, payment.to, wei)
                 done[payment] = {"tx": "0x" + mined.tx.hex(), "refused": None}
             except TransactionReverted as fault:
                 done[payment] = {"tx": None, "refused": fault.sentence}
@@ -180,9 +202,38 @@ async def pay_notes(
     """The same for private notes, after the pool's `opening` if that is still needed."""
     if opening is not None:
         opened = (await pay(chain, [opening], gas_max))[opening]
-        if opened["refused"] and "open already" not in opened["refused"]:
+        if _keeps_closed(opened):
             return dict.fromkeys(payments, opened)
     return await pay(chain, payments, gas_max)
+
+
+def open_pool(
+    way: "PoolExit", sending: "Callable[..., dict[Payment, dict[str, Any]]]"
+) -> dict[str, Any] | None:
+    """Open the pool if that is still needed; the outcome if it stays closed."""
+    if (opening := way.opening()) is None:
+        return None
+    opened = sending(partial(pay, payments=[opening]))[opening]
+    return opened if _keeps_closed(opened) else None
+
+
+def _keeps_closed(opened: dict[str, Any]) -> bool:
+    return bool(opened["refused"]) and "open already" not in opened["refused"]
+
+
+def note_tokens(exits: "Exits", last: "LastPool | None") -> "list[TokenDeployment]":
+    """All that a note can hold, by number: the vault's tokens, and the lenders' shares."""
+    from msgspec.structs import replace
+
+    from outcry.exchange.loans.terms import SHARES_SYMBOL
+
+    tokens, loans = exits.deployment.tokens, last and last.annex.loans
+    return [*tokens, replace(tokens[loans.token], symbol=SHARES_SYMBOL)] if loans else tokens
+
+
+def money_text(units: int, token: "TokenDeployment") -> str:
+    """Exchange units as an amount with its symbol."""
+    return f"{amount_text(units, token)} {token.symbol}"
 
 
 def amount_text(units: int, token: "TokenDeployment") -> str:

@@ -47,8 +47,8 @@ REFUND = "refund(uint256,address,uint256,uint256)"
 STOP = "stop(uint256)"
 ANNEX = bytes(2)  # behind the last account: the 32 bytes of its leaf, and the pool's log
 NOTES = """
-This exchange also has private notes, which this program cannot see. To take yours out you need your
-wallet, the network's file of proving keys, and Outcry:
+This exchange also has private notes, and maybe loans, which this program cannot see. To take yours
+out you need your wallet, the network's file of proving keys, and Outcry:
 
    outcry exit --rpc URL --vault {vault} --keys FILE
 

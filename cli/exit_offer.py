@@ -5,6 +5,7 @@ offer can be published.
 """
 
 import sys
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -21,6 +22,7 @@ from outcry.cli._vault import (
     amount_text,
     find_notes,
     follow,
+    note_tokens,
     notes_recipient,
     open_vault,
     pay,
@@ -29,11 +31,13 @@ from outcry.cli._vault import (
 )
 
 if TYPE_CHECKING:
-    from outcry.settlement import Chain, Exits, Payment
+    from outcry.cli._exit_notes import Leaving
+    from outcry.settlement import Chain, Exits, Payment, TokenDeployment
+    from outcry.settlement.loan_exit import LoanExit
 
 OFFER_BYTES_MAX = 1 << 20  # a longer file is no offer
 PAYMENT_GAS_MAX = 400_000  # a payment to a contract that needs more is left to its owner
-NOTES_GAS_MAX = 1_200_000  # the same for private notes, whose proof is checked
+NOTES_GAS_MAX = 1_200_000  # the same for private notes and pledges, whose proof is checked
 PERCENT_MAX = 50.0  # the vault allows no more
 
 
@@ -81,7 +85,7 @@ def offer(
             if item.way == "claim" or is_stopped
         ]
         if is_stopped and (leaving := find_notes(exits, opened)):
-            payments += filter(None, [leaving.way.opening(), *leaving.prove(keys, recipient, ppm)])
+            payments += _of_pool(exits, leaving, keys, recipient, ppm)
         if not payments:
             say("the exchange owes you nothing that could be offered")
         print_json(
@@ -92,6 +96,24 @@ def offer(
                 "payments": ["0x" + item.data.hex() for item in payments],
             }
         )
+
+
+def _of_pool(
+    exits: "Exits", leaving: "Leaving", keys: Path | None, recipient: bytes, ppm: int
+) -> "list[Payment]":
+    from outcry.cli._exit_loans import find_loans
+
+    payments = leaving.prove(keys, recipient, ppm) if leaving.steps else []
+    if loans := find_loans(exits, leaving, recipient):
+        unpaid = loans.offered(partial(leaving.keys, keys))
+        payments += unpaid
+        if unpaid:
+            say("pledges and a lender's later parts earn nothing: their sender needs --unpaid")
+        for one in loans.positions:
+            if one.is_owing:
+                say(f"{one.name} has a debt, and is not offered: see outcry exit --dry-run")
+    opening = leaving.way.opening() if payments else None
+    return [opening, *payments] if opening else payments
 
 
 def send_offer(
@@ -108,24 +130,27 @@ def send_offer(
 ) -> None:
     """Send another owner's exit payments, and earn the part that the offer promises.
 
-    Only payments are sent, each with at most 400,000 gas, or 1,200,000 for private notes. You pay
-    for the gas, and earn tokens of the exchange: check first that they are worth it.
+    Only payments are sent, each with at most 400,000 gas, or 1,200,000 for private notes and
+    pledges, and never one that pays a debt. You pay for the gas, and earn tokens of the exchange or
+    lenders' shares: check first that they are worth it.
     """
-    from outcry.settlement.exits import read_offered
-
     opened = open_wallet(wallet)
     calls = _read(file)
     with open_vault(rpc, vault, opened.account) as exits:
-        offered = [read_offered(call, exits.deployment.vault_bytes) for call in calls]
+        offered, loans = _understood(exits, calls)
+        tokens = note_tokens(exits, loans.way.last if loans else None)
         found = [item for item in offered if item.way != "open"]
         opening = next((item for item in offered if item.way == "open"), None)
-        if any(item.token >= len(exits.deployment.tokens) for item in found):
+        if any(item.token >= len(tokens) for item in found):
             raise typer.BadParameter(
                 f"{file} names a token that the vault does not have; check --vault"
             )
         payments = [item for item in found if item.fee or unpaid]
         done = send(exits, rpc, opened, lambda chain: _pay(chain, opening, payments))
-        rows = [_told(exits, item) | done[item] for item in payments]
+        rows = [_told(tokens, item) | done[item] for item in payments]
+        if loans and (parts := _first_parts(loans, done)):
+            done = send(exits, rpc, opened, lambda chain: pay(chain, parts, PAYMENT_GAS_MAX))
+            rows += [_told(tokens, item) | done[item] for item in parts]
         for row in rows:
             row["earned"] = row["earned"] if row["tx"] else "0"
     if as_json:
@@ -143,11 +168,38 @@ def send_offer(
         say(f"{left} more would earn nothing; to send them too, add --unpaid")
 
 
+def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], LoanExit | None]":
+    """What the calls pay. Only if they are about loans, the rollup blocks are read for their terms.
+
+    Errors: `PaymentUnknown`, and those of the chain.
+    """
+    from outcry.settlement.exits import read_offered
+    from outcry.settlement.loan_exit import LoanExit, is_about_loans
+    from outcry.settlement.pool_exit import LastPool, PoolExit
+
+    vault, shares = exits.deployment.vault_bytes, len(exits.deployment.tokens)
+    others = [call for call in calls if is_about_loans(call)]
+    offered, loans = [read_offered(call, vault) for call in calls if call not in others], None
+    if others or any((item.way, item.token) == ("notes", shares) for item in offered):
+        follow(exits)
+        last = LastPool.of(exits.balances)
+        loans = LoanExit.of(PoolExit(exits, last)) if last else None
+    offered += [loans.read_offered(call) if loans else read_offered(call, vault) for call in others]
+    return offered, loans
+
+
+def _first_parts(loans: "LoanExit", done: "dict[Payment, dict[str, Any]]") -> "list[Payment]":
+    """What makes money of the shares that were sent: without it their owner would have nothing."""
+    taken = (item for item, told in done.items() if told["tx"] and item.token == loans.terms.shares)
+    lenders = dict.fromkeys(item.payee for item in taken if item.payee)
+    return [part for lender in lenders for part in loans.collections(lender)]
+
+
 async def _pay(
     chain: "Chain", opening: "Payment | None", payments: "list[Payment]"
 ) -> "dict[Payment, dict[str, Any]]":
-    notes = [item for item in payments if item.way == "notes"]
-    done = await pay(chain, [item for item in payments if item.way != "notes"], PAYMENT_GAS_MAX)
+    notes = [item for item in payments if item.way in ("notes", "unlock")]
+    done = await pay(chain, [item for item in payments if item not in notes], PAYMENT_GAS_MAX)
     return done | (await pay_notes(chain, opening, notes, NOTES_GAS_MAX) if notes else {})
 
 
@@ -167,8 +219,8 @@ def _read(file: Path) -> list[bytes]:
         ) from None
 
 
-def _told(exits: "Exits", payment: Any) -> dict[str, Any]:
-    token = exits.deployment.tokens[payment.token]
+def _told(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
+    token = tokens[payment.token]
     return {
         "amount": amount_text(payment.units, token),
         "token": token.symbol,

@@ -4,6 +4,7 @@ import re
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
+from functools import partial
 from importlib import import_module
 from inspect import getsource
 from pathlib import Path
@@ -26,31 +27,42 @@ from outcry.cli._output import (
 from outcry.cli._vault import (
     KEYS_FILE,
     KIT_DEFAULT,
+    POOL_FILE,
+    UNSENT,
     KeysOption,
     NotesToOption,
     RpcOption,
     VaultOption,
     amount_text,
     find_notes,
+    folder_of,
     follow,
+    note_tokens,
     notes_recipient,
     open_vault,
     pay,
     pay_notes,
+    saved_pool,
     send,
 )
 
 if TYPE_CHECKING:
+    from outcry.cli._exit_loans import LoansLeaving
     from outcry.cli._exit_notes import Leaving
     from outcry.client import Wallet
-    from outcry.settlement import Chain, Exits, Payment
+    from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.pool_exit import LastPool
 
 T = TypeVar("T")
 
-POOL_FILE = "pool.bin"
 CLAIMS_ITEMS_MAX = 32  # withdrawals paid by one command, the largest first; others are "not yet"
 WATCH_INTERVAL_S = 15.0
+_WHILE_IT_RUNS = {
+    "collect": "outcry lend redeem",
+    "unlock": "outcry loan take-out",
+    "notes": "outcry private withdraw",
+}
+_REPAID = re.compile(r"all|[1-9][0-9]*")
 _OWN_IMPORT = re.compile(r"^from (outcry\.[\w.]+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
 
 
@@ -70,29 +82,42 @@ def take_out(
         bool, typer.Option("--dry-run", help="Show what the vault owes, and send nothing.")
     ] = False,
     notes_to: NotesToOption = "",
+    repay: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--repay",
+            metavar="POSITION|all",
+            help="Pay this position's debt from the wallet, without asking, to get its pledges; "
+            "all: each debt whose pledges are worth it. Can be repeated.",
+        ),
+    ] = None,
     keys: KeysOption = None,
     kit: Annotated[
         Path | None,
         typer.Option(
             "--kit",
             metavar="FOLDER",
-            help="Take out only private notes, by an exit kit instead of the chain's old logs.",
+            help="Take out only notes and loans, by an exit kit instead of the chain's old logs.",
         ),
     ] = None,
     as_json: JsonOption = False,
 ) -> None:
     """Withdraw everything that the wallet owns from the vault, without any node.
 
-    Withdrawals that are ready are paid at any time, balances and private notes only after the
-    exchange was stopped. If validators were silent for too long, or ignored a request, this command
-    stops the exchange permanently, for all users. Otherwise it shows when that will be possible.
+    Withdrawals that are ready are paid at any time; balances, private notes, pledges and lent money
+    only after the exchange was stopped. If validators were silent for too long, or ignored a
+    request, this command stops the exchange permanently, for all users. Otherwise it shows when
+    that will be possible. It pays a debt only if you agree.
     """
     from outcry.primitives.faults import Fault
 
-    opened = open_wallet(wallet)
+    repaid = [word.lower() for word in repay or ()]
+    if not all(map(_REPAID.fullmatch, repaid)):
+        raise typer.BadParameter("--repay takes the number of a position, such as 1, or all")
+    opened, folder = open_wallet(wallet), folder_of(kit or KIT_DEFAULT)
     with open_vault(rpc, vault, opened.account) as exits:
         recipient = notes_recipient(exits, notes_to, opened)
-        run = _Run(exits, rpc, opened, _saved_pool(kit) if kit else None)
+        run = _Run(exits, rpc, opened, saved_pool(kit) if kit else None)
         run.read()
         if run.standing.is_due and not dry_run:
             run.stop()
@@ -101,11 +126,12 @@ def take_out(
             run.send_payments()
         show = run.print_json if as_json else run.print_text
         try:
-            leaving = run.find_notes()
+            leaving = run.find_notes(recipient, repaid)
             if leaving and run.standing.stopped and not dry_run:
-                run.send_notes(leaving, keys, recipient, _folder_of(kit or KIT_DEFAULT))
+                run.send_notes(leaving, keys, recipient, folder)
+                run.send_loans(leaving, keys, repaid, folder)
         except Fault:  # what keeps the notes in has not kept the rest in: tell of that first
-            if run.owed:
+            if run.payments:
                 show()
             raise
         show()
@@ -121,6 +147,8 @@ class _Run:
         self.owed: list[Payment] = []
         self.done: dict[Payment, dict[str, Any]] = {}
         self.has_stopped_it = False
+        self.tokens = exits.deployment.tokens
+        self.loans: LoansLeaving | None = None
 
     def read(self) -> None:
         if self.saved is None:
@@ -145,22 +173,45 @@ class _Run:
         if ready or claims:
             self.done |= self._send(lambda chain: pay(chain, ready + claims))
 
-    def find_notes(self) -> "Leaving | None":
+    def find_notes(self, recipient: bytes, repaid: list[str]) -> "Leaving | None":
         leaving = find_notes(self.exits, self.wallet, self.saved)
-        self.owed += leaving.owed() if leaving else []
+        if leaving:
+            from outcry.cli._exit_loans import find_loans
+
+            self.tokens = note_tokens(self.exits, leaving.way.last)
+            self.owed += leaving.owed()
+            self.loans = find_loans(self.exits, leaving, recipient)
+        if repaid:
+            from outcry.cli._exit_loans import check_numbers
+
+            check_numbers(repaid, leaving)
         return leaving
 
     def send_notes(
         self, leaving: "Leaving", keys: Path | None, recipient: bytes, kit: Path
     ) -> None:
+        if not leaving.steps:
+            return
         proven, first = leaving.prove(keys, recipient, kit=kit), len(self.owed) - len(leaving.steps)
         self.owed[first : first + len(proven)] = proven
         opening = leaving.way.opening()
         self.done |= self._send(lambda chain: pay_notes(chain, opening, proven))
 
+    def send_loans(
+        self, leaving: "Leaving", keys: Path | None, repaid: list[str], kit: Path
+    ) -> None:
+        if self.loans:
+            self.loans.take_out(self._send, partial(leaving.keys, keys, kit), repaid)
+
+    @property
+    def payments(self) -> "list[tuple[Payment, dict[str, Any]]]":
+        told = [(item, self.done.get(item, UNSENT)) for item in self.owed]
+        return told + (self.loans.payments() if self.loans else [])
+
     def print_json(self) -> None:
         told = {"stopped": self.standing.stopped, "stoppable": self._stoppable}
-        print_json(told | {"payments": self._rows})
+        loans = self.loans.for_programs() if self.loans else {}
+        print_json(told | {"payments": self._rows} | loans)
 
     def print_text(self) -> None:
         if self.has_stopped_it:
@@ -169,15 +220,21 @@ class _Run:
             [row["amount"], row["token"], row["from"], row["tx"] or row["refused"] or "not yet"]
             for row in self._rows
         ]
+        lines = list(self.loans.for_people()) if self.loans else []
         if cells:
             print_table(self.wallet.address, ["amount>", "token", "from", "paid"], cells)
+        elif lines:
+            typer.echo("the vault has nothing more for this wallet at present")
         elif self.saved is None:
             typer.echo("the exchange owes nothing to this wallet")
         else:
             typer.echo("this wallet has no private notes; for all else run the kit's exit.py")
-        if self._stoppable and any(item.way != "claim" for item in self.owed):
-            has_notes = any(item.way == "notes" for item in self.owed)
-            ways = "outcry settlement close" + ", outcry private withdraw" * has_notes
+        for line in lines:
+            typer.echo(line)
+        waiting = {item.way for item, _ in self.payments} - {"claim"}
+        if self._stoppable and waiting:
+            named = (command for way, command in _WHILE_IT_RUNS.items() if way in waiting)
+            ways = ", ".join(["outcry settlement close", *named])
             typer.echo(
                 f"the exchange is not stopped. To have it pay you: {ways}. If no rollup block "
                 f"comes, this command can stop it from {self._stoppable} on"
@@ -189,8 +246,7 @@ class _Run:
 
     @property
     def _rows(self) -> list[dict[str, Any]]:
-        waiting = {"tx": None, "refused": None}
-        return [_told(self.exits, item) | self.done.get(item, waiting) for item in self.owed]
+        return [_told(self.tokens, item) | outcome for item, outcome in self.payments]
 
     def _send(self, work: "Callable[[Chain], Awaitable[T]]") -> T:
         from outcry.settlement.faults import TransactionRefused
@@ -271,7 +327,7 @@ def _save(
     pool = LastPool.of(exits.balances)
     steps = [{"what": "stop the exchange", "data": "0x" + exits.standing().stop_data.hex()}]
     for payment in exits.payments():
-        told = _told(exits, payment)
+        told = _told(exits.deployment.tokens, payment)
         what = f"{told['amount']} {told['token']}, {told['from']}"
         steps.append({"what": what, "data": "0x" + payment.data.hex()})
     kit = {
@@ -314,26 +370,8 @@ def _save_keys(exits: "Exits", pool: "LastPool", keys: Path | None, directory: P
         say("notes, fetch the keys while a node runs, and repeat this: outcry private balance")
 
 
-def _folder_of(kit: Path) -> Path:
-    return kit.parent if kit.is_file() else kit
-
-
-def _saved_pool(kit: Path) -> "LastPool":
-    """Errors: `typer.BadParameter`, `PoolOutdated`."""
-    from outcry.settlement.pool_exit import POOL_BYTES_MAX, LastPool
-
-    path = kit if kit.is_file() else kit / POOL_FILE
-    try:
-        is_too_long = path.stat().st_size > POOL_BYTES_MAX
-        return LastPool.decode(b"" if is_too_long else path.read_bytes())
-    except OSError as error:
-        raise typer.BadParameter(
-            f"cannot read {path}: {error.strerror}; a kit has it only if there are private notes"
-        ) from None
-
-
-def _told(exits: "Exits", payment: "Payment") -> dict[str, Any]:
-    token = exits.deployment.tokens[payment.token]
+def _told(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
+    token = tokens[payment.token]
     return {
         "amount": amount_text(payment.units, token),
         "token": token.symbol,

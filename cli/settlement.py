@@ -55,6 +55,7 @@ def rebuild(
             for holder, units in [balances.leaf(index)]
         ]
         in_notes = balances.annex.hidden if balances.annex else []
+        has_loans = balances.annex is not None and balances.annex.loans is not None
         hidden = {
             token.symbol: amount_text(units, token)
             for token, units in zip(tokens, in_notes, strict=False)
@@ -75,7 +76,8 @@ def rebuild(
     print_table(title, columns, [list(row.values()) for row in rows])
     if hidden:
         sums = ", ".join(f"{amount} {symbol}" for symbol, amount in hidden.items())
-        typer.echo(f"in everybody's private notes: {sums}")
+        where = "notes, pledges and lent money" if has_loans else "notes"
+        typer.echo(f"in everybody's private {where}: {sums}")
     typer.echo(f"root {told['root']}: the same as in the vault")
     typer.echo(
         "the vault has stopped: withdraw your money with outcry exit"

@@ -192,6 +192,24 @@ def read_block(web3: Web3, name: str = "latest") -> BlockId:
     return BlockId(integer(found.number), hash_, integer(found.timestamp))
 
 
+def read_balance(web3: Web3, address: str) -> int:
+    """The wei of an address. Errors: `ChainContradiction`, `ChainUnreachable`."""
+    try:
+        answer = ask(web3, "eth_getBalance", [address, "latest"], str)
+    except RpcRefused as fault:
+        raise ChainContradiction(f"the endpoint does not show a balance: {fault}") from None
+    return int(decoded(["uint256"], answer.removeprefix("0x").rjust(64, "0"))[0])
+
+
+def stored(web3: Web3, address: str, place: int) -> int:
+    """A word of a contract's storage. Errors: `ChainContradiction`, `ChainUnreachable`."""
+    try:
+        answer = ask(web3, "eth_getStorageAt", [address, f"0x{place:064x}", "latest"], str)
+    except RpcRefused as fault:
+        raise ChainContradiction(f"the endpoint does not show storage: {fault}") from None
+    return int(decoded(["uint256"], answer)[0])
+
+
 def view(web3: Web3, contract: str, function: str, *arguments: Any, at: Any = "latest") -> Any:
     """What a function such as `balanceOf(address)(uint256)` returns; several values as a tuple.
 

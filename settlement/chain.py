@@ -398,9 +398,9 @@ class Chain:
         call = Call(to or self.deployment.vault_bytes, data)
         return await self._run(partial(self._writer.gas_of, call))
 
-    async def send(self, data: bytes, to: bytes | None = None) -> Receipt:
+    async def send(self, data: bytes, to: bytes | None = None, wei: int = 0) -> Receipt:
         """Send a call that was made before, such as a payment's, to the vault or `to` its pool."""
-        return await self._transact(to or self.deployment.vault_bytes, data)
+        return await self._transact(to or self.deployment.vault_bytes, data, wei)
 
     async def send_wei(self, account: bytes, wei: int) -> Receipt:
         """Give `account` some of the chain's own coin."""

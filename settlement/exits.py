@@ -23,7 +23,7 @@ from outcry.primitives.eip712 import TypedMessage, vault_separator
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement._calls import arguments
 from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import read_block, view
+from outcry.settlement._reading import read_balance, read_block, view
 from outcry.settlement.discovery import discover
 from outcry.settlement.faults import PaymentUnknown
 from outcry.settlement.pool import OPEN, TAKE, Pool, pool_address
@@ -46,7 +46,7 @@ OPENING = "the opening of the pool"
 
 _NOBODY = bytes(20)
 
-Way = Literal["claim", "exit", "refund", "open", "notes"]
+Way = Literal["claim", "exit", "refund", "open", "notes", "unlock", "settle", "collect"]
 
 
 class Payment(msgspec.Struct, frozen=True):
@@ -55,7 +55,9 @@ class Payment(msgspec.Struct, frozen=True):
     A "claim" is paid at any time, an "exit" and a "refund" after the vault was stopped. `source`
     names the withdrawal, the account or the deposit that it comes from. `fee` of the `units` go to
     whoever sends it, if that is not the owner. "notes" are paid after the end by the vault's pool,
-    which is `to`; its one call "open" comes before them, and pays nothing.
+    which is `to`; its one call "open" comes before them, and pays nothing. It also pays a
+    pledge by "unlock", and a lender's part by "collect"; "settle" adds to what lenders have. A call
+    that is read from an offer names its `payee`, if that may be a lender.
     """
 
     way: Way
@@ -65,6 +67,7 @@ class Payment(msgspec.Struct, frozen=True):
     data: bytes
     fee: int = 0
     to: bytes | None = None
+    payee: bytes | None = None
 
 
 class Standing(msgspec.Struct, frozen=True):
@@ -130,6 +133,14 @@ class Exits(Closing):
         """The balance root that the vault has now. Errors: those of `standing`."""
         _, _, _, root, *_ = self._view(LAST_ROLLUP)
         return bytes(root)
+
+    def held(self, token: int) -> int:
+        """The whole units of a token that the owner has on the chain. Errors: as `standing`."""
+        plan, owner = self.deployment.tokens[token], self._owner or _NOBODY
+        if plan.is_coin:
+            return read_balance(self._web3, checksum_address(owner)) // plan.scale
+        amount = view(self._web3, plan.address, "balanceOf(address)(uint256)", owner)
+        return int(amount) // plan.scale
 
     def follow(self) -> Iterator[tuple[int, int]]:
         """Read what the chain has; yields (rollup blocks read, committed). Errors: `Rebuild`'s."""
@@ -244,8 +255,9 @@ def read_payment(data: bytes) -> Payment:
 def read_offered(data: bytes, vault: bytes) -> Payment:
     """The same for a call that may be one of this vault's pool."""
     if found := arguments(TAKE, data):
-        (token, units, *_), _, fee, *_ = found
-        return Payment("notes", NOTES, token, units, data, min(fee, units), pool_address(vault))
+        (token, units, *_), recipient, fee, *_ = found
+        where = pool_address(vault), bytes.fromhex(recipient[2:])
+        return Payment("notes", NOTES, token, units, data, min(fee, units), *where)
     if arguments(OPEN, data):
         return Payment("open", OPENING, 0, 0, data, to=pool_address(vault))
     return read_payment(data)

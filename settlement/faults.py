@@ -17,6 +17,7 @@ RemoteFault
     GasMoneyMissing        E710
     PaymentUnknown         E711
     TransactionReplaced    E712
+    DebtUncovered          E713
   BadRollupSignature       E720
   PublicationInvalid       E750
   RootDiffers              E751
@@ -28,6 +29,7 @@ LocalFault
   CompilerMissing          E731
   ReadOnlyChain            E732
   PreparedUnusable         E733
+  WatchKeysUnusable        E738
   EvmStateUnusable         E740
   EvmNotReady              E741
   AnvilMissing             E742
@@ -213,6 +215,19 @@ class TransactionReplaced(ChainFault):
         )
 
 
+class DebtUncovered(ChainFault):
+    """The wallet has too few tokens on the chain to pay the debt of a position."""
+
+    code = "E713"
+    advice = (
+        "send the rest to that address, and repeat the command. Or pay with pledges, 180 days "
+        "after the end: outcry exit-settle --own"
+    )
+
+    def __init__(self, due: str, held: str, address: str) -> None:
+        super().__init__(f"the debts that are left need {due}, and {address} has {held}")
+
+
 class BadRollupSignature(RemoteFault):
     """A rollup block's signature is not an aggregate of BLS signatures."""
 
@@ -321,6 +336,13 @@ class PreparedUnusable(LocalFault):
 
     def __init__(self, why: str) -> None:
         super().__init__(f"the deployment that was started before cannot go on: {why}")
+
+
+class WatchKeysUnusable(LocalFault):
+    """The file with a validator's watch keys is missing, damaged, or another node's."""
+
+    code = "E738"
+    advice = "restore data/watch.keys from a backup, or ask another validator of the last set"
 
 
 class EvmStateUnusable(LocalFault):

@@ -16,19 +16,21 @@ from msgspec import structs
 from web3 import Web3
 
 from outcry.primitives import groth16
-from outcry.primitives.anchors import WORD_BYTES, keccak
+from outcry.primitives.anchors import WORD_BYTES, keccak, word
 from outcry.primitives.annex import Annex, LaterToken, Loans
 from outcry.primitives.balances import Balances
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.calldata import calldata
 from outcry.primitives.notes.claims import OpeningClaim, TransactionClaim
+from outcry.primitives.notes.deeds import NO_PLEDGES
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.nullifiers import Gap
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._calls import address_created
-from outcry.settlement._reading import view
+from outcry.settlement._reading import stored, view
 
 SETTLING_CONTEXT = 0  # of an opening that is not the owner's: it pays nobody
+GRACE_S = 180 * 86_400  # from the opening of the pool on; then debts can be settled
 
 _ANNEX = "(bytes32,bytes32,bytes32,bytes32,bytes32,uint256[])"
 _LOANS = "(uint256,uint256,uint256,uint256,uint256,uint256[4],uint256[4],uint256[4])"
@@ -47,6 +49,7 @@ REGISTER = f"register({_ANNEX},bytes32,(uint256,(address,uint256))[],uint256)"
 
 _NO_LOANS = Loans(0, 0, 0, 0, 0, (0, 0, 0, 0), (0, 0, 0, 0), (0, 0, 0, 0))
 _FIRST_NONCE = 1  # of a contract
+_GONE_AT, _FUND_AT = 24, 27  # in its storage; it has no views of them, and old logs may be dropped
 
 
 def pool_address(vault: bytes) -> bytes:
@@ -76,6 +79,31 @@ class Pool:
     def owed(self, lender: bytes, token: int) -> int:
         """The units that `collect_call` would pay now."""
         return int(self._view("owed(address,uint256)(uint256)", lender, token))
+
+    def shares(self, lender: bytes) -> int:
+        """The lenders' shares that count for this address."""
+        return int(self._view("shares(address)(uint256)", lender))
+
+    def fund(self, token: int) -> int:
+        """The units that all lenders have got together so far, collected or not."""
+        return self._stored(_FUND_AT, token)
+
+    def is_cleared(self, nullifier: int) -> bool:
+        """Whether the debt of the position with this nullifier was paid or settled here."""
+        return bool(self._view("is_cleared(uint256)(bool)", nullifier))
+
+    def gone(self, nullifier: int) -> list[int]:
+        """What lenders and its owner have got of that position, by slot."""
+        return [self._stored(_GONE_AT, nullifier, slot) for slot in range(len(NO_PLEDGES))]
+
+    def settling_s(self) -> int | None:
+        """From when on debts can be settled, in seconds since 1970; None until it is open."""
+        opened_s = int(self._view("opened()(uint256)"))
+        return opened_s + GRACE_S if opened_s else None
+
+    def _stored(self, table: int, key: int, offset: int = 0) -> int:
+        place = from_word(keccak(word(table) + word(key))) + offset
+        return stored(self._web3, checksum_address(self.address), place)
 
     def _view(self, function: str, *arguments: Any) -> Any:
         return view(self._web3, checksum_address(self.address), function, *arguments)

@@ -19,7 +19,7 @@ from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.notes.claims import TransactionClaim, exit_context, vault_keys_hash
 from outcry.primitives.notes.entries import decode_entry, nullifiers_of
 from outcry.primitives.notes.keys import VerifyingKeys
-from outcry.primitives.notes.nullifiers import Nullifiers
+from outcry.primitives.notes.nullifiers import Gap, Nullifiers
 from outcry.settlement.exits import NOTES, OPENING, Exits, Payment
 from outcry.settlement.faults import PoolLogDiffers, PoolOutdated
 from outcry.settlement.pool import notes_call, open_call
@@ -87,9 +87,13 @@ class PoolExit:
         self, keys: VerifyingKeys, claim: TransactionClaim, proof: bytes, recipient: bytes, fee: int
     ) -> Payment:
         """What pays the notes of a proof. Errors: `PoolLogDiffers`."""
-        gaps = [self._used.gap(to_word(one)) for one in (claim.nullifier_0, claim.nullifier_1)]
+        gaps = [self.gap(claim.nullifier_0), self.gap(claim.nullifier_1)]
         data = notes_call(keys, claim, proof, recipient, fee, gaps)
         return Payment("notes", NOTES, claim.token, claim.out, data, fee, self.pool.address)
+
+    def gap(self, nullifier: int) -> Gap:
+        """What shows that the exchange has not seen it. Errors: `PoolLogDiffers`."""
+        return self._used.gap(to_word(nullifier))
 
     @cached_property
     def _used(self) -> Nullifiers:
