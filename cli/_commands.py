@@ -28,6 +28,7 @@ _MODULES = {
     "exit-kit": "outcry.cli.exits",
     "exit-offer": "outcry.cli.exit_offer",
     "exit-send": "outcry.cli.exit_offer",
+    "exit-settle": "outcry.cli.exit_settle",
     "status": "outcry.cli.status",
     "score": "outcry.cli.score",
     "verify-order": "outcry.cli.verify_order",

@@ -23,7 +23,6 @@ from outcry.node.loans.blocks import Blocks
 from outcry.node.pool.account import CarryingAccount
 from outcry.node.pool.carrier import open_pool
 from outcry.primitives.faults import Fault, RemoteFault
-from outcry.primitives.hashing import digest
 
 if TYPE_CHECKING:  # statements and prover: a node of a network without loans never loads them
     from outcry.node.loans.proposing import Proposer
@@ -32,7 +31,6 @@ if TYPE_CHECKING:  # statements and prover: a node of a network without loans ne
 log = structlog.get_logger(__name__)
 
 PROVERS_USUAL_ITEMS_MAX: Final = 4  # on a machine with more cores, unless node.toml asks for more
-_MAILBOX: Final = "outcry/watch-mailbox/1"
 
 
 class Host(Protocol):
@@ -70,12 +68,12 @@ class WatchStatistics:
 
 
 class Watching:
-    """See the module. The mailbox follows from the EVM key, which no rotation of keys replaces."""
+    """See the module."""
 
     def __init__(self, node: Host, keys: NodeKeys, account: CarryingAccount | None) -> None:
         self._node = node
         self._account = account
-        self._mailbox = digest(_MAILBOX, node.exchange.network, keys.evm)
+        self._keys = keys
         self._blocks = Blocks(node.feed)
         self._at_work: tuple[Loans, Keeper, Proposer] | None = None
 
@@ -96,11 +94,14 @@ class Watching:
                 await self._watch(nursery, loans, self._account)
 
     async def _watch(self, nursery: trio.Nursery, loans: Loans, account: CarryingAccount) -> None:
+        from outcry.node.loans.keeping import keep, kept_at, mailbox_of
         from outcry.node.loans.proposing import Proposer
         from outcry.node.loans.reporting import report
         from outcry.privacy.loans.keeper import Keeper
 
-        keeper, blocks = Keeper(account.address, self._mailbox), self._blocks
+        network, blocks = self._node.exchange.network, self._blocks
+        keeper = Keeper(account.address, mailbox_of(network, self._keys))
+        nursery.start_soon(keep, kept_at(self._node.config), network, keeper, loans, blocks)
         proposer = Proposer(self._node.exchange, loans, keeper, account)
         self._at_work = loans, keeper, proposer
         nursery.start_soon(proposer.run, blocks, self._is_ready)

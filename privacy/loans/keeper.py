@@ -34,10 +34,13 @@ class Keeper:
 
     def holds_key(self, watch: Watch) -> bool:
         """Whether it has the present key, and so all before it. It opens its boxes if need be."""
-        key = watch.key
-        if key is not None and key.public not in self._keys and (secret := self._receive(key)):
-            self._learn(secret, key.older, watch.former)
-        return key is not None and key.public in self._keys
+        return watch.key is not None and self.opens(watch.key, watch.former)
+
+    def opens(self, key: WatchKey, former: list[tuple[bytes, bytes]]) -> bool:
+        """The same for a key that was the present one, after the `former` ones."""
+        if key.public not in self._keys and (secret := self._receive(key)):
+            self._learn(secret, key.older, former)
+        return key.public in self._keys
 
     def secret_of(self, opening: Opening) -> int | None:
         """The z of a new position; None if it cannot read it, or the position is not empty."""
