@@ -17,7 +17,8 @@ from outcry.cli._options import (
 from outcry.cli._output import confirm, instant, print_json, say, waiting_may_end
 
 if TYPE_CHECKING:
-    from outcry.client.moving import Moved
+    from outcry.client import Wallet
+    from outcry.client.moving import Moved, Staying
     from outcry.exchange.types.resolutions import Moving
 
 
@@ -42,8 +43,9 @@ def move(
     """Move your money to the network that succeeds this one.
 
     This closes your account, waits until the old vault has paid the wallet, and deposits that in
-    the new vault. Close your positions and withdraw your private notes first. If the command stops
-    early, repeat it: it continues, and deposits nothing twice.
+    the new vault. Close your positions and withdraw your private notes first. Lent and pledged
+    money stays here: the command lists it, and how to free it. If it stops early, repeat it: it
+    continues, and deposits nothing twice.
     """
     from outcry.cli._run import run
     from outcry.client import moving
@@ -63,9 +65,12 @@ def move(
         named = run(look)
     say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
     say(f"this network runs until {instant(named.ends_ms)} at least")
-    if not yes:
-        confirm("Close your account here, and deposit all of it there?")
     opened, path = open_wallet(wallet), wallet.with_name(f"{wallet.name}.move")
+    staying = _find_staying(node, opened)
+    if not yes:
+        for line in _warnings(staying):
+            say(line)
+        confirm("Close your account here, and deposit all of it there?")
 
     async def work() -> "list[Moved]":
         async with (
@@ -80,9 +85,36 @@ def move(
     with waiting_may_end("the same command"):
         moved = run(work)
     if as_json:
-        print_json({"network": f"0x{named.network.hex()}", "node": named.node, "moved": moved})
+        told = {"network": f"0x{named.network.hex()}", "node": named.node}
+        print_json(told | {"moved": moved, "staying": staying})
     else:
         _tell(moved, to or named.node)
+        for line in _warnings(staying):
+            typer.echo(line)
+
+
+def _find_staying(node: str, wallet: "Wallet") -> "list[Staying] | None":
+    """None if that cannot be found out, which keeps no account from moving."""
+    from outcry.cli._purse import with_viewer
+    from outcry.client import moving
+    from outcry.primitives.faults import Fault
+
+    try:
+        return with_viewer(node, lambda viewer, _line: moving.staying(viewer, wallet))
+    except Fault as fault:
+        say(f"warning {fault.code}: {fault.told()[0]}")
+        return None
+
+
+def _warnings(staying: "list[Staying] | None") -> list[str]:
+    if staying is None:
+        return ["loans stay here, and could not be read: see outcry lend status, outcry loan list"]
+    lines = [f"not moved: {one.what}. To free that: {', '.join(one.commands)}" for one in staying]
+    then = (
+        "run these with a node of the old network, then outcry private withdraw TOKEN all me, and "
+        "outcry move again. After its end: outcry exit"
+    )
+    return [*lines, then] if lines else []
 
 
 def _tell(moved: "list[Moved]", node: str) -> None:

@@ -31,10 +31,11 @@ from outcry.client.chain import COIN
 from outcry.client.faults import ClientFault
 from outcry.client.trader import Trader
 from outcry.client.viewer import Viewer
+from outcry.client.wallet import Wallet
 from outcry.exchange.types.resolutions import MOVED, Moving
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.durable import replace_file
-from outcry.primitives.faults import LocalFault
+from outcry.primitives.faults import Fault, LocalFault
 
 PAID_DEADLINE_S: Final = 900.0  # then E198, and the same call goes on later
 
@@ -70,6 +71,14 @@ class Moved:
     kept: str
 
 
+@dataclass(frozen=True)
+class Staying:
+    """Money that a move does not take along, and the `commands` that make notes of it."""
+
+    what: str
+    commands: list[str]
+
+
 class _Progress(msgspec.Struct):
     """Before the move, the withdrawals in `done` (rollup block, index) were paid, and the wallet
     `owned` so much of each token on the chain. `awaited` others come at least, once the account
@@ -98,6 +107,44 @@ async def successor(viewer: Viewer) -> Moving | None:
     except ValueError as error:
         raise NoSuccessor(f"the node's answer is wrong: {error}") from None
     return None if found is None else Moving(*found)
+
+
+async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
+    """What a wallet has lent or pledged. Errors: those of `Viewer.loans` and of a `Purse`."""
+    from outcry.client.notes.faults import NoPool
+    from outcry.exchange.loans.terms import loan_terms
+    from outcry.exchange.types.faults import NoLoans
+
+    terms, tokens = loan_terms(viewer.genesis.exchange), viewer.genesis.exchange.tokens
+    if terms is None:
+        return []
+    try:
+        lenders = (await viewer.loans()).lenders
+        if not lenders.supply:
+            return []
+        purse = viewer.purse(wallet)
+        balances, positions = await purse.balances(), await purse.positions()
+    except Fault as fault:
+        if fault.code in (NoPool.code, NoLoans.code):
+            return []
+        raise
+    by_symbol, lent = {token.symbol: token for token in tokens}, tokens[terms.token].symbol
+
+    def money(units: int, symbol: str) -> str:
+        return f"{amounts.text(units, by_symbol[symbol])} {symbol}"
+
+    found = []
+    if shares := sum(one.units for one in balances if one.token == terms.shares):
+        worth = money(shares * lenders.value // lenders.supply, lent)
+        found.append(Staying(f"{worth} are lent", ["outcry lend redeem all"]))
+    for one in positions:
+        if pledges := {symbol: units for symbol, units in one.pledges.items() if units}:
+            held = " and ".join(money(units, symbol) for symbol, units in pledges.items())
+            debt = f", and owes {money(one.debt, lent)}" if one.debt else ""
+            steps = ["repay"] * bool(one.debt) + [f"take-out {symbol}" for symbol in pledges]
+            commands = [f"outcry loan {step} all --position {one.number}" for step in steps]
+            found.append(Staying(f"position {one.number} holds {held}{debt}", commands))
+    return found
 
 
 async def move(
