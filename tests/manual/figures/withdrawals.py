@@ -8,6 +8,7 @@ from outcry.client._under_way import KEPT_MS
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX
+from outcry.settlement.pool import GRACE_S
 from outcry.settlement.preparation import DEADLINE_S, SILENCE_S
 
 _HOURS = {6: "six"}
@@ -27,4 +28,7 @@ FIGURES = [
     f"has up to {ACTIONS_BYTES_MAX:,} bytes",
     f"pays the {CLAIMS_ITEMS_MAX} largest withdrawals",
     f"Each run sends at most {PROOFS_MAX}, the largest notes first",
+    f"Each run unlocks at most {PROOFS_MAX} positions",
+    f"Each run settles the {PROOFS_MAX} largest debts",
+    f"can be settled {GRACE_S // 86_400} days after",
 ]
