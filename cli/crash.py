@@ -9,10 +9,11 @@ import typer
 from outcry.cli._cluster import UP_DIRECTORY, DirectoryOption, JsonFileOption, running_cluster
 from outcry.cli._output import check_target, print_table, say, write_json
 from outcry.cli._run import run
-from outcry.devnet.crash.sizes import CROWD_TRADERS_MAX
+from outcry.devnet.crash.sizes import BORROWERS_MAX, CROWD_TRADERS_MAX
 
 if TYPE_CHECKING:
-    from outcry.devnet.crash import CrashReport, Liquidated
+    from outcry.devnet.check import Finding
+    from outcry.devnet.crash import CrashReport, Liquidated, LoanReport
 
 FALL_PERCENT = 40
 FALL_PERCENT_MAX = 99
@@ -22,6 +23,18 @@ WAIT_S_MAX = 86_400
 EXAMPLE = "Example: outcry devnet crash --fall 40% --market BTC-PERP --json crash.json"
 
 _PERCENT = re.compile(r"(\d{1,6}(?:\.\d{1,4})?)%?", re.ASCII)
+
+LoansOption = Annotated[
+    int,
+    typer.Option(
+        min=0,
+        max=BORROWERS_MAX,
+        help="So many people first borrow against private positions, with real proofs.",
+    ),
+]
+KillOption = Annotated[
+    bool, typer.Option(help="With --loans, kill the first validator that proposes a round.")
+]
 
 
 def crash(
@@ -55,7 +68,7 @@ def crash(
             min=0,
             max=CROWD_TRADERS_MAX,
             help="So many traders first open positions that will lose; 0 for none. Default: a "
-            "few, if nobody holds a position.",
+            "few, if nobody holds a position and there are no --loans.",
         ),
     ] = None,
     wait_s: Annotated[
@@ -68,6 +81,8 @@ def crash(
             help="How long to wait for good prices, before the move and after it.",
         ),
     ] = 120,
+    loans: LoansOption = 0,
+    kill: KillOption = True,
     json_file: JsonFileOption = None,
 ) -> None:
     """Move the prices of a running network fast, show who is liquidated, and count all money.
@@ -81,11 +96,11 @@ def crash(
     from outcry.devnet.crash import CrashPlan, run_crash
     from outcry.devnet.faults import MoneyMissing
 
-    plan = CrashPlan(factor, markets or (), seconds, crowd, wait_s)
+    plan = CrashPlan(factor, markets or (), seconds, crowd, wait_s, loans, kill)
     report = run(lambda: run_crash(cluster, plan, say, _show_liquidation))
     write_json(json_file, report)
     _show(report)
-    for check in report.checks:
+    for check in _checks(report):
         if not check.holds:
             raise MoneyMissing(f"it is not true that {check.what}: {check.seen}")
     typer.echo("All money is there.")
@@ -127,7 +142,7 @@ def _show(report: "CrashReport") -> None:
     hit = {one.account for one in report.liquidations}
     forced = {one.account for one in report.liquidations if one.deleveraged}
     typer.echo(f"Accounts liquidated: {len(hit)}, of them deleveraged: {len(forced)}.")
-    if not hit:
+    if not hit and report.loans is None:
         typer.echo("To see liquidations, let some traders take risks first: --crowd 6")
     for one in report.markets:
         if one.resting:
@@ -142,11 +157,35 @@ def _show(report: "CrashReport") -> None:
     )
     if "0" not in (report.shared, report.insurance):
         typer.echo("The insurance pays only so much for a market in a day; see docs/perpetuals.md.")
+    if report.loans is not None:
+        _show_rounds(report.loans, token)
     print_table(
         "checks",
         ["", "what", "seen"],
-        [("ok" if one.holds else "FAIL", one.what, one.seen) for one in report.checks],
+        [("ok" if one.holds else "FAIL", one.what, one.seen) for one in _checks(report)],
     )
+
+
+def _checks(report: "CrashReport") -> list["Finding"]:
+    return [*report.checks, *(report.loans.checks if report.loans else ())]
+
+
+def _show_rounds(loans: "LoanReport", token: str) -> None:
+    rows = [
+        (
+            one.number,
+            one.finder,
+            "1, disclosed" if one.positions == 1 else one.positions,
+            f"{float(one.debt):,.2f}",
+            ", ".join(f"{amount} {name}" for name, amount in one.seized.items() if amount != "0"),
+            f"{one.health_percent}%",
+            " + ".join(map(str, one.took_ms)) if one.took_ms else "-",
+        )
+        for one in loans.rounds
+    ]
+    took = "ms to begin + prove + execute>"
+    columns = ["round>", "finder", "positions>", f"debt, {token}>", "seized", "health>", took]
+    print_table(f"liquidation rounds among {loans.loans} private loans", columns, rows)
 
 
 def _show_accounts(report: "CrashReport") -> None:

@@ -49,7 +49,7 @@ app = typer.Typer(
 )
 
 
-@app.command(_USUAL, epilog="Example: outcry lend 1000")
+@app.command(_USUAL, epilog="Example: outcry lend add 1000, or outcry lend 1000")
 def add(
     amount: LentArgument,
     fee_max: FeeMaxOption = None,

@@ -52,7 +52,7 @@ def list_(
 def open_(
     fee_token: Annotated[
         str | None,
-        typer.Option(metavar="TOKEN", help="Whose notes pay the fee; default: those of a pledge."),
+        typer.Option(metavar="TOKEN", help="Token for the fee; default: a pledge that you hold."),
     ] = None,
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,

@@ -118,8 +118,7 @@ class Node:
         """`state` is that of the newest usable snapshot in `folder`, or of the genesis."""
         self.config = config
         self.name, self.role = config.node.name, config.node.role
-        self.genesis = genesis
-        self.network = genesis.network_id()
+        self.genesis, self.network = genesis, genesis.network_id()
         self.index = index
         self.feed = Feed()
         self._p2p = network

@@ -10,9 +10,12 @@ from outcry.primitives.front_door import on_demand
 if TYPE_CHECKING:  # they take a while to import, and `sizes` must not
     from outcry.devnet.crash.report import CrashReport as CrashReport
     from outcry.devnet.crash.report import Liquidated as Liquidated
+    from outcry.devnet.crash.report import LoanReport as LoanReport
     from outcry.devnet.crash.session import CrashPlan as CrashPlan
     from outcry.devnet.crash.session import run_crash as run_crash
 else:
     __getattr__ = on_demand(
-        __name__, report=["CrashReport", "Liquidated"], session=["CrashPlan", "run_crash"]
+        __name__,
+        report=["CrashReport", "Liquidated", "LoanReport"],
+        session=["CrashPlan", "run_crash"],
     )

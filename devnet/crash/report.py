@@ -52,6 +52,31 @@ class Fate(msgspec.Struct, frozen=True):
     shared: str
 
 
+class HeldRound(msgspec.Struct, frozen=True):
+    """A round in which a `finder` has liquidated so many private `positions`.
+
+    `took_ms` is from its log: from the block with the price until it began, then for the proofs,
+    then until it had executed the round.
+    """
+
+    number: int
+    finder: str
+    positions: int
+    debt: str
+    seized: dict[str, str]
+    health_percent: int
+    took_ms: tuple[int, int, int] | None
+
+
+class LoanReport(msgspec.Struct, frozen=True):
+    """What became of so many private `loans`, while the validator `killed` was away."""
+
+    loans: int
+    rounds: list[HeldRound]
+    killed: str | None
+    checks: list[Finding]
+
+
 class CrashReport(msgspec.Struct, frozen=True):
     """All of a crash. `waited` has each reason for which liquidations had to wait.
 
@@ -69,3 +94,4 @@ class CrashReport(msgspec.Struct, frozen=True):
     insurance_paid: str
     shared: str
     checks: list[Finding]
+    loans: LoanReport | None = None

@@ -1,14 +1,15 @@
 """One crash, from the first good price to the count of all money."""
 
 import time
-from collections.abc import Callable, Sequence
-from contextlib import AsyncExitStack
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AsyncExitStack, contextmanager, nullcontext
 from dataclasses import dataclass
 from fractions import Fraction
 from itertools import groupby
 from operator import attrgetter
 
 import trio
+from msgspec.structs import replace
 
 from outcry.answers.perpetuals import LiquidationView, PerpetualView
 from outcry.client import ClientFault, NotExecuted, Viewer, text
@@ -17,6 +18,7 @@ from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.crash.accounts import PAGE_ROWS, Accounts
 from outcry.devnet.crash.audit import audit, count_now
 from outcry.devnet.crash.crowd import gather
+from outcry.devnet.crash.loans.drill import lending
 from outcry.devnet.crash.report import CrashReport, Liquidated, Moved
 from outcry.devnet.crash.sizes import CROWD_TRADERS
 from outcry.devnet.faults import PriceNotGood
@@ -40,7 +42,8 @@ class CrashPlan:
     """Within `seconds` the prices of `markets`, or of all, move to `factor` times what they were.
 
     `crowd` is how many traders of its own lose by that; with None a few, unless somebody holds a
-    position. It waits `wait_s` for good prices before the move, and as long after it.
+    position or it has `loans`. It waits `wait_s` for good prices before the move, and as long after
+    it. So many people take private `loans`; if it `kills`, their first finder dies at its work.
     """
 
     factor: Fraction
@@ -48,6 +51,8 @@ class CrashPlan:
     seconds: int = 20
     crowd: int | None = None
     wait_s: int = 120
+    loans: int = 0
+    kills: bool = True
 
 
 async def run_crash(
@@ -64,9 +69,12 @@ async def run_crash(
         accounts = Accounts(cluster, viewer, markets)
         crash = _Crash(viewer, plan, markets, accounts, progress, tell)
         await crash.await_prices()
+        drill = None
+        if plan.loans:
+            drill = await stack.enter_async_context(lending(cluster, viewer, plan.loans, progress))
         size = plan.crowd
         if size is None:
-            size = 0 if await accounts.is_anybody_in() else CROWD_TRADERS
+            size = 0 if plan.loans or await accounts.is_anybody_in() else CROWD_TRADERS
         if size:
             losing = Side.BUY if plan.factor < 1 else Side.SELL
             crowd = gather(cluster, crash.first, losing, size, progress)
@@ -77,8 +85,15 @@ async def run_crash(
                     f"the crowd could not open its positions: {_STANDSTILL}"
                 ) from None
         await accounts.note()
-        await crash.move(cluster)
-        return await crash.report(cluster)
+        if drill is None:
+            await crash.move(cluster)
+            return await crash.report(cluster)
+        async with drill.killing() if plan.kills else nullcontext():
+            await crash.move(cluster)
+            with crash.holding(cluster):
+                await drill.settle(plan.wait_s)
+                loans = await drill.report()
+        return replace(await crash.report(cluster), loans=loans)
 
 
 class _Crash:
@@ -175,14 +190,22 @@ class _Crash:
 
     def _stop(self, cluster: Cluster) -> None:
         """End the move before its time: setting a price ends what else was to happen to it."""
+        with self.holding(cluster):
+            self._progress("the prices walk on from where they are")
+
+    @contextmanager
+    def holding(self, cluster: Cluster) -> Iterator[None]:
+        """In here the prices stay where they were seen last, so that all can be counted."""
         prices = {
             view.asset: self._viewer.grid(name).price_text(view.index)
             for name, view in self._markets.items()
             if view.index
         }
         steering.steer(cluster.layout, prices)
-        steering.steer(cluster.layout, dict.fromkeys(prices))
-        self._progress("the prices walk on from where they are")
+        try:
+            yield
+        finally:
+            steering.steer(cluster.layout, dict.fromkeys(prices))
 
     async def _follow(self) -> None:
         told = trio.current_time()

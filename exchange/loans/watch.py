@@ -48,6 +48,15 @@ class WatchKey(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
     boxes: list[Box]
     holders: list[Bytes20]
 
+    def knowers(self) -> set[bytes]:
+        """All who have sealed it, or to whom it was sealed."""
+        return {account for box in self.boxes for account in (box.giver, box.reader)}
+
+    def lacking(self, members: Iterable[bytes], giver: bytes) -> list[bytes]:
+        """The members who have not vouched for it, and have no box from this giver."""
+        served = {*self.holders, *(box.reader for box in self.boxes if box.giver == giver)}
+        return [account for account in members if account not in served]
+
 
 class Applicant(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
     """A new position, for which the `holders` have vouched, and others may until `until_ms`."""
@@ -103,10 +112,8 @@ class Watch:
     @property
     def public(self) -> bytes | None:
         """What new positions are sealed to; None without a key, or if one who knows it has left."""
-        if self.key is None:
-            return None
-        knowing = {account for box in self.key.boxes for account in (box.giver, box.reader)}
-        return self.key.public if knowing <= self.members().keys() else None
+        key = self.key
+        return key.public if key and key.knowers() <= self.members().keys() else None
 
     # ---- blocks -------------------------------------------------------------------------------
 
@@ -166,8 +173,7 @@ class Watch:
         """A box is never replaced: a node opens it again whenever it starts."""
         if giver not in key.holders:
             raise NoWatcher(f"0x{giver.hex()} does not hold this key; {NoWatcher.advice}")
-        served = {*key.holders, *(box.reader for box in key.boxes if box.giver == giver)}
-        key.boxes += _boxes(giver, hand, members.keys() - served)
+        key.boxes += _boxes(giver, hand, key.lacking(members, giver))
 
     def _propose(self, giver: bytes, hand: HandKey, members: Counter[bytes]) -> None:
         is_former = any(public == hand.public for public, _ in self.former)

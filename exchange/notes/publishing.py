@@ -18,7 +18,7 @@ from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.keys import VerifyingKeys
 
 UNPUBLISHED_WANTED_ITEMS: Final = 500  # with so many entries in no rollup block, the next is due
-BACKLOG_ITEMS_MAX: Final = 20_000  # entries that the vault may lack, some 500 parts; more: E130
+BACKLOG_ITEMS_MAX: Final = 20_000  # entries that the vault may lack; one more is E130
 
 
 class Lending(Protocol):

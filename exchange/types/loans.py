@@ -49,7 +49,7 @@ class Deal(Spend, tag=65):
 
     def claim(self, network: bytes, carrier: bytes) -> TransactionClaim:
         """What the proof must show, if this account brings it."""
-        payment, deed = super().claim(network, carrier), self.deed
+        payment, deed = Spend.claim(self, network, carrier), self.deed
         claim = payment._replace(context=deed_context(payment.context, deed))
         if not isinstance(deed, Change):
             return claim

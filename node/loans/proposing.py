@@ -6,7 +6,7 @@ refused, because another one was first with a position, it finds the rest again 
 
 from collections.abc import Callable
 from functools import partial
-from time import monotonic
+from time import monotonic, time_ns
 from typing import Final
 
 import structlog
@@ -14,7 +14,8 @@ import trio
 
 from outcry.exchange import Exchange
 from outcry.exchange.loans import Loans
-from outcry.exchange.types.faults import NoteSpent
+from outcry.exchange.types.faults import CarrierBondMissing, NoteSpent
+from outcry.exchange.types.loans import Liquidate
 from outcry.node.loans.blocks import Blocks
 from outcry.node.loans.provers import Provers
 from outcry.node.pool.account import CarryingAccount
@@ -22,6 +23,7 @@ from outcry.node.pool.carrier import open_pool
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import Fault
 from outcry.primitives.notes.deeds import Quote
+from outcry.primitives.notes.entries import Round, decode_entry
 from outcry.privacy.loans.discovery import EXPOSE_MS, LATE_MS, Discovery
 from outcry.privacy.loans.keeper import Keeper
 from outcry.privacy.loans.proposals import propose
@@ -91,6 +93,10 @@ class Proposer:
     ) -> None:
         """Errors: those of a block that would refuse it; `CarrierBusy`; `Untrue`."""
         exchange, finder, began = self._exchange, self._account.address, monotonic()
+        if not self._account.has_bond():
+            raise CarrierBondMissing(f"0x{finder.hex()} lacks a bond; {CarrierBondMissing.advice}")
+        waiting_ms = time_ns() // 1_000_000 - self.discovery.found_ms(batch)
+        rounds = len(self._loans.rounds.entries)
         log.info("proposal_begun", positions=len(batch), height=exchange.height)
         proposal = propose(self.watcher.with_paths(batch), quote, exchange.network, finder)
         action = proposal.liquidate(await provers.prove(proposal.tasks))
@@ -106,6 +112,18 @@ class Proposer:
         log.info(
             "proposal_ended",
             positions=len(batch),
+            entry=self._entry_of(action, rounds),
+            waiting_ms=waiting_ms,
             proving_ms=round((proved - began) * 1_000),
             sequencing_ms=round((monotonic() - proved) * 1_000),
         )
+
+    def _entry_of(self, action: Liquidate, rounds: int) -> int | None:
+        """The place of its round in the log, behind so many `rounds`; None if it has none."""
+        entries, own = open_pool(self._exchange)[0].entries, action.takings[0].nullifier
+        for place in self._loans.rounds.entries[rounds:]:
+            held = decode_entry(entries[place])
+            assert isinstance(held, Round)
+            if (held.finder, held.positions[0][0]) == (self._account.address, own):
+                return place
+        return None

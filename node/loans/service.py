@@ -107,9 +107,10 @@ class Watching:
         nursery.start_soon(proposer.run, blocks, self._is_ready)
         told = blocks, lambda: proposer.overdue, self._is_ready
         nursery.start_soon(report, loans, keeper, account, *told)
-        while not loans.lenders.owed:
-            await blocks.next()
-        await self._prove_for(proposer)
+        if self._node.config.pool.liquidate:
+            while not loans.lenders.owed:
+                await blocks.next()
+            await self._prove_for(proposer)
 
     async def _prove_for(self, proposer: "Proposer") -> None:
         from outcry.node.loans.provers import Provers

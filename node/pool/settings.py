@@ -5,6 +5,7 @@ carry = true                # whether its own account brings the proofs of other
 fees = { USD = "0.02" }     # what it asks for each, beside the network's fee
 keys = "proving.keys"       # the file that it hands to wallets
 workers = 1                 # processes that check proofs
+liquidate = true            # whether a validator proposes rounds, beside watching
 provers = 4                 # processes that prove liquidations; one a core unless you say
 """
 
@@ -25,4 +26,5 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     fees: dict[str, Amount] = {}
     keys: str = ""
     workers: Annotated[int, msgspec.Meta(ge=0, le=WORKERS_MAX)] = 1
+    liquidate: bool = True
     provers: Annotated[int, msgspec.Meta(ge=0, le=WORKERS_MAX)] | None = None

@@ -62,6 +62,10 @@ class Discovery:
             one for one, since in self._since_ms.items() if self._clock_ms - since >= duration_ms
         ]
 
+    def found_ms(self, nullifiers: list[bytes]) -> int:
+        """The block time since which all of these are weak, had prices been good throughout."""
+        return self._looked_ms - self._clock_ms + max(self._since_ms[one] for one in nullifiers)
+
     def batch(self, rank: int) -> list[bytes]:
         """What the validator with this rank proposes now; may be nothing."""
         if self._due_ms is None:

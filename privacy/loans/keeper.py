@@ -92,8 +92,7 @@ class Keeper:
         key = watch.key
         if key is None or self.account not in key.holders or not self.holds_key(watch):
             return
-        served = {*key.holders, *(box.reader for box in key.boxes if box.giver == self.account)}
-        if lacking := [who for who in members if who in watch.mailboxes and who not in served]:
+        if lacking := [who for who in key.lacking(members, self.account) if who in watch.mailboxes]:
             yield HandKey(key.public, key.older, _boxes(self._keys[key.public], lacking, watch))
 
     def _proposing(self, watch: Watch, members: Counter[bytes]) -> Iterator[HandKey]:

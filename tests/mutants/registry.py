@@ -54,6 +54,7 @@ GROUPS = (
     "stored",
     "perpetuals",
     "notes",
+    "loans",
 )
 
 NOT_PLANTED = {

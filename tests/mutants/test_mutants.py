@@ -16,6 +16,7 @@ from tests.mutants import (
     keeping,
     laws,
     leases,
+    loans,
     markets,
     naming,
     notes,
@@ -114,6 +115,7 @@ LAWS = "".join(
         stored,
         perpetuals,
         notes,
+        loans,
     )
 )
 MUTANTS = {mutant.name: mutant for mutant in all_mutants()}

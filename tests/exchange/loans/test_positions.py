@@ -97,7 +97,7 @@ def test_a_proof_survives_a_small_fall_and_no_large_one():
     world.carry(deal)
 
 
-def test_a_borrower_gets_no_unit_more_than_the_debt_and_no_node_can_cheat_one_of_much():
+def test_a_loan_is_never_more_than_its_debt_and_never_much_less():
     world = lent()
     alice = world.borrower(1_000, ETH=1)
     lies = (100, 100 * USD + 1), (100, 99 * USD), (-100, -100 * USD + 1), (-100, -101 * USD)

@@ -9,7 +9,7 @@ from outcry.exchange.loans.watch import VOUCHING_MS_MAX
 from outcry.exchange.types.faults import NotWatched, NoWatcher
 from outcry.exchange.types.loans import Enlist, Expose, HandKey, Vouch
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.notes.entries import Exposed, Opened
+from outcry.primitives.notes.entries import Dealing, Exposed, Opened
 from outcry.primitives.notes.formulas import position_of
 from outcry.privacy.loans.proposals import propose
 from outcry.privacy.loans.sealing import NOTHING_SEALED, seal
@@ -41,7 +41,7 @@ def test_a_position_is_opened_once_more_than_two_thirds_can_read_it():
     world = lent()
     alice, world.awake = world.person(ETH=1), world.validators[:3]
     alice.open()
-    name = next(iter(world.loans.watch.applicants))
+    name = world.entries(Dealing)[-1].deed.name()
     world.must(world.validators[0], Vouch([name, name]))
     assert alice.wallet.positions() == []
     world.awake = world.validators[:4]

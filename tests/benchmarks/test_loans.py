@@ -1,0 +1,11 @@
+"""The benchmark of liquidations compares valid proofs, and finds the weak positions."""
+
+from benchmarks.loans import measure
+
+
+def test_it_runs():
+    assert [row.name for row in measure(positions=300, runs=1)] == [
+        "a liquidation's proof of 128 bytes",
+        "its check",
+        "300 positions at a new price",
+    ]

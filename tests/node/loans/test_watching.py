@@ -1,0 +1,117 @@
+"""A validator's tasks on a real exchange, whose blocks the test makes."""
+
+from contextlib import asynccontextmanager
+from types import SimpleNamespace
+
+import pytest
+import trio
+from trio.testing import wait_all_tasks_blocked
+
+from outcry.node.execution.feed import BlockUpdate, Feed
+from outcry.node.loans.blocks import Blocks
+from outcry.node.loans.proposing import Proposer
+from outcry.node.loans.provers import Provers
+from outcry.node.loans.reporting import report
+from outcry.primitives import groth16
+from outcry.primitives.notes.development import development_keys
+from outcry.primitives.notes.entries import Exposed, Round
+from outcry.privacy.keys import KeysUnusable
+from outcry.privacy.loans import discovery
+from outcry.privacy.loans.proving import Setup
+from tests.exchange.loan_world import lent
+from tests.exchange.perpetual_world import ETH
+
+SETUP = Setup(development_keys(), "")
+
+
+class Node:
+    """The first validator, with an account whose envelopes wait for the next `block`."""
+
+    def __init__(self, world):
+        self.world, self.validator, self.waiting = world, world.validators[0], []
+        self.feed, self.address = Feed(), self.validator.address
+        self.proposer = Proposer(world.exchange, world.loans, self.validator.keeper, self)
+
+    def has_bond(self):
+        return True
+
+    async def announce(self, actions):
+        self.waiting.append(self.world.envelope(self.validator, *actions))
+        return self.waiting[-1]
+
+    async def seal(self, action):
+        return await self.announce([action])
+
+    def is_over(self, sent):
+        return sent not in self.waiting
+
+    async def block(self, ms=1_000):
+        sent, self.waiting = self.waiting, []
+        result = self.world.tick(*sent, ms=ms)
+        self.feed.publish(BlockUpdate(result.height, b"", 0, result, ()))
+        await wait_all_tasks_blocked(0.01)
+
+    async def until(self, condition, ms=1_000):
+        with trio.fail_after(60):
+            while not condition():
+                await self.block(ms)
+
+
+@asynccontextmanager
+async def running(world):
+    node = Node(world)
+    blocks, proposer = Blocks(node.feed), node.proposer
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(blocks.run)
+        nursery.start_soon(proposer.run, blocks, lambda: True)
+        told = blocks, lambda: proposer.overdue, lambda: True
+        nursery.start_soon(report, world.loans, node.validator.keeper, node, *told)
+        await wait_all_tasks_blocked(0.01)
+        yield node
+        nursery.cancel_scope.cancel()
+
+
+@pytest.fixture
+def world():
+    made = lent()
+    for debt in 2_000, 2_000, 500:
+        made.borrower(debt, ETH=1)
+    made.set_price(240_000, ETH)
+    return made
+
+
+async def test_a_validator_without_workers_liquidates_by_itself(world):
+    async with running(world) as node:
+        node.proposer.provers = Provers(SETUP, SETUP.load())
+        await node.until(lambda: world.entries(Round), ms=1)
+    assert [len(held.positions) for held in world.entries(Round)] == [2]
+
+
+async def test_weak_positions_that_nobody_liquidates_for_ten_minutes_are_exposed(world):
+    async with running(world) as node:
+        began_ms = world.exchange.time_ms
+        await node.until(lambda: world.entries(Exposed), ms=discovery.STEP_MS_MAX)
+        await node.block()
+        assert (node.proposer.late, node.waiting) == (2, [])
+    assert world.entries(Exposed)[0].time_ms - began_ms >= discovery.EXPOSE_MS
+    assert [one.wallet.positions()[0].is_exposed for one in world.people[1:]] == [True, True, False]
+
+
+async def test_workers_prove_what_the_node_would(world):
+    tasks, provers = world.proposal().tasks, Provers(SETUP, SimpleNamespace())
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(provers.run, 1)
+        with trio.fail_after(60):
+            while not provers.running:
+                await trio.sleep(0.05)
+        proofs = await provers.prove(tasks)
+        nursery.cancel_scope.cancel()
+    key = development_keys().liquidation
+    assert [
+        groth16.verify(key, one, task.claim) for one, task in zip(proofs, tasks, strict=True)
+    ] == [True] * 2
+
+
+def test_a_file_that_has_no_keys_is_named(tmp_path):
+    with pytest.raises(KeysUnusable, match=r"missing\.keys"):
+        Setup(development_keys(), str(tmp_path / "missing.keys")).load()

@@ -1,0 +1,70 @@
+"""The amounts that a wallet asks of a position."""
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from outcry.primitives.notes import cover
+from outcry.primitives.notes.cover import ONE
+from outcry.primitives.notes.deeds import Change, Quote
+from outcry.privacy.statements import Position
+from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares, standard_parts
+from outcry.privacy.wallet.faults import NotEnough
+from outcry.privacy.wallet.planning import Intent, most_for_position, plan
+from outcry.privacy.wallet.records import GIVEN_UP, Note
+
+USD = 10**6
+INDEXES = st.integers(ONE, 50 * ONE)
+
+
+@pytest.mark.parametrize(
+    ("dollars", "index", "parts"),
+    [(1_000, ONE + 9_000, [1_000]), (1_234, ONE, [1_000, 200, 20, 10]), (0.4, ONE, [])],
+)
+def test_a_loan_is_rounded_to_three_digits_and_sent_in_standard_parts(dollars, index, parts):
+    shares = rounded_shares(int(dollars * USD), index, USD)
+    assert [part // USD for part in standard_parts(shares, USD)] == parts
+
+
+@given(st.integers(100, 10**9), INDEXES)
+def test_rounding_changes_a_loan_by_little_and_takes_nine_proofs_at_most(dollars, index):
+    units = cover.debt_units(dollars * USD, index)
+    shares = rounded_shares(units, index, USD)
+    parts = list(standard_parts(shares, USD))
+    assert (sum(parts), len(parts) <= 9) == (shares, True)
+    assert cover.debt_units(shares, index) == pytest.approx(units, rel=0.005)
+
+
+@given(st.integers(0, 10**12), st.integers(0, 10**12), st.integers(1, 10**4), INDEXES)
+def test_what_a_wallet_offers_to_borrow_or_take_out_is_covered(pledge, debt, price, index):
+    basis = Basis.of(Quote((0, price * ONE, 0, 0), index), is_good=True)
+
+    def position(pledge, debt):
+        return Position((0, pledge, 0, 0), debt, 7, 0, 0, ())
+
+    now = position(pledge, debt)
+    more = rounded_shares(largest_loan(basis.borrowable(now), index, USD), index, USD)
+    assert not more or basis.spare(position(pledge, debt + more)) >= 0
+    less = basis.removable(now, 1)
+    assert not less or basis.spare(position(pledge - less, debt)) >= 0
+    assert less == pledge or basis.spare(position(pledge - less - 1, debt)) < 0
+
+
+@given(st.lists(st.integers(1, 100), max_size=6), st.integers(-20, 300), st.integers(0, 9))
+def test_notes_are_merged_until_one_covers_a_change(amounts, units, fee):
+    notes = [Note(at, 0, one, GIVEN_UP, bytes(32), bytes(32), 0) for at, one in enumerate(amounts)]
+    intent = Intent(0, units, Change(0, True, 0, 0, 0, (0, 0, 0, 0)), 0, position=99)
+    try:
+        found = plan(notes, intent, fee)
+    except NotEnough:
+        assert units > most_for_position(notes, 0, fee) or units <= 0 < units + fee
+        return
+    for left in range(found.proofs, 1, -1):
+        step = plan(notes, intent, fee)
+        assert (step.proofs <= left, step.step.transfer) == (True, None)
+        merged = sum(note.units for note in notes if note.place in step.step.places) - fee
+        notes = [note for note in notes if note.place not in step.step.places]
+        notes.append(Note(10 + left, 0, merged, GIVEN_UP, bytes(32), bytes(32), 0))
+    last = plan(notes, intent, fee).step
+    assert len(last.leaves) <= 2
+    assert sum(note.units for note in notes if note.place in last.places) >= last.due
