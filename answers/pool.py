@@ -11,8 +11,8 @@ from outcry.answers.texts import Hex, Hex20, Hex32, Number
 class PoolTokenView(msgspec.Struct, frozen=True):
     """What the pool has of one token, in units.
 
-    `hidden` is in all notes together, and `may_leave` of it can still be withdrawn today. The
-    network takes `fee` for each shielding and each proof.
+    `hidden` is in all notes and positions together, and `may_leave` can still be withdrawn today.
+    The network takes `fee` for each shielding and each proof.
     """
 
     token: Number

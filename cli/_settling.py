@@ -1,6 +1,5 @@
 """The unpaid debts of a stopped exchange, for `outcry exit-settle`."""
 
-from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -10,13 +9,9 @@ from outcry.cli._exit_notes import PAGE_ENTRIES, PROOFS_MAX, Leaving, find_keys
 from outcry.cli._output import counted, progress
 from outcry.cli._vault import KEYS_FILE, UNSENT, amount_text, open_pool, pay
 from outcry.client import Wallet
-from outcry.primitives.bn254.field import from_word
-from outcry.primitives.notes.deeds import Opening
-from outcry.primitives.notes.entries import Exposed, Opened, decode_entry
 from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.loans.keeper import Keeper
-from outcry.privacy.loans.sealing import first_leaf
-from outcry.privacy.loans.watcher import Watcher
+from outcry.privacy.loans.watcher import Watcher, known_secrets
 from outcry.privacy.statements import OPENING, OpeningSecrets, Position, opening_claim
 from outcry.settlement import Exits, Payment
 from outcry.settlement.loan_exit import LoanExit, Proved
@@ -34,14 +29,14 @@ class Settling:
         self._exits, self._loans, self._way = exits, loans, loans.way
         wires = self._way.last.entries
         own = [] if owner is None else Leaving(self._way, owner).positions
-        secret_of, opened = _secrets(wires, keeper, [one.now.secret for one in own])
-        watcher = Watcher(secret_of)
+        secret_of = known_secrets(wires, (one.now.secret for one in own))
+        watcher = Watcher(lambda new: secret_of(new) or (keeper.secret_of(new) if keeper else None))
         with counted("looking for positions", len(wires)) as tell:
             for first in range(0, len(wires), PAGE_ENTRIES):
                 watcher.read(wires[first : first + PAGE_ENTRIES])
                 tell(watcher.entries)
         known = watcher.positions.by_nullifier
-        self.unread = opened - len(known)
+        self.unread = watcher.unread
         owing = watcher.with_paths(name for name, one in known.items() if one.debt)
         for position in owing[:1]:
             self._way.check_tree(position.root)
@@ -94,22 +89,3 @@ class Settling:
         claim = opening_claim(secrets, context=SETTLING_CONTEXT)
         proof = keys.prove(OPENING, claim, secrets)
         return self._loans.settlement(Proved(keys.verifying, claim, proof))
-
-
-def _secrets(
-    wires: Sequence[bytes], keeper: Keeper | None, own: Sequence[int]
-) -> tuple[Callable[[Opening], int | None], int]:
-    """What gives the secret of a new position, and how many positions the log has."""
-    secrets, opened = list(own), 0
-    for entry in map(decode_entry, wires):
-        opened += isinstance(entry, Opened)
-        if isinstance(entry, Exposed):
-            secrets.append(from_word(entry.secret))
-    by_leaf = {first_leaf(secret): secret for secret in secrets}
-
-    def secret_of(opening: Opening) -> int | None:
-        if opening.leaf in by_leaf or keeper is None:
-            return by_leaf.get(opening.leaf)
-        return keeper.secret_of(opening)
-
-    return secret_of, opened

@@ -9,18 +9,19 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, get_args, get_type_hints
 
+from msgspec import Struct
+
 from outcry.exchange import ground
 from outcry.exchange.admission import SINCE
 from outcry.exchange.protocol import VERSIONS
 from outcry.node.execution.state import PARTICIPATION, UPGRADES
-from outcry.primitives.codec import Record
 from outcry.primitives.sections import Form
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "formats.md"
 STATE = PAGE.with_name("state.txt")
 
 
-def described(kind: type[Record]) -> str:
+def described(kind: type[Struct]) -> str:
     """A record as the page lists it."""
     tag = kind.__struct_config__.tag
     name = kind.__name__ if tag is None else f"{tag} {kind.__name__}"
@@ -51,7 +52,7 @@ def state(page: str) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def _others(kinds: Iterable[type[Record]], shown: set[type[Record]]) -> Iterator[str]:
+def _others(kinds: Iterable[type[Struct]], shown: set[type[Struct]]) -> Iterator[str]:
     """Records, and those in their fields, but for what is `shown` already."""
     for kind in chain.from_iterable(map(_inside, kinds)):
         if kind not in shown:
@@ -59,9 +60,9 @@ def _others(kinds: Iterable[type[Record]], shown: set[type[Record]]) -> Iterator
             yield described(kind)
 
 
-def _inside(hint: Any) -> Iterator[type[Record]]:
+def _inside(hint: Any) -> Iterator[type[Struct]]:
     """A record, and those in its fields."""
-    if isinstance(hint, type) and issubclass(hint, Record):
+    if isinstance(hint, type) and issubclass(hint, Struct):
         yield hint
         for field in get_type_hints(hint, include_extras=True).values():
             yield from _inside(field)

@@ -220,8 +220,8 @@ class DebtUncovered(ChainFault):
 
     code = "E713"
     advice = (
-        "send the rest to that address, and repeat the command. Or pay with pledges, 180 days "
-        "after the end: outcry exit-settle --own"
+        "send the rest to that address, and repeat the command. Or pay with pledges, once debts "
+        "can be settled: outcry exit-settle --own"
     )
 
     def __init__(self, due: str, held: str, address: str) -> None:

@@ -350,3 +350,23 @@ groups:
             In a small pool one owner can do that. In a large one somebody may forge proofs, and
             takes all that may leave each day. Compare the withdrawals in /v1/pool/entries with
             the shieldings. If you doubt them, tell the other operators and the owners of notes.
+      - alert: OutcryPositionsLate
+        expr: outcry_watch_late > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Private positions have been weak for a minute, and nobody liquidates them"
+          description: >-
+            Lenders lose money, and after ten minutes the positions are published. Look for
+            not_liquidating and proposal_failed in the log: the node needs the proving keys under
+            [pool], and a free bond in its account.
+      - alert: OutcryWatchKeyMissing
+        expr: outcry_watch_has_key == 0 and outcry_consensus_signing == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot read private positions"
+          description: >-
+            Look for watch_report_refused in the log: the account of the node's EVM key needs a
+            deposit. If all validators lack the key, too few of them take part: see docs/loans.md.

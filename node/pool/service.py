@@ -61,7 +61,7 @@ class PoolStatistics:
 
     entries            shieldings and private payments in the pool's log
     wrong_proofs       wrong proofs in blocks, each of which cost its carrier a bond
-    hidden_units       units of this token in all private notes together
+    hidden_units       units of this token in private notes and positions, and with lenders
     may_leave_units    units of this token that can still be withdrawn from the pool today
     """
 
@@ -200,9 +200,10 @@ class Pool:
 
     def statistics(self) -> PoolStatistics:
         """Errors: `PoolClosed`."""
-        pool = open_pool(self._exchange)[0].view()
+        notes, _ = open_pool(self._exchange)
+        pool = notes.view()
         symbols = [token.symbol for token in self._tokens]
-        hidden = dict(zip(symbols, pool.hidden, strict=True))
+        hidden = dict(zip(symbols, notes.publisher.held(), strict=True))
         may_leave = dict(zip(symbols, pool.may_leave, strict=True))
         return PoolStatistics(pool.entries, pool.wrong_proofs, hidden, may_leave)
 

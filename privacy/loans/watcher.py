@@ -17,24 +17,25 @@ from outcry.privacy.loans.positions import Positions
 from outcry.privacy.loans.sealing import first_leaf
 from outcry.privacy.statements import Position
 
+SecretOf = Callable[[Opening], int | None]
+"""Gives the z of a new position, if it is known."""
+
 
 class Watcher:
-    """The `positions` after the first `entries` of the log. `exposed` are the public secrets."""
+    """The `positions` after the first `entries` of the log. So many others are `unread`;
+    `exposed` are the public secrets."""
 
-    def __init__(self, secret_of: Callable[[Opening], int | None]) -> None:
+    def __init__(self, secret_of: SecretOf) -> None:
         self._secret_of = secret_of
         self._tree = NoteTree()
-        self.entries = 0
+        self.entries = self.unread = 0
         self.positions = Positions()
         self.exposed: set[int] = set()
 
     @classmethod
     def of_exposed(cls, wires: Sequence[bytes]) -> Self:
         """One that has read a whole log, and knows the positions that it exposes."""
-        entries = map(decode_entry, wires)
-        secrets = (from_word(entry.secret) for entry in entries if isinstance(entry, Exposed))
-        by_leaf = {first_leaf(secret): secret for secret in secrets}
-        watcher = cls(lambda opening: by_leaf.get(opening.leaf))
+        watcher = cls(known_secrets(wires))
         watcher.read(wires)
         return watcher
 
@@ -44,7 +45,9 @@ class Watcher:
         for entry in map(decode_entry, wires):
             place = self._tree.size + len(leaves)
             if isinstance(entry, Opened):
-                if (secret := self._secret_of(entry.opening)) is not None:
+                if (secret := self._secret_of(entry.opening)) is None:
+                    self.unread += 1
+                else:
                     self.positions.open(secret, place)
             elif isinstance(entry, Exposed):
                 self.exposed.add(from_word(entry.secret))
@@ -58,3 +61,11 @@ class Watcher:
         """These positions, ready for proofs. The log must have been read to the end of a block."""
         found = (self.positions.by_nullifier[nullifier] for nullifier in nullifiers)
         return [replace(position, path=self._tree.path(position.place)) for position in found]
+
+
+def known_secrets(wires: Iterable[bytes], own: Iterable[int] = ()) -> SecretOf:
+    """Those that a log exposes, and some of one's `own`."""
+    entries = map(decode_entry, wires)
+    exposed = (from_word(entry.secret) for entry in entries if isinstance(entry, Exposed))
+    by_leaf = {first_leaf(secret): secret for secret in (*own, *exposed)}
+    return lambda opening: by_leaf.get(opening.leaf)

@@ -7,8 +7,8 @@ nobody can tell. A third path would take the rows beyond 2^14, and so double the
 
 Whoever checks a proof answers for the claim: the root is one of the tree, the nullifiers are new,
 `out`, `lent` and `debt` are amounts, and `lent` is no more than `debt` is worth; no slot but that
-of the token is 1, the others are 0; prices and limit have `PRICE_BITS`, and are the true ones
-unless `gains` is 1 and `debt` does not rise.
+of the token is 1, the others are 0; prices and limit have `PRICE_BITS`, and with a slot or a
+`debt` they are no better than the true ones.
 """
 
 from collections.abc import Sequence

@@ -55,7 +55,9 @@ def run(cluster, outcry, monkeypatch, tmp_path):
             return trader.wallet
 
     assert run("lend status --json")["yours"] is None
-    Wallet.from_hex(trio.run(fund).evm.secret.hex()).save("outcry-wallet.json", "secret", light=True)
+    Wallet.from_hex(trio.run(fund).evm.secret.hex()).save(
+        "outcry-wallet.json", "secret", light=True
+    )
     return run
 
 
@@ -92,7 +94,9 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     refused(run, "lend redeem all", AmountUnfit, "lent nothing")
     run("private shield USD 12000")
     refused(run, "lend 0.5", AmountUnfit, "first lender")
-    assert [run(f"lend {words} --json")["amount"] for words in ("3000", "add 3000", "3000")] == ["3000"] * 3
+    assert [run(f"lend {words} --json")["amount"] for words in ("3000", "add 3000", "3000")] == [
+        "3000"
+    ] * 3
     refused(run, "loan borrow 10", NoSuchPosition, "outcry loan open")
 
     assert run("loan open --json")["position"] == 1
@@ -114,7 +118,10 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     after_its_first_proof(monkeypatch, interrupt)
     assert "the same command" in run("loan borrow 1700", code=130).err
     again = run("loan borrow 1700 --json")
-    assert ([one["amount"][:3] for one in again["movements"]], bool(again["begun_ms"])) == (["100", "500", "200"], True)
+    assert ([one["amount"][:3] for one in again["movements"]], bool(again["begun_ms"])) == (
+        ["100", "500", "200"],
+        True,
+    )
     assert float(again["position"]["debt"]) == pytest.approx(1_700)
     refused(run, "loan take-out ETH 0.5", NotCovered, "take out at most 0.18")
     refused(run, "lend redeem all", "E136", "not lent out")
@@ -125,7 +132,10 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     refused(run, "loan repay 30", Overtaken)
     assert "1, disclosed" in run("loan rounds").out
     (held,) = run("loan rounds --json")["rounds"]
-    assert (held["seized"][1], held["health_percent"]) == ({"token": "ETH", "amount": "1", "price": "1500"}, 71)
+    assert (held["seized"][1], held["health_percent"]) == (
+        {"token": "ETH", "amount": "1", "price": "1500"},
+        71,
+    )
     assert float(held["sale"]["lenders_loss"]) == pytest.approx(1_680 - 1_470, abs=0.01)
     assert "once" in run("loan list").out
     assert run("loan rounds --before 1 --json")["rounds"] == []
@@ -141,4 +151,6 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     assert len(redeemed["movements"]) == 2  # three notes of shares
     assert float(redeemed["amount"]) == pytest.approx(float(yours), abs=1e-5)
     assert float(yours) == pytest.approx(8_999 - 210, abs=0.1)
-    assert all(kind in run("private history").out for kind in ("liquidated", "position 1", "repaid"))
+    assert all(
+        kind in run("private history").out for kind in ("liquidated", "position 1", "repaid")
+    )

@@ -39,7 +39,7 @@ def missing(words: list[str]) -> str:
         command = command.get_command(None, word)
         if command is None:
             return word
-    known = {name for parameter in command.params for name in parameter.opts}
+    known = {name for one in command.params for name in (*one.opts, *one.secondary_opts)}
     return next((word for word in rest if word.startswith("--") and word not in known), "")
 
 

@@ -94,6 +94,11 @@ CASES: dict[str, tuple[Values, Values]] = {
     ),
     "OutcryProofsWrong": ({"pool_wrong_proofs": "0+1"}, {"pool_wrong_proofs": "7+0"}),
     "OutcryPoolDrains": ({"pool_hidden_units": "10000-5"}, {"pool_hidden_units": "10000-3"}),
+    "OutcryPositionsLate": ({"watch_late": "1+0"}, {"watch_late": "0+0"}),
+    "OutcryWatchKeyMissing": (
+        {"watch_has_key": "0+0", "consensus_signing": "1+0"},
+        {"watch_has_key": "1+0", "consensus_signing": "1+0"},
+    ),
 }
 
 

@@ -2,6 +2,7 @@
 
 from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 
+from outcry.exchange.loans.rounds import VALIDATOR_SECOND_ITEMS_MAX
 from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.exchange.notes.publishing import BACKLOG_ITEMS_MAX
 from outcry.node.api import allowance, connection, door, recent, sending, server, stream
@@ -98,5 +99,6 @@ FIGURES = [
     f"a block waits for no more | {proofs.OFFERED_ITEMS_MAX} |",
     f"that are not executed yet | {account.UNDER_WAY_ITEMS_MAX} |",
     f"of a second, right or wrong | {SECOND_ITEMS_MAX} |",
+    f"of one validator in a second, beside those | {VALIDATOR_SECOND_ITEMS_MAX} |",
     f"that are not on the chain yet | {BACKLOG_ITEMS_MAX:,} |",
 ]

@@ -12,6 +12,7 @@ from outcry.node.orders.forecast import WAIT_MS_MAX
 from outcry.node.settlement.purse import ROLLUPS_MIN
 from outcry.node.telemetry.pulse import IDLE_INTERVALS_MAX, STALLED_S_MIN
 from outcry.p2p import Limits
+from outcry.privacy.loans.discovery import LATE_MS
 from tests.test_tidy import ROOT
 
 _GROUPS = yaml.safe_load((ROOT / "docs/operations/alerts.yml").read_text())["groups"]
@@ -35,6 +36,7 @@ def row(alert: str, condition: str) -> str:
     return f"| `{alert}` | {told} |"
 
 
+assert LATE_MS == 60_000
 _queue = thresholds("OutcryPeerQueueGrows")
 _flush_ms = 1_000 * thresholds("OutcryJournalSlow")[0]
 assert thresholds("OutcryExecutionBehind") == [CATCHING_UP_HEIGHTS]
@@ -94,5 +96,10 @@ FIGURES = [
         "the pool of private notes holds less than {:.0%} of the most that it had of a token in "
         "the last hour",
     ),
+    row(
+        "OutcryPositionsLate",
+        "a private position has been weak for a minute, and nobody has liquidated it",
+    ),
+    row("OutcryWatchKeyMissing", "the validator signs, and cannot read private positions"),
 ]
 assert {found.split("`")[1] for found in FIGURES if found.startswith("| `")} == RULES.keys()

@@ -14,6 +14,7 @@ from outcry.node.config import (
     TimingSection,
 )
 from outcry.node.directory import ADDRESSES_MAX, KEY_CHARS_MIN
+from outcry.node.loans.service import PROVERS_USUAL_ITEMS_MAX
 from outcry.node.oracle.choice import REPORT_IDLE_MS_MAX
 from outcry.node.oracle.settings import LAG_MS_MAX, NOISE_PPM_MAX, SOURCES_MAX
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX
@@ -37,6 +38,7 @@ FIGURES = [
     f'`outcry init` writes `"{API_DEFAULT}"`',
     f"Processes, up to {API_WORKERS_MAX}, that check the signatures",
     f"Processes, up to {WORKERS_MAX}, that check proofs",
+    f"one for each core, up to {PROVERS_USUAL_ITEMS_MAX} | Processes, up to {WORKERS_MAX}, that",
     f"Connections, up to {STRANGERS_MAX}, of peers",
     f"Up to {EVM_ENDPOINTS_MAX} JSON-RPC endpoints",
     f"Blocks that have to follow, up to {range_of(EvmSection, 'confirmations')[1]:,},",

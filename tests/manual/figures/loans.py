@@ -1,0 +1,34 @@
+"""Limits in docs/loans.md."""
+
+from outcry.exchange.loans import lenders, sale
+from outcry.exchange.loans.quotes import QUOTE_AGE_MS_MAX
+from outcry.exchange.types.loans import ROUND_ITEMS_MAX
+from outcry.primitives.notes.cover import BORROWING_PERCENT, LIQUIDATION_PERCENT, PENALTY_PERCENT
+from outcry.privacy.loans import discovery
+from outcry.privacy.wallet import changes
+
+RATES = lenders.BASE_RATE_PPM, lenders.KINK_RATE_PPM, lenders.FULL_RATE_PPM
+
+FIGURES = [
+    f"| up to {BORROWING_PERCENT}% | {100 * LIQUIDATION_PERCENT // BORROWING_PERCENT}% or more |",
+    f"| more than {LIQUIDATION_PERCENT}% | below 100% |",
+    f"| more than {100 / (100 + PENALTY_PERCENT):.1%} |",
+    f"worth the debt and {PENALTY_PERCENT}%",
+    f"up to {PENALTY_PERCENT}% of their debts",
+    f"prices {1 / changes.PRICE_MARGIN_PARTS:.1%} lower",
+    f"rounded to {changes.AMOUNT_DIGITS} digits",
+    f"| lent out | 0% | {lenders.KINK_PPM // 10_000}% | 100% |",
+    "| " + " | ".join(f"{ppm // 10_000}%" for ppm in RATES) + " |",
+    f"for up to {ROUND_ITEMS_MAX} of them",
+    f"hold for {QUOTE_AGE_MS_MAX // 1_000} seconds",
+    f"prices of the last {QUOTE_AGE_MS_MAX // 1_000} seconds",
+    f"Every {sale.AUCTION_MS // 1_000} seconds",
+    f"down to {sale.FIRST_DISCOUNT_PPM // 10_000}% below the price, and each time "
+    f"{sale.LOWER_PERCENT}% lower",
+    f"A bid has {sale.BID_DOLLARS_MIN} dollars or more",
+    f"at most {sale.BIDS_ITEMS_MAX} bids",
+    f"nothing for {discovery.TURN_MS // 1_000} seconds",
+    f"waits {discovery.ALONE_MS // 1_000} seconds for company unless its health is below "
+    f"{discovery.ALONE_HEALTH_PERCENT_MIN}%",
+    f"for {discovery.EXPOSE_MS // 60_000} minutes of good prices",
+]
