@@ -13,12 +13,15 @@ from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Quote, by_slot
 
 if TYPE_CHECKING:
+    from msgspec import Struct
+
     from outcry.client._http import Nodes
     from outcry.exchange.loans.terms import LoanTerms
     from outcry.exchange.types.network import NetworkGenesis
 
 ROUNDS_DEFAULT: Final = 50
 _NUMBERS: Final = range(1 << 63)
+_TIMES_MS: Final = range(1 << 47)  # a later one has no date
 
 
 class Loans:
@@ -41,15 +44,19 @@ class Loans:
         self, *, limit: int = ROUNDS_DEFAULT, before: int | None = None
     ) -> list[RoundView]:
         """Liquidation rounds with their sums, newest first; `before` is the number of one."""
-        terms_or_refusal(self.genesis)
-        asked = {"limit": limit} if before is None else {"limit": limit, "before": before}
-        answer = await self._nodes.ask("GET", "/v1/loans/rounds", parameters=asked)
-        return answer.read(RoundsView).rounds
+        terms = terms_or_refusal(self.genesis)
+        told = await self._nodes.get("/v1/loans/rounds", RoundsView, limit=limit, before=before)
+        if not all(_is_round(one, terms) for one in told.rounds):
+            raise NodeMisbehaved(self._nodes.endpoints[0], "rounds that this network cannot have")
+        return told.rounds
 
     async def loan_bids(self) -> list[BidView]:
         """Everybody's bids for seized pledges, in the order in which they are filled."""
-        terms_or_refusal(self.genesis)
-        return (await self._nodes.get("/v1/loans/bids", BidsView)).bids
+        terms = terms_or_refusal(self.genesis)
+        told = await self._nodes.get("/v1/loans/bids", BidsView)
+        if not all(one.token in terms.pledged and _has_numbers(one) for one in told.bids):
+            raise NodeMisbehaved(self._nodes.endpoints[0], "bids that this network cannot have")
+        return told.bids
 
 
 def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:
@@ -66,6 +73,20 @@ def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:
 def quote_in(told: LoansView) -> Quote:
     """The last good prices, and the present index."""
     return Quote(by_slot([pledge.price for pledge in told.pledges]), told.lenders.index)
+
+
+def _has_numbers(*views: Struct) -> bool:
+    """Whether all their numbers are in range."""
+    fields = (field for view in views for field in astuple(view))
+    return all(field in _NUMBERS for field in fields if isinstance(field, int))
+
+
+def _is_round(told: RoundView, terms: LoanTerms) -> bool:
+    return (
+        all(one.token in terms.pledged for one in told.seized)
+        and _has_numbers(told, *told.seized, *filter(None, [told.sale]))
+        and told.time_ms in _TIMES_MS
+    )
 
 
 def _makes_sense(told: LoansView, terms: LoanTerms) -> bool:

@@ -1,0 +1,59 @@
+"""What a viewer takes of a node's word about rounds and bids."""
+
+from types import SimpleNamespace
+
+import msgspec
+import pytest
+from msgspec.structs import replace
+
+from outcry.answers.loans import BidsView, BidView, RoundsView, RoundView, SaleView, SeizedView
+from outcry.client import NodeMisbehaved, _loans
+
+ACCOUNT = "0x" + "11" * 20
+SEIZED = SeizedView(2, "ETH", 10**9, 1 << 32)
+SALE = SaleView(9, 2_000, 100, 105, 5, 0, 0, 0)
+ROUND = RoundView(1, 8, 1_000, ACCOUNT, 1, True, 100, [SEIZED], 99, SALE)
+BID = BidView(ACCOUNT, 2, "ETH", 30_000, 10**9)
+
+
+@pytest.fixture
+def told(monkeypatch):
+    """A viewer whose node gives one answer, on a network where token 2 is pledged."""
+    monkeypatch.setattr(_loans, "terms_or_refusal", lambda _: SimpleNamespace(pledged=[2]))
+
+    def told(view):
+        async def get(_path, shape, **_):
+            return msgspec.json.decode(msgspec.json.encode(view), type=shape)
+
+        viewer = _loans.Loans()
+        viewer.genesis, viewer._nodes = None, SimpleNamespace(get=get, endpoints=["node"])
+        return viewer
+
+    return told
+
+
+async def test_rounds_and_bids_that_make_sense_are_taken(told):
+    rounds = [replace(ROUND, sale=None), ROUND]
+    assert await told(RoundsView(rounds)).loan_rounds() == rounds
+    assert await told(BidsView([BID])).loan_bids() == [BID]
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        {"seized": [replace(SEIZED, token=99)]},
+        {"seized": [replace(SEIZED, units=-1)]},
+        {"time_ms": 1 << 62},
+        {"debt": -1},
+        {"sale": replace(SALE, proceeds=-1)},
+    ],
+)
+async def test_a_round_that_cannot_be_is_the_nodes_fault(told, wrong):
+    with pytest.raises(NodeMisbehaved):
+        await told(RoundsView([replace(ROUND, **wrong)])).loan_rounds()
+
+
+@pytest.mark.parametrize("wrong", [{"token": 99}, {"units": -1}, {"discount_ppm": 10**400}])
+async def test_a_bid_that_cannot_be_is_the_nodes_fault(told, wrong):
+    with pytest.raises(NodeMisbehaved):
+        await told(BidsView([replace(BID, **wrong)])).loan_bids()
