@@ -39,7 +39,7 @@ class Begun(Generic[T]):
         self._note = self._files.left(self._wanted)
         if self._note is not None:
             try:
-                plain = self._cipher.decrypt(self._note.signed[0])
+                plain = self._cipher.decrypt(self._note.signed[-1])
             except (CryptoError, ValueError):  # not written with this key
                 self.end()
             else:
@@ -57,9 +57,13 @@ class Begun(Generic[T]):
         return self._note is None or self._files.is_written(self._note)
 
     def begin(self, step: T) -> None:
-        """Write a step down."""
+        """Write a step down, in place of the one that is there."""
         sealed = bytes(self._cipher.encrypt(codec.encode(step)))
-        self._note, self.step = self._files.begin(self._wanted, sealed), step
+        if self._note is None:
+            self._note = self._files.begin(self._wanted, sealed)
+        else:
+            self._files.add(self._note, sealed)
+        self.step = step
 
     def end(self) -> None:
         """Forget the step: it was executed, or never can be."""

@@ -68,14 +68,17 @@ class Spender:
         return await self._send_noting(wish, self._owner().payments, codec.encode(wanted))
 
     async def _send_unnoted(self, wish: Wish) -> Sent:
-        """Send a transfer that does no harm twice, or whose caller sees to that."""
+        """Send a transfer that does no harm twice."""
         return await self._send_noting(wish, Notes(), b"")
 
     async def _send_noting(self, wish: Wish, files: Notes, wanted: bytes) -> Sent:
-        network, key = self._viewer.network, SpendingKey.of(self._owner().evm.secret)
-        with Begun(Step, files, self._viewing, network + wanted) as begun:
-            parts = self._holdings, self._prover, begun, self._progress
-            return await Sending(network, key, *parts).send(wish)
+        with Begun(Step, files, self._viewing, self._viewer.network + wanted) as begun:
+            return await Sending(*self._parts(), begun).send(wish)
+
+    def _parts(self) -> tuple[bytes, SpendingKey, Holdings, Prover, Stages]:
+        """What a `Stepping` is made of."""
+        key = SpendingKey.of(self._owner().evm.secret)
+        return self._viewer.network, key, self._holdings, self._prover, self._progress
 
     def _carriers_for(self, token: int, fee_max: Amount | None) -> Carriers:
         """What finds the carriers for a fee in this token. Errors: `AmountOffGrid`."""
@@ -106,8 +109,11 @@ class Spender:
     def _within(self, wallet: NoteWallet, token: int, units: int | None, limit: int) -> int:
         """These units, or without them the `limit` of the notes. Errors: `NotesTooSmall`."""
         if not 0 < (units or limit) <= limit:
-            held = wallet.balances().get(token, 0)
-            raise NotesTooSmall(self._text(token, held), self._text(token, limit))
+            held = self._text(token, wallet.balances().get(token, 0))
+            raise NotesTooSmall(
+                f"your notes hold {held}, of which {self._text(token, limit)} can be sent after "
+                f"fees; {NotesTooSmall.advice}"
+            )
         return units or limit
 
     def _units(self, token: int, amount: Amount) -> int | None:

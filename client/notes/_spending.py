@@ -7,14 +7,14 @@ and is planned anew only if the log shows that its notes went to something else.
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
-from typing import Final
+from typing import Final, Generic
 
 import msgspec
 import trio
 
 from outcry.client._polling import poll
 from outcry.client.faults import ClientFault, NodeUnreachable, RefusedByNode
-from outcry.client.notes._begun import Begun
+from outcry.client.notes._begun import Begun, T
 from outcry.client.notes._carriers import Carrier
 from outcry.client.notes._holdings import Holdings
 from outcry.client.notes.faults import Unsettled
@@ -26,7 +26,7 @@ from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
 from outcry.privacy.statements import TRANSACTION
 from outcry.privacy.wallet.drafts import Carriage, Draft, draft
 from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import Intent, Payment, Step, Transfer, plan
+from outcry.privacy.wallet.planning import Intent, Payment, Plan, Step, Transfer, plan
 from outcry.privacy.wallet.records import Kind, Movement
 from outcry.privacy.wallet.wallet import Wallet
 
@@ -62,8 +62,8 @@ class Wish:
     transfer: Callable[[int], Awaitable[Transfer]]
 
 
-class Sending:
-    """One call that sends a transfer."""
+class Stepping(Generic[T]):
+    """The steps of one call, whose caller plans them; it has paid so many `fees` for them."""
 
     def __init__(
         self,
@@ -71,64 +71,35 @@ class Sending:
         key: SpendingKey,
         holdings: Holdings,
         prover: Prover,
-        begun: Begun[Step],
         progress: Stages,
+        begun: Begun[T],
     ) -> None:
         self._network = network
         self._key = key
         self._holdings = holdings
         self._prover = prover
-        self._begun = begun
         self._progress = progress
+        self._begun = begun
         self._leaves: set[bytes] = set()  # the first one of each attempt of this call
-        self._fees = self._merges = 0
+        self.fees = self._merges = 0
 
-    async def send(self, wish: Wish) -> Sent:
-        """Errors: `Unsettled`; `NotEnough`; those of `wish`, of a carrier and of the log."""
-        async with self._holdings.newest() as wallet:
-            moved = self._begun.step and _spender(wallet, self._begun.step)
-        if moved and (sent := self._settle(moved)):
-            return sent
-        carriers = await wish.carriers()
-        left = self._begun.step
-        transfer = (left and left.transfer) or await wish.transfer(carriers[0].fee)
-        while True:
-            step = await self._next_step(transfer, carriers[0].fee)
-            if sent := self._settle(await self._carry(step, carriers)):
-                return sent
-
-    def _settle(self, moved: Movement) -> Sent | None:
-        """Note what has spent the notes of a step: the transfer, or something before it."""
-        step, since_ms = self._begun.step, self._begun.since_ms
-        self._begun.end()
-        entry = self._holdings.pool.entry(moved.entry)
-        is_ours = isinstance(entry, Spending) and entry.leaves[0] in self._leaves
-        self._fees += moved.fee if is_ours else 0
-        if step is None or not _fulfils(moved, entry, step):
-            return None
-        return Sent(moved, self._fees, None if is_ours else since_ms or moved.time_ms)
-
-    async def _next_step(self, transfer: Transfer, fee: int) -> Step:
-        """The step that was begun, or the next of a plan; the last one is written down."""
-        async with self._holdings.newest(RECENT_S) as wallet:
-            if (step := self._begun.step) is not None:
-                if _spender(wallet, step) or _fee_room(wallet, step) >= fee:
-                    return step
-                # Fees have risen beyond its notes. Others may be taken only once these are gone.
-                return Step(step.token, step.places, fee)
-            planned = plan(wallet.notes(), transfer, fee)
-        if planned.proofs > 1:
-            self._progress(MERGING, self._merges, self._merges + planned.proofs - 1)
-            self._merges += 1
-        else:
-            self._begun.begin(planned.step)
-        return planned.step
-
-    async def _carry(self, step: Step, carriers: list[Carrier]) -> Movement:
-        """What has spent a note of the step, be it one of these attempts or anything else.
+    async def take(self, planned: Plan, carriers: list[Carrier]) -> Movement:
+        """What has spent a leaf of a plan's next step, be it this call or anything else.
 
         Errors: the first carrier's refusal if all have refused, else `Unsettled`.
         """
+        if planned.proofs > 1:
+            self._progress(MERGING, self._merges, self._merges + planned.proofs - 1)
+            self._merges += 1
+        moved = await self._carry(planned.step, carriers)
+        self.fees += moved.fee if self._is_ours(moved) else 0
+        return moved
+
+    def _is_ours(self, moved: Movement) -> bool:
+        entry = self._holdings.pool.entry(moved.entry)
+        return isinstance(entry, Spending) and entry.leaves[0] in self._leaves
+
+    async def _carry(self, step: Step, carriers: list[Carrier]) -> Movement:
         await self._prover.ready()
         await self._holdings.hash_tree()
         faults: list[ClientFault] = []
@@ -187,6 +158,45 @@ class Sending:
         )
 
 
+class Sending(Stepping[Step]):
+    """One call that sends a transfer."""
+
+    async def send(self, wish: Wish) -> Sent:
+        """Errors: `Unsettled`; `NotEnough`; those of `wish`, of a carrier and of the log."""
+        async with self._holdings.newest() as wallet:
+            moved = self._begun.step and _spender(wallet, self._begun.step)
+        if moved and (sent := self._settle(moved)):
+            return sent
+        carriers = await wish.carriers()
+        left = self._begun.step
+        transfer = (left and left.transfer) or await wish.transfer(carriers[0].fee)
+        while True:
+            planned = await self._plan(transfer, carriers[0].fee)
+            if sent := self._settle(await self.take(planned, carriers)):
+                return sent
+
+    def _settle(self, moved: Movement) -> Sent | None:
+        """Note what has spent the notes of a step: the transfer, or something before it."""
+        step, since_ms = self._begun.step, self._begun.since_ms
+        self._begun.end()
+        if step is None or not _fulfils(moved, self._holdings.pool.entry(moved.entry), step):
+            return None
+        return Sent(moved, self.fees, None if self._is_ours(moved) else since_ms or moved.time_ms)
+
+    async def _plan(self, transfer: Transfer, fee: int) -> Plan:
+        """For the step that was begun, or else a new one, whose last step is written down."""
+        async with self._holdings.newest(RECENT_S) as wallet:
+            if (step := self._begun.step) is not None:
+                if _spender(wallet, step) or _fee_room(wallet, step) >= fee:
+                    return Plan(step, 1, fee)
+                # Fees have risen beyond its notes. Others may be taken only once these are gone.
+                return Plan(Step(step.token, step.places, fee), 1, fee)
+            planned = plan(wallet.notes(), transfer, fee)
+        if planned.proofs == 1:
+            self._begun.begin(planned.step)
+        return planned
+
+
 def _spender(wallet: Wallet, step: Step) -> Movement | None:
     return next(filter(None, map(wallet.spender, step.leaves)), None)
 
@@ -198,17 +208,12 @@ def _fee_room(wallet: Wallet, step: Step) -> int:
 
 
 def _fulfils(moved: Movement, entry: PoolEntry, step: Step) -> bool:
-    """Whether a movement is the transfer of a step. Whatever has changed a position ends a step for
-    it: the caller looks what is left to do."""
+    """Whether a movement is the transfer of a step."""
     transfer = step.transfer
-    if isinstance(transfer, Intent):
-        if transfer.position is not None:
-            return transfer.position in moved.spent
-        is_same = isinstance(entry, Dealing) and entry.deed == transfer.deed
-        given = moved.shares if moved.kind is Kind.REDEEMED else moved.units
-        return is_same and given == transfer.units
     if transfer is None or moved.units != transfer.units:
         return False
+    if isinstance(transfer, Intent):
+        return isinstance(entry, Dealing) and entry.deed == transfer.deed
     if isinstance(transfer, Payment):
         return (moved.kind, moved.payee, moved.memo) == (Kind.PAID, transfer.payee, transfer.memo)
     return (moved.kind, moved.account) == (Kind.WITHDRAWN, transfer.recipient)

@@ -10,9 +10,15 @@ from outcry.client._loans import quote_in, terms_or_refusal
 from outcry.client._polling import poll
 from outcry.client.amounts import Amount
 from outcry.client.genesis import find_token
-from outcry.client.notes._goals import Dealt, Pursuer, Pursuit, Reading
+from outcry.client.notes._goals import Aim, Dealt, Pursuer, Pursuit, Sight
 from outcry.client.notes._spending import RECENT_S, Wish
-from outcry.client.notes.faults import AmountUnfit, NoSuchPosition, NotCovered, NotOpened
+from outcry.client.notes.faults import (
+    AmountUnfit,
+    NoSuchPosition,
+    NotCovered,
+    NotesTooSmall,
+    NotOpened,
+)
 from outcry.client.notes.progress import VOUCHING, WATCH_KEY
 from outcry.exchange.loans.watch import VOUCHING_MS_MAX
 from outcry.exchange.types.faults import LendersShort
@@ -21,8 +27,9 @@ from outcry.primitives.notes.deeds import POSITION_SALT_BYTES
 from outcry.privacy.loans.positions import health_percent
 from outcry.privacy.statements import Position
 from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares, standard_parts
-from outcry.privacy.wallet.planning import Intent, most_for_position
+from outcry.privacy.wallet.planning import Intent, Plan, most_at_once, most_for_position, plan
 from outcry.privacy.wallet.positions import OwnPosition, new_opening
+from outcry.privacy.wallet.records import Kind
 from outcry.privacy.wallet.wallet import Wallet
 
 WATCH_KEY_DEADLINE_S: Final = 30.0  # for validators to make one; then E193
@@ -75,7 +82,7 @@ class Borrower(Pursuer):
         opening = new_opening(self._viewing, await self._watch_key(), salt)
 
         async def intent(fee: int) -> Intent:
-            await self._covered(token, 1, fee - 1)
+            await self._check_fee(token, fee)
             return Intent(token, 0, opening, token)
 
         async def opened() -> OwnPosition | None:
@@ -154,6 +161,17 @@ class Borrower(Pursuer):
         rich = (token for token in terms.pledged if held.get(token, 0) > 2 * fees[token].fee)
         return next(rich, terms.token)
 
+    async def _check_fee(self, token: int, fee: int) -> None:
+        """Errors: `NotesTooSmall`."""
+        async with self._holdings.newest(RECENT_S) as wallet:
+            held = most_at_once(wallet.notes(), token)
+        if held < fee:
+            symbol = self._viewer.genesis.exchange.tokens[token].symbol
+            raise NotesTooSmall(
+                f"the fee is {self._text(token, fee)}, and your notes can pay "
+                f"{self._text(token, held)}; add some with: outcry private shield {symbol} AMOUNT"
+            )
+
     # Pledges
 
     async def _move(
@@ -164,32 +182,29 @@ class Borrower(Pursuer):
         units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
         number = await self._number(number)
 
-        def read(wallet: Wallet) -> Reading:
-            own = _chosen(wallet, number)
-            return Reading(own.now.pledges[slot], own.liquidations)
-
-        async def change(fee: int) -> int:
-            async with self._holdings.newest(RECENT_S) as wallet:
-                held, notes = _chosen(wallet, number).now.pledges[slot], wallet.notes()
-                if sign > 0:
-                    return self._within(wallet, token, units, most_for_position(notes, token, fee))
+        def size(sight: Sight) -> int:
+            wallet, fee = sight.wallet, sight.fee
+            if sign > 0:
+                limit = most_for_position(wallet.notes(), token, fee)
+                return self._within(wallet, token, units, limit)
+            held = _chosen(wallet, number).now.pledges[slot]
             if not fee < (units or held) <= held:
                 raise AmountUnfit(
                     f"the position holds {self._text(token, held)}, and the fee is "
                     f"{self._text(token, fee)}; take out an amount in between"
                 )
-            return -(units or held)
+            return units or held
 
-        async def step(left: int, _fee: int) -> Intent:
-            before, basis = await self._standing(number)
-            pledges = [held + left * (at == slot) for at, held in enumerate(before.pledges)]
-            if basis.spare(replace(before, pledges=pledges), is_relief=left > 0) < 0:
+        def step(sight: Sight, left: int) -> Plan:
+            (before, basis), change = _standing(sight, number), sign * left
+            pledges = [held + change * (at == slot) for at, held in enumerate(before.pledges)]
+            if basis.spare(replace(before, pledges=pledges), is_relief=sign > 0) < 0:
                 free = self._text(token, basis.removable(before, slot))
-                raise _not_covered(basis, is_relief=left > 0, most=f"take out at most {free}")
-            return basis.pledge(before, token, slot, left)
+                raise _not_covered(basis, is_relief=sign > 0, most=f"take out at most {free}")
+            return plan(sight.wallet.notes(), basis.pledge(before, token, slot, change), sight.fee)
 
-        wanted = f"position {number}", f"{sign} * {units} of token {token}"
-        return await self._pursue(Pursuit(*wanted, carriers, read, change, step))
+        aim = Aim(Kind.PLEDGED if sign > 0 else Kind.TAKEN_OUT, token, number, units)
+        return await self._pursue(Pursuit(aim, carriers, self._viewer.loans, size, step))
 
     # Debts
 
@@ -200,29 +215,22 @@ class Borrower(Pursuer):
         token, units = terms.token, self._units(terms.token, amount)
         carriers, number = self._carriers_for(token, fee_max), await self._number(number)
 
-        def read(wallet: Wallet) -> Reading:
-            own = _chosen(wallet, number)
-            return Reading(own.now.debt, own.liquidations)
+        def size(sight: Sight) -> int:
+            return (self._loan if sign > 0 else self._repayable)(sight, number, units)
 
-        async def change(fee: int) -> int:
-            before, basis = await self._standing(number)
-            if sign < 0:
-                return -await self._repayable(before, basis, units, fee)
-            return await self._loan(before, basis, units)
-
-        async def step(left: int, _fee: int) -> Intent:
-            before, basis = await self._standing(number)
-            shares = sign * cover.largest_standard(abs(left), terms.dollar)
+        def step(sight: Sight, left: int) -> Plan:
+            before, basis = _standing(sight, number)
+            shares = sign * cover.largest_standard(left, terms.dollar)
             self._check_debt(before, basis, shares)
-            return basis.borrow(before, token, shares)
+            return plan(sight.wallet.notes(), basis.borrow(before, token, shares), sight.fee)
 
-        wanted = f"position {number}", f"{sign} * {units} of debt"
-        return await self._pursue(Pursuit(*wanted, carriers, read, change, step))
+        aim = Aim(Kind.BORROWED if sign > 0 else Kind.REPAID, token, number, units)
+        return await self._pursue(Pursuit(aim, carriers, self._viewer.loans, size, step))
 
-    async def _loan(self, before: Position, basis: Basis, units: int | None) -> int:
+    def _loan(self, sight: Sight, number: int, units: int | None) -> int:
         """The shares for a loan of so much. Errors: `AmountUnfit`, `NotCovered`, `LendersShort`."""
         terms = terms_or_refusal(self._viewer.genesis)
-        cash = (await self._viewer.loans()).lenders.cash
+        (before, basis), cash = _standing(sight, number), sight.loans.lenders.cash
         shares = rounded_shares(units or 0, basis.index, terms.dollar)
         if not shares:
             least = self._text(terms.token, cover.up(terms.dollar * basis.index, cover.ONE))
@@ -233,9 +241,10 @@ class Borrower(Pursuer):
             raise LendersShort(f"the lenders have only {free} left; {LendersShort.advice}")
         return shares
 
-    async def _repayable(self, before: Position, basis: Basis, units: int | None, fee: int) -> int:
+    def _repayable(self, sight: Sight, number: int, units: int | None) -> int:
         """The shares for a repayment of so much. Errors: `AmountUnfit`, `NotesTooSmall`."""
         terms = terms_or_refusal(self._viewer.genesis)
+        (before, basis), wallet, fee = _standing(sight, number), sight.wallet, sight.fee
         owed = -cover.debt_units(-before.debt, basis.later)
         shares = min(before.debt, rounded_shares(units or 0, basis.index, terms.dollar))
         if units is None or owed <= units < owed + terms.dollar:
@@ -247,9 +256,8 @@ class Borrower(Pursuer):
             )
         parts = list(standard_parts(shares, terms.dollar))
         due = -sum(cover.debt_units(-part, basis.later) for part in parts)
-        async with self._holdings.newest(RECENT_S) as wallet:
-            limit = most_for_position(wallet.notes(), terms.token, fee) - fee * (len(parts) - 1)
-            self._within(wallet, terms.token, due, max(0, limit))
+        limit = most_for_position(wallet.notes(), terms.token, fee) - fee * (len(parts) - 1)
+        self._within(wallet, terms.token, due, max(0, limit))
         return shares
 
     def _check_debt(self, before: Position, basis: Basis, shares: int) -> None:
@@ -266,12 +274,6 @@ class Borrower(Pursuer):
         self._owner()
         async with self._holdings.newest() as wallet:
             return _chosen(wallet, number).number
-
-    async def _standing(self, number: int | None) -> tuple[Position, Basis]:
-        """A position as it is, and what a proof for it is made for."""
-        async with self._holdings.newest(RECENT_S) as wallet:
-            now = _chosen(wallet, number).now
-        return now, _basis(await self._viewer.loans())
 
     def _borrowable(self, position: Position, basis: Basis) -> int:
         """An amount that `borrow` takes, after its rounding."""
@@ -296,6 +298,11 @@ class Borrower(Pursuer):
 
 def _basis(loans: LoansView) -> Basis:
     return Basis.of(quote_in(loans), all(pledge.is_good for pledge in loans.pledges))
+
+
+def _standing(sight: Sight, number: int) -> tuple[Position, Basis]:
+    """A position as it is, and what a proof for it is made for."""
+    return _chosen(sight.wallet, number).now, _basis(sight.loans)
 
 
 def _chosen(wallet: Wallet, number: int | None) -> OwnPosition:

@@ -124,12 +124,7 @@ class NotesTooSmall(ClientFault):
     """Your notes do not cover the amount and the fees."""
 
     code = "E190"
-
-    def __init__(self, held: str, most: str) -> None:
-        super().__init__(
-            f"your notes hold {held}, of which {most} can be sent after fees; send less, or add "
-            "some with: outcry private shield"
-        )
+    advice = "send less, or add some with: outcry private shield"
 
 
 class NoSuchPosition(ClientFault):

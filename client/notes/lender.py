@@ -5,14 +5,14 @@ from dataclasses import dataclass
 from outcry.answers.loans import LendersView, LoansView
 from outcry.client._loans import terms_or_refusal
 from outcry.client.amounts import Amount
-from outcry.client.notes._goals import Dealt, Pursuer, Pursuit, Reading
-from outcry.client.notes._spending import RECENT_S, Wish
+from outcry.client.notes._goals import Aim, Dealt, Pursuer, Pursuit, Sight
+from outcry.client.notes._spending import Wish
 from outcry.client.notes.faults import AmountUnfit
 from outcry.exchange.types.faults import LendersShort, LendersWait
 from outcry.primitives.notes.cover import up
 from outcry.primitives.notes.deeds import Conversion
-from outcry.privacy.wallet.planning import Intent, most_at_once
-from outcry.privacy.wallet.wallet import Wallet
+from outcry.privacy.wallet.planning import Intent, Plan, Step, notes_to_redeem
+from outcry.privacy.wallet.records import Kind, Note
 
 
 @dataclass(frozen=True)
@@ -58,31 +58,30 @@ class Lender(Pursuer):
 
     async def redeem(self, amount: Amount, *, fee_max: Amount | None = None) -> Dealt:
         """Turn shares that are worth an amount, or "all", into a note of the lent token. The fee
-        comes out of that. It is safe to repeat.
+        comes out of that, so shares that are worth no more than it stay. It is safe to repeat.
 
         Errors: those of `lend`; `LendersShort` if too much is lent out; `Overtaken`.
         """
         terms = terms_or_refusal(self._viewer.genesis)
         token, units = terms.token, self._units(terms.token, amount)
 
-        def read(wallet: Wallet) -> Reading:
-            return Reading(wallet.balances().get(terms.shares, 0))
-
-        async def change(fee: int) -> int:
-            lenders = (await self._calm_loans()).lenders
-            async with self._holdings.newest(RECENT_S) as wallet:
-                held = read(wallet).number
+        def size(sight: Sight) -> int:
+            lenders = sight.loans.lenders
+            held = sum(note.units for note in _worth_a_fee(sight))
             shares = held if units is None else up(units * lenders.supply, max(1, lenders.value))
-            self._check_redemption(token, shares, held, fee, lenders)
-            return -shares
+            self._check_redemption(sight, shares, held)
+            return shares
 
-        async def step(left: int, _fee: int) -> Intent:
-            async with self._holdings.newest(RECENT_S) as wallet:
-                shares = min(-left, most_at_once(wallet.notes(), terms.shares))
-            return Intent(terms.shares, shares, Conversion(token), token)
+        def step(sight: Sight, left: int) -> Plan | None:
+            notes = notes_to_redeem(_worth_a_fee(sight), left, sight.tried)
+            shares, fee = min(left, sum(note.units for note in notes)), sight.fee
+            if _units_for(shares, sight.loans.lenders) <= fee:
+                return None
+            intent = Intent(terms.shares, shares, Conversion(token), token)
+            return Plan(Step(terms.shares, [note.place for note in notes], fee, intent), 1, fee)
 
-        carriers = self._carriers_for(token, fee_max)
-        return await self._pursue(Pursuit("shares", f"{units}", carriers, read, change, step))
+        aim, carriers = Aim(Kind.REDEEMED, token, 0, units), self._carriers_for(token, fee_max)
+        return await self._pursue(Pursuit(aim, carriers, self._calm_loans, size, step))
 
     async def _calm_loans(self) -> LoansView:
         """Errors: `LendersWait`, before notes are merged for nothing."""
@@ -93,13 +92,17 @@ class Lender(Pursuer):
             raise LendersWait(f"pledges have no good price now; {LendersWait.advice}")
         return loans
 
-    def _check_redemption(
-        self, token: int, shares: int, held: int, fee: int, lenders: LendersView
-    ) -> None:
+    def _check_redemption(self, sight: Sight, shares: int, held: int) -> None:
         """Errors: `AmountUnfit`, `LendersShort`."""
+        token, lenders, fee = sight.loans.token, sight.loans.lenders, sight.fee
         units, own = _units_for(shares, lenders), self._text(token, _units_for(held, lenders))
-        if not held:
+        if not sight.wallet.notes(sight.loans.shares):
             raise AmountUnfit("you have lent nothing; to lend: outcry lend AMOUNT")
+        if not held:
+            raise AmountUnfit(
+                f"the fee is {self._text(token, fee)}, and no note of your shares is worth more; "
+                "leave them, or try a cheaper carrier"
+            )
         if shares > held or units <= fee:
             raise AmountUnfit(
                 f"your shares are worth {own}, and the fee is {self._text(token, fee)}; redeem an "
@@ -108,6 +111,19 @@ class Lender(Pursuer):
         if units > lenders.cash:
             free = self._text(token, lenders.cash)
             raise LendersShort(f"only {free} are not lent out; {LendersShort.advice}")
+
+
+def _worth_a_fee(sight: Sight) -> list[Note]:
+    """The notes of shares but for the tiny ones, which anybody can give to a wallet.
+
+    One that was tried stays, whatever has become of the fee.
+    """
+    lenders, notes = sight.loans.lenders, sight.wallet.notes(sight.loans.shares)
+    return [
+        note
+        for note in notes
+        if _units_for(note.units, lenders) > sight.fee or note.place in sight.tried
+    ]
 
 
 def _units_for(shares: int, lenders: LendersView) -> int:

@@ -144,6 +144,19 @@ def _plan_redemption(held: list[Note], intent: Intent, fee: int) -> Plan:
     return Plan(Step(intent.token, [note.place for note in chosen], fee, intent), 1, fee)
 
 
+def notes_to_redeem(notes: Sequence[Note], shares: int, tried: Sequence[int]) -> list[Note]:
+    """Those that one proof spends towards so many shares, of notes that are all shares.
+
+    An attempt with the places `tried` may still be executed. If the first of them is among the
+    notes, it is the first again, so that the two exclude each other.
+    """
+    held = sorted(notes, key=lambda note: (note.place not in tried[:1], -note.units))
+    held = held[:NOTES_PER_PROOF]
+    if held and held[0].place in tried[:1]:
+        return held[:1] if held[0].units >= shares else held
+    return _cover(held, shares, 0) or held
+
+
 def most_at_once(notes: Iterable[Note], token: int) -> int:
     """The units of a token that one proof can spend."""
     return _units(_largest_first(notes, token)[:NOTES_PER_PROOF])

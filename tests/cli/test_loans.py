@@ -1,6 +1,7 @@
 """`outcry lend` and `outcry loan`, as people type them, on a network of one validator."""
 
 import json
+from contextlib import contextmanager
 from functools import partial
 
 import pytest
@@ -26,14 +27,20 @@ from tests.devnet.test_joining import quiet
 pytestmark = pytest.mark.cluster
 
 
-@pytest.fixture
-def cluster(tmp_path_factory):
+@contextmanager
+def one_validator(tmp_path_factory):
     with new_cluster(tmp_path_factory) as made:
         made.prepare(Plan(validators=1, traders=0))
         with (made.layout.node("v0") / "config.toml").open("a") as file:
             file.write("[timing]\nidle_interval_ms = 50\n")  # so that signatures come sooner
         made.start_nodes()
         made.wait_all()
+        yield made
+
+
+@pytest.fixture
+def cluster(tmp_path_factory):
+    with one_validator(tmp_path_factory) as made:
         yield made
 
 
