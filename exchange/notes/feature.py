@@ -243,7 +243,7 @@ class Notes(Feature):
             also those of `exchange.loans`.
         """
         case = self.verifier.check(spend, carrier, height)
-        self.publisher.check_backlog()
+        self.publisher.check_backlog(case.spare_entries)
         return case
 
     def _check_spend(self, spend: Spend, carrier: bytes, height: int) -> Case:
@@ -259,7 +259,8 @@ class Notes(Feature):
         self.check_unspent(spend.root, spend.nullifiers)
         self.check_hidden(spend.token, spend.out)
         self.check_leaving(spend.token, spend.out, spend.fee)
-        self.check_room(0 if spend.box == NO_NOTES else len(spend.leaves))
+        if spend.box != NO_NOTES:
+            self.check_room(len(spend.leaves))
         return self.case_of(spend, carrier)
 
     def case_of(self, spend: Spend, carrier: bytes) -> Case:

@@ -50,9 +50,10 @@ class Publisher:
         hidden = self._log.hidden
         return list(hidden if self.lending is None else map(add, hidden, self.lending.owned()))
 
-    def check_backlog(self) -> None:
-        """Errors: `PoolBusy` if the log must wait for the chain."""
-        if self._unpublished + sum(count for _, count in self._lacking()) >= BACKLOG_ITEMS_MAX:
+    def check_backlog(self, spare: int = 0) -> None:
+        """Errors: `PoolBusy` if the log must wait for the chain, even with so many to `spare`."""
+        backlog = self._unpublished + sum(count for _, count in self._lacking())
+        if backlog >= BACKLOG_ITEMS_MAX + spare:
             raise PoolBusy("the vault lacks too much of the pool's log; wait for a rollup block")
 
     def wants_rollup(self) -> bool:

@@ -25,11 +25,13 @@ A = TypeVar("A", bound=Action)
 
 
 class Case(NamedTuple):
-    """An action would use these `nullifiers` if all its `checks` hold, which count for a `rate`."""
+    """An action would use these `nullifiers` if all its `checks` hold, which count for a `rate`.
+    It may take one of so many `spare_entries` beyond the backlog of the log."""
 
     nullifiers: Sequence[bytes]
     checks: Sequence[Check]
     rate: Rate
+    spare_entries: int = 0
 
 
 class Verifier:

@@ -168,6 +168,7 @@ def test_a_full_tree_takes_no_notes_and_lets_whole_ones_out():
         world.refuses(world.bob, world.spend(), faults.TreeFull)
         assert codes(world.fill()) == []
         world.refuses(world.alice, world.shield(1), faults.TreeFull)
+    with patch.object(feature, "KEPT_LEAVES_MAX", 4):  # liquidations go beyond it
         assert codes(world.carry(world.spend(900, STRANGER, box=NO_NOTES))) == []
     assert world.notes.view().leaves == 5
 
