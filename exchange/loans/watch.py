@@ -69,6 +69,7 @@ class Applicant(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
 class WatchRecord(Record):
     """As `Watch`; `unexposed` are the first leaves of positions whose secrets are not public."""
 
+    accounts: list[bytes]
     mailboxes: list[tuple[Bytes20, Bytes32]]
     former: list[tuple[Bytes32, Sealed]]
     key: WatchKey | None
@@ -83,6 +84,7 @@ class Watch:
 
     def __init__(self, floor: Floor) -> None:
         self._floor = floor
+        self._accounts = [validator.evm for validator in floor.validators]  # by place; b"": nobody
         self.mailboxes: dict[bytes, bytes] = {}
         self.former: list[tuple[bytes, bytes]] = []
         self.key: WatchKey | None = None
@@ -92,14 +94,8 @@ class Watch:
 
     def members(self) -> Counter[bytes]:
         """The power of the validators' nodes, by their accounts, in the order of their places."""
-        floor, powers = self._floor, Counter[bytes]()
-        inbox, staking = floor.the(Inbox), floor.get(Staking)
-        if staking is None:
-            accounts = [validator.evm for validator in floor.validators]
-        else:
-            found = map(staking.registration, inbox.holders)
-            accounts = [b"" if one is None else one.node.evm for one in found]
-        for account, power in zip(accounts, inbox.powers, strict=False):
+        powers = Counter[bytes]()
+        for account, power in zip(self._accounts, self._floor.the(Inbox).powers, strict=False):
             if account and power:
                 powers[account] += power
         return powers
@@ -118,7 +114,10 @@ class Watch:
     # ---- blocks -------------------------------------------------------------------------------
 
     def begin_epoch(self) -> None:
-        """Forget the mailboxes and proposals of those who have left."""
+        """Take the accounts of the new set; forget mailboxes and proposals of those who left."""
+        if (staking := self._floor.get(Staking)) is not None:
+            found = map(staking.registration, self._floor.the(Inbox).holders)
+            self._accounts = [b"" if one is None else one.node.evm for one in found]
         members = self.members()
         self.mailboxes = {who: box for who, box in self.mailboxes.items() if who in members}
         self.proposed = {who: key for who, key in self.proposed.items() if who in members}
@@ -178,8 +177,9 @@ class Watch:
     def _propose(self, giver: bytes, hand: HandKey, members: Counter[bytes]) -> None:
         is_former = any(public == hand.public for public, _ in self.former)
         if self.public is None and not is_former:
+            name = hand.name(bytes(32) if self.key is None else self.key.public)
             boxes = _boxes(giver, hand, members.keys())
-            self.proposed[giver] = WatchKey(hand.name(), hand.public, hand.older, boxes, [])
+            self.proposed[giver] = WatchKey(name, hand.public, hand.older, boxes, [])
 
     def _vouch(self, sender: bytes, name: bytes, members: Counter[bytes]) -> None:
         keys = (key for key in (self.key, *self.proposed.values()) if key and key.name == name)
@@ -214,9 +214,10 @@ class Watch:
     def record(self) -> WatchRecord:
         keys = self.former, self.key, list(self.proposed.items())
         positions = list(self.applicants.values()), list(self._unexposed)
-        return WatchRecord(list(self.mailboxes.items()), *keys, *positions)
+        return WatchRecord(self._accounts, list(self.mailboxes.items()), *keys, *positions)
 
     def restore(self, record: WatchRecord) -> None:
+        self._accounts = list(record.accounts)
         self.mailboxes, self.former = dict(record.mailboxes), list(record.former)
         self.key, self.proposed = record.key, dict(record.proposed)
         self.applicants = {one.opening.name(): one for one in record.applicants}

@@ -130,9 +130,9 @@ class HandKey(Action, tag=69):
     older: Sealed
     boxes: Annotated[list[tuple[Bytes20, Sealed]], msgspec.Meta(max_length=VALIDATORS_ITEMS_MAX)]
 
-    def name(self) -> bytes:
-        """32 bytes by which validators vouch for it."""
-        return digest(_KEY, bytes(32), codec.encode(self))
+    def name(self, before: bytes) -> bytes:
+        """32 bytes by which validators vouch that it can follow the public key `before`."""
+        return digest(_KEY, bytes(32), before + codec.encode(self))
 
 
 class Vouch(Action, tag=70):

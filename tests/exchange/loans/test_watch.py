@@ -6,8 +6,10 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange.loans.watch import VOUCHING_MS_MAX
+from outcry.exchange.types.actions import RotateKeys
 from outcry.exchange.types.faults import NotWatched, NoWatcher
 from outcry.exchange.types.loans import Enlist, Expose, HandKey, Vouch
+from outcry.exchange.types.scopes import SCOPE_ALL
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import Dealing, Exposed, Opened
 from outcry.primitives.notes.formulas import position_of
@@ -17,6 +19,7 @@ from outcry.privacy.loans.watcher import Watcher
 from outcry.privacy.wallet.positions import new_opening
 from tests.exchange.loan_world import COIN, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH
+from tests.exchange.staking_world import node_record, proved
 from tests.exchange.world import NETWORK
 
 
@@ -113,9 +116,10 @@ def test_a_validator_that_a_dealer_has_left_out_gets_the_key_from_the_others():
         world.must(one, *one.keeper.duties(world.loans.watch)[:1])
     (dealt,) = cheat.keeper.duties(world.loans.watch)
     boxes = [(who, NOTHING_SEALED if who == victim.address else box) for who, box in dealt.boxes]
-    world.must(cheat, action := replace(dealt, boxes=boxes))
+    world.must(cheat, replace(dealt, boxes=boxes))
+    name = world.loans.watch.proposed[cheat.address].name
     for one in world.validators[:4]:
-        world.must(one, Vouch([action.name()]))
+        world.must(one, Vouch([name]))
     assert not victim.keeper.holds_key(world.loans.watch)
     world.settle_watch()
     assert victim.address in world.loans.watch.key.holders
@@ -130,6 +134,37 @@ def test_nobody_vouches_for_a_key_that_does_not_open_the_one_before():
     world.awake = world.validators[1:]
     world.settle_watch()
     assert world.loans.watch.public not in (None, dealt.public)
+
+
+def test_late_vouchers_adopt_no_key_that_was_to_follow_another():
+    world = lent()
+    world.borrower(1_000, ETH=1)
+    watch, (cheat, *honest) = world.loans.watch, world.validators[:3]
+    world.begin_epoch(0, 1, 2, 3)
+    world.must(cheat, *cheat.keeper.duties(watch))
+    between = watch.proposed[cheat.address].name
+    for one in honest:
+        world.must(one, Vouch([between]))
+    world.must(honest[0], dealt := honest[0].keeper.duties(watch)[0])
+    late = Vouch([watch.proposed[honest[0].address].name])
+    world.begin_epoch(0, 1, 2)
+    world.must(cheat, Vouch([between]), dealt, late)
+    for one in honest:
+        world.must(one, late)
+    world.awake = world.validators[:3]
+    world.settle_watch()
+    honest[0].restart()
+    assert len(secrets(world.watcher(1))) == 1
+
+
+def test_a_rotated_key_speaks_from_the_next_set_on():
+    world = lent()
+    operator, account = world.validators[0], world.trader(leverage=0).address
+    world.run(operator.authorize(SCOPE_ALL), time_ms=world.exchange.time_ms)
+    world.must(operator, RotateKeys(proved(1, operator, replace(node_record(1), evm=account))))
+    assert account not in world.loans.watch.members()
+    world.begin_epoch(0, 1, 2, 3, 4)
+    assert account in world.loans.watch.members()
 
 
 def test_a_mailbox_that_nobody_can_hold_stops_nobody():
