@@ -72,7 +72,7 @@ def _looks(count: int, runs: int) -> Row:
     discovery, indexes = Discovery(table), iter(range(ONE, 2 * ONE))
 
     def look() -> None:
-        discovery.look(Quote(QUOTE.prices, next(indexes)), 0)
+        discovery.look(Quote(QUOTE.prices, next(indexes)), 0, 0)
         assert len(discovery.weak) == len(range(0, count, 100))
 
     def estimate() -> None:

@@ -1,11 +1,14 @@
 """Which positions are weak, since when, and which of them a validator proposes now.
 
-    discovery.look(quote, time_ms)           # after each block; without a good price, None
+    discovery.look(quote, time_ms, rounds)   # after each block; without a good price, None
     nullifiers = discovery.batch(rank)
 
 The first in the sequence has the reward, so a validator may race. By default they take turns, which
 spares proofs: `rank` 0 has the first batch, rank 1 the second, and whoever has none waits before it
 takes over the first. Time counts only while prices are good, since nobody can liquidate otherwise.
+
+A round is all or none, so an owner who saves a position just in time spoils it. Lest that shield
+the others, the longest weak then make up the first batch, which takes no more until it is done.
 """
 
 from typing import Final
@@ -29,8 +32,9 @@ class Discovery:
     def __init__(self, positions: Positions) -> None:
         self._positions = positions
         self._since_ms: dict[bytes, int] = {}  # by nullifier, the largest debts first
+        self._closed: list[bytes] = []  # the first batch, if one was spoilt
         self._scanned: Quote | None = None
-        self._looked_ms = self._clock_ms = 0
+        self._looked_ms = self._clock_ms = self._rounds = 0
         self._due_ms: int | None = None  # since when the next round is, if one is
         self.quote: Quote | None = None
 
@@ -39,19 +43,22 @@ class Discovery:
         """The nullifiers of all weak positions, the largest debts first."""
         return list(self._since_ms)
 
-    def look(self, quote: Quote | None, time_ms: int) -> None:
-        """Only a new quote can make a position weak: no change may leave it so."""
+    def look(self, quote: Quote | None, time_ms: int, rounds: int) -> None:
+        """After so many `rounds`. Only a new quote makes a position weak, and no change does."""
         if quote is not None and self.quote is not None:
             self._clock_ms += min(time_ms - self._looked_ms, STEP_MS_MAX)
         self.quote, self._looked_ms, known = quote, time_ms, self._positions.by_nullifier
         weak = [nullifier for nullifier in self._since_ms if nullifier in known]
-        if len(weak) < len(self._since_ms):
-            self._due_ms = None  # somebody is at work: the turns begin again
+        if rounds != self._rounds:
+            self._rounds, self._due_ms = rounds, None  # somebody is at work: the turns begin again
+        if len(weak) < len(self._since_ms) and not self._closed and self._is_spoilt():
+            self._closed = sorted(weak, key=self._since_ms.__getitem__)[:ROUND_ITEMS_MAX]
         if quote is not None and quote != self._scanned:
             self._scanned = quote
             weak = sorted(self._positions.weak(quote), key=lambda one: -known[one].debt)
         self._since_ms = {one: self._since_ms.get(one, self._clock_ms) for one in weak}
-        if quote is None or not self._is_due(quote):
+        self._closed = [one for one in self._closed if one in self._since_ms]
+        if quote is None or not (len(weak) > 1 or any(map(self._is_urgent, weak))):
             self._due_ms = None
         elif self._due_ms is None:
             self._due_ms = self._clock_ms
@@ -70,16 +77,30 @@ class Discovery:
         """What the validator with this rank proposes now; may be nothing."""
         if self._due_ms is None:
             return []
-        batches = batches_of(self.weak)
+        batches = self._batches()
         if rank < len(batches):
             return batches[rank]
         return batches[0] if self._clock_ms >= self._due_ms + rank * TURN_MS else []
 
-    def _is_due(self, quote: Quote) -> bool:
-        if len(self._since_ms) != 1 or self.weak_for(ALONE_MS):
-            return bool(self._since_ms)
-        health = health_percent(self._positions.by_nullifier[self.weak[0]], quote) or 0
-        return health < ALONE_HEALTH_PERCENT_MIN
+    def _batches(self) -> list[list[bytes]]:
+        if not self._closed:
+            return batches_of(self.weak)
+        others = batches_of([one for one in self._since_ms if one not in self._closed])
+        return [self._closed, *(batch for batch in others if len(batch) > 1)]
+
+    def _is_spoilt(self) -> bool:
+        """Whether the first batch has lost a position, and still has one that cannot wait."""
+        first = self._batches()[0]
+        left = [one for one in first if one in self._positions.by_nullifier]
+        return len(left) < len(first) and any(map(self._is_urgent, left))
+
+    def _is_urgent(self, nullifier: bytes) -> bool:
+        """Whether a position goes into a round even alone."""
+        if self.quote is None:
+            return False
+        health = health_percent(self._positions.by_nullifier[nullifier], self.quote) or 0
+        is_old = self._clock_ms - self._since_ms[nullifier] >= ALONE_MS
+        return is_old or health < ALONE_HEALTH_PERCENT_MIN
 
 
 def batches_of(nullifiers: list[bytes]) -> list[list[bytes]]:

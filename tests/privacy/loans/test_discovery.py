@@ -1,5 +1,8 @@
 """Who proposes which weak positions, and when."""
 
+from itertools import count
+
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -22,15 +25,18 @@ def quote(price):
 
 class Scene:
     def __init__(self, *debts):
-        self.table, self.now_ms = Positions(), 1_000_000
-        for place, debt in enumerate(debts):
-            self.table.keep(Position((1, 0, 0, 0), debt, 7, 0, place, ()))
+        self.table, self.now_ms, self.rounds, self.places = Positions(), 1_000_000, 0, count()
         self.discovery = Discovery(self.table)
+        self.add(*debts)
+
+    def add(self, *debts):
+        for debt in debts:
+            self.table.keep(Position((1, 0, 0, 0), debt, 7, 0, next(self.places), ()))
 
     def wait(self, ms, price):
         """A look now, and one in each second."""
         for passed_ms in range(0, ms + 1, 1_000):
-            self.discovery.look(price and quote(price), self.now_ms + passed_ms)
+            self.discovery.look(price and quote(price), self.now_ms + passed_ms, self.rounds)
         self.now_ms += ms
 
     def debts(self, rank):
@@ -46,9 +52,9 @@ def test_the_table_finds_exactly_what_the_statement_calls_weak(pledges, debt, pr
 
 
 @given(st.integers(2, 200))
-def test_no_round_is_too_large_and_none_is_left_alone(count):
-    batches = batches_of(list(range(count)))
-    assert [one for batch in batches for one in batch] == list(range(count))
+def test_no_round_is_too_large_and_none_is_left_alone(size):
+    batches = batches_of(list(range(size)))
+    assert [one for batch in batches for one in batch] == list(range(size))
     assert all(1 < len(batch) <= ROUND_ITEMS_MAX for batch in batches)
 
 
@@ -68,7 +74,23 @@ def test_whoever_has_no_batch_takes_over_in_turn_unless_somebody_is_at_work():
     assert [bool(scene.debts(rank)) for rank in range(3)] == [True, True, False]
     del scene.table.by_nullifier[scene.discovery.weak[0]]
     scene.wait(0, 100)
+    assert [scene.debts(rank) for rank in range(2)] == [[82, 81], [82, 81]]
+    scene.rounds += 1
+    scene.wait(0, 100)
     assert [scene.debts(rank) for rank in range(2)] == [[82, 81], []]
+
+
+@pytest.mark.parametrize("shield", [90, 200])
+def test_who_saves_a_position_of_each_round_just_in_time_shields_no_other_for_long(shield):
+    scene, attempts = Scene(100, *[shield] * 8), 0
+    scene.wait(0, 89)
+    while shield in scene.debts(0):
+        saved = scene.discovery.batch(0)[scene.debts(0).index(shield)]
+        del scene.table.by_nullifier[saved]
+        scene.add(shield)
+        scene.wait(0, 89 - (attempts := attempts + 1))
+        assert attempts <= 8
+    assert scene.debts(0) == [100]
 
 
 def test_a_position_waits_for_company_but_not_for_ever():
