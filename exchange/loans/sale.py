@@ -38,7 +38,7 @@ AUCTION_MS: Final = 2_000
 FIRST_DISCOUNT_PPM: Final = 100_000  # the first auction sells no further below the index,
 LOWER_PERCENT: Final = 1  # and each later one so much lower than the one before
 BID_DOLLARS_MIN: Final = 10  # a smaller bid is refused with E144
-BIDS_ITEMS_MAX: Final = 256  # for one token; one more displaces the smallest, or is refused: E144
+BIDS_ITEMS_MAX: Final = 256  # for one token; one more displaces the worst, or is refused: E144
 
 
 class SaleRecord(Record):
@@ -103,10 +103,10 @@ class Sale:
         before = bids[account].units if account in bids else 0
         self._floor.money.check_free(account, terms.token, bid.units - before, "this bid")
         if bid.units and not before and len(bids) >= BIDS_ITEMS_MAX:
-            smallest = min(reversed(bids), key=lambda other: bids[other].units)
-            if bids[smallest].units >= bid.units:
-                raise BidRefused(f"there are many bids, and none is smaller; {BidRefused.advice}")
-            self._set(smallest, slot, replace(bids[smallest], units=0), asked.source)
+            worst = min(reversed(bids), key=lambda other: _merit(bids[other]))
+            if _merit(bids[worst]) >= _merit(bid):
+                raise BidRefused(f"there are many bids, and none is worse; {BidRefused.advice}")
+            self._set(worst, slot, replace(bids[worst], units=0), asked.source)
         self._set(account, slot, bid, asked.source)
 
     def queue(self, slot: int) -> list[tuple[Account, Bid]]:
@@ -214,3 +214,8 @@ class Sale:
         for index, bid in record.bids:
             slot = self._terms.pledged.index(bid.token)
             self.bids[slot][self._floor.accounts.by_index[index]] = bid
+
+
+def _merit(bid: Bid) -> tuple[int, int]:
+    """How soon an auction can fill it, then its size: so whoever crowds others out must buy."""
+    return -max(bid.discount_ppm, FIRST_DISCOUNT_PPM), bid.units

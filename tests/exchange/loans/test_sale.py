@@ -136,6 +136,17 @@ def test_small_bids_keep_no_large_one_out():
     assert world.balance(small, USD_TOKEN) == (WALLET, 0)
 
 
+def test_large_bids_that_no_first_auction_fills_keep_no_other_out():
+    world = lent()
+    with patch.object(sale, "BIDS_ITEMS_MAX", 2):
+        world.bidder(ETH_TOKEN, 1_000, 99)
+        near = world.bidder(ETH_TOKEN, 10, 10)
+        assert codes(world.act(world.trader(), Bid(ETH_TOKEN, 990_000, 20 * USD))) != []
+        far = world.bidder(ETH_TOKEN, 10, 20)
+        assert codes(world.act(world.trader(), Bid(ETH_TOKEN, 990_000, 2_000 * USD))) != []
+    assert [who.address for who in world.loans.sale.bids[1]] == [near.address, far.address]
+
+
 def test_rollup_blocks_tell_the_vault_what_lenders_own_in_the_middle_of_a_sale():
     world = seized()
     world.bidder(ETH_TOKEN, 1_200, 0)
