@@ -50,7 +50,8 @@ class LoansView(msgspec.Struct, frozen=True):
 
     `token` is lent, and notes of the token `shares` are the lenders'. `pledges` are in the order of
     a position's slots. New positions are sealed to the `watch_key`; it is null until somebody has
-    lent, and while validators replace it. There have been so many `rounds`.
+    lent, and while validators replace it. There have been so many `rounds`. Lenders wait during a
+    sale, while debts have no good price, and for some seconds after either.
     """
 
     height: Number
@@ -62,6 +63,7 @@ class LoansView(msgspec.Struct, frozen=True):
     pledges: list[PledgeView]
     watch_key: Hex32 | None
     is_selling: bool
+    are_lenders_waiting: bool
     rounds: Number
 
 

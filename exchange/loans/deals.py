@@ -6,6 +6,10 @@ market, and no loan is ever judged by an old price.
 
 Also a change that only helps must leave the position above the liquidation limit. Each change gives
 it a new nullifier, so a weak one could else stay ahead of every round by adding a unit at a time.
+Such a relief has some room of its own, so that a flood of payments leaves no owner to the rounds.
+
+Lenders wait a while longer than the value of a share is in doubt: a redemption can be proved in
+advance, and would else come before the round that shows the loss.
 """
 
 from typing import Final
@@ -18,6 +22,7 @@ from outcry.exchange.loans.sale import Sale
 from outcry.exchange.loans.terms import LoanTerms
 from outcry.exchange.loans.watch import Watch
 from outcry.exchange.notes.feature import Notes, check_form, check_scalars
+from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
 from outcry.exchange.orders.asked import Asked
 from outcry.exchange.types.faults import (
@@ -34,11 +39,14 @@ from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Conversion, Openin
 from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
 
 SLACK_PARTS: Final = 10_000  # an owner may give up one of so many of a loan's money; more: E135
-SPARE_LEAVES: Final = 1 << 20  # beyond a full tree, for what only gets money out of loans
+SPARE_LEAVES: Final = 1 << 20  # beyond a full tree, for what saves or ends a loan
+SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130
+RELIEFS_SECOND_ITEMS_MAX: Final = 50  # beyond the proofs that all share; more: E130
+CALM_MS: Final = 15_000  # after a sale, or a price that was not good, lenders wait so long: E137
 
 
 class Deals:
-    """The rules for the action `Deal`."""
+    """The rules for the action `Deal`. From the block time `calm_ms` on, lenders need not wait."""
 
     def __init__(
         self,
@@ -55,7 +63,22 @@ class Deals:
         self._quotes = quotes
         self._watch = watch
         self._sale = sale
+        self.calm_ms = 0
+        self.reliefs = Rate(per_second=RELIEFS_SECOND_ITEMS_MAX)
         notes.verifier.learn(Deal, self._check)
+
+    @property
+    def are_lenders_waiting(self) -> bool:
+        """Whether nobody may lend or redeem now."""
+        return self._is_value_in_doubt() or self._notes.floor.time_ms < self.calm_ms
+
+    def note_doubt(self) -> None:
+        """Once a block, before a sale can end in it."""
+        if self._is_value_in_doubt():
+            self.calm_ms = self._notes.floor.time_ms + CALM_MS
+
+    def _is_value_in_doubt(self) -> bool:
+        return self._sale.is_on or (self._lenders.owed > 0 and not all(self._quotes.good))
 
     def carry_out(self, asked: Asked, deal: Deal) -> None:
         """Replace notes and a position as a proof says, and do its deed.
@@ -125,11 +148,15 @@ class Deals:
             notes.check_hidden(token, deal.fee)
         notes.check_leaving(token, deal.fee, deal.fee)
         notes.check_room(len(deal.leaves) + 1 - SPARE_LEAVES * self._is_way_out(deal))
-        return notes.case_of(deal, carrier)
+        case = notes.case_of(deal, carrier)
+        if not (isinstance(deed, Change) and deed.is_relief):
+            return case
+        rate = case.rate if case.rate.room(notes.floor.time_ms) > 0 else self.reliefs
+        return case._replace(rate=rate, spare_entries=SPARE_ENTRIES)
 
     def _is_way_out(self, deal: Deal) -> bool:
         if isinstance(deal.deed, Change):
-            return deal.deed.debt < 0 or (not deal.deed.gains and not deal.deed.debt)
+            return deal.deed.debt <= 0
         return deal.token == self._terms.shares
 
     def _check_conversion(self, deal: Deal, deed: Conversion) -> None:
@@ -137,7 +164,7 @@ class Deals:
         terms, lenders = self._terms, self._lenders
         if {deal.token, deed.into} != {terms.token, terms.shares}:
             raise _malformed("lenders take the lent token for shares, and shares for it")
-        if self._sale.is_on or (lenders.owed and not all(self._quotes.good)):
+        if self.are_lenders_waiting:
             raise LendersWait(f"the value of a share is not known now; {LendersWait.advice}")
         if self._proceeds(deal) <= 0:
             raise DeedMalformed("after the fee this would bring nothing; choose a larger amount")

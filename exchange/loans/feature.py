@@ -38,7 +38,8 @@ from outcry.primitives.sections import Form
 
 
 class LoansRecord(Record):
-    """Each part's state. `rates` are the block times to which validators have used theirs up."""
+    """Each part's state. Validators have used up their `rates` to these block times, and reliefs
+    theirs to `reliefs_ms`."""
 
     lenders: Lenders
     quotes: list[tuple[Quote, Unsigned]]
@@ -46,6 +47,8 @@ class LoansRecord(Record):
     sale: SaleRecord
     rounds: list[Unsigned]
     rates: list[tuple[Bytes20, int]]
+    reliefs_ms: int
+    calm_ms: Unsigned
 
 
 class Loans(Feature):
@@ -104,6 +107,7 @@ class Loans(Feature):
         self.sale.leave(account, source)
 
     def end_block(self) -> None:
+        self.deals.note_doubt()
         self.sale.end_block()
 
     # ---- the lenders' part of the pool --------------------------------------------------------
@@ -159,7 +163,8 @@ class Loans(Feature):
     def record(self) -> LoansRecord:
         rates = [(account, rate.used_ms) for account, rate in self.rounds.rates.items()]
         parts = list(self.quotes.recent.items()), self.watch.record(), self.sale.record()
-        return LoansRecord(self.lenders, *parts, self.rounds.entries, rates)
+        deals = self.deals.reliefs.used_ms, self.deals.calm_ms
+        return LoansRecord(self.lenders, *parts, self.rounds.entries, rates, *deals)
 
     def restore(self, record: LoansRecord) -> None:
         self._assemble(record.lenders)
@@ -169,4 +174,5 @@ class Loans(Feature):
         self.rounds.entries = list(record.rounds)
         for account, used_ms in record.rates:
             self.rounds.rates[account] = Rate(used_ms, VALIDATOR_SECOND_ITEMS_MAX)
+        self.deals.reliefs.used_ms, self.deals.calm_ms = record.reliefs_ms, record.calm_ms
         self._counted = self.owned()

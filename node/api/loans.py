@@ -69,6 +69,7 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
         pledges=pledges,
         watch_key=None if watch_key is None else hexed(watch_key),
         is_selling=sale.is_on,
+        are_lenders_waiting=loans.deals.are_lenders_waiting,
         rounds=len(loans.rounds.entries),
     )
 

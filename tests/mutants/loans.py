@@ -18,7 +18,7 @@ from outcry.exchange.loans.sale import Sale
 from outcry.exchange.loans.watch import Watch, WatchKey
 from outcry.exchange.notes import Notes
 from outcry.exchange.notes.verifying import Verifier
-from outcry.exchange.types.loans import Deal
+from outcry.exchange.types.loans import Deal, HandKey
 from outcry.primitives.notes.claims import round_context
 from outcry.primitives.notes.entries import hidden_by, nullifiers_of
 from outcry.privacy.loans.keeper import Keeper
@@ -95,7 +95,10 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Deals._check, "notes.check_unspent(deal.root, deal.nullifiers)", "")),
     ("run-during-sale", "Lenders leave between a round and its loss.",
      Story(lenders.test_nobody_lends_or_redeems_while_a_sale_runs_or_debts_have_no_price),
-     (Deals._check_conversion, "self._sale.is_on or ", "")),
+     (Deals._is_value_in_doubt, "self._sale.is_on or ", "")),
+    ("run-before-round", "Lenders leave with the first good price after a crash.",
+     Story(lenders.test_no_lender_leaves_between_a_crash_and_its_round_or_between_two_sales),
+     (Deals.note_doubt, " + CALM_MS", "")),
     ("loans-make-room", "A forger gets around the daily limit by lending and borrowing.",
      Story(lenders.test_lending_and_borrowing_make_no_room_in_the_daily_limit),
      (Notes._held, "self.publisher.held()", "self.log.hidden")),
@@ -134,6 +137,9 @@ STORIES = [  # name, the mistake, the test, and what is changed
     ("key-stays-with-leavers", "Who has left reads new positions.",
      Story(watch.test_who_joins_reads_older_positions_and_who_has_left_no_new_ones),
      (WatchKey.knowers, "in self.boxes", "in ()")),
+    ("key-follows-any", "Vouchers for a watch key count after another one has come between.",
+     Story(watch.test_late_vouchers_adopt_no_key_that_was_to_follow_another),
+     (HandKey.name, "before + ", "")),
     ("older-keys-lost", "A new watch key need not open the one before.",
      Story(watch.test_nobody_vouches_for_a_key_that_does_not_open_the_one_before),
      (Keeper._is_sound, "open_key(proposed.older, secret, watch.key.public)", "secret")),

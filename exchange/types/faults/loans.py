@@ -47,10 +47,10 @@ class LendersShort(ActionFault):
 
 
 class LendersWait(ActionFault):
-    """Nobody lends or redeems while pledges are on sale, or while debts have no good price."""
+    """Nobody lends or redeems during a sale, while debts have no good price, or just after."""
 
     code = "E137"
-    advice = "wait until outcry lend status shows no sale and good prices"
+    advice = "repeat it once outcry lend status no longer says that lenders wait"
 
 
 class NotWatched(ActionFault):
@@ -78,4 +78,4 @@ class BidRefused(ActionFault):
     """A bid for seized pledges names a token that is no pledge, or is too small."""
 
     code = "E144"
-    advice = "bid more, for a token that outcry lend status lists"
+    advice = "bid more or at a smaller discount, for a token that outcry lend status lists"

@@ -5,6 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
+from outcry.exchange.loans.deals import CALM_MS
 from outcry.exchange.loans.lenders import INDEX_UNITS_MAX, YEAR_MINUTES, Lenders
 from outcry.exchange.types.faults import (
     DayLimitReached,
@@ -70,6 +71,7 @@ def test_interest_begins_with_the_first_debt_and_goes_to_the_lenders():
     world.set_price(300_000, ETH)
     borrower.shield(USD=200)
     borrower.borrow(-2_000)
+    world.tick(ms=CALM_MS)
     world.carry(world.people[0].redeeming())
     assert world.people[0].has(USD_TOKEN) == pytest.approx((7_999 + 126) * USD, abs=USD // 10)
 
@@ -103,9 +105,28 @@ def test_nobody_lends_or_redeems_while_a_sale_runs_or_debts_have_no_price():
     world.fall_silent()
     assert world.refusal(lender.redeeming(USD)) == LendersWait.code
     world.set_price(200_000, ETH)
+    for _ in range(CALM_MS // 1_000):
+        world.tick(ms=1_000)
+    assert not world.loans.deals.are_lenders_waiting
     world.liquidate()
     assert world.refusal(lender.redeeming(USD)) == LendersWait.code
     assert world.refusal(lender.lending(10)) == LendersWait.code
+
+
+def test_no_lender_leaves_between_a_crash_and_its_round_or_between_two_sales():
+    (lender,) = (world := lent()).people
+    world.borrower(2_000, ETH=1)
+    world.bidder(ETH_TOKEN, 5_000, 0)
+    world.fall_silent()
+    world.set_price(100_000, ETH)
+    assert world.refusal(lender.redeeming(USD)) == LendersWait.code
+    world.liquidate()
+    world.sell_out()
+    for _ in range(CALM_MS // 1_000 - 1):
+        world.tick(ms=1_000)
+    assert world.loans.deals.are_lenders_waiting
+    world.tick(ms=1_000)
+    world.carry(lender.redeeming(USD))
 
 
 def test_lenders_give_only_shares_for_money_and_money_for_shares():

@@ -6,11 +6,12 @@ from unittest.mock import patch
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.notes import feature
+from outcry.exchange.notes import feature, publishing
 from outcry.exchange.types.faults import (
     DeedMalformed,
     LendersShort,
     NoteSpent,
+    PoolBusy,
     PoolFeeWrong,
     PricesMoved,
     ProofWrong,
@@ -186,7 +187,22 @@ def test_a_full_tree_still_lets_money_out_of_loans():
     with patch.object(feature, "KEPT_LEAVES_MAX", world.notes.log.leaves):
         assert world.refusal(alice.borrowing(100)) == TreeFull.code
         alice.borrow(-500)
-        alice.pledge(ETH=-0.5)
+        alice.pledge(ETH=0.1)
+        alice.pledge(ETH=-0.6)
         world.carry(world.people[0].redeeming(1_000 * USD))
         world.set_price(100_000, ETH)
         world.liquidate()
+
+
+def test_a_flood_of_payments_keeps_no_owner_from_saving_a_position():
+    world = lent()
+    alice = world.borrower(1_000, ETH=1)
+    others = alice.borrowing(100), alice.pledging(ETH_TOKEN, -COIN // 10)
+    with patch.object(publishing, "BACKLOG_ITEMS_MAX", 0):
+        assert {world.refusal(action) for action in others} == {PoolBusy.code}
+        alice.pledge(ETH=0.1)
+    world.notes.verifier.rate.used_ms = world.exchange.time_ms + 60_000
+    assert world.refusal(alice.borrowing(100)) == PoolBusy.code
+    alice.borrow(-500)
+    world.loans.deals.reliefs.used_ms = world.notes.verifier.rate.used_ms
+    assert world.refusal(alice.borrowing(-100)) == PoolBusy.code

@@ -2,6 +2,7 @@
 
 from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 
+from outcry.exchange.loans.deals import RELIEFS_SECOND_ITEMS_MAX, SPARE_ENTRIES
 from outcry.exchange.loans.rounds import VALIDATOR_SECOND_ITEMS_MAX
 from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.exchange.notes.publishing import BACKLOG_ITEMS_MAX
@@ -99,6 +100,7 @@ FIGURES = [
     f"a block waits for no more | {proofs.OFFERED_ITEMS_MAX} |",
     f"that are not executed yet | {account.UNDER_WAY_ITEMS_MAX} |",
     f"of a second, right or wrong | {SECOND_ITEMS_MAX} |",
-    f"of one validator in a second, beside those | {VALIDATOR_SECOND_ITEMS_MAX} |",
+    f"of one validator in a second, beside all those | {VALIDATOR_SECOND_ITEMS_MAX} |",
     f"that are not on the chain yet | {BACKLOG_ITEMS_MAX:,} |",
+    f"and entries | {RELIEFS_SECOND_ITEMS_MAX}, and {SPARE_ENTRIES:,} |",
 ]

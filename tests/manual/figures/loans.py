@@ -1,6 +1,6 @@
 """Limits in docs/loans.md."""
 
-from outcry.exchange.loans import lenders, sale
+from outcry.exchange.loans import deals, lenders, sale
 from outcry.exchange.loans.quotes import QUOTE_AGE_MS_MAX
 from outcry.exchange.types.loans import ROUND_ITEMS_MAX
 from outcry.primitives.notes.cover import BORROWING_PERCENT, LIQUIDATION_PERCENT, PENALTY_PERCENT
@@ -19,6 +19,7 @@ FIGURES = [
     f"rounded to {changes.AMOUNT_DIGITS} digits",
     f"| lent out | 0% | {lenders.KINK_PPM // 10_000}% | 100% |",
     "| " + " | ".join(f"{ppm // 10_000}%" for ppm in RATES) + " |",
+    f"and for {deals.CALM_MS // 1_000} seconds after",
     f"for up to {ROUND_ITEMS_MAX} of them",
     f"hold for {QUOTE_AGE_MS_MAX // 1_000} seconds",
     f"prices of the last {QUOTE_AGE_MS_MAX // 1_000} seconds",

@@ -11,6 +11,7 @@ const VIEW = {
   lenders: { ...LENDERS, rate_ppm: 70_000, lent_ppm: 500_000 },
   watch_key: "0x01",
   is_selling: false,
+  are_lenders_waiting: false,
 } as LoansView;
 const TERMS: Terms = {
   view: VIEW,
@@ -68,6 +69,7 @@ test("what would be refused says why", () => {
     [wish("add", "0.1", weak), /stay weak/],
     [wish("redeem", "5001"), /only 5\s000 USD/],
     [wish("lend", "1"), /sale ends/, { view: { ...VIEW, is_selling: true } }],
+    [wish("lend", "1"), /some seconds/, { view: { ...VIEW, are_lenders_waiting: true } }],
     [wish("open", ""), /watch key/, { view: { ...VIEW, watch_key: null } }],
   ];
   for (const [asked, why, other] of cases) {

@@ -93,9 +93,10 @@ function againstOpening({ view }: Terms): string {
 }
 
 function againstLending(deed: Deed, amount: Amount, terms: Terms): string {
-  const { is_selling, lenders } = terms.view;
+  const { is_selling, are_lenders_waiting, lenders } = terms.view;
   if (is_selling) return t("loans.selling");
   if (BigInt(lenders.owed) && !terms.isGood) return t("loans.no.prices");
+  if (are_lenders_waiting) return t("loans.no.calm");
   return deed === "redeem" && amount !== ALL ? againstPaying(amount, terms) : "";
 }
 

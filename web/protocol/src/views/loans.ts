@@ -41,6 +41,7 @@ export interface LoansView {
   pledges: PledgeView[];
   watch_key: string | null;
   is_selling: boolean;
+  are_lenders_waiting: boolean;
   rounds: number;
 }
 
