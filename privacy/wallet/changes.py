@@ -5,7 +5,8 @@
     intent = basis.borrow(own.now, token, shares)          # below 0: repaid
 
 A proof takes a moment to arrive. So it counts on prices a little below the quote, and on the index
-of two minutes later. All wallets use the same margins, which therefore tell nothing.
+of two minutes later. All wallets use the same margins, which therefore tell nothing. Both
+are then rounded: a deed is public, and a node could mark it by the low digits of its quote.
 """
 
 from collections.abc import Iterator
@@ -20,6 +21,8 @@ from outcry.privacy.wallet.planning import Intent
 
 PRICE_MARGIN_PARTS: Final = 200  # a price may fall by one of so many until the proof arrives
 INDEX_MARGIN_MINUTES: Final = 2  # of the highest interest
+PRICE_DIGITS: Final = 4  # that a price is rounded down to
+INDEX_STEP: Final = cover.ONE >> 14  # with the margin, within the exchange's slack of 1/10,000
 AMOUNT_DIGITS: Final = 3  # that a loan is rounded to: each takes up to three proofs
 
 
@@ -35,9 +38,9 @@ class Basis:
     @classmethod
     def of(cls, quote: Quote, is_good: bool) -> Self:
         """For the last good prices; `is_good` says whether they still are."""
-        prices = by_slot([price - cover.up(price, PRICE_MARGIN_PARTS) for price in quote.prices])
+        prices = by_slot([_counted(price) for price in quote.prices])
         later = quote.index + cover.up(quote.index * INDEX_MARGIN_MINUTES, YEAR_MINUTES)
-        return cls(quote.index, later, prices, is_good)
+        return cls(quote.index, cover.up(later, INDEX_STEP) * INDEX_STEP, prices, is_good)
 
     def pledge(self, position: Position, token: int, slot: int, units: int) -> Intent:
         """So many units enter the pledge in a slot, or leave it if below 0."""
@@ -46,7 +49,8 @@ class Basis:
 
     def borrow(self, position: Position, token: int, shares: int) -> Intent:
         """The debt grows by a standard number of shares, or shrinks if that is below 0."""
-        lent = cover.debt_units(shares, self.index if shares > 0 else self.later)
+        index = self.index // INDEX_STEP * INDEX_STEP if shares > 0 else self.later
+        lent = cover.debt_units(shares, index)
         change = Change(None, True, lent, shares, *self._cover(is_relief=shares < 0))
         return Intent(token, -lent, change, token, position.place)
 
@@ -72,6 +76,13 @@ class Basis:
         if is_relief:
             return cover.liquidation_limit(self.later), self.prices
         return cover.borrowing_limit(self.later), self.prices if self.is_good else NO_PLEDGES
+
+
+def _counted(price: int) -> int:
+    """A price less its margin, rounded down to `PRICE_DIGITS`."""
+    lower = price - cover.up(price, PRICE_MARGIN_PARTS)
+    step: int = 10 ** max(0, len(str(lower)) - PRICE_DIGITS)
+    return lower // step * step
 
 
 def rounded_shares(units: int, index: int, dollar: int) -> int:

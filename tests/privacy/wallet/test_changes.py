@@ -4,6 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from outcry.exchange.loans.deals import SLACK_PARTS
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Change, Quote
@@ -48,6 +49,27 @@ def test_what_a_wallet_offers_to_borrow_or_take_out_is_covered(pledge, debt, pri
     less = basis.removable(now, 1)
     assert not less or basis.spare(position(pledge - less, debt)) >= 0
     assert less == pledge or basis.spare(position(pledge - less - 1, debt)) < 0
+
+
+def deeds(price, index, shares=1_000 * USD):
+    basis, held = Basis.of(Quote((0, price, 0, 0), index), True), Position((), 0, 7, 0, 0, ())
+    loans = [basis.borrow(held, 0, sign * shares) for sign in (1, -1)]
+    return [intent.deed for intent in (*loans, basis.pledge(held, 1, 1, 5))]
+
+
+def test_the_low_digits_of_a_quote_do_not_reach_a_deed():
+    assert deeds(3 * ONE, ONE + 1_000) == deeds(3 * ONE - 12_345, ONE + 13_345)
+
+
+@given(st.integers(10**6, 10**15), INDEXES, st.sampled_from([USD, 5 * USD, 10**6 * USD]))
+def test_rounded_deeds_keep_their_margins_and_stay_within_the_slack(price, index, shares):
+    loan, repayment, _ = deeds(price, index, shares)
+    assert 0.9939 * price < loan.prices[1] <= 0.995 * price
+    for now in (index, index + 2 * index // (365 * 24 * 60)):
+        assert loan.limit >= cover.borrowing_limit(now)
+        for deed in (loan, repayment):
+            due = cover.debt_units(deed.debt, now)
+            assert due - abs(due) // SLACK_PARTS <= deed.lent <= due
 
 
 @given(st.lists(st.integers(1, 100), max_size=6), st.integers(-20, 300), st.integers(0, 9))
