@@ -62,7 +62,7 @@ def run(cluster, outcry, monkeypatch, tmp_path_factory):
 
 
 @pytest.fixture
-def borrower(run, wallets, monkeypatch):
+def _borrower(run, wallets, monkeypatch):
     """Use the wallet of one who has also lent enough for all loans."""
     monkeypatch.setenv("OUTCRY_WALLET", wallets[0])
     if not yours(run):
@@ -72,7 +72,7 @@ def borrower(run, wallets, monkeypatch):
 
 
 @pytest.fixture
-def mine(borrower, run):
+def mine(_borrower, run):
     """The option that names a new position with 1 ETH."""
     option = f"--position {run('loan open --json')['position']}"
     run(f"loan add ETH 1 {option}")
@@ -80,7 +80,7 @@ def mine(borrower, run):
 
 
 @pytest.fixture
-def lender(borrower, run, wallets, monkeypatch):
+def _lender(_borrower, run, wallets, monkeypatch):
     """Use a wallet that has notes of USD, and no shares worth a fee."""
     monkeypatch.setenv("OUTCRY_WALLET", wallets[1])
     if yours(run) > 1:
@@ -170,7 +170,8 @@ def test_all_is_counted_anew_while_nothing_of_it_is_done(mine, run, monkeypatch)
     run(f"loan take-out ETH all {mine}")
 
 
-def test_a_redemption_is_not_repeated_after_more_was_lent(lender, run, monkeypatch):
+@pytest.mark.usefixtures("_lender")
+def test_a_redemption_is_not_repeated_after_more_was_lent(run, monkeypatch):
     run("lend 600")
     stop_after_a_proof(run, monkeypatch, "lend redeem 200")
     run("lend 300")
@@ -178,7 +179,8 @@ def test_a_redemption_is_not_repeated_after_more_was_lent(lender, run, monkeypat
     assert yours(run) == pytest.approx(700, abs=0.1)
 
 
-def test_a_repeated_redemption_excludes_the_one_under_way(lender, run, monkeypatch):
+@pytest.mark.usefixtures("_lender")
+def test_a_repeated_redemption_excludes_the_one_under_way(run, monkeypatch):
     run("lend 600")
     late = stop_before_a_proof(run, monkeypatch, "lend redeem 200")
     run("lend 300")  # a note that fits better
@@ -187,7 +189,8 @@ def test_a_repeated_redemption_excludes_the_one_under_way(lender, run, monkeypat
     assert yours(run) == pytest.approx(700, abs=0.1)
 
 
-def test_shares_that_are_worth_no_more_than_the_fee_are_left(lender, run):
+@pytest.mark.usefixtures("_lender")
+def test_shares_that_are_worth_no_more_than_the_fee_are_left(run):
     for amount in ("300", "300", "300", "0.01"):
         run(f"lend {amount}")
     assert len(run("lend redeem 600.01 --json")["movements"]) == 1
@@ -196,5 +199,6 @@ def test_shares_that_are_worth_no_more_than_the_fee_are_left(lender, run):
     refused(run, "lend redeem all", AmountUnfit, "the fee is")
 
 
-def test_an_opening_says_that_its_fee_is_lacking(borrower, run):
+@pytest.mark.usefixtures("_borrower")
+def test_an_opening_says_that_its_fee_is_lacking(run):
     refused(run, "loan open --fee-token BTC", NotesTooSmall, "the fee is", "private shield BTC")
