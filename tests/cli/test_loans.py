@@ -74,6 +74,11 @@ async def liquidated(cluster, price):
         await until(viewer.loan_rounds, lambda rounds: rounds and rounds[0].sale)
 
 
+async def calm(cluster):
+    async with Viewer.connect(cluster.node("v0").api) as viewer:
+        await until(viewer.loans, lambda loans: not loans.are_lenders_waiting)
+
+
 def after_its_first_proof(monkeypatch, then):
     carry, done = NodeCarrier.carry, []
 
@@ -154,6 +159,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     run("loan unbid ETH")
     assert run("loan liquidate --json") == {"liquidated": 0}
     assert "SHARES" in run("private balance").out
+    trio.run(calm, cluster)
     yours, redeemed = run("lend status --json")["yours"], run("lend redeem all --json")
     assert len(redeemed["movements"]) == 2  # three notes of shares
     assert float(redeemed["amount"]) == pytest.approx(float(yours), abs=1e-5)
