@@ -12,6 +12,8 @@ export const PENALTY_PERCENT = 5n; // of the debt, that a liquidation takes on t
 const PPM = 1_000_000n;
 const PRICE_MARGIN_PARTS = 200n; // a wallet's proof counts on prices that are one of so many lower,
 const INDEX_MARGIN_MINUTES = 2n; // and on so long of the highest interest
+const PRICE_DIGITS = 4; // that such a price is rounded down to
+const INDEX_STEP = ONE >> 14n; // that such an index is rounded up to
 const YEAR_MINUTES = 365n * 24n * 60n;
 const AMOUNT_DIGITS = 3; // that a loan is rounded to
 
@@ -71,6 +73,13 @@ export function roundedShares(units: bigint, index: bigint, dollar: bigint): big
   return (goesUp ? steps + 1n : steps) * step * dollar;
 }
 
+/** A price less its margin, rounded down to `PRICE_DIGITS`. */
+function counted(price: bigint): bigint {
+  const lower = price - up(price, PRICE_MARGIN_PARTS);
+  const step = 10n ** BigInt(Math.max(0, String(lower).length - PRICE_DIGITS));
+  return (lower / step) * step;
+}
+
 /** What a wallet makes its proofs for. They take a moment to arrive, and so have margins. */
 export class Basis {
   readonly index: bigint;
@@ -81,8 +90,9 @@ export class Basis {
   /** Unless the prices are good, pledges count as nothing for a loan or for taking one out. */
   constructor({ prices, index }: Quote, isGood: boolean) {
     this.index = index;
-    this.later = index + up(index * INDEX_MARGIN_MINUTES, YEAR_MINUTES);
-    this.#prices = prices.map((price) => price - up(price, PRICE_MARGIN_PARTS));
+    const later = index + up(index * INDEX_MARGIN_MINUTES, YEAR_MINUTES);
+    this.later = up(later, INDEX_STEP) * INDEX_STEP;
+    this.#prices = prices.map(counted);
     this.#goodPrices = isGood ? this.#prices : [];
   }
 
