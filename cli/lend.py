@@ -154,6 +154,7 @@ def _status(viewer: "Viewer", loans: "LoansView") -> dict[str, Any]:
         "lenders_earn_percent": ppm_percent(earned_ppm - earned_ppm // RESERVE_PARTS),
         "pledges": pledges,
         "is_selling": loans.is_selling,
+        "are_lenders_waiting": loans.are_lenders_waiting,
         "watch_key": loans.watch_key,
         "yours": None,
     }
@@ -180,7 +181,9 @@ def _print_status(told: dict[str, Any]) -> None:
     rows = [one | {"state": "good" if one["is_good"] else "waits"} for one in told["pledges"]]
     print_rows(f"pledges, in {told['token']}", columns, rows)
     if told["is_selling"]:
-        say("nobody lends or redeems until the sale ends; to buy: outcry loan bid")
+        say("lenders wait until the sale ends; to buy: outcry loan bid")
+    elif told["are_lenders_waiting"]:
+        say("lenders wait until prices have been good, and nothing on sale, for some seconds")
     if told["watch_key"] is None:
         say("no position can be opened: validators make their watch key once somebody has lent")
     else:

@@ -90,6 +90,8 @@ class Lender(Pursuer):
             raise LendersWait(f"seized pledges are on sale; {LendersWait.advice}")
         if loans.lenders.owed and not all(pledge.is_good for pledge in loans.pledges):
             raise LendersWait(f"pledges have no good price now; {LendersWait.advice}")
+        if loans.are_lenders_waiting:
+            raise LendersWait(f"another round may follow in seconds; {LendersWait.advice}")
         return loans
 
     def _check_redemption(self, sight: Sight, shares: int, held: int) -> None:

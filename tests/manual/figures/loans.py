@@ -16,6 +16,8 @@ FIGURES = [
     f"worth the debt and {PENALTY_PERCENT}%",
     f"up to {PENALTY_PERCENT}% of their debts",
     f"prices {1 / changes.PRICE_MARGIN_PARTS:.1%} lower",
+    f"rounds them down to {changes.PRICE_DIGITS} digits",
+    f"costs you up to {1 / deals.SLACK_PARTS:.2%}",
     f"rounded to {changes.AMOUNT_DIGITS} digits",
     f"| lent out | 0% | {lenders.KINK_PPM // 10_000}% | 100% |",
     "| " + " | ".join(f"{ppm // 10_000}%" for ppm in RATES) + " |",
