@@ -361,7 +361,7 @@ groups:
             not_liquidating and proposal_failed in the log: the node needs the proving keys under
             [pool], and a free bond in its account.
       - alert: OutcryWatchKeyMissing
-        expr: outcry_watch_has_key == 0 and outcry_consensus_signing == 1
+        expr: outcry_watch_lacks_key == 1 and outcry_consensus_signing == 1
         for: 10m
         labels:
           severity: warning

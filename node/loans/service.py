@@ -49,7 +49,7 @@ class Host(Protocol):
 class WatchStatistics:
     """The private positions that this validator watches.
 
-    has_key      1 while this validator can read positions
+    lacks_key    1 while somebody has lent, and this validator cannot read positions
     positions    private positions that this validator reads
     weak         positions that can be liquidated at the present prices
     late         positions that have been weak for a minute
@@ -58,13 +58,13 @@ class WatchStatistics:
     provers      processes that prove liquidations for this validator at present
     """
 
-    has_key: bool
-    positions: int
-    weak: int
-    late: int
-    unreadable: int
-    proposals: int
-    provers: int
+    lacks_key: bool = False
+    positions: int = 0
+    weak: int = 0
+    late: int = 0
+    unreadable: int = 0
+    proposals: int = 0
+    provers: int = 0
 
 
 class Watching:
@@ -80,7 +80,7 @@ class Watching:
     async def run(self) -> None:
         """Until cancelled."""
         node = self._node
-        if node.config.node.role != "validator" or not Loans.is_in(node.exchange.genesis):
+        if not self._is_called_for():
             return
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._blocks.run)
@@ -126,14 +126,19 @@ class Watching:
         usual = min(len(os.sched_getaffinity(0)), PROVERS_USUAL_ITEMS_MAX)
         await proposer.provers.run(usual if config.pool.provers is None else config.pool.provers)
 
+    def _is_called_for(self) -> bool:
+        node = self._node
+        return node.config.node.role == "validator" and Loans.is_in(node.exchange.genesis)
+
     def _is_ready(self) -> bool:
         return self._node.closed() is None
 
     def statistics(self) -> WatchStatistics:
-        assert self._at_work is not None, "see `parts`"
+        if self._at_work is None:
+            return WatchStatistics()
         loans, keeper, proposer = self._at_work
         return WatchStatistics(
-            keeper.holds_key(loans.watch),
+            not keeper.holds_key(loans.watch),
             len(proposer.watcher.positions.by_nullifier),
             len(proposer.discovery.weak),
             proposer.late,
@@ -143,5 +148,5 @@ class Watching:
         )
 
     def parts(self) -> dict[str, object]:
-        """What has statistics, by its name in the metrics; nothing until somebody has lent."""
-        return {} if self._at_work is None else {"watch": self}
+        """What has statistics, by its name in the metrics."""
+        return {"watch": self} if self._is_called_for() else {}

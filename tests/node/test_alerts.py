@@ -96,8 +96,8 @@ CASES: dict[str, tuple[Values, Values]] = {
     "OutcryPoolDrains": ({"pool_hidden_units": "10000-5"}, {"pool_hidden_units": "10000-3"}),
     "OutcryPositionsLate": ({"watch_late": "1+0"}, {"watch_late": "0+0"}),
     "OutcryWatchKeyMissing": (
-        {"watch_has_key": "0+0", "consensus_signing": "1+0"},
-        {"watch_has_key": "1+0", "consensus_signing": "1+0"},
+        {"watch_lacks_key": "1+0", "consensus_signing": "1+0"},
+        {"watch_lacks_key": "0+0", "consensus_signing": "1+0"},
     ),
 }
 
