@@ -143,7 +143,9 @@ def _show(report: "CrashReport") -> None:
     forced = {one.account for one in report.liquidations if one.deleveraged}
     typer.echo(f"Accounts liquidated: {len(hit)}, of them deleveraged: {len(forced)}.")
     if not hit and report.loans is None:
-        typer.echo("To see liquidations, let some traders take risks first: --crowd 6")
+        typer.echo(
+            "To see some, let traders take risks first: --crowd 6. For loans: outcry loan rounds"
+        )
     for one in report.markets:
         if one.resting:
             typer.echo(

@@ -43,7 +43,8 @@ def rounds(
     """Show liquidation rounds, newest first: how many positions, their sums, and the sale.
 
     The sums of a round with one position are that position's. Health is 100% at the limit; the
-    finder states it, and no proof covers it.
+    finder states it, and no proof covers it. A sale is named by its entry in the pool's log. Its
+    claim is the debts, rewards go to finders, and a surplus to the reserve.
     """
 
     async def work(viewer: "Viewer") -> tuple[str, list[dict[str, Any]]]:
@@ -112,7 +113,7 @@ def bid(
     token: PledgeArgument,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token to spend at most.")],
     discount: Annotated[
-        str, typer.Option(metavar="PERCENT", help="How far below the index you pay at most.")
+        str, typer.Option(metavar="PERCENT", help="How far below the index you buy: 0 to 99.")
     ],
     node: NodeOption = NODE_DEFAULT,
     wallet: WalletOption = WALLET_DEFAULT,

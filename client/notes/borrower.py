@@ -188,6 +188,8 @@ class Borrower(Pursuer):
                 limit = most_for_position(wallet.notes(), token, fee)
                 return self._within(wallet, token, units, limit)
             held = _chosen(wallet, number).now.pledges[slot]
+            if not held:
+                raise AmountUnfit(f"the position holds no {symbol.upper()}; see outcry loan list")
             if not fee < (units or held) <= held:
                 raise AmountUnfit(
                     f"the position holds {self._text(token, held)}, and the fee is "
@@ -245,14 +247,16 @@ class Borrower(Pursuer):
         """The shares for a repayment of so much. Errors: `AmountUnfit`, `NotesTooSmall`."""
         terms = terms_or_refusal(self._viewer.genesis)
         (before, basis), wallet, fee = _standing(sight, number), sight.wallet, sight.fee
+        if not before.debt:
+            raise AmountUnfit("the position owes nothing; for its pledges: outcry loan take-out")
         owed = -cover.debt_units(-before.debt, basis.later)
         shares = min(before.debt, rounded_shares(units or 0, basis.index, terms.dollar))
         if units is None or owed <= units < owed + terms.dollar:
             shares = before.debt
         if not shares or (units or 0) >= owed + terms.dollar:
             raise AmountUnfit(
-                f"the position owes {self._text(terms.token, owed)}; repay a dollar or more of "
-                "that, or all"
+                f"it takes {self._text(terms.token, owed)} to repay the position; repay a dollar "
+                "or more of that, or all"
             )
         parts = list(standard_parts(shares, terms.dollar))
         due = -sum(cover.debt_units(-part, basis.later) for part in parts)
@@ -262,6 +266,8 @@ class Borrower(Pursuer):
 
     def _check_debt(self, before: Position, basis: Basis, shares: int) -> None:
         """Errors: `NotCovered`."""
+        if shares > 0 and not any(before.pledges):
+            raise NotCovered("the position is empty; pledge notes first: outcry loan add")
         if basis.spare(replace(before, debt=before.debt + shares), is_relief=shares < 0) < 0:
             token = terms_or_refusal(self._viewer.genesis).token
             free = self._text(token, self._borrowable(before, basis))

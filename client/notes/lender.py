@@ -49,6 +49,9 @@ class Lender(Pursuer):
             if not loans.lenders.supply and covered <= terms.dollar:
                 first = self._text(token, terms.dollar)
                 raise AmountUnfit(f"the first lender gives up {first}; lend more than that")
+            if covered <= fee:
+                cost = self._text(token, fee)
+                raise AmountUnfit(f"to redeem it would cost {cost}; lend more than that")
             return Intent(token, covered, deed, token)
 
         async with self._turn:

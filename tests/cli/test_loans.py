@@ -112,6 +112,8 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     refused(run, "loan borrow 10", NoSuchPosition, "outcry loan open")
 
     assert run("loan open --json")["position"] == 1
+    refused(run, "loan borrow 10", NotCovered, "is empty")
+    refused(run, "lend 0.001", AmountUnfit, "would cost")
     assert run("loan add eth 1 --json")["position"]["borrowable"] == "2080"
     for words, fault, part in (
         ("add XOM 1", "E461", "BTC, ETH"),
@@ -120,10 +122,11 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
         ("borrow 2100", NotCovered, "at most 2080 USD"),
         ("borrow all", AmountUnfit, "name its amount"),
         ("borrow 1,5", "E460", "not a number"),
-        ("repay 1", AmountUnfit, "owes 0 USD"),
+        ("repay 1", AmountUnfit, "owes nothing"),
+        ("take-out BTC all", AmountUnfit, "holds no BTC"),
         ("take-out ETH 1.1", AmountUnfit, "holds 1 ETH"),
         ("bid ETH 100 --discount 100", "E460", "too large"),
-        ("bid ETH 1 --discount 0", "E144", ""),
+        ("bid ETH 1 --discount 0", "E144", "ten dollars"),
     ):
         refused(run, f"loan {words}", fault, part)
 

@@ -191,8 +191,9 @@ def test_a_repeated_redemption_excludes_the_one_under_way(run, monkeypatch):
 
 @pytest.mark.usefixtures("_lender")
 def test_shares_that_are_worth_no_more_than_the_fee_are_left(run):
-    for amount in ("300", "300", "300", "0.01"):
+    for amount in ("300", "300", "300", "300"):
         run(f"lend {amount}")
+    run("lend redeem 299.99")
     assert len(run("lend redeem 600.01 --json")["movements"]) == 1
     assert len(run("lend redeem all --json")["movements"]) == 1
     assert yours(run) == pytest.approx(0.01, abs=0.001)

@@ -75,7 +75,7 @@ class RoundMalformed(ActionFault):
 
 
 class BidRefused(ActionFault):
-    """A bid for seized pledges names a token that is no pledge, or is too small."""
+    """A bid is below ten dollars, is for no pledge, or is the worst of very many."""
 
     code = "E144"
-    advice = "bid more or at a smaller discount, for a token that outcry lend status lists"
+    advice = "bid more, for a token that outcry lend status lists"
