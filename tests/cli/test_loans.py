@@ -4,6 +4,7 @@ import json
 from contextlib import contextmanager
 from functools import partial
 
+import httpx
 import pytest
 import trio
 
@@ -19,10 +20,13 @@ from outcry.client.notes.faults import (
 )
 from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders
+from outcry.node.api.application import DOCUMENT
+from outcry.node.api.route import JSON
 from tests.client.notes.pool_network import Forger
 from tests.devnet.conftest import new_cluster
 from tests.devnet.drills import ETH, move, until
 from tests.devnet.test_joining import quiet
+from tests.node.api_promise import LOAN_PATHS, breaches
 
 pytestmark = pytest.mark.cluster
 
@@ -72,6 +76,12 @@ async def liquidated(cluster, price):
     async with Viewer.connect(cluster.node("v0").api) as viewer:
         await move(cluster, viewer, ETH, price)
         await until(viewer.loan_rounds, lambda rounds: rounds and rounds[0].sale)
+
+
+def check_shape(cluster, path):
+    declared = DOCUMENT["paths"][path]["get"]["responses"]["200"]["content"][JSON]["schema"]
+    told = httpx.get(cluster.node("v0").api + path, trust_env=False).json()
+    assert list(breaches(declared, told, DOCUMENT["components"]["schemas"])) == []
 
 
 async def calm(cluster):
@@ -153,6 +163,8 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     )
     assert float(held["sale"]["lenders_loss"]) == pytest.approx(1_680 - 1_470, abs=0.01)
     assert "once" in run("loan list").out
+    for path in LOAN_PATHS:
+        check_shape(cluster, path)
     assert run("loan rounds --before 1 --json")["rounds"] == []
 
     run("loan add ETH 1")

@@ -98,7 +98,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Notes._check_spend, "spend.fee <= spend.out", "spend.fee")),
     ("full-tree-locks", "A full tree lets nothing out.",
      payments.test_a_full_tree_takes_no_notes_and_lets_whole_ones_out,
-     (Notes._check_spend, "spend.box == NO_NOTES", "False")),
+     (Notes._check_spend, "spend.box != NO_NOTES", "True")),
     ("carrier-unbound", "Anybody can take a proof and its fee from its carrier.",
      proofs.test_a_proof_is_bound_to_all_that_is_public_and_to_its_carrier,
      (Spend.claim, "network, carrier, *bound", "network, b'', *bound")),

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+LOAN_PATHS = ("/v1/loans", "/v1/loans/rounds", "/v1/loans/bids")
 KINDS: Mapping[str, type | tuple[type, ...]] = {
     "object": dict,
     "array": list,

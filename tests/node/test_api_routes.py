@@ -27,7 +27,7 @@ from outcry.primitives.keccak_tree import verify as verify_keccak
 from outcry.primitives.merkle import verify as verify_merkle
 from outcry.storage import ArchiveReader
 from tests.node.api_perpetual_world import PATHS
-from tests.node.api_promise import breaches
+from tests.node.api_promise import LOAN_PATHS, breaches
 from tests.node.api_served import served
 from tests.node.api_world import MARKET, buy, sell, withdraw
 
@@ -114,8 +114,9 @@ def examples(api):
     }
 
 
-ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys"}
-"""They need version 3 or a pool: `test_api_perpetuals` and `pool/test_routes` ask them."""
+ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS}
+"""They need a later version: `test_api_perpetuals`, `pool/test_routes` and `tests.cli.test_loans`
+ask them."""
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
 

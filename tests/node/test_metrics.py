@@ -20,6 +20,7 @@ from outcry.node.files.leased import KeepingStatistics
 from outcry.node.files.mirror import MirrorStatistics
 from outcry.node.files.pruning import PruningStatistics
 from outcry.node.files.uploads import FilesStatistics
+from outcry.node.loans.service import WatchStatistics
 from outcry.node.oracle.reporting import PriceStatistics
 from outcry.node.orders.intake import IntakeStatistics
 from outcry.node.orders.mempool import MempoolStatistics
@@ -73,6 +74,7 @@ PARTS = {
     "pool": (PoolStatistics,),
     "proofs": (ProofStatistics,),
     "carrier": (CarrierStatistics,),
+    "watch": (WatchStatistics,),
     "index": (IndexStatistics, BlockstoreStatistics, PinStatistics),
     "pruning": (PruningStatistics,),
     "mirror": (MirrorStatistics,),

@@ -63,7 +63,7 @@ def test_an_untrue_claim_gets_no_proof():
 def test_a_guess_of_the_witness_cannot_be_tested_on_a_proof():
     """Neither by its points, nor by e(A, B), which scaling alone would leave as it is."""
     prover = Prover(tiny_key())
-    guess = prover._sums(CUBE.witness(CUBE.compile(), [27], 3), None)
+    guess = prover._sums(CUBE.witness(CUBE.compile(), [27], 3), None, 1)
     proofs = [groth16.expand(prover.prove(CUBE, [27], 3)) for _ in range(2)]
     for place, guessed in zip((slice(64), slice(64, 192), slice(192, 256)), guess, strict=True):
         assert len({guessed, *(proof[place] for proof in proofs)}) == 3

@@ -5,11 +5,17 @@ import pytest
 from outcry.client.notes import faults, keys
 from outcry.client.notes.progress import PROVING
 from outcry.node.pool.key_file import KeyFile
+from outcry.privacy import keys as proving_keys
 from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401
 
 KEPT_KEYS = keys.kept_keys
+
+
+def as_after_a_ceremony(monkeypatch):
+    for module in (keys, proving_keys):
+        monkeypatch.setattr(module, "development_keys", lambda: None)
 
 
 async def test_keys_are_fetched_checked_kept_and_prove(
@@ -21,7 +27,7 @@ async def test_keys_are_fetched_checked_kept_and_prove(
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
     verifying = keys.development_keys()
-    monkeypatch.setattr(keys, "development_keys", lambda: None)  # as after a ceremony
+    as_after_a_ceremony(monkeypatch)
     stages = []
     purse = viewer.purse(net.owner(10), progress=lambda *told: stages.append(told))
 
@@ -45,7 +51,7 @@ async def test_keys_are_kept_before_they_are_needed(
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
     kept = kept_at(keys.development_keys())
-    monkeypatch.setattr(keys, "development_keys", lambda: None)
+    as_after_a_ceremony(monkeypatch)
     assert await held(viewer.purse(net.owner(1))) == USD
     assert "proving_keys_missing" in caplog.text
 

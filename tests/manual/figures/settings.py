@@ -38,7 +38,8 @@ FIGURES = [
     f'`outcry init` writes `"{API_DEFAULT}"`',
     f"Processes, up to {API_WORKERS_MAX}, that check the signatures",
     f"Processes, up to {WORKERS_MAX}, that check proofs",
-    f"one for each core, up to {PROVERS_USUAL_ITEMS_MAX} | Processes, up to {WORKERS_MAX}, that",
+    f"Processes, up to {WORKERS_MAX}, that prove liquidations; without it one for each core, up to "
+    f"{PROVERS_USUAL_ITEMS_MAX}.",
     f"Connections, up to {STRANGERS_MAX}, of peers",
     f"Up to {EVM_ENDPOINTS_MAX} JSON-RPC endpoints",
     f"Blocks that have to follow, up to {range_of(EvmSection, 'confirmations')[1]:,},",
