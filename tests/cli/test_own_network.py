@@ -4,7 +4,6 @@ import json
 import os
 import re
 import shutil
-import socket
 import subprocess
 import sys
 import time
@@ -23,6 +22,7 @@ from outcry.node.founding.network_file import load_network_file
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement._sender import Sender
 from tests.client.single_node import running_chain
+from tests.node.signing.house import held_port
 from tests.test_tidy import ROOT
 
 NAMES = ("ann", "ben", "cy")
@@ -36,21 +36,19 @@ def chain(tmp_path_factory):
         yield url
 
 
-def free_ports(count):
+@pytest.fixture
+def ports():
+    """They are held, since the nodes start only after the vault is deployed."""
     with ExitStack() as stack:
-        probes = [stack.enter_context(socket.socket()) for _ in range(count)]
-        for probe in probes:
-            probe.bind(("127.0.0.1", 0))
-        return [probe.getsockname()[1] for probe in probes]
+        yield [stack.enter_context(held_port()) for _ in range(2 * len(NAMES))]
 
 
 @pytest.fixture
-def founders(outcry, chain, monkeypatch):
+def founders(outcry, chain, ports, monkeypatch):
     """API ports by name; keys, wallets and the page's network.toml lie in the directory."""
     monkeypatch.setenv("OUTCRY_EVM", chain)
     (told,) = re.findall(r"^```toml\n(.*?)^```$", PAGE, re.M | re.S)
     text = told[: told.index("[[founders]]")].replace("epoch_s = 3600", "epoch_s = 20")
-    ports = free_ports(2 * len(NAMES))
     apis = dict(zip(NAMES, ports[len(NAMES) :], strict=True))
     for name, port in zip(NAMES, ports, strict=False):
         listen = ["--p2p", f"127.0.0.1:{port}", "--api", f"127.0.0.1:{apis[name]}"]
