@@ -113,7 +113,8 @@ async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: Sing
         with pytest.raises(NoPosition):
             await trader.close(MARKET)
         lost = 100_000 * 10**4 - (await trader.balances())[0].free
-        assert 0 <= lost - (100 * 10**4 + 90_000 + 91_500) <= 10**4  # funding, if a minute ended
+        funding = lost - (100 * 10**4 + 90_000 + 91_500)  # if a minute has ended
+        assert -13 <= funding <= 10**4  # at the base rate a short gets 12.5 units
 
 
 @pytest.mark.cluster
