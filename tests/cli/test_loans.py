@@ -110,6 +110,21 @@ def refused(run, words, fault, *parts):
     assert all(part in said for part in (getattr(fault, "code", fault), "next:", *parts)), said
 
 
+REFUSED_WITH_ONE_ETHER = (
+    ("add XOM 1", "E461", "BTC, ETH"),
+    ("add ETH 5", "E190", "ETH"),
+    ("add ETH 1 --position 2", NoSuchPosition, "no position 2"),
+    ("borrow 2100", NotCovered, "at most 2080 USD"),
+    ("borrow all", AmountUnfit, "name its amount"),
+    ("borrow 1,5", "E460", "not a number"),
+    ("repay 1", AmountUnfit, "owes nothing"),
+    ("take-out BTC all", AmountUnfit, "holds no BTC"),
+    ("take-out ETH 1.1", AmountUnfit, "holds 1 ETH"),
+    ("bid ETH 100 --discount 100", "E460", "too large"),
+    ("bid ETH 1 --discount 0", "E144", "ten dollars"),
+)
+
+
 def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypatch):
     run("private shield ETH 3")
     refused(run, "loan open", NotOpened, "nobody has lent")
@@ -125,19 +140,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     refused(run, "loan borrow 10", NotCovered, "is empty")
     refused(run, "lend 0.001", AmountUnfit, "would cost")
     assert run("loan add eth 1 --json")["position"]["borrowable"] == "2080"
-    for words, fault, part in (
-        ("add XOM 1", "E461", "BTC, ETH"),
-        ("add ETH 5", "E190", "ETH"),
-        ("add ETH 1 --position 2", NoSuchPosition, "no position 2"),
-        ("borrow 2100", NotCovered, "at most 2080 USD"),
-        ("borrow all", AmountUnfit, "name its amount"),
-        ("borrow 1,5", "E460", "not a number"),
-        ("repay 1", AmountUnfit, "owes nothing"),
-        ("take-out BTC all", AmountUnfit, "holds no BTC"),
-        ("take-out ETH 1.1", AmountUnfit, "holds 1 ETH"),
-        ("bid ETH 100 --discount 100", "E460", "too large"),
-        ("bid ETH 1 --discount 0", "E144", "ten dollars"),
-    ):
+    for words, fault, part in REFUSED_WITH_ONE_ETHER:
         refused(run, f"loan {words}", fault, part)
 
     after_its_first_proof(monkeypatch, interrupt)
