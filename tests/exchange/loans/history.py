@@ -13,6 +13,7 @@ from contextlib import suppress
 from fractions import Fraction
 from random import Random
 
+from outcry.exchange.loans.deals import CALM_MS
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import Sold
 from outcry.privacy.wallet.faults import NotEnough
@@ -55,6 +56,9 @@ class History:
         self.done[name] += not is_refused
 
     def lend(self):
+        for _ in range(CALM_MS // 1_000):
+            if self.world.loans.deals.are_lenders_waiting:
+                self.world.tick(ms=1_000)
         if self.dice.random() < 0.5:
             self.attempt("lend", self.lender.lending(self.dice.uniform(0.01, 3_000)))
         elif held := self.lender.has(SHARES):
