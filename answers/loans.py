@@ -27,6 +27,10 @@ class LendersView(msgspec.Struct, frozen=True):
     owed: Number
     index: Number
 
+    def units_for(self, shares: int) -> int:
+        """What so many shares are worth."""
+        return shares * self.value // max(1, self.supply)
+
 
 class PledgeView(msgspec.Struct, frozen=True):
     """A token that can be pledged, at its last good `price`; unless that `is_good` now, nobody

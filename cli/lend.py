@@ -132,9 +132,8 @@ def _status(viewer: "Viewer", loans: "LoansView") -> dict[str, Any]:
 
     lenders = loans.lenders
     earned_ppm = lenders.rate_ppm * lenders.lent_ppm // PPM
-    reserve = lenders.reserve * lenders.value // max(1, lenders.supply)
     units = {"value": lenders.value, "free": lenders.cash, "debts": lenders.debts}
-    units |= {"claim": lenders.claim, "reserve": reserve}
+    units |= {"claim": lenders.claim, "reserve": lenders.units_for(lenders.reserve)}
     pledges = [
         {
             "token": one.symbol,

@@ -135,7 +135,7 @@ async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
 
     found = []
     if shares := sum(one.units for one in balances if one.token == terms.shares):
-        worth = money(shares * lenders.value // lenders.supply, lent)
+        worth = money(lenders.units_for(shares), lent)
         found.append(Staying(f"{worth} are lent", ["outcry lend redeem all"]))
     for one in positions:
         if pledges := {symbol: units for symbol, units in one.pledges.items() if units}:

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from outcry.answers.loans import LendersView, LoansView
+from outcry.answers.loans import LoansView
 from outcry.client._loans import terms_or_refusal
 from outcry.client.amounts import Amount
 from outcry.client.notes._goals import Aim, Dealt, Pursuer, Pursuit, Sight
@@ -31,7 +31,7 @@ class Lender(Pursuer):
         loans = await self._viewer.loans()
         async with self._looking() as wallet:
             shares = wallet.balances().get(loans.shares, 0)
-        return LentBalance(shares, _units_for(shares, loans.lenders))
+        return LentBalance(shares, loans.lenders.units_for(shares))
 
     async def lend(self, amount: Amount, *, fee_max: Amount | None = None) -> Dealt:
         """Lend an amount of the lent token, or "all", from notes. Everybody sees the amount, and
@@ -78,7 +78,7 @@ class Lender(Pursuer):
         def step(sight: Sight, left: int) -> Plan | None:
             notes = notes_to_redeem(_worth_a_fee(sight), left, sight.tried)
             shares, fee = min(left, sum(note.units for note in notes)), sight.fee
-            if _units_for(shares, sight.loans.lenders) <= fee:
+            if sight.loans.lenders.units_for(shares) <= fee:
                 return None
             intent = Intent(terms.shares, shares, Conversion(token), token)
             return Plan(Step(terms.shares, [note.place for note in notes], fee, intent), 1, fee)
@@ -100,7 +100,7 @@ class Lender(Pursuer):
     def _check_redemption(self, sight: Sight, shares: int, held: int) -> None:
         """Errors: `AmountUnfit`, `LendersShort`."""
         token, lenders, fee = sight.loans.token, sight.loans.lenders, sight.fee
-        units, own = _units_for(shares, lenders), self._text(token, _units_for(held, lenders))
+        units, own = lenders.units_for(shares), self._text(token, lenders.units_for(held))
         if not sight.wallet.notes(sight.loans.shares):
             raise AmountUnfit("you have lent nothing; to lend: outcry lend AMOUNT")
         if not held:
@@ -127,9 +127,5 @@ def _worth_a_fee(sight: Sight) -> list[Note]:
     return [
         note
         for note in notes
-        if _units_for(note.units, lenders) > sight.fee or note.place in sight.tried
+        if lenders.units_for(note.units) > sight.fee or note.place in sight.tried
     ]
-
-
-def _units_for(shares: int, lenders: LendersView) -> int:
-    return shares * lenders.value // max(1, lenders.supply)
