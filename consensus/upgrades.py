@@ -8,7 +8,8 @@
 Every member announces once an epoch which versions its program knows. With the beginning of the
 next epoch those are counted, by their powers then. Once members with four fifths of the power know
 the same rules for the next version, it is certain: nothing takes it back. It starts `notice` epochs
-later, which are at least a day.
+later, which are at least a day. A fix (`primitives.fix_mark`) has no notice: it starts with the
+epoch that makes it certain.
 
 Versions start one by one, at most one an epoch. So the state of a network only ever goes from the
 form of one version to that of the next, and each such step is the same everywhere. Several can be
@@ -33,6 +34,7 @@ from outcry.consensus.block import Block
 from outcry.consensus.committee import Committee
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.fix_mark import is_fix
 from outcry.primitives.sections import Form
 
 FIRST_VERSION: Final = 1  # what every program knows
@@ -162,7 +164,8 @@ class Upgrades:
             if not rules or not is_enough(power, total):
                 break
             latest = self._starts[-1].epoch if self._starts else 0
-            self._starts.append(Start(rules, max(epoch + self._notice, latest + 1)))
+            notice = 0 if is_fix(rules) else self._notice
+            self._starts.append(Start(rules, max(epoch + notice, latest + 1)))
         over, self.epoch = self.epoch, epoch
         is_new = self.version > self.version_in(over)
         known = {

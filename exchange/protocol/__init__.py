@@ -9,7 +9,14 @@ time. A file says what its version changes, and nothing else says so.
 
 from typing import Final
 
-from outcry.exchange.protocol import version_1, version_2, version_3, version_4, version_5
+from outcry.exchange.protocol import (
+    version_1,
+    version_2,
+    version_3,
+    version_4,
+    version_5,
+    version_6,
+)
 from outcry.exchange.protocol.rules import Rules
 
 VERSIONS: Final[tuple[Rules, ...]] = (
@@ -18,6 +25,7 @@ VERSIONS: Final[tuple[Rules, ...]] = (
     version_3.RULES,
     version_4.RULES,
     version_5.RULES,
+    version_6.RULES,
 )
 """All that this program knows, ascending from 1 without a gap."""
 

@@ -5,6 +5,7 @@ from functools import cached_property
 
 from outcry.exchange.feature import Feature
 from outcry.primitives import codec
+from outcry.primitives.fix_mark import marked_as_fix
 from outcry.primitives.hashing import digest
 
 _DOMAIN = "outcry/protocol/1"
@@ -16,11 +17,13 @@ class Rules:
 
     changes   says in words what is different from the version before
     features  what the exchange has from then on, behind those that it had
+    is_fix    it only repairs earlier versions, and so starts without notice
     """
 
     number: int
     changes: str
     features: tuple[type[Feature], ...] = ()
+    is_fix: bool = False
 
     @cached_property
     def digest(self) -> bytes:
@@ -33,4 +36,5 @@ class Rules:
             for feature in self.features
             for action in feature.actions
         ]
-        return digest(_DOMAIN, bytes(32), codec.encode([self.number, self.changes, shapes]))
+        name = digest(_DOMAIN, bytes(32), codec.encode([self.number, self.changes, shapes]))
+        return marked_as_fix(name) if self.is_fix else name

@@ -24,6 +24,7 @@ from outcry.consensus.upgrades import (
     notice_epochs,
 )
 from outcry.primitives import codec, sections
+from outcry.primitives.fix_mark import marked_as_fix
 from outcry.primitives.validator_set import Member, ValidatorSet
 
 NETWORK = bytes(32)
@@ -66,6 +67,22 @@ def test_a_version_starts_after_the_notice_once_four_fifths_have_announced_it():
     assert [upgrades.see(block(1, said)), upgrades.see(block(2))] == [1, 1]
     assert upgrades.starts == (Start(TWO, 5),)
     assert [upgrades.see(block(epoch)) for epoch in range(3, 7)] == [1, 1, 2, 2]
+
+
+def test_a_fix_starts_with_the_next_epoch_once_four_fifths_have_announced_it():
+    upgrades, fix = began(1, 1, 1, 1, 1, notice=24), marked_as_fix(TWO)
+    assert upgrades.see(block(1, all_say(range(3), fix))) == 1
+    assert upgrades.see(block(2, all_say(range(4), fix))) == 1
+    assert upgrades.see(block(3)) == 2
+    assert len(upgrades.unaware) == 1
+    assert first_unknown(upgrades.starts, []) == (2, 3)
+
+
+def test_a_fix_does_not_shorten_the_notice_of_the_versions_around_it():
+    upgrades, fix = began(1, 1, 1, notice=24), marked_as_fix(THREE)
+    upgrades.see(block(1, all_say(range(3), TWO, fix, FOUR)))
+    upgrades.see(block(2))
+    assert upgrades.starts == (Start(TWO, 26), Start(fix, 27), Start(FOUR, 28))
 
 
 def test_less_than_four_fifths_are_not_enough():

@@ -1,0 +1,12 @@
+"""Version 6, a fix: no valid action takes another trader's money, or costs every block for free."""
+
+from typing import Final
+
+from outcry.exchange.protocol.rules import Rules
+
+RULES: Final = Rules(
+    6,
+    "sizes and amounts below their minimum are refused from every caller",
+    (),
+    is_fix=True,
+)
