@@ -7,11 +7,14 @@
 A record says what is remembered, not how today's classes are cut: so these may move, split and
 change, and the bytes stay. Where the record itself has to change, its form gets the next version
 and a function that makes the new one of the old.
+
+Sums over time have no upper bound, and msgpack has no integer beyond 64 bits. Such an integer is
+written as an extension, so a field of type `int` can hold any.
 """
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Final, Generic, TypeVar
+from typing import Any, Final, Generic, TypeVar
 
 import msgspec
 
@@ -21,6 +24,8 @@ from outcry.primitives.codec import Record
 DOMAIN: Final = "outcry/state/2"
 
 _BEGINNING: Final = b"\x92" + codec.encode(DOMAIN)  # an array of two, the first of which it is
+_LARGE_INTEGER: Final = 1  # the type of its extension: big-endian, in two's complement
+_INTEGERS: Final = range(-(2**63), 2**64)  # that msgpack has
 
 T = TypeVar("T")
 
@@ -47,7 +52,11 @@ class Form(Generic[T]):
     older: Mapping[int, Callable[[bytes], T]] = field(default_factory=dict)
 
     def pack(self, record: T) -> Section:
-        return Section(self.name, self.version, codec.encode(record))
+        try:
+            data = codec.encode(record)
+        except OverflowError:
+            data = codec.encode(_extended(msgspec.to_builtins(record, builtin_types=[bytes])))
+        return Section(self.name, self.version, data)
 
     def unpack(self, sections: Mapping[str, Section]) -> T | None:
         """The record among these, None where there is none: the part came later than they.
@@ -59,7 +68,7 @@ class Form(Generic[T]):
             return None
         try:
             if found.version == self.version:
-                return msgspec.msgpack.decode(found.data, type=self.record)
+                return _decode(found.data, self.record)
             if found.version in self.older:
                 return self.older[found.version](found.data)
         except codec.UNDECODABLE as error:
@@ -68,6 +77,33 @@ class Form(Generic[T]):
             f"{self.name} is of version {found.version}, and this program knows up to "
             f"{self.version}; install a newer one"
         )
+
+
+def _extended(value: Any) -> Any:
+    """A value of built-in types, with an extension for each integer that needs one."""
+    if isinstance(value, list | tuple):
+        return [_extended(item) for item in value]
+    if isinstance(value, dict):
+        return {key: _extended(item) for key, item in value.items()}
+    if type(value) is not int or value in _INTEGERS:
+        return value
+    data = value.to_bytes(value.bit_length() // 8 + 1, "big", signed=True)
+    return msgspec.msgpack.Ext(_LARGE_INTEGER, data)
+
+
+def _decode(data: bytes, record: type[T]) -> T:
+    """A record, with or without large integers. Errors: those of `codec.UNDECODABLE`."""
+    try:
+        return msgspec.msgpack.decode(data, type=record)
+    except msgspec.ValidationError:
+        value = msgspec.msgpack.decode(data, ext_hook=_large_integer)
+        return msgspec.convert(value, record, builtin_types=[bytes])
+
+
+def _large_integer(code: int, data: memoryview) -> int:
+    if code != _LARGE_INTEGER:
+        raise msgspec.DecodeError(f"there is no extension of type {code}")
+    return int.from_bytes(data, "big", signed=True)
 
 
 def write(sections: Iterable[Section]) -> bytes:

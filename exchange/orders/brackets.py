@@ -64,7 +64,7 @@ class ExitRecord(Record):
     asked: AskedRecord
     action: Place | Reduce | Conditional
     other: Unsigned
-    taken: Unsigned
+    taken: int
     is_second: bool
 
 
@@ -73,8 +73,8 @@ class EntryRecord(Record):
 
     number: Unsigned
     side: Side
-    lots: Unsigned
-    fees: Unsigned
+    lots: int
+    fees: int
     trade: Unsigned
     is_open: bool
     exits: list[ExitRecord]

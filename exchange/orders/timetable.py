@@ -26,8 +26,8 @@ class TimetableRecord(Record):
     `queue` has (time, number) in ascending order, also those that have lost their meaning: they
     count among those that a block looks at."""
 
-    items: list[tuple[Unsigned, Unsigned, Unsigned]]
-    queue: list[tuple[Unsigned, Unsigned]]
+    items: list[tuple[Unsigned, int, Unsigned]]
+    queue: list[tuple[int, Unsigned]]
     room: Unsigned
 
 
