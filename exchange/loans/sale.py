@@ -129,7 +129,7 @@ class Sale:
     def _set(self, account: Account, slot: int, bid: Bid, source: bytes) -> None:
         before = self.bids[slot].pop(account, None)
         more = bid.units - (0 if before is None else before.units)
-        self._floor.money.reserve(account, self._terms.token, more)
+        self._floor.money.change(account, self._terms.token, -more, more)
         if bid.units:
             self.bids[slot][account] = bid
         told = bid.token, bid.discount_ppm, bid.units

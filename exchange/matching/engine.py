@@ -137,7 +137,9 @@ class Engine(Tape):
         Errors: `UnknownMarket`, `InvalidOrder`, `InsufficientFunds`, `DuplicateClientId`,
             `TooManyOrders`, and those of `check_lifetime`; then nothing changed.
         """
-        market = action.market
+        market, side, price, size = action.market, action.side, action.price, action.size
+        if (size < 1 or price < 0) and self.money.checks_minimums:
+            raise InvalidOrder(f"no order has {size} lots at {price} ticks; give one lot or more")
         try:
             book = self.books[market]
         except IndexError:
@@ -145,7 +147,6 @@ class Engine(Tape):
         if book.desk is not None:
             book.desk.place(account, action, source)
             return
-        side, price, size = action.side, action.price, action.size
         lifetime, client_id, notional = action.lifetime, action.client_id, price * size
         if side is _BUY:
             own, against, key = book.bids, book.asks, price
@@ -514,6 +515,7 @@ class Engine(Tape):
 
     def pay(self, account: Account, token: int, units: int, fee: int) -> None:
         """Credit what a trade outside the books has brought, less its fee."""
+        self.money.check_amounts(fee, units - fee)
         account.wallets[token].free += units - fee
         self._fees.wallets[token].free += fee
         self.collected[token] += fee
@@ -524,6 +526,7 @@ class Engine(Tape):
 
         They are no fees: validators get no share of what they could have brought about.
         """
+        self.money.check_amounts(event.units)
         account.wallets[event.token].free -= event.units
         self._fees.wallets[event.token].free += event.units
         self.touched.update((account, self._fees))

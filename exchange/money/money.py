@@ -13,17 +13,27 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.faults import InsufficientFunds, StateCorrupt
 
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
 
 
 class Money:
-    """Moves units. `touched` collects the accounts whose balances have changed in this block."""
+    """Moves units. `touched` collects the accounts whose balances have changed in this block.
+
+    If it `checks_minimums` (`exchange.money.minimums`), a negative amount or balance is a
+    `StateCorrupt`: the caller may have changed something already, so the block fails.
+    """
 
     def __init__(self, touched: set[Account]) -> None:
         self._touched = touched
+        self.checks_minimums = False
+
+    def check_amounts(self, *amounts: int) -> None:
+        """Check that none of these is negative. Errors: `StateCorrupt`."""
+        if self.checks_minimums and min(amounts) < 0:
+            raise StateCorrupt(f"an amount or a balance would be {min(amounts)} units")
 
     def check_free(self, account: Account, token: int, units: int, purpose: str = "this") -> None:
         """Whether an account has so many free units.
@@ -40,27 +50,33 @@ class Money:
     def change(self, account: Account, token: int, free: int, reserved: int) -> None:
         """Let an account have so many units more of both kinds, or fewer."""
         wallet = account.wallets[token]
+        self.check_amounts(wallet.free + free, wallet.reserved + reserved)
         wallet.free += free
         wallet.reserved += reserved
         self._touched.add(account)
 
     def reserve(self, account: Account, token: int, units: int) -> None:
         """Set free units aside for something that the account has asked for."""
+        self.check_amounts(units)
         self.change(account, token, -units, units)
 
     def release(self, account: Account, token: int, units: int) -> None:
         """Free units that were set aside."""
+        self.check_amounts(units)
         self.change(account, token, units, -units)
 
     def pay(self, payer: Account, recipient: Account, token: int, units: int) -> None:
         """Move free units from one account to another."""
+        self.check_amounts(units)
         self.change(payer, token, -units, 0)
         self.change(recipient, token, units, 0)
 
     def take(self, account: Account, token: int, units: int) -> None:
         """Take free units out of all wallets: into a stake, or towards the vault."""
+        self.check_amounts(units)
         self.change(account, token, -units, 0)
 
     def give(self, account: Account, token: int, units: int) -> None:
         """Bring units into a wallet that were in none."""
+        self.check_amounts(units)
         self.change(account, token, units, 0)

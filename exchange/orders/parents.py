@@ -54,6 +54,7 @@ from outcry.exchange.types.events import (
     ParentStarted,
 )
 from outcry.exchange.types.faults import (
+    ActionFault,
     AuctionMarket,
     DuplicateClientId,
     InvalidOrder,
@@ -80,15 +81,15 @@ Kept: TypeAlias = Twap | Participate | AllOrNone | AtMarket
 
 class ParentRecord(Record):
     """A `Parent`. `share` are what it began with and what it was allowed, of a percentage of
-    volume."""
+    volume. Before `exchange.money.minimums` these and `filled` can be negative."""
 
     number: Unsigned
     asked: AskedRecord
     action: Kept
     until_ms: int
-    filled: Unsigned
+    filled: int
     child: Unsigned
-    share: tuple[Unsigned, Unsigned] | None
+    share: tuple[int, int] | None
 
 
 class ParentsRecord(Record):
@@ -249,7 +250,10 @@ class Parents(Feature):
         order, waiting = asked.action, self._at_markets
         if not isinstance(order, Place) or not waiting.takes(asked.account, order):
             return self.floor.the(Commitments).carry_out(asked)
-        order = cut_to_free(self.floor.engine, asked.account, order)
+        try:
+            order = cut_to_free(self.floor.engine, asked.account, order)
+        except ActionFault:
+            return self.floor.the(Commitments).carry_out(asked)  # which says why not
         if not waiting.is_stuck(order):
             if not self.floor.the(Commitments).carry_out(asked):
                 return False
@@ -269,6 +273,10 @@ class Parents(Feature):
     def ignore_owners(self) -> None:
         """From now on let orders that follow the volume not follow their own owner."""
         self._participants.ignores_owners = True
+
+    def use_newest_volume(self) -> None:
+        """From now on let orders that follow the volume count all trades before their turn."""
+        self._participants.uses_newest_volume = True
 
     def resume(self) -> None:
         """Let clocks go on."""

@@ -7,6 +7,9 @@ moment is not caught up: it would be more than the order's part of what is trade
 The volume is that of all trades but those that such orders make themselves, whoever has them. So
 two of them never feed each other, and one never feeds itself. With `ignores_owners`, trades of its
 owner's accounts do not count for an order either: it follows others only.
+
+Stop orders may trade between two children. With `uses_newest_volume` each order counts up to its
+own turn. Without it, a trade of its owner in between can make its child's size negative.
 """
 
 from __future__ import annotations
@@ -19,7 +22,7 @@ from typing import TYPE_CHECKING
 from outcry.exchange.orders.places import parent_of
 from outcry.exchange.orders.timetable import Timetable, TimetableRecord, waits
 from outcry.exchange.types.genesis import PPM
-from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.codec import Record
 
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account, Accounts
@@ -53,7 +56,7 @@ class ParticipantsRecord(Record):
     """By market: the lots traded, and at which volume whose turn comes; and when which order
     ends."""
 
-    volumes: list[Unsigned]
+    volumes: list[int]
     turns: list[TimetableRecord]
     ends: TimetableRecord
 
@@ -63,6 +66,7 @@ class Participants:
 
     def __init__(self, markets: int, accounts: Accounts) -> None:
         self.ignores_owners = False
+        self.uses_newest_volume = False
         self._accounts = accounts
         self._shares: defaultdict[tuple[int, Account], dict[int, Share]] = defaultdict(dict)
         """By market and main account, then by the order's number."""
@@ -123,7 +127,8 @@ class Participants:
                 parent = parent_of(account, number)
                 if parent.until_ms <= time_ms or parent.share is None:
                     continue  # it ends with one of the next blocks
-                lots = min(parent.share.allow(volume), parent.left)
+                traded = self._volumes[parent.market] if self.uses_newest_volume else volume
+                lots = min(parent.share.allow(traded), parent.left)
                 if lots and parent.finds_offers:
                     parent.place(lots)
                     self._own = parent.child

@@ -81,7 +81,7 @@ class House:
     def take_from(self, account: Account, units: int) -> None:
         """Take free units out of a wallet, which margins were or will be credited with; below 0
         give them."""
-        self.floor.money.take(account, self.token, units)
+        self.floor.money.change(account, self.token, -units, 0)
         self.held += units
 
     def pay_in(self, margin: Margin, units: int) -> None:
@@ -93,7 +93,7 @@ class House:
         """Move lots of collateral from a wallet into a margin, or below 0 the other way."""
         collateral = contract.terms.collateral
         assert collateral is not None, "only its own asset is posted with a contract"
-        self.floor.money.take(wallet_of, collateral.token, lots * collateral.lot_units)
+        self.floor.money.change(wallet_of, collateral.token, -lots * collateral.lot_units, 0)
         contract.posted += lots
         margin.posted[contract] = margin.posted.get(contract, 0) + lots
         if not margin.posted[contract]:

@@ -2,11 +2,12 @@
 
 from typing import Final
 
+from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.protocol.rules import Rules
 
 RULES: Final = Rules(
     6,
     "sizes and amounts below their minimum are refused from every caller",
-    (),
+    (Minimums,),
     is_fix=True,
 )
