@@ -3,13 +3,9 @@
     maker.take(state, start)        # between two blocks, from the loop's thread
     await maker.run(on_made)        # `on_made(snapshot)` hears of each; it is durable by then
 
-The operating system gives the state to a child process as it is at that moment, and copies only
-what the node changes meanwhile (fork). The child writes the state to a file and ends. It touches
-nothing else that it inherited: no socket, no database, no lock.
+A child process (`node.forking`) writes the state to a file and ends.
 """
 
-import ctypes
-import gc
 import os
 import signal
 from collections.abc import Callable
@@ -22,6 +18,7 @@ import trio
 
 from outcry.consensus import EpochStart
 from outcry.node.execution.state import State, write_state
+from outcry.node.forking import fork_child
 from outcry.node.sync.snapshots.contents import head, parts
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.storage import Index, Snapshot, SnapshotFolder
@@ -30,10 +27,6 @@ from outcry.storage.faults import QueriesBusy, QueryTooSlow
 TAKE_S_MAX: Final = 300  # a child that takes longer is ended, and there is no snapshot
 NICENESS: Final = 10  # of the child: the node comes first
 _LOOK_MS = 20  # between two looks at the child
-_DIE_WITH_PARENT = 1  # PR_SET_PDEATHSIG, see prctl(2)
-_FIRST_INHERITED = 3  # file descriptors from here on are the node's
-
-_LIBC = ctypes.CDLL(None)
 
 log = structlog.get_logger(__name__)
 
@@ -112,22 +105,14 @@ def write_in_child(path: Path, make: Callable[[], bytes]) -> int:
 
     Returns its id; it ends with status 0 when all is written. Errors: OSError.
     """
-    parent = os.getpid()
-    child = os.fork()
-    if child:
-        return child
-    try:
-        _LIBC.prctl(_DIE_WITH_PARENT, signal.SIGKILL)  # it holds the memory of the node
-        if os.getppid() != parent:
-            os._exit(1)  # the node was killed before it could be asked for
+
+    def write() -> int:
         signal.alarm(TAKE_S_MAX)
-        gc.disable()
-        os.closerange(_FIRST_INHERITED, os.sysconf("SC_OPEN_MAX"))
         os.nice(NICENESS)
         path.write_bytes(make())
-        os._exit(0)
-    finally:
-        os._exit(1)
+        return 0
+
+    return fork_child(write)
 
 
 async def _end_of(child: int) -> int:

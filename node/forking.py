@@ -1,0 +1,34 @@
+"""Child processes that work on the node's state as it is at one moment.
+
+The operating system copies only what parent or child changes afterwards (fork). The child touches
+nothing else that it inherited: no socket, no database, no lock.
+"""
+
+import ctypes
+import gc
+import os
+import signal
+from collections.abc import Callable
+
+_DIE_WITH_PARENT = 1  # PR_SET_PDEATHSIG, see prctl(2)
+_FIRST_INHERITED = 3  # file descriptors from here on are the node's
+
+_LIBC = ctypes.CDLL(None)
+
+
+def fork_child(work: Callable[[], int]) -> int:
+    """Start a process that does `work`; its id. It ends with the status that `work` returns, or
+    with 1 if that raises. Errors: OSError."""
+    parent = os.getpid()
+    child = os.fork()
+    if child:
+        return child
+    try:
+        _LIBC.prctl(_DIE_WITH_PARENT, signal.SIGKILL)  # it holds the memory of the node
+        if os.getppid() != parent:
+            os._exit(1)  # the node was killed before it could be asked for
+        gc.disable()
+        os.closerange(_FIRST_INHERITED, os.sysconf("SC_OPEN_MAX"))
+        os._exit(work())
+    finally:
+        os._exit(1)
