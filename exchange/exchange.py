@@ -30,18 +30,18 @@ What an owner is called stands in the leaf of his main account. Which names rest
 
 Where there is an oracle, a block is encoded with its price reports. Marks follow from these, and
 margins and positions from their events. An open pool of private notes is in the counters, and so
-are its lenders.
+are its lenders. What is paused follows from `Paused`, `Resumed` and the votes.
 """
 
 from collections.abc import Iterable, Sequence
-from typing import Any
 
-from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
+from outcry.exchange.admission import by_rules_of, scope_needed
+from outcry.exchange.dispatch import Dispatcher
 from outcry.exchange.envelope import Admitted, Authorization, Refused, SealedEnvelope, Void
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.ground import TimeRecord
-from outcry.exchange.lacking import refusal_without_feature
+from outcry.exchange.hooks import Hooks
 from outcry.exchange.loans import Loans
 from outcry.exchange.money.accounts import Account, TradingKey
 from outcry.exchange.money.conservation import Conservation
@@ -52,28 +52,25 @@ from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.notes import Notes
-from outcry.exchange.orders.asked import Asked, Handler
 from outcry.exchange.orders.cancellations import Acting, Done, cancel_first
 from outcry.exchange.orders.commitments import Commitments
-from outcry.exchange.orders.together import are_possible
 from outcry.exchange.orders.triggers import Triggers
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.people.leases import Leases
 from outcry.exchange.people.owners import Owners
 from outcry.exchange.perpetuals.feature import Perpetuals
 from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.exchange.queries import Queries
 from outcry.exchange.staking.stakes import Staking
-from outcry.exchange.types.actions import Action, Cancel, CancelClient, Fence, Place, Together
+from outcry.exchange.types.actions import Fence
 from outcry.exchange.types.block import BlockInput, BlockResult, Entry, EntryKind, Observation
-from outcry.exchange.types.events import Authorized, Event, Fenced, Rejected, rejected
+from outcry.exchange.types.events import Authorized, Event, Fenced, Rejected
 from outcry.exchange.types.faults import (
-    ActionFault,
     BlockOutOfOrder,
     EntryMismatch,
     EnvelopeFault,
     EpochInvalid,
     Expired,
-    KeyNotAuthorized,
     LifetimeTooLong,
     MalformedEnvelope,
     NoStaking,
@@ -81,8 +78,8 @@ from outcry.exchange.types.faults import (
 )
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
+from outcry.exchange.types.pauses import TransactionPaused
 from outcry.primitives import codec, later_fields
-from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
 
@@ -90,7 +87,6 @@ LIFETIME_HEIGHTS_MAX = 20_000  # an envelope valid further ahead is refused with
 
 _STATE = "outcry/state/1"
 _HISTORY = "outcry/history/1"
-_COUNTED_FIRST = (Inbox, Rollups, Fees, Staking)  # in the counters; then come later features
 
 
 class Exchange(Queries):
@@ -118,7 +114,6 @@ class Exchange(Queries):
         self.floor = floor = Floor(genesis, network, validators, vault)
         self.accounts, self.engine = floor.accounts, floor.engine
         floor.touched.add(floor.accounts.fees)
-        floor.act = self._resume
         self.version = 0
         self.features: tuple[Feature, ...] = ()
         self._tree = MerkleTree()
@@ -135,20 +130,11 @@ class Exchange(Queries):
                 if kind.is_in(self.genesis):
                     floor.add(kind)
         self.version = version
-        self.features = features = tuple(floor.features.values())
-        self._handlers: dict[type[Action], Handler] = {
-            action: feature.act for feature in features for action in feature.actions
-        }
-        self._observing = _with("observe", features)
-        self._hearing = _with("hear_prices", features)
-        self._beginning = _with("begin_block", features)
-        self._resuming = _with("resume", features)
-        self._ending = _with("end_block", features)
-        self._looking_back = _with("look_back", features)
-        self._counting = _with("count_held", features)
-        first = [floor.features[kind] for kind in _COUNTED_FIRST if kind in floor.features]
-        later = [feature for feature in features if type(feature) not in _COUNTED_FIRST]
-        self._counters = _with("counters", [*first, *later])
+        self.features = tuple(floor.features.values())
+        self.pauses = floor.the(Pauses)
+        self._hooks = Hooks(self.features, self.pauses.features)
+        self._dispatcher = Dispatcher(floor, version)
+        floor.act = self._dispatcher.resume
         self.commitments = floor.the(Commitments)
         self.withdrawals = floor.the(WithdrawalQueue)
         self.inbox, self.fees, self.rollups = floor.the(Inbox), floor.the(Fees), floor.the(Rollups)
@@ -166,16 +152,16 @@ class Exchange(Queries):
         order that `exchange.protocol.version_1` gives.
 
         Whatever is wrong with a transaction becomes an event.
-        Errors: `BlockOutOfOrder` and `EpochInvalid`, before anything changed; `StateCorrupt`,
-        after which this object must not be used and nothing may be signed.
+        Errors: `BlockOutOfOrder` and `EpochInvalid`, before anything changed. After `StateCorrupt`
+        or any other exception this object must not be used: see `exchange.recovery`.
         """
         self._begin(block)
-        floor = self.floor
+        floor, hooks = self.floor, self._hooks
         self._observe(block.observations)
-        for hear in self._hearing:
+        for hear in hooks.hear_prices:
             for reported in block.prices:
                 hear(reported)
-        for begin in self._beginning:
+        for begin in hooks.begin_block:
             begin()
         requests = self._take_entries()
         transactions: Sequence[Admitted | Refused] = block.transactions
@@ -188,23 +174,25 @@ class Exchange(Queries):
             batch, done = self._cancel_first(transactions)
         else:
             batch, done = filter(None, map(self._transact, transactions)), set()
-        for resume in self._resuming:
+        for resume in hooks.resume:
             resume()
         for entry in requests:
-            self._serve(entry)
+            self._dispatcher.serve(entry)
         if not floor.cancels_first:
             self._owners.revoked.clear()  # nobody was judged yet who could use them
         for account, admitted in batch:
-            self._act_all(account, admitted, done)
+            self._dispatcher.act_all(account, admitted, done)
         self._owners.revoked.clear()
-        for end in self._ending:
+        for end in hooks.end_block:
             end()
-        balances = self._money.check(self._counting)
+        if self.triggers in self.pauses.features:
+            floor.look()  # orders that wait still learn what has traded or ended
+        balances = self._money.check(hooks.count_held)
         self.rollups.note()
         rollup = self.rollups.cut() if self.rollups.is_due() or block.epoch is not None else None
         leaves = {account.index: floor.accounts.leaf(account) for account in floor.touched}
         events = floor.engine.drain()
-        for look_back in self._looking_back:
+        for look_back in hooks.look_back:
             look_back(events)
         self._tree.update(leaves)
         self._history = digest(
@@ -212,7 +200,7 @@ class Exchange(Queries):
         )
         self.root = digest(_STATE, self.network, *self.root_parts)
         names = tuple(item.accumulator for item in requests if item.kind is EntryKind.ACT)
-        waiting, resumed = self.commitments.waiting, self.commitments.resumed
+        waiting, resumed = self.commitments.note_waiting()
         askers = () if rollup is None else tuple(floor.the(WithdrawalQueue).askers)
         return BlockResult(
             block.height, events, self.root, rollup, waiting, resumed, balances, names, askers
@@ -242,11 +230,16 @@ class Exchange(Queries):
             staking.check(epoch)
         floor.before_ms, floor.height, floor.time_ms = floor.time_ms, block.height, block.time_ms
         floor.verdicts = block.proofs
-        if block.version > self.version:
+        is_new_version = block.version > self.version
+        if is_new_version:
             self.go_over_to(block.version)
+        if is_new_version or epoch is not None or block.pauses:
+            self.pauses.end_due(is_new_version=is_new_version, is_new_epoch=epoch is not None)
+            self.pauses.begin(block.pauses)
+            self._hooks = Hooks(self.features, self.pauses.features)
         if epoch is not None:
-            for feature in self.features:
-                feature.begin_epoch(epoch)
+            for begin in self._hooks.begin_epoch:
+                begin(epoch)
 
     def _told(self, block: BlockInput, events: Sequence[Event]) -> tuple[object, ...]:
         """What the history binds of a block."""
@@ -256,13 +249,13 @@ class Exchange(Queries):
             told = (*told, block.epoch)
         if block.version > 1:
             told = (*told, block.version)
-        return (*told, block.prices) if self._hearing else told
+        return (*told, block.prices) if self._hooks.hear_prices else told
 
     def _observe(self, observations: Iterable[tuple[int, Observation]]) -> None:
         """Take over what validators saw on the EVM chain, and whom they accuse."""
         for validator, observation in observations:
             try:
-                for observe in self._observing:
+                for observe in self._hooks.observe:
                     observe(validator, observation)
             except EntryMismatch:
                 continue  # counted by the inbox; the report is the validator's own fault
@@ -270,7 +263,7 @@ class Exchange(Queries):
     def _take_entries(self) -> list[Entry]:
         """Credit the deposits that two thirds have seen; the requests among the entries."""
         requests, deposits = list[Entry](), self.floor.the(Deposits)
-        for entry in self.inbox.agreed():
+        for entry in () if self.inbox in self.pauses.features else self.inbox.agreed():
             if entry.kind is EntryKind.DEPOSIT:
                 deposits.credit(entry)
             else:
@@ -308,6 +301,8 @@ class Exchange(Queries):
                 f"version {self.version}; outcry status says when the next one starts"
             )
         account = self.accounts.known(transaction.account)
+        if self.pauses.in_force:
+            self.pauses.check_transaction(account, transaction)
         if isinstance(transaction, Authorization):
             account.check_authorization(transaction, height, self.time_ms)
             return account, None
@@ -323,20 +318,6 @@ class Exchange(Queries):
         key.check(scope_needed(admitted.actions), self.floor.time_ms)
         key.nonces.check(transaction.nonce)
         return account, key
-
-    def _serve(self, entry: Entry) -> None:
-        """Do what an owner asks for through the vault, or say why not."""
-        if entry.kind is not EntryKind.ACT:
-            self._owners.serve(entry)
-            return
-        try:
-            account = self.accounts.known(entry.account)
-            told = entry.accumulator, self.network, entry.account, entry.actions
-            admitted = unsigned(*told, self.version)
-        except RemoteFault as fault:
-            self.engine.emit(Rejected(entry.accumulator, fault.code))
-        else:
-            self._act_all(account, admitted, set())
 
     def _transact(self, item: Admitted | Refused) -> Acting | None:
         """Execute a transaction but for its actions, if it has any, or say why not."""
@@ -375,9 +356,10 @@ class Exchange(Queries):
         judged = [self._transact(item) if self._has_account(item) else item for item in items]
         # Where the book has closed, nobody leaves before the auction.
         open_ = [item for item in self.floor.cancels_first if item not in self.commitments.closed]
-        done = cancel_first(
-            self.engine, open_, [item for item in judged if isinstance(item, tuple)]
-        )
+        acting = [item for item in judged if isinstance(item, tuple)]
+        if self.pauses.in_force:
+            acting = [item for item in acting if not self.pauses.concern(*item)]
+        done = cancel_first(self.engine, open_, acting)
         batch = (
             item if item is None or isinstance(item, tuple) else self._transact(item)
             for item in judged
@@ -393,52 +375,14 @@ class Exchange(Queries):
     def _refuse(self, item: Admitted | Refused, code: str) -> None:
         """Say why a transaction is not executed; what was sealed wrongly costs a bond anyway."""
         self.engine.emit(Rejected(item.id, code))
-        if isinstance(item, Void) and item.code == SealedWrongly.code:
+        is_paused = code == TransactionPaused.code
+        if isinstance(item, Void) and item.code == SealedWrongly.code and not is_paused:
             self.floor.the(VoidBonds).take(item)
 
     def _authorize(self, source: bytes, request: Authorization, account: Account) -> None:
         key = account.authorize(request, self.height, self.time_ms)
         may = request.key, request.scope, request.expires_ms, key.subaccount, key.broker
         self.engine.emit(Authorized(source, account.address, *may))
-
-    def _act_all(self, account: Account, item: Admitted, done: Done) -> None:
-        """Carry out what is not `done`, or let it wait; each action is refused on its own."""
-        self.floor.touched.add(account)
-        revoked = self._owners.revoked
-        if revoked and account.owner.keys.get(item.transaction.key) in revoked:
-            self.engine.emit(Rejected(item.id, KeyNotAuthorized.code))
-            return
-        if Together in map(type, item.actions) and not are_possible(self.engine, account, item):
-            return
-        for position, action in enumerate(item.actions):
-            if done and (item.id, position) in done:
-                continue
-            try:
-                self._act(account, action, item.id, position)
-            except ActionFault as fault:
-                self.engine.emit(rejected(item.id, position, account.address, action, fault.code))
-        if self.engine.stirred or self.triggers.due:
-            self.triggers.follow()
-
-    def _resume(self, asked: Asked) -> None:
-        """Carry out what had to wait."""
-        self.floor.touched.add(asked.account)
-        self._act(asked.account, asked.action, asked.source, asked.position, asked.waited)
-
-    def _act(
-        self, account: Account, action: Action, source: bytes, position: int, waited: int = 0
-    ) -> None:
-        closed, kind = self.commitments.closed, type(action)
-        if closed and self.commitments.delay(Asked(account, action, source, position)):
-            return
-        if kind is Place:
-            self.engine.place(account, action, source)  # type: ignore[arg-type]
-        elif kind is Cancel or kind is CancelClient:
-            self.engine.cancel(account, action)  # type: ignore[arg-type]
-        elif kind in self._handlers:
-            self._handlers[kind](Asked(account, action, source, position, waited))
-        else:
-            raise refusal_without_feature(kind)
 
     # ---- roots ---------------------------------------------------------------------------------
 
@@ -471,6 +415,7 @@ class Exchange(Queries):
         for account in self.accounts.by_index:
             account.waiting = dict(sorted(account.waiting.items()))  # the oldest first
         self.engine.drain()
+        self._hooks = Hooks(self.features, self.pauses.features)
         self._tree = MerkleTree()
         self._tree.update({item.index: self.accounts.leaf(item) for item in self.accounts.by_index})
         return self.root == digest(_STATE, self.network, *self.root_parts)
@@ -478,15 +423,5 @@ class Exchange(Queries):
     @property
     def root_parts(self) -> tuple[bytes, bytes, bytes]:
         """(account tree root, history, counters): `root` is their digest, see the module."""
-        counters = [item for counters in self._counters for item in counters()]
+        counters = [item for counters in self._hooks.counters for item in counters()]
         return self._tree.root, self._history, codec.encode(counters)
-
-
-def _with(hook: str, features: Iterable[Feature]) -> list[Any]:
-    """The method of this name of all features that have one of their own: most have nothing to do
-    at most points of a block."""
-    return [
-        getattr(feature, hook)
-        for feature in features
-        if getattr(type(feature), hook) is not getattr(Feature, hook)
-    ]

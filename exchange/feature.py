@@ -18,7 +18,7 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any, ClassVar
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Sequence
 
     from outcry.exchange.floor import Floor
     from outcry.exchange.money.accounts import Account
@@ -35,10 +35,12 @@ class Feature:
 
     actions  what it carries out; the class of each says what a key needs for it
     form     how its state is kept; None if all that it knows follows from other parts
+    needs    the features, by the names of their forms, whose pause is its own, too
     """
 
     actions: ClassVar[tuple[type[Action], ...]] = ()
     form: ClassVar[Form[Any] | None] = None
+    needs: ClassVar[tuple[str, ...]] = ()
 
     def __init__(self, floor: Floor) -> None:
         self.floor = floor
@@ -85,6 +87,18 @@ class Feature:
     def open_market(self, number: int, market: Market) -> None:
         """There is one more market, behind all others; its book is there."""
 
+    # ---- pauses, see `exchange.pauses` ---------------------------------------------------------
+
+    def own_markets(self) -> Iterable[int]:
+        """The markets that cannot trade without its scheduled work."""
+        return ()
+
+    def pause_market(self, number: int) -> None:
+        """A market is paused from this block on."""
+
+    def resume_market(self, number: int) -> None:
+        """A market's pause has ended with this block."""
+
     # ---- what must hold ------------------------------------------------------------------------
 
     def count_held(self, held: list[int]) -> None:
@@ -116,7 +130,7 @@ class Feature:
     # ---- what is kept --------------------------------------------------------------------------
 
     def record(self) -> Any:
-        """All that it remembers after a block, as `form` says."""
+        """All that it remembers after a block, as `form` says; None if there is nothing."""
         raise AssertionError(f"{type(self).__name__} remembers nothing")
 
     def restore(self, record: Any) -> None:

@@ -17,6 +17,7 @@ from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.offers import Offers, PrivateOffer
 from outcry.exchange.orders.switches import Switches
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.people.leases import Leases
 from outcry.exchange.people.names import Names
 from outcry.exchange.people.rooms import Rooms
@@ -55,6 +56,7 @@ class Queries:
     inbox: Inbox
     leases: Leases | None
     notes: Notes | None
+    pauses: Pauses
     perpetuals: Perpetuals | None
     rollups: Rollups
     staking: Staking | None
@@ -187,6 +189,7 @@ class Queries:
             sum(book.watched for book in self.engine.books),
             None if self.leases is None else self.leases.statistics(),
             len(self.floor.the(Rooms)),
+            len(self.pauses.in_force),
         )
 
     @property
@@ -205,4 +208,5 @@ class Queries:
             if self._tree.leaf(account.index) != self.accounts.leaf(account):
                 raise StateCorrupt(f"the leaf of account {account.index} is out of date")
         for feature in self.features:
-            feature.audit()
+            if feature not in self.pauses.features:
+                feature.audit()

@@ -58,12 +58,12 @@ def restore(
 def sections_of(exchange: Exchange) -> list[Section]:
     """The records of its parts."""
     floor = exchange.floor
-    features = [(feature.form, feature) for feature in exchange.features]
+    records = [(one.form, one.record()) for one in exchange.features if one.form is not None]
     return [
         TIME.pack(exchange.time_record()),
         ACCOUNTS.pack(accounts_record(floor.accounts)),
         BOOKS.pack(books_record(floor)),
-        *(form.pack(feature.record()) for form, feature in features if form is not None),
+        *(form.pack(record) for form, record in records if record is not None),
     ]
 
 

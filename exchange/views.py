@@ -214,7 +214,7 @@ class ExchangeStatistics:
     `waiting_actions` are commitments to orders of the next auctions, and what waits for these.
     `deadlines` are the times at which orders end by themselves or accounts count as silent; some
     have lost their meaning. `waiting_orders` do so outside the books. `leases` are files that
-    validators keep, `rooms` those of communities.
+    validators keep, `rooms` those of communities. `pauses` are in force after blocks have failed.
     """
 
     height: int
@@ -230,6 +230,7 @@ class ExchangeStatistics:
     waiting_orders: int = 0
     leases: LeaseStatistics | None = None
     rooms: int = 0
+    pauses: int = 0
 
 
 def book_view(book: Book, depth: int, closed: bool, step: int = 1) -> BookView:

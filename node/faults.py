@@ -24,6 +24,8 @@ RemoteFault
 LocalFault
   SecretUnreadable    E421  the file with the passphrase cannot be used (`node.passphrase`)
   PortTaken           E422  the node cannot listen at the address of its API
+  BlockFailed         E424  a block has failed; the node goes back to the state before it
+  TrialLost           E425  a trial of a failed block has ended for a reason of this machine
   ConfigInvalid       E430  the configuration file cannot be used
   DirectoryInvalid    E439  the list of public addresses cannot be used (`node.directory`)
   GenesisInvalid      E431  the genesis, or the plan of a new network, cannot be used
@@ -316,6 +318,24 @@ class OtherHistory(LocalFault):
             "data/snapshots and data/index.db* away (never journal.db or the keystore), and start "
             "the node again"
         )
+
+
+class BlockFailed(LocalFault):
+    """A block has failed to execute, and the state in memory cannot be used any more."""
+
+    code = "E424"
+    advice = "no action is needed: the node goes on with a pause. Report this with its log"
+
+    def __init__(self, height: int, cause: Exception) -> None:
+        super().__init__(f"block {height} has failed with {cause!r}")
+        self.height = height
+
+
+class TrialLost(LocalFault):
+    """A trial of a failed block has ended without a result, probably for lack of memory."""
+
+    code = "E425"
+    advice = "free some memory, and start the node again"
 
 
 class StorageMismatch(LocalFault):

@@ -55,6 +55,7 @@ class Loans(Feature):
     """The lenders, the watch over positions, the rounds and the sale of one network."""
 
     actions = (Deal, Liquidate, Bid, Enlist, HandKey, Vouch, Expose)
+    needs = ("notes",)
     form = Form("loans", 1, LoansRecord)
 
     def __init__(self, floor: Floor) -> None:

@@ -37,6 +37,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import Book
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.events import Event, Filled, Reopened
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM, Market, MarketRules
@@ -130,6 +131,18 @@ class Halts(Feature):
         if rules.opening_ms or rules.halt_ms:
             self._guarded[number] = _Guarded(book, rules, rules.opening_ms or rules.halt_ms)
 
+    def pause_market(self, number: int) -> None:
+        """Begin a call that does not end."""
+        book = self.floor.engine.books[number]
+        book.call()
+        book.reopens_ms = 0
+
+    def resume_market(self, number: int) -> None:
+        """Let a market trade at once that has no auction to end its call; no order came in it."""
+        book = self.floor.engine.books[number]
+        if number not in self._guarded and not book.auction_ms and book.desk is None:
+            book.trade()
+
     def end_block(self) -> None:
         """Hold the auctions of those calls that end with this block.
 
@@ -161,9 +174,12 @@ class Halts(Feature):
     def look_back(self, events: Sequence[Event]) -> None:
         """Move the bands by what was traded, and say when the calls end that have begun."""
         before_ms, time_ms = self.floor.before_ms, self.floor.time_ms
+        paused = self.floor.the(Pauses).markets
         self._note_prices(reversed(events))
         for market in self._guarded.values():
             book = market.book
+            if book.market in paused:
+                continue
             if book.is_calling:
                 book.reopens_ms = book.reopens_ms or time_ms + market.call_ms
             elif market.last:

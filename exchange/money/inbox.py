@@ -146,6 +146,10 @@ class Inbox(Feature):
                 self.settled = max(self.settled, known)
                 return
 
+    def pending(self) -> list[Entry]:
+        """The entries that anybody has reported and that are not consumed yet, with repetitions."""
+        return [entry for reported in self._reported for entry in reported]
+
     def agreed(self) -> list[Entry]:
         """The next entries that more than two thirds of the power reported alike, in order, up to
         the last request that a block serves.

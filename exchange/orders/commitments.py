@@ -35,6 +35,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.asked import Asked, AskedRecord
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     Cancel,
     CancelAll,
@@ -208,11 +209,7 @@ class _Auction:
 
 
 class Commitments(Feature):
-    """The markets that take commitments, and what waits in those whose book has closed.
-
-    `waiting` are the transactions of which something waits, `resumed` those of which nothing does
-    since the last block.
-    """
+    """The markets that take commitments, and what waits in those whose book has closed."""
 
     actions = (Commit, Reveal)
     form = Form("commitments", 1, CommitmentsRecord)
@@ -227,8 +224,7 @@ class Commitments(Feature):
         }
         self.closed: Final[dict[int, _Auction]] = {}
         """The auctions for which orders are being revealed, by market."""
-        self.waiting: frozenset[bytes] = frozenset()
-        self.resumed: frozenset[bytes] = frozenset()
+        self._waiting: frozenset[bytes] = frozenset()
 
     def __len__(self) -> int:
         return sum(len(item.hidden) + len(item.waiting) for item in self._next.values())
@@ -242,18 +238,30 @@ class Commitments(Feature):
             an order of the auction, and what follows from the actions that waited for it.
         """
         before_ms, now_ms, engine = self.floor.before_ms, self.floor.time_ms, self.floor.engine
+        paused = self.floor.the(Pauses).markets
         for market, auction in sorted(self.closed.items()):
+            if market in paused:
+                continue
             auction.left_ms -= min(now_ms - before_ms, BLOCK_MS_MAX)
             if auction.left_ms <= 0 or auction.is_revealed:
                 self._open(market)
         for book in engine.auctions_due(before_ms, now_ms):
+            if book.market in paused:
+                continue
             following = self._next.get(book.market)
             if following is not None and following.hidden:
                 self.closed[book.market] = following
             else:
                 engine.hold_auction(book)
-        before, self.waiting = self.waiting, frozenset(self._sources())
-        self.resumed = before - self.waiting
+
+    def note_waiting(self) -> tuple[frozenset[bytes], frozenset[bytes]]:
+        """After a block: the transactions of which something waits, and those of which nothing
+        does any more."""
+        before, self._waiting = self._waiting, frozenset(self._sources())
+        return self._waiting, before - self._waiting
+
+    def own_markets(self) -> list[int]:
+        return [book.market for book in self.floor.engine.books if book.auction_ms]
 
     def _open(self, market: int) -> None:
         """Hold the auction with the orders that were revealed, and go on with what waited."""
@@ -441,7 +449,7 @@ class Commitments(Feature):
                 auction.admit(hidden)
             for told, action in kept.waiting:
                 auction.insist(told.of(action, accounts))
-        self.waiting = frozenset(self._sources())
+        self._waiting = frozenset(self._sources())
 
 
 def _kept(hidden: _Hidden) -> HiddenRecord:

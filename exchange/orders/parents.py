@@ -35,6 +35,7 @@ from outcry.exchange.orders.percentage_of_volume import Participants, Participan
 from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.orders.reduction import cut_to_free
 from outcry.exchange.orders.twaps import Twaps, TwapsRecord
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     AllOrNone,
     AtMarket,
@@ -185,6 +186,7 @@ class Parents(Feature):
     """All parent orders of an exchange."""
 
     actions = (Twap, Participate, AllOrNone)
+    needs = ("triggers",)
     form = Form("parents", 1, ParentsRecord)
 
     def __init__(self, floor: Floor) -> None:
@@ -280,17 +282,23 @@ class Parents(Feature):
 
     def resume(self) -> None:
         """Let clocks go on."""
-        self._twaps.begin_block(self.floor.time_ms)
+        self._twaps.begin_block(self.floor.before_ms, self.floor.time_ms)
 
     def work(self) -> Iterator[None]:
         """Place the children whose turn has come with a block; pauses after each of them.
 
         The caller has to have its trades heard, and place what follows from them.
         """
+        pauses = self.floor.the(Pauses)
+        if self in pauses.features:
+            return
         yield from self._at_markets.work()
-        yield from self._twaps.work()
-        yield from self._participants.work(self.floor.time_ms)
-        yield from self._all_or_nones.work()
+        if not pauses.of(Twap.__name__):
+            yield from self._twaps.work()
+        if not pauses.of(Participate.__name__):
+            yield from self._participants.work(self.floor.time_ms)
+        if not pauses.of(AllOrNone.__name__):
+            yield from self._all_or_nones.work()
 
     def hear(self, event: Event) -> None:
         """Count what children trade, and notice when they end."""

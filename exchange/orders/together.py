@@ -13,6 +13,7 @@ them. When all pass, the same actions are carried out as in any other envelope, 
 from collections.abc import Iterator
 
 from outcry.exchange.envelope import Admitted
+from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, Engine, is_cancellable
 from outcry.exchange.matching.fillability import RESTING
@@ -20,6 +21,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.conditions import check_waits
 from outcry.exchange.orders.offers import PrivateOffer
 from outcry.exchange.orders.places import check_room
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     Action,
     Cancel,
@@ -48,17 +50,19 @@ from outcry.exchange.types.faults import (
 _POSSIBLE = (Cancel, CancelClient, CancelAll, Place, Replace, Conditional, Together)
 
 
-def are_possible(engine: Engine, account: Account, item: Admitted) -> bool:
+def are_possible(floor: Floor, account: Account, item: Admitted) -> bool:
     """Whether all actions of an envelope can be carried out; if not, says why.
 
     Effects: none, or `ActionRejected` for the first that cannot, and `Rejected` for the envelope.
     """
+    engine, pauses = floor.engine, floor.the(Pauses)
     trial = _Trial(engine, account)
     never = [place for place, one in enumerate(item.actions) if not isinstance(one, _POSSIBLE)]
     # What never is possible is known without following the others, which may be many orders.
     for position in never[:1] or range(len(item.actions)):
         action = item.actions[position]
         try:
+            pauses.check(account, action)
             trial.take(action)
         except ActionFault as fault:
             engine.emit(rejected(item.id, position, account.address, action, fault.code))

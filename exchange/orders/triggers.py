@@ -52,6 +52,7 @@ from outcry.exchange.orders.parents import Parent, Parents
 from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.orders.turns import Turns
 from outcry.exchange.orders.waiting import Group, Queue, Waiting
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import Cancel, Conditional, Reduce, Trigger
 from outcry.exchange.types.events import Armed, Disarmed, Filled, PositionChanged, Triggered
 from outcry.exchange.types.faults import DuplicateClientId, StateCorrupt, UnknownOrder
@@ -119,6 +120,7 @@ class Triggers(Feature):
         self.due: Turns[_Due] = Turns()
         self._held: defaultdict[int, list[_Due]] = defaultdict(list)  # where it halted
         self._placed = 0  # in this block
+        self._pauses = floor.the(Pauses)
         floor.look = self.look
 
     def __len__(self) -> int:
@@ -128,6 +130,8 @@ class Triggers(Feature):
 
     def begin_block(self) -> None:
         self._placed = 0
+        for market in self._markets.values():
+            market.last = 0
 
     def resume(self) -> None:
         """Place what the block before has left over."""
@@ -142,6 +146,8 @@ class Triggers(Feature):
     def follow(self) -> None:
         """Place the orders that were triggered since the last call, and by each other."""
         self.look()
+        if self in self._pauses.features:
+            return
         while self.due and self._placed < TRIGGERED_ORDERS_PER_BLOCK_MAX:
             account, number = self.due.take()
             waiting = account.waiting.get(number)
@@ -174,7 +180,6 @@ class Triggers(Feature):
         for market in self._markets.values():
             for queue in market.queues.values():
                 queue.end_block(market.last)
-            market.last = 0
 
     def look(self) -> None:
         """Find out what the trades since the last look have triggered."""

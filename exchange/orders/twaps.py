@@ -55,11 +55,11 @@ class Twaps:
         self._markets.append(Timetable(waits))
         self.stood_ms.append(0)
 
-    def begin_block(self, time_ms: int) -> None:
+    def begin_block(self, before_ms: int, time_ms: int) -> None:
         """Let the clocks stand where no market has traded since the last block."""
         for market, book in enumerate(self._books):
             if book.is_calling:
-                self.stood_ms[market] += time_ms - self._time_ms
+                self.stood_ms[market] += time_ms - before_ms
         self._time_ms = time_ms
 
     def add(self, parent: Parent) -> None:

@@ -272,9 +272,10 @@ class Leases(Feature):
 
     def begin_epoch(self, given: EpochInput) -> None:
         """What was leased up to the epoch before ends."""
-        self.epoch = given.epoch
-        for lease in self._ending.pop(given.epoch - 1, {}).values():
-            self._end(lease)
+        over, self.epoch = range(self.epoch, given.epoch), given.epoch  # several after a pause
+        for epoch in over:
+            for lease in self._ending.pop(epoch, {}).values():
+                self._end(lease)
 
     def give_keys(self, beacon: bytes) -> None:
         """Say who keeps what was leased since the last time.

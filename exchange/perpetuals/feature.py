@@ -23,6 +23,7 @@ from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.asked import Asked
 from outcry.exchange.orders.triggers import Triggers
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.perpetuals import records
 from outcry.exchange.perpetuals.alarms import Alarms, slack_of
 from outcry.exchange.perpetuals.backstops import LOOKS_PER_BLOCK_MAX, Backstops
@@ -48,7 +49,7 @@ from outcry.exchange.perpetuals.records import PerpetualsRecord
 from outcry.exchange.perpetuals.requirements import exposures, free
 from outcry.exchange.perpetuals.terms import insurance_address, margin_token, terms_of
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
-from outcry.exchange.types.events import Event, LeverageSet
+from outcry.exchange.types.events import Event, LeverageSet, RollupCut
 from outcry.exchange.types.faults import AccountBound, MarginShort, StateCorrupt
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis, Market
 from outcry.exchange.types.perpetuals import AddMargin, Backstop, Isolate, RemoveMargin, SetLeverage
@@ -72,9 +73,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         assert token is not None, "see `is_in`"
         accounts, is_development = floor.accounts, floor.genesis.chain_id in DEVELOPMENT_CHAINS
         insurance = accounts.open(address) if accounts.can_open(address) else accounts.fees
-        self._rollups = floor.the(Rollups)
-        self._rollups.ask(self, insurance)
-        self._rollup = self._rollups.number
+        floor.the(Rollups).ask(self, insurance)
         self._terms = {terms.market: terms for terms in terms_of(floor.genesis)}
         self._opening_updates = DEVELOPMENT_OPENING_UPDATES if is_development else OPENING_UPDATES
         self._is_listed = False
@@ -103,6 +102,13 @@ class Perpetuals(PerpetualQueries, Custodian):
         funding = Funding(self.floor.genesis.funding_ms)
         self._markets[number] = PerpetualMarket(house, contract, desk, Guard(), funding)
 
+    def own_markets(self) -> Iterable[int]:
+        return self._markets
+
+    def pause_market(self, number: int) -> None:
+        if number in self._markets:
+            self._markets[number].pause()
+
     # ---- blocks -------------------------------------------------------------------------------
 
     def begin_block(self) -> None:
@@ -128,7 +134,12 @@ class Perpetuals(PerpetualQueries, Custodian):
     def _update(self) -> None:
         """See the module."""
         floor, oracle, triggers = self.floor, self.floor.the(Oracle), self.floor.the(Triggers)
-        markets = [market for market in self._markets.values() if market.guard.state != ENDED]
+        paused = floor.the(Pauses).markets
+        markets = [
+            market
+            for number, market in self._markets.items()
+            if market.guard.state != ENDED and number not in paused
+        ]
         self.liquidations.withdraw()
         for market in markets:
             market.read(oracle.read(market.contract.number), self._opening_updates)
@@ -158,10 +169,9 @@ class Perpetuals(PerpetualQueries, Custodian):
         if self._isolation.accounts:
             self._isolation.end_block()
 
-    def look_back(self, _events: Sequence[Event]) -> None:
+    def look_back(self, events: Sequence[Event]) -> None:
         """Note the marks at which a rollup block has valued the positions."""
-        if self._rollup != self._rollups.number:
-            self._rollup = self._rollups.number
+        if events and isinstance(events[-1], RollupCut):
             for market in self._markets.values():
                 market.published = market.guard.mark
 
@@ -311,7 +321,7 @@ class Perpetuals(PerpetualQueries, Custodian):
 
     def restore(self, record: PerpetualsRecord) -> None:
         house, accounts = self.house, self.floor.accounts.by_index
-        self._is_listed, self._rollup = record.is_listed, self._rollups.number
+        self._is_listed = record.is_listed
         for kept in record.contracts:
             records.restore_contract(self._markets[kept.market], kept)
             if kept.guard.state == ENDED:

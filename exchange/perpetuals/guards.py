@@ -51,7 +51,7 @@ class Guard:
         self.index, self.reporting_ppm = reading.index or self.index, reading.reporting_ppm
         reason = self._reason_to_halt(reading, time_ms, stood_ms)
         if self.state != HALTED and reason:
-            self.state, self.reason, self.good_ms = HALTED, reason, 0
+            self.halt(reason)
         elif self.state != HALTED:
             self._follow(reading, time_ms)
         elif reading.state != GOOD or reason == "outage":
@@ -59,6 +59,10 @@ class Guard:
         elif self._has_calmed(time_ms, CALM_UPDATES if self.mark else opening_updates):
             self.reason, self.calm = "", []
             self._follow(reading, time_ms)
+
+    def halt(self, reason: str) -> None:
+        """Keep the mark where it is until prices have calmed."""
+        self.state, self.reason, self.good_ms, self.calm = HALTED, reason, 0, []
 
     def _reason_to_halt(self, reading: Reading, time_ms: int, stood_ms: int) -> str:
         if stood_ms >= OUTAGE_MS_MAX:

@@ -39,6 +39,17 @@ class PerpetualMarket:
         if guard.state != before:
             self._tell()
 
+    def pause(self) -> None:
+        """Halt at the present mark, so that the margin behind positions stays. The market reopens
+        as after any halt, once it gets readings again.
+
+        Effects: `PriceStateChanged`.
+        """
+        if self.guard.state != ENDED:
+            self.guard.halt("paused")
+            self.follow_guard()
+            self._tell()
+
     def follow_guard(self) -> None:
         """Let margins be valued at the guard's mark."""
         contract, guard = self.contract, self.guard

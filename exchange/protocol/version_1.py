@@ -24,6 +24,7 @@ from outcry.exchange.orders.open_orders import OpenOrders
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.switches import Switches
 from outcry.exchange.orders.triggers import Triggers
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.people.leases import Leases
 from outcry.exchange.people.names import Names
 from outcry.exchange.people.owners import Owners
@@ -36,6 +37,7 @@ RULES: Final = Rules(
     1,
     "the rules of the first release",
     (
+        Pauses,
         Staking,
         Inbox,
         Convictions,

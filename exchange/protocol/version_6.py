@@ -4,10 +4,12 @@ from typing import Final
 
 from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.protocol.rules import Rules
+from outcry.exchange.staking.resolutions import ResumeVotes
 
 RULES: Final = Rules(
     6,
-    "sizes and amounts below their minimum are refused from every caller",
-    (Minimums,),
+    "sizes and amounts below their minimum are refused from every caller; "
+    "operators resolve to end a pause",
+    (Minimums, ResumeVotes),
     is_fix=True,
 )

@@ -1,10 +1,10 @@
-"""What operators with four fifths of the power resolve: to open the pool, or to move.
+"""What operators with four fifths of the power resolve: to open the pool, move, or end a pause.
 
     resolutions.act(Asked(operator, OpenPool(terms), source, position))
     resolutions.support()                    # what is voted for, and by whom
     resolutions.moving                       # the successor, once there is one
 
-Both differ from network to network, so no version of the protocol can bring them. Votes are counted
+All differ from network to network, so no version of the protocol can bring them. Votes are counted
 whenever one is cast, by the powers of that epoch; a vote ends when its validator leaves the set.
 
 A move takes nobody's money anywhere. It names a successor where owners can check that the
@@ -23,6 +23,7 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.notes import Notes
 from outcry.exchange.orders.asked import Asked
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis
 from outcry.exchange.types.resolutions import (
@@ -30,11 +31,13 @@ from outcry.exchange.types.resolutions import (
     NOTICE_DAYS_MIN,
     Abstain,
     Abstained,
+    AnyMotion,
     MotionRefused,
     Move,
     Moving,
     NoVote,
     OpenPool,
+    Resume,
     Voted,
 )
 from outcry.primitives.codec import Bytes20, Record
@@ -46,7 +49,7 @@ MAJORITY_PPM: Final = 800_000  # of the power, as for a version of the protocol
 class ResolutionsRecord(Record):
     """Each vote with its operator, as they were cast; and the move that was resolved last."""
 
-    votes: list[tuple[Bytes20, OpenPool | Move]]
+    votes: list[tuple[Bytes20, AnyMotion]]
     moving: Moving | None
 
 
@@ -54,7 +57,7 @@ class ResolutionsRecord(Record):
 class Support:
     """A motion that is not resolved, the operators who are for it, and their part of the power."""
 
-    motion: OpenPool | Move
+    motion: AnyMotion
     operators: tuple[bytes, ...]
     ppm: int
 
@@ -67,7 +70,7 @@ class Resolutions(Feature):
 
     def __init__(self, floor: Floor) -> None:
         super().__init__(floor)
-        self._votes: dict[tuple[bytes, str], OpenPool | Move] = {}  # by operator and kind
+        self._votes: dict[tuple[bytes, str], AnyMotion] = {}  # by operator and kind
         self.moving: Moving | None = None
 
     @classmethod
@@ -94,7 +97,7 @@ class Resolutions(Feature):
         operator, motion = asked.account.address, asked.action
         if operator not in self.floor.the(Inbox).holders:
             raise NoVote(f"0x{operator.hex()} operates no validator of this epoch; {NoVote.advice}")
-        if not isinstance(motion, OpenPool | Move):
+        if not isinstance(motion, AnyMotion):
             self._votes = {key: vote for key, vote in self._votes.items() if key[0] != operator}
             self.floor.engine.emit(Abstained(asked.source, operator))
             return
@@ -107,11 +110,18 @@ class Resolutions(Feature):
         told = motion.kind, motion.name(), ppm, is_resolved
         self.floor.engine.emit(Voted(asked.source, operator, *told))
 
-    def _check(self, motion: OpenPool | Move) -> None:
+    def _check(self, motion: AnyMotion) -> None:
         """Errors: `MotionRefused`, those of `Notes.check_terms`."""
         floor = self.floor
         if isinstance(motion, OpenPool):
             self._notes().check_terms(motion.terms)
+        elif isinstance(motion, Resume):
+            pauses = floor.the(Pauses).in_force
+            if not any(one.height == motion.height and not one.is_ending for one in pauses):
+                raise MotionRefused(
+                    f"no pause of height {motion.height} waits for a resolution; outcry status "
+                    "lists the pauses"
+                )
         elif motion.network == floor.network or motion.vault == floor.vault:
             raise MotionRefused("a network cannot move to itself; found its successor first")
         elif (
@@ -127,25 +137,27 @@ class Resolutions(Feature):
             raise MotionRefused("this network's vault cannot pay notes; move to a new vault first")
         return notes
 
-    def _carry_out(self, motion: OpenPool | Move) -> None:
+    def _carry_out(self, motion: AnyMotion) -> None:
         self._votes = {key: vote for key, vote in self._votes.items() if key[1] != motion.kind}
         if isinstance(motion, OpenPool):
             self._notes().open(motion.terms)
-            return
-        ends_ms = max(self.ends_ms, self.floor.time_ms + motion.notice_days * DAY_MS)
-        self.moving = Moving(motion.network, motion.vault, motion.node, ends_ms)
+        elif isinstance(motion, Resume):
+            self.floor.the(Pauses).end_with_epoch(motion.height)
+        else:
+            ends_ms = max(self.ends_ms, self.floor.time_ms + motion.notice_days * DAY_MS)
+            self.moving = Moving(motion.network, motion.vault, motion.node, ends_ms)
 
     def support(self) -> list[Support]:
         """All that somebody is for, the best supported first."""
-        motions: dict[bytes, OpenPool | Move] = {vote.name(): vote for vote in self._votes.values()}
+        motions: dict[bytes, AnyMotion] = {vote.name(): vote for vote in self._votes.values()}
         return sorted(map(self._support, motions.values()), key=lambda found: -found.ppm)
 
-    def _support(self, motion: OpenPool | Move) -> Support:
+    def _support(self, motion: AnyMotion) -> Support:
         """The part of the power is rounded down."""
         inbox = self.floor.the(Inbox)
         powers = dict(zip(inbox.holders, inbox.powers, strict=True))
         operators = tuple(key[0] for key, vote in self._votes.items() if vote == motion)
-        power = sum(powers[operator] for operator in operators)
+        power = sum(powers.get(operator, 0) for operator in operators)
         return Support(motion, operators, PPM * power // sum(inbox.powers))
 
     def counters(self) -> tuple[object, ...]:
@@ -158,3 +170,18 @@ class Resolutions(Feature):
     def restore(self, record: ResolutionsRecord) -> None:
         self._votes = {(operator, vote.kind): vote for operator, vote in record.votes}
         self.moving = record.moving
+
+
+class ResumeVotes(Feature):
+    """From this feature on operators can also resolve to end a pause."""
+
+    actions = (Resume,)
+    needs = ("resolutions",)
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        return Resolutions.is_in(genesis)
+
+    def act(self, asked: Asked) -> None:
+        """Count a vote. Errors: those of `Resolutions.act`."""
+        self.floor.the(Resolutions).act(asked)

@@ -470,6 +470,13 @@ class CloseRoom(Action, tag=47):
     name: RoomName
 
 
+def market_of(action: Action) -> int | None:
+    """The market that an action names, itself or by its order; None if it names none."""
+    order = getattr(action, "order", None) or getattr(action, "entry", None)
+    market: int | None = getattr(order if isinstance(order, Action) else action, "market", None)
+    return market
+
+
 def needs_wide_markets(action: Action) -> bool:
     """Whether it names a market that no genesis can have: the first version of the protocol took
     such an action for malformed."""

@@ -11,6 +11,7 @@ from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.types.accusation import Accusation
 from outcry.exchange.types.events import Event
 from outcry.exchange.types.genesis import PPM, VALIDATORS_ITEMS_MAX, SharePpm
+from outcry.exchange.types.pauses import Pause
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX, entry_accumulator
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.prices import Price
@@ -151,6 +152,7 @@ class BlockInput:
     version       of the protocol, by which the block is executed; see `exchange.protocol`
     prices        in the order of the block's links; a version without an oracle ignores them
     proofs        verdicts that were made beforehand, by name; see `exchange.notes.proofs`
+    pauses        that begin with it, because it fails without them; see `exchange.recovery`
     """
 
     height: int
@@ -161,6 +163,7 @@ class BlockInput:
     version: int = 1
     prices: tuple[Reported, ...] = ()
     proofs: Mapping[bytes, bool] = field(default_factory=dict, compare=False)
+    pauses: tuple[Pause, ...] = ()
 
 
 class Withdrawal(Record):

@@ -1,6 +1,6 @@
 """What the operators of validators can resolve together. See `exchange.staking.resolutions`."""
 
-from typing import Annotated, ClassVar, Final
+from typing import Annotated, ClassVar, Final, TypeAlias
 
 import msgspec
 
@@ -56,6 +56,17 @@ class Move(Motion, tag=63):
     notice_days: Annotated[int, msgspec.Meta(ge=0, le=NOTICE_DAYS_MAX)]
 
 
+class Resume(Motion, tag=79):
+    """Let the pauses that began with the block at `height` end when the next epoch begins."""
+
+    kind = "resume"
+
+    height: Unsigned
+
+
+AnyMotion: TypeAlias = OpenPool | Move | Resume
+
+
 class Abstain(Action, tag=64):
     """Take back all votes of the operator for what is not resolved yet."""
 
@@ -92,7 +103,7 @@ class NoVote(ActionFault):
 
 
 class MotionRefused(ActionFault):
-    """A move needs another network and vault and 30 days of notice, and a pool the second vault."""
+    """The motion could not be carried out, such as a move without 30 days of notice."""
 
     code = "E196"
     advice = "correct what the message names: see docs/upgrading.md"

@@ -8,6 +8,7 @@ from outcry.exchange.types.genesis import PPM
 _TENTH_PERCENT_PPM: Final = 1_000
 _HALTS: Final = {
     "no price": "The market has not opened yet: it needs a first price.",
+    "paused": "The market is halted, because it was paused after a block had failed.",
     "silence": "The market is halted, because it had no good price for too long.",
     "jump": "The market is halted, because the index has jumped far from the mark.",
     "outage": "The market is halted, because the network stood still.",

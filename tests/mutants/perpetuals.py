@@ -114,7 +114,7 @@ ELSEWHERE = [  # number, name, the mistake, where, and what is changed
      (Guard._reason_to_halt, "stood_ms >= OUTAGE_MS_MAX", "False")),
     (3, "withdrawals-before-liquidations", "Prices are updated after the transactions.",
      "Drift 2022",
-     (Exchange.apply, "for begin in self._beginning:", "for begin in self._beginning[:-1]:"),
+     (Exchange.apply, "in hooks.begin_block:", "in hooks.begin_block[:-1]:"),
      (Perpetuals.end_block, "if self._isolation.accounts:", "if self.begin_block():")),
     (4, "open-profit-may-leave", "Open profit can be taken out.", "Mango 2022",
      (Funds.withdrawable, "margin.realisable()", "margin.value()")),

@@ -1,0 +1,91 @@
+"""Hands each action of a transaction that was accepted to the feature that carries it out."""
+
+from outcry.exchange.admission import unsigned
+from outcry.exchange.envelope import Admitted
+from outcry.exchange.floor import Floor
+from outcry.exchange.lacking import refusal_without_feature
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.orders.asked import Asked, Handler
+from outcry.exchange.orders.cancellations import Done
+from outcry.exchange.orders.commitments import Commitments
+from outcry.exchange.orders.together import are_possible
+from outcry.exchange.orders.triggers import Triggers
+from outcry.exchange.pauses import Pauses
+from outcry.exchange.people.owners import Owners
+from outcry.exchange.types.actions import Action, Cancel, CancelClient, Place, Together
+from outcry.exchange.types.block import Entry, EntryKind
+from outcry.exchange.types.events import Rejected, rejected
+from outcry.exchange.types.faults import ActionFault, KeyNotAuthorized
+from outcry.exchange.types.pauses import REQUEST, TransactionPaused
+from outcry.primitives.faults import RemoteFault
+
+
+class Dispatcher:
+    """Carries out actions with the features that an exchange has under one `version`."""
+
+    def __init__(self, floor: Floor, version: int) -> None:
+        self._floor, self._engine, self._version = floor, floor.engine, version
+        self._commitments, self._triggers = floor.the(Commitments), floor.the(Triggers)
+        self._owners, self._pauses = floor.the(Owners), floor.the(Pauses)
+        self._handlers: dict[type[Action], Handler] = {
+            action: feature.act for feature in floor.features.values() for action in feature.actions
+        }
+
+    def serve(self, entry: Entry) -> None:
+        """Do what an owner asks for through the vault, or say why not."""
+        accounts = self._floor.accounts
+        if self._pauses.of(REQUEST, accounts.get(entry.account)):
+            self._engine.emit(Rejected(entry.accumulator, TransactionPaused.code))
+            return
+        if entry.kind is not EntryKind.ACT:
+            self._owners.serve(entry)
+            return
+        try:
+            account = accounts.known(entry.account)
+            request = entry.accumulator, self._floor.network, entry.account, entry.actions
+            admitted = unsigned(*request, self._version)
+        except RemoteFault as fault:
+            self._engine.emit(Rejected(entry.accumulator, fault.code))
+        else:
+            self.act_all(account, admitted, set())
+
+    def act_all(self, account: Account, item: Admitted, done: Done) -> None:
+        """Carry out what is not `done`, or let it wait; each action is refused on its own."""
+        engine, revoked = self._engine, self._owners.revoked
+        engine.touched.add(account)
+        if revoked and account.owner.keys.get(item.transaction.key) in revoked:
+            engine.emit(Rejected(item.id, KeyNotAuthorized.code))
+            return
+        if Together in map(type, item.actions) and not are_possible(self._floor, account, item):
+            return
+        for position, action in enumerate(item.actions):
+            if done and (item.id, position) in done:
+                continue
+            try:
+                self._act(account, action, item.id, position)
+            except ActionFault as fault:
+                engine.emit(rejected(item.id, position, account.address, action, fault.code))
+        if engine.stirred or self._triggers.due:
+            self._triggers.follow()
+
+    def resume(self, asked: Asked) -> None:
+        """Carry out what had to wait."""
+        self._engine.touched.add(asked.account)
+        self._act(asked.account, asked.action, asked.source, asked.position, asked.waited)
+
+    def _act(
+        self, account: Account, action: Action, source: bytes, position: int, waited: int = 0
+    ) -> None:
+        if self._pauses.in_force:
+            self._pauses.check(account, action)
+        closed, kind = self._commitments.closed, type(action)
+        if closed and self._commitments.delay(Asked(account, action, source, position)):
+            return
+        if kind is Place:
+            self._engine.place(account, action, source)  # type: ignore[arg-type]
+        elif kind is Cancel or kind is CancelClient:
+            self._engine.cancel(account, action)  # type: ignore[arg-type]
+        elif kind in self._handlers:
+            self._handlers[kind](Asked(account, action, source, position, waited))
+        else:
+            raise refusal_without_feature(kind)

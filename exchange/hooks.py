@@ -1,0 +1,51 @@
+"""The methods of the features that an exchange calls at each point of a block, in their order."""
+
+from collections.abc import Collection, Iterable, Sequence
+from typing import Any, Final
+
+from outcry.exchange.feature import Feature
+from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.staking.stakes import Staking
+
+SCHEDULED: Final = (
+    "begin_epoch",
+    "observe",
+    "hear_prices",
+    "begin_block",
+    "resume",
+    "end_block",
+    "look_back",
+)
+"""The hooks that a feature's pause leaves out."""
+
+_COUNTED_FIRST: Final = (Inbox, Rollups, Fees, Staking)  # in the counters; then come later features
+
+
+class Hooks:
+    """By hook, the methods of the features that have one: most have few."""
+
+    def __init__(self, features: Sequence[Feature], paused: Collection[Feature]) -> None:
+        running = [feature for feature in features if feature not in paused]
+        # Prices and resolutions are weighed by the inbox's powers, which must never be old ones.
+        current = [one for one in features if one not in paused or isinstance(one, Inbox)]
+        first = [one for kind in _COUNTED_FIRST for one in features if type(one) is kind]
+        self.begin_epoch = _methods("begin_epoch", current)
+        self.observe = _methods("observe", running)
+        self.hear_prices = _methods("hear_prices", running)
+        self.begin_block = _methods("begin_block", running)
+        self.resume = _methods("resume", running)
+        self.end_block = _methods("end_block", running)
+        self.look_back = _methods("look_back", running)
+        self.count_held = _methods("count_held", features)
+        self.counters = _methods("counters", dict.fromkeys([*first, *features]))
+
+
+def has_hook(kind: type[Feature], hook: str) -> bool:
+    """Whether a feature has a method of its own for this hook."""
+    return getattr(kind, hook) is not getattr(Feature, hook)
+
+
+def _methods(hook: str, features: Iterable[Feature]) -> list[Any]:
+    return [getattr(feature, hook) for feature in features if has_hook(type(feature), hook)]

@@ -1,0 +1,146 @@
+"""The parts of the exchange that are paused because they have made a block fail.
+
+    pauses.begin(block.pauses)            # `exchange.recovery` has found them
+    pauses.check(account, action)         # or ActionPaused
+    pauses.end_due(...)                   # with the next epoch, after a resolution
+
+An action   is refused, for everybody or for one owner. Parent orders of its kind place no children.
+A market    takes no orders, and trades nothing. Its book waits for an auction as in a halt, so
+            triggered orders and parent orders wait, too. Cancellations go on.
+A feature   does no scheduled work and refuses its actions. The features that need it and the
+            markets that it runs are paused with it. Its accounting goes on.
+
+A pause ends with the first block of the next version, or of the epoch after a resolution: features
+that have missed an epoch's start go on with one, and traders have time to cancel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from typing import TYPE_CHECKING, Final
+
+from outcry.exchange.feature import Feature
+from outcry.exchange.types.actions import Action, Cancel, CancelAll, CancelClient, market_of
+from outcry.exchange.types.pauses import ActionPaused, Pause, Paused, Resumed, TransactionPaused
+from outcry.exchange.types.scopes import NOBODY
+from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.sections import Form
+
+if TYPE_CHECKING:
+    from outcry.exchange.envelope import Admitted, Transaction
+    from outcry.exchange.floor import Floor
+    from outcry.exchange.money.accounts import Account
+
+_CANCELLATIONS: Final = (Cancel, CancelClient, CancelAll)  # go on in a paused market
+
+
+class PauseRecord(Record):
+    """A pause that began with the block at `height`; if `is_ending`, it lasts this epoch only."""
+
+    pause: Pause
+    height: Unsigned
+    is_ending: bool = False
+
+
+class PausesRecord(Record):
+    """The pauses in force, the oldest first. A state without any has no such record."""
+
+    pauses: list[PauseRecord]
+
+
+class Pauses(Feature):
+    """The pauses that are `in_force`, and the `markets` and `features` that they stop."""
+
+    form = Form("pauses", 1, PausesRecord)
+
+    def __init__(self, floor: Floor) -> None:
+        super().__init__(floor)
+        self.in_force: list[PauseRecord] = []
+        self.markets: frozenset[int] = frozenset()
+        self.features: frozenset[Feature] = frozenset()
+        self._refused: dict[tuple[str, bytes | None], Pause] = {}  # by name and owner
+
+    # ---- what is paused -----------------------------------------------------------------------
+
+    def of(self, name: str, account: Account | None = None) -> Pause | None:
+        """The pause of an action or a kind of transaction, for all or for an account's owner."""
+        owner = None if account is None else account.owner.address
+        return self._refused.get((name, None)) or self._refused.get((name, owner))
+
+    def check(self, account: Account, action: Action) -> None:
+        """Check that no pause refuses an action. Errors: `ActionPaused`."""
+        pause, market = self.of(type(action).__name__, account), market_of(action)
+        if market is not None and market in self.markets and not isinstance(action, _CANCELLATIONS):
+            pause = market_pause(self.floor, market)
+        if pause is not None:
+            raise ActionPaused(f"the {pause} is paused")
+
+    def check_transaction(self, account: Account, transaction: Transaction) -> None:
+        """Check that no pause refuses a transaction whole. Errors: `TransactionPaused`."""
+        if (pause := self.of(type(transaction).__name__, account)) is not None:
+            raise TransactionPaused(f"the {pause} is paused")
+
+    def concern(self, account: Account, item: Admitted) -> bool:
+        """Whether the kind of any action in an envelope is paused."""
+        return any(self.of(type(action).__name__, account) for action in item.actions)
+
+    # ---- beginning and end --------------------------------------------------------------------
+
+    def begin(self, pauses: Collection[Pause]) -> None:
+        """Put these in force, before anything of their block is executed. Effects: `Paused`."""
+        self._announce(Paused, pauses)
+        self._change([*self.in_force, *(PauseRecord(one, self.floor.height) for one in pauses)])
+
+    def end_with_epoch(self, height: int) -> None:
+        """Let the pauses that began at `height` end when the next epoch begins."""
+        self.in_force = [
+            PauseRecord(item.pause, item.height, item.is_ending or item.height == height)
+            for item in self.in_force
+        ]
+
+    def end_due(self, *, is_new_version: bool, is_new_epoch: bool) -> None:
+        """End all with a new version, with a new epoch those resolved. Effects: `Resumed`."""
+        ended = [one for one in self.in_force if is_new_version or (is_new_epoch and one.is_ending)]
+        self._announce(Resumed, [item.pause for item in ended])
+        self._change([item for item in self.in_force if item not in ended])
+
+    def _announce(self, event: type[Paused], pauses: Iterable[Pause]) -> None:
+        for pause in pauses:
+            self.floor.engine.emit(event(bytes(32), pause.owner or NOBODY, pause.kind, pause.name))
+
+    def _change(self, in_force: list[PauseRecord]) -> None:
+        """Let other pauses be in force, and tell the features which markets stop and go on."""
+        before = self.markets
+        self.restore(PausesRecord(in_force))
+        for number in sorted(self.markets ^ before):
+            for feature in self.floor.features.values():
+                (feature.resume_market if number in before else feature.pause_market)(number)
+
+    # ---- what is kept -------------------------------------------------------------------------
+
+    def record(self) -> PausesRecord | None:
+        return PausesRecord(self.in_force) if self.in_force else None
+
+    def restore(self, record: PausesRecord) -> None:
+        self.in_force, pauses = record.pauses, [item.pause for item in record.pauses]
+        self._refused = {(one.name, one.owner): one for one in pauses if one.kind == "action"}
+        markets = {pause.market for pause in pauses if pause.market is not None}
+        features = set[Feature]()
+        for kind, feature in self.floor.features.items():
+            causes = feature_pause(kind), *(Pause("feature", name) for name in kind.needs)
+            if (cause := next((one for one in causes if one in pauses), None)) is not None:
+                features.add(feature)
+                markets.update(feature.own_markets())
+                for action in kind.actions:
+                    self._refused[action.__name__, None] = cause
+        self.markets, self.features = frozenset(markets), frozenset(features)
+
+
+def market_pause(floor: Floor, number: int) -> Pause:
+    """The pause of the market with this number."""
+    return Pause("market", floor.markets[number].symbol, market=number)
+
+
+def feature_pause(kind: type[Feature]) -> Pause:
+    """The pause of a feature, by the name of its stored state, which never changes."""
+    return Pause("feature", kind.__name__.lower() if kind.form is None else kind.form.name)

@@ -1,0 +1,56 @@
+"""What can be paused after a block has failed, and how a pause shows. See `exchange.pauses`."""
+
+from typing import Final, Literal
+
+from outcry.exchange.types.events.told import Told
+from outcry.exchange.types.faults import ActionFault, EnvelopeFault
+from outcry.primitives.codec import Bytes20, Record, Unsigned
+
+REQUEST: Final = "Request"  # in place of an action's name: an owner's requests through the vault
+
+
+class Pause(Record):
+    """One part of the exchange that does not run.
+
+    kind    what is paused
+    name    of the action or kind of transaction, the market's symbol, or the feature's name
+    market  the number of a paused market
+    owner   if an action is paused for one owner only, the address of the main account
+    """
+
+    kind: Literal["action", "market", "feature"]
+    name: str
+    market: Unsigned | None = None
+    owner: Bytes20 | None = None
+
+    def __str__(self) -> str:
+        whose = "" if self.owner is None else f" of 0x{self.owner.hex()}"
+        return f"{self.kind} {self.name}{whose}"
+
+
+class Paused(Told, tag=140):
+    """A pause has begun with this block. `account` is its owner, or zeros if it has none."""
+
+    kind: str
+    name: str
+
+
+class Resumed(Paused, tag=141):
+    """A pause has ended with this block."""
+
+
+_ADVICE: Final = "outcry status shows the pause, which ends by a resolution or the next version"
+
+
+class TransactionPaused(EnvelopeFault):
+    """Transactions of this kind are paused, because one has made a block fail."""
+
+    code = "E166"
+    advice = _ADVICE
+
+
+class ActionPaused(ActionFault):
+    """The action, its market or its feature is paused, because it has made a block fail."""
+
+    code = "E277"
+    advice = _ADVICE

@@ -1,0 +1,84 @@
+"""A pause of perpetual markets is nobody's free option: marks stand, and margin stays."""
+
+import pytest
+
+from outcry.exchange import EntryKind
+from outcry.exchange.perpetuals.feature import Perpetuals
+from outcry.exchange.perpetuals.funding import Funding
+from outcry.exchange.perpetuals.funds import Funds
+from outcry.exchange.types.actions import CancelAll, CloseAccount, Withdraw
+from outcry.exchange.types.events import Closed, Filled, Liquidating, Withdrawn
+from outcry.exchange.types.perpetuals import AddMargin, RemoveMargin
+from tests.exchange.perpetual_world import BTC, ETH, USD, USD_TOKEN, PerpetualWorld, of
+from tests.exchange.recovering import Recovering, plant
+from tests.exchange.world import buy, codes, sell
+
+MARK = 600_000
+
+
+class Network(PerpetualWorld, Recovering):
+    """`long` has 0.1 BTC on 600 dollars and an open order; `short` is on the other side."""
+
+    version = 5
+
+    def __init__(self):
+        super().__init__()
+        self.long, self.short = self.trader(600 * USD), self.trader(6_000 * USD)
+        self.trade(self.long, self.short, 100, MARK)
+        self.must(self.long, buy(MARK // 2, 1, market=BTC))
+
+
+def fail_in_btc(monkeypatch):
+    plant(monkeypatch, Funding, "update", lambda _, __, contract, *___: contract.number == BTC)
+
+
+def fail_everywhere(monkeypatch):
+    plant(monkeypatch, Perpetuals, "begin_block")
+
+
+@pytest.mark.parametrize("fail", [fail_in_btc, fail_everywhere])
+def test_margin_behind_a_paused_position_stays_whatever_its_owner_tries(monkeypatch, fail):
+    network = Network()
+    fail(monkeypatch)
+    network.prices[BTC] = MARK * 92 // 100
+    network.tick()
+    long, equity = network.long, network.margin(network.long).equity
+    assert (network.market().state, network.market().mark) == ("halted", MARK)
+    tries = RemoveMargin(USD_TOKEN, 0), CloseAccount(), buy(400_000, 1, market=ETH)
+    assert len(codes(network.act(long, *tries, sell(MARK, 100, market=BTC)))) == 4
+    assert of(network.must(long, CancelAll(None)), Closed)
+    assert of(network.must(long, Withdraw(USD_TOKEN, USD, long.address)), Withdrawn)
+    kinds = EntryKind.WITHDRAW, EntryKind.CLOSE
+    network.tick(report=[network.chain.add(long.address, USD_TOKEN, 0, kind) for kind in kinds])
+    network.tick()
+    assert (network.margin(long).equity, network.size(long)) == (equity, 100)
+    assert network.recoveries == 1
+
+
+def test_other_perpetual_markets_go_on(monkeypatch):
+    network = Network()
+    one, two = network.trader(1_000 * USD), network.trader(1_000 * USD)
+    fail_in_btc(monkeypatch)
+    network.set_price(310_000, ETH)
+    assert network.paused == ["market BTC-PERP"]
+    assert of(network.trade(one, two, 10, 310_000, ETH), Filled)
+
+
+@pytest.mark.parametrize("fail", [fail_in_btc, fail_everywhere])
+def test_after_its_pause_a_market_reopens_as_after_a_halt_and_liquidates(monkeypatch, fail):
+    network = Network()
+    with monkeypatch.context() as patch:
+        fail(patch)
+        network.tick()
+    network.version = 6
+    results = network.set_price(MARK * 90 // 100)
+    assert len(results) > 1
+    assert {event.account for event in of(results, Liquidating)} == {network.long.address}
+
+
+def test_nobody_is_liquidated_while_nobody_can_add_margin(monkeypatch):
+    network = Network()
+    traders = [network.trader() for _ in range(6)]
+    plant(monkeypatch, Funds, "add")
+    network.run(*(network.envelope(one, AddMargin(USD_TOKEN, USD)) for one in traders))
+    assert network.paused == ["feature perpetuals"]

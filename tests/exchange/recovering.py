@@ -1,0 +1,47 @@
+"""Worlds that go on after a block has failed, as a node does; and exceptions to plant in them."""
+
+from dataclasses import replace
+
+from outcry.exchange.snapshots import take
+from outcry.node.execution.rehearsal import rehearse
+from tests.exchange.world import World, restored
+
+
+class Planted(Exception):
+    """A defect that nobody has foreseen."""
+
+
+class Recovering(World):
+    """The last base of a world. `recoveries` counts the blocks that have failed."""
+
+    recoveries = 0
+
+    def carry_out(self, block):
+        before = take(self.exchange)
+        self.exchange = restored(self.exchange, before)  # so it has the methods that are planted
+        try:
+            return super().carry_out(block)
+        except AssertionError:
+            raise
+        except Exception:  # noqa: BLE001  # guard: whatever was planted
+            self.recoveries += 1
+            self.exchange = restored(self.exchange, before)
+        pauses = rehearse(self.exchange, replace(block, version=self.version))
+        return super().carry_out(replace(block, pauses=pauses))
+
+    @property
+    def paused(self):
+        return [str(item.pause) for item in self.exchange.pauses.in_force]
+
+
+def plant(monkeypatch, owner, name, when=lambda *_: True):
+    """Let a method raise `Planted` after its work, if `when` says so of its arguments."""
+    method = getattr(owner, name)
+
+    def planted(*arguments):
+        result = method(*arguments)
+        if when(*arguments):
+            raise Planted(name)
+        return result
+
+    monkeypatch.setattr(owner, name, planted)

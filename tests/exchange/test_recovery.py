@@ -1,0 +1,305 @@
+"""A block that fails is executed with the least pause that helps, and everything else goes on."""
+
+import os
+import signal
+
+import pytest
+
+from outcry.exchange import BlockInput, EntryKind
+from outcry.exchange.loops import steps
+from outcry.exchange.matching.engine import Engine
+from outcry.exchange.money.deposits import Deposits
+from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.transfers import Transfers
+from outcry.exchange.money.withdrawals import WithdrawalQueue
+from outcry.exchange.orders.expiry import Expiries
+from outcry.exchange.people.owners import Owners
+from outcry.exchange.recovery import OWNER_PAUSES_MAX
+from outcry.exchange.snapshots import take
+from outcry.exchange.types.actions import (
+    Cancel,
+    Conditional,
+    Lifetime,
+    PlaceUntil,
+    Together,
+    Transfer,
+    Trigger,
+    Withdraw,
+)
+from outcry.exchange.types.events import Closed, Filled, Withdrawn
+from outcry.exchange.types.faults import StateCorrupt
+from outcry.exchange.types.genesis import Market, MarketRules
+from outcry.exchange.types.pauses import Paused, Resumed
+from outcry.exchange.types.resolutions import Resume
+from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
+from outcry.node.faults import TrialLost
+from tests.exchange.negative_child import before_the_halt
+from tests.exchange.perpetual_world import of
+from tests.exchange.recovering import Planted, Recovering, plant
+from tests.exchange.staking_world import StakingWorld
+from tests.exchange.world import BASE, QUOTE, Trader, buy, codes, restored, sell
+
+TRANSFER = Transfer(QUOTE, 5, 1)
+FATAL_PRICE = 666
+SECOND = 1  # the other market
+RULES = {
+    "continuous": MarketRules(),
+    "with a band": MarketRules(band_ppm=900_000, halt_ms=20),
+    "auctions": MarketRules(auction_ms=100),
+}
+
+
+class Network(Recovering):
+    version = 5
+
+    def __init__(self, rules=RULES["continuous"]):
+        first = Market("BASE-QUOTE", BASE, QUOTE, 1_000, 2, 1_000, 2_000, rules)
+        super().__init__(markets=[first, Market("BASE-QUOTE2", BASE, QUOTE, 1_000, 2, 0, 0)])
+
+    def trade(self, market=0):
+        """The trades within a second after two orders that meet."""
+        orders = sell(100, 1, market=market), buy(100, 1, market=market)
+        results = [self.run(self.alice.envelope(orders[0]), self.bob.envelope(orders[1]))]
+        results += [self.run(time_ms=self.exchange.time_ms + 500) for _ in range(2)]
+        return len(of(results, Filled))
+
+    def withdraw(self, trader):
+        return self.run(trader.envelope(Withdraw(QUOTE, 10, trader.address)))
+
+    def traders(self, count):
+        found = [Trader(number) for number in range(10, 10 + count)]
+        deposits = [self.chain.add(trader.address, QUOTE, 100) for trader in found]
+        self.run(*(trader.authorize() for trader in found), report=deposits)
+        return found
+
+
+@pytest.fixture
+def fatal_price(monkeypatch):
+    plant(monkeypatch, Engine, "place", lambda _, __, order, ___: order.price == FATAL_PRICE)
+
+
+@pytest.mark.parametrize("version", [1, 5, 6])
+def test_an_action_that_raises_is_paused_and_what_it_did_is_gone(monkeypatch, version):
+    monkeypatch.setattr(Network, "version", version)
+    network = Network()
+    plant(monkeypatch, Transfers, "act")
+    result = network.run(network.alice.envelope(TRANSFER, sell(100, 1)))
+    assert [(event.kind, event.name) for event in of(result, Paused)] == [("action", "Transfer")]
+    assert codes(result) == ["E277"]
+    assert network.balance(network.alice, QUOTE) == (1_000_000, 0)
+    assert network.balance(network.alice, BASE) == (999_000, 1_000)
+
+
+def test_repeating_the_trigger_costs_no_second_recovery(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Transfers, "act")
+    for trader in (network.alice, network.alice, network.bob):
+        assert codes(network.run(trader.envelope(TRANSFER))) == ["E277"]
+    assert codes(network.run(report=[network.chain.act(network.bob.address, TRANSFER)])) == ["E277"]
+    assert network.recoveries == 1
+
+
+@pytest.mark.usefixtures("fatal_price")
+@pytest.mark.parametrize("rules", RULES)
+def test_an_order_that_raises_pauses_its_market_until_the_next_version(rules):
+    network = Network(RULES[rules])
+    [order] = [one.order for one in network.run(network.alice.envelope(sell(900, 1))).events]
+    network.run(network.bob.envelope(buy(FATAL_PRICE, 1)))
+    assert network.paused == ["market BASE-QUOTE"]
+    assert (network.trade(), network.trade(SECOND)) == (0, 1)
+    assert of(network.run(network.alice.envelope(Cancel(0, order))), Closed)
+    assert of(network.withdraw(network.bob), Withdrawn)
+    network.version = 6
+    assert [event.name for event in of(network.run(), Resumed)] == ["BASE-QUOTE"]
+    assert (network.trade(), network.paused, network.recoveries) == (1, [], 1)
+
+
+@pytest.mark.usefixtures("fatal_price")
+def test_a_triggered_order_that_raises_pauses_its_market_and_not_all_stops():
+    network = Network()
+    network.run(network.bob.envelope(Conditional(buy(FATAL_PRICE, 1), Trigger.RISES, 100, 0, "")))
+    assert network.trade() == 0
+    assert network.paused == ["market BASE-QUOTE"]
+
+
+@pytest.mark.usefixtures("fatal_price")
+def test_actions_that_belong_together_are_refused_together():
+    network = Network()
+    both = Together(), buy(5, 1, market=SECOND), buy(FATAL_PRICE, 1)
+    network.run(network.bob.envelope(both[2]))
+    assert codes(network.run(network.bob.envelope(*both))) == ["E277", "E277"]
+    assert network.balance(network.bob, QUOTE) == (1_000_000, 0)
+
+
+@pytest.mark.usefixtures("fatal_price")
+def test_two_failures_in_one_block_get_a_pause_each(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Transfers, "act")
+    fatal = buy(FATAL_PRICE, 1, market=SECOND)
+    network.run(network.alice.envelope(TRANSFER), network.bob.envelope(fatal))
+    assert (network.paused, network.recoveries) == (["market BASE-QUOTE2", "action Transfer"], 1)
+
+
+def test_scheduled_work_that_raises_pauses_its_feature(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Expiries, "begin_block")
+    assert network.trade() == 1
+    assert network.paused == ["feature expiries"]
+    assert codes(network.run(network.bob.envelope(PlaceUntil(buy(5, 1), 10**6)))) == ["E277"]
+
+
+def test_work_that_fails_after_any_trade_is_paused_and_not_one_market_after_the_other(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Fees, "end_block", lambda fees: fees.floor.engine.fills())
+    assert (network.trade(), network.trade(SECOND)) == (1, 1)
+    assert network.paused == ["feature fees"]
+
+
+def test_a_loop_that_would_never_end_fails_at_its_bound(monkeypatch):
+    network = Network()
+    monkeypatch.setattr(Expiries, "begin_block", lambda _: list(steps(1_000, "expiring")))
+    network.run()
+    assert network.paused == ["feature expiries"]
+
+
+def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_it(monkeypatch):
+    network = Network()
+    monkeypatch.setattr(
+        Transfers, "act", lambda transfers, asked: transfers.floor.money.give(asked.account, 0, 1)
+    )
+    network.run(network.bob.envelope(buy(5, 1)), network.alice.envelope(TRANSFER))
+    assert network.paused == ["action Transfer"]
+
+
+def test_the_negative_child_of_version_5_pauses_only_orders_of_its_kind():
+    network = Network()
+    result = network.run(before_the_halt(network))
+    assert network.paused == ["action Participate"]
+    assert [fill.size for fill in of(result, Filled)] == [2]
+    network.version = 6
+    network.run(network.alice.envelope(buy(110, 1, lifetime=Lifetime.IOC)))
+    assert (network.paused, network.recoveries) == ([], 1)
+
+
+def test_a_withdrawal_that_raises_is_paused_for_its_owner_alone(monkeypatch):
+    network = Network()
+    alice = network.alice
+    plant(monkeypatch, WithdrawalQueue, "act", lambda _, one: one.account.address == alice.address)
+    assert codes(network.withdraw(alice)) == codes(network.withdraw(alice)) == ["E277"]
+    assert network.paused == [f"action Withdraw of 0x{alice.address.hex()}"]
+    assert of(network.withdraw(network.bob), Withdrawn)
+
+
+@pytest.mark.parametrize("is_one_block", [True, False])
+def test_after_a_few_owners_it_is_paused_for_all_and_the_vault_still_serves(
+    monkeypatch, is_one_block
+):
+    network = Network()
+    traders = network.traders(3 * OWNER_PAUSES_MAX)
+    plant(monkeypatch, WithdrawalQueue, "act")
+    envelopes = [trader.envelope(Withdraw(QUOTE, 10, trader.address)) for trader in traders]
+    for block in [envelopes] if is_one_block else zip(envelopes):
+        network.run(*block)
+    assert network.paused[-1] == "action Withdraw"
+    assert network.recoveries == (1 if is_one_block else OWNER_PAUSES_MAX + 1)
+    request = network.chain.add(traders[0].address, QUOTE, 0, EntryKind.WITHDRAW)
+    assert of(network.run(report=[request]), Withdrawn)
+
+
+def test_a_request_through_the_vault_that_raises_does_not_hold_up_the_inbox(monkeypatch):
+    network = Network()
+    alice, bob = network.alice.address, network.bob.address
+    plant(monkeypatch, Owners, "serve", lambda _, entry: entry.account == alice)
+    result = network.run(
+        report=[network.chain.add(one, 0, 0, EntryKind.CLOSE) for one in (alice, bob)]
+    )
+    assert (network.paused, codes(result)) == ([f"action Request of 0x{alice.hex()}"], ["E166"])
+    assert {event.account for event in of(result, Withdrawn)} == {bob}
+
+
+def test_a_deposit_that_raises_stays_in_the_inbox_and_is_credited_after_the_pause(monkeypatch):
+    network = Network()
+    deposit = network.chain.add(network.bob.address, QUOTE, 7)
+    with monkeypatch.context() as patch:
+        plant(patch, Deposits, "credit")
+        network.run(report=[deposit])
+    assert (network.paused, network.exchange.inbox.next_index) == (["feature inbox"], deposit.index)
+    network.version = 6
+    network.run(report=[deposit])
+    assert network.balance(network.bob, QUOTE) == (1_000_007, 0)
+
+
+def test_an_authorization_that_raises_is_refused_for_its_owner(monkeypatch):
+    network = Network()
+    plant(monkeypatch, type(network.exchange.accounts.fees), "authorize")
+    assert codes(network.run(network.bob.authorize())) == ["E166"]
+    assert network.paused == [f"action Authorization of 0x{network.bob.address.hex()}"]
+
+
+def test_a_pause_is_in_the_snapshot_and_a_state_without_one_has_no_such_part(monkeypatch):
+    network = Network()
+    assert b"pauses" not in take(network.exchange)
+    plant(monkeypatch, Expiries, "begin_block")
+    network.run()
+    twin, block = restored(network.exchange), next_block(network)
+    assert twin.apply(block) == network.exchange.apply(block)
+
+
+class Governed(StakingWorld, Recovering):
+    version = 6
+
+
+def test_a_resolution_ends_a_pause_with_the_next_epoch(monkeypatch):
+    network = Governed()
+    with monkeypatch.context() as patch:
+        plant(patch, Expiries, "begin_block")
+        height = network.run().height
+    assert codes(network.ask(network.operators[0], Resume(height + 1))) == ["E196"]
+    assert codes(network.ask(network.outsiders[0], Resume(height))) == ["E195"]
+    for operator in network.operators[:3]:
+        network.ask(operator, Resume(height))
+    assert not of(network.begin(), Resumed)
+    network.ask(network.operators[3], Resume(height))
+    assert network.paused == ["feature expiries"]
+    assert of(network.begin(), Resumed)
+    assert network.paused == []
+
+
+# ---- what no pause mends ------------------------------------------------------------------------
+
+
+def next_block(network):
+    exchange = network.exchange
+    return BlockInput(exchange.height + 1, exchange.time_ms, (), version=network.version)
+
+
+def test_a_block_that_executes_in_its_trial_gets_no_pause():
+    network = Network()
+    before = take(network.exchange)
+    assert rehearse(network.exchange, next_block(network)) == ()
+    assert take(network.exchange) == before
+
+
+def test_a_node_stops_if_the_accounting_fails_whatever_is_paused():
+    network = Network()
+    network.exchange.floor.supply[QUOTE] += 1
+    with pytest.raises(StateCorrupt, match="whatever is paused"):
+        rehearse(network.exchange, next_block(network))
+
+
+def lack_memory(_):
+    raise MemoryError
+
+
+@pytest.mark.parametrize("fail", [lack_memory, lambda _: os.kill(os.getpid(), signal.SIGKILL)])
+def test_a_failure_of_the_machine_in_a_trial_stops_the_node_and_pauses_nothing(monkeypatch, fail):
+    network = Network()
+    monkeypatch.setattr(Expiries, "begin_block", fail)
+    network.exchange = restored(network.exchange)
+    with pytest.raises(TrialLost):
+        rehearse(network.exchange, next_block(network))
+
+
+def test_memory_and_disk_are_the_machines_and_all_else_is_the_blocks():
+    assert not any(map(is_failure_of_block, [MemoryError(), OSError(28, "full"), TrialLost()]))
+    assert all(map(is_failure_of_block, [Planted(), KeyError(), StateCorrupt(), RecursionError()]))
