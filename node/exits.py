@@ -9,9 +9,11 @@ the node again after some of them, and leave it down after those in `STAYS_DOWN`
 import traceback
 from collections.abc import Callable, Iterable
 from enum import IntEnum
-from typing import Final
+from typing import Final, TypeVar
 
 from outcry.primitives.faults import Fault
+
+F = TypeVar("F", bound=Fault)
 
 
 class Exit(IntEnum):
@@ -78,7 +80,7 @@ def run_to_end(run: Callable[[], None], tell: Callable[[Fault], None]) -> Exit:
             raise
         if defects is not None:
             traceback.print_exception(defects)
-        faults = _leaves(found)
+        faults = faults_in(found)
     else:
         return Exit.STOPPED
     for one in faults:
@@ -86,10 +88,11 @@ def run_to_end(run: Callable[[], None], tell: Callable[[Fault], None]) -> Exit:
     return exit_of(faults)
 
 
-def _leaves(group: BaseExceptionGroup[Fault]) -> list[Fault]:
-    out: list[Fault] = []
+def faults_in(group: BaseExceptionGroup[F]) -> list[F]:
+    """The faults of a group, and of the groups in it."""
+    out: list[F] = []
     for item in group.exceptions:
-        out += _leaves(item) if isinstance(item, BaseExceptionGroup) else [item]
+        out += faults_in(item) if isinstance(item, BaseExceptionGroup) else [item]
     return out
 
 

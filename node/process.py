@@ -4,6 +4,9 @@ SIGINT and SIGTERM stop it cleanly. It prints one line of JSON when it answers:
 {"event": "ready", "api": "http://127.0.0.1:8001", ...}. When keys come in force that its operator
 has registered, it closes the node, puts them in place, and opens it again
 (`node.validators.rotation`): the line is printed once more, with the same address.
+
+It does the same if a block fails to execute. Opening a node gives the state before that block, from
+the newest snapshot and the stored blocks; nobody sees the state that the block has half changed.
 """
 
 import gc
@@ -16,11 +19,13 @@ from pathlib import Path
 import structlog
 import trio
 
+from outcry.exchange.types.faults import StateCorrupt
 from outcry.node.api.server import Port, open_port
 from outcry.node.config import Config, load_config, split_listen
 from outcry.node.descriptors import raise_open_files
 from outcry.node.directory import DIRECTORY_NAME, Directory, load_directory
-from outcry.node.exits import Exit
+from outcry.node.exits import Exit, faults_in
+from outcry.node.faults import BlockFailed
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.node import Node
 from outcry.node.opening import open_node, rotation_files
@@ -74,7 +79,7 @@ def _warn_exposed(what: str) -> None:
 
 
 class _Process:
-    """One node after the other under one configuration, each with the keys that follow."""
+    """One node after the other under one configuration, with new keys or after a failed block."""
 
     def __init__(self, config: Config, directory: Directory, keys: NodeKeys, secret: str) -> None:
         self._directory = directory
@@ -84,6 +89,7 @@ class _Process:
         self._last_resort: threading.Timer | None = None
         self._following: NodeKeys | None = None
         self._network = b""
+        self._failed_height = 0
 
     async def run(self) -> None:
         """Until a signal comes. Errors: those of `run_node`, in groups."""
@@ -92,14 +98,32 @@ class _Process:
             nursery.start_soon(_stop_on_signal, nursery.cancel_scope)
             nursery.start_soon(give_memory_back)
             while True:
-                await self._serve(api)
-                if self._following is None:
-                    break
-                await self._change_over(self._following)
-            nursery.cancel_scope.cancel()
+                try:
+                    await self._serve(api)
+                except* BlockFailed as failures:
+                    self._go_back(failures)
+                if self._last_resort is not None:
+                    self._last_resort.cancel()
+                gc.unfreeze()
+                if self._following is not None:
+                    await self._change_over(self._following)
+
+    def _go_back(self, failures: BaseExceptionGroup[BlockFailed]) -> None:
+        """Let the next node rehearse the block that has failed.
+
+        Errors: `StateCorrupt` if it has failed although its rehearsal has executed.
+        """
+        [fault] = faults_in(failures)
+        if fault.height == self._failed_height:
+            raise StateCorrupt(f"{fault.sentence}, but not in its trials") from fault
+        log.error("block_failed", height=fault.height, code=fault.code, exc_info=fault.__cause__)
+        self._failed_height = fault.height
 
     async def _serve(self, api: Port) -> None:
-        """Run the node with the present keys; ends when the next ones are in force."""
+        """Run the node with the present keys; ends when the next ones are in force.
+
+        Errors: `BlockFailed`, and all else that ends a node, in groups.
+        """
         config, rotation = self._config, None
         if config.node.role == "validator":
             owner = self._keys.signing().public
@@ -110,6 +134,7 @@ class _Process:
             trio.open_nursery() as inner,
         ):
             self._network = node.network
+            node.ledger.rehearse_at(self._failed_height)
             recovered = trio.Event()
             if rotation is not None:
                 inner.start_soon(self._wait_for_keys, node, rotation, recovered, inner.cancel_scope)
@@ -121,8 +146,6 @@ class _Process:
             gc.freeze()
             gc.set_threshold(GC_THRESHOLD_OBJECTS)
             log.info("ready", api=url, role=node.role, name=node.name)
-        if self._last_resort is not None:
-            self._last_resort.cancel()
 
     async def _wait_for_keys(
         self, node: Node, rotation: Rotation, recovered: trio.Event, scope: trio.CancelScope
@@ -140,7 +163,6 @@ class _Process:
 
     async def _change_over(self, keys: NodeKeys) -> None:
         """Put the next keys in the place of those of a node that is closed."""
-        gc.unfreeze()
         old, new = self._keys.signing().public, keys.signing().public
         files = rotation_files(self._config)
         await trio.to_thread.run_sync(rotate, files, old, new, self._network)

@@ -1,22 +1,26 @@
 """A batch as an IPLD block: the envelopes that one committed block made executable, in order.
 
     [domain, network, height, block link, previous batch link or null, root, [envelope, ...],
-     [proof, ...], [[name, proof], ...]]
+     [proof, ...], [[name, proof], ...], pauses]
 
 Walking from the newest batch over `previous` and `block` reaches everything that ever was
 executed; `root` is the state root after the batch. Each envelope has a proof: with it anybody can
 read one that was sealed, or see that it is void. It is empty for an open one, and for one that was
 sealed to the wrong validators. A void one may have several proofs: batches of one height can differ
 in that, and so in their CIDs, but never in what they execute.
-The seeds that are opened with the batch follow, by name.
+The seeds that are opened with the batch follow, by name. `pauses` is there only if the block failed
+without them (`exchange.recovery`).
 """
 
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import chain
 
 from outcry.exchange import envelope_id
-from outcry.primitives import dagcbor
+from outcry.exchange.types.pauses import Pause
+from outcry.primitives import codec, dagcbor
 from outcry.primitives.cid import cid_of
+from outcry.primitives.codec import Malformed
 from outcry.primitives.dagcbor import Link
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import KEY_BYTES
@@ -35,6 +39,7 @@ class Batch:
     envelopes: tuple[bytes, ...]
     proofs: tuple[bytes, ...]
     seeds: tuple[tuple[bytes, bytes], ...] = ()
+    pauses: tuple[Pause, ...] = ()
 
     def encode(self, network: bytes) -> bytes:
         previous = None if self.previous is None else Link(self.previous)
@@ -49,6 +54,7 @@ class Batch:
                 list(self.envelopes),
                 list(self.proofs),
                 [list(pair) for pair in self.seeds],
+                *([codec.encode(self.pauses)] if self.pauses else []),
             ]
         )
 
@@ -78,9 +84,9 @@ class NotABatch(RemoteFault):
 def decode_batch(data: bytes, network: bytes) -> Batch:
     """Errors: `NotDagCbor`, `Oversized`, `NotABatch`."""
     value = dagcbor.decode(data, bytes_max=BATCH_BYTES_MAX)
-    if not isinstance(value, list) or len(value) != _FIELDS or value[:2] != [_DOMAIN, network]:
+    if not isinstance(value, list) or len(value) < _FIELDS or value[:2] != [_DOMAIN, network]:
         raise NotABatch("it is not a batch of this network")
-    _, _, height, block, previous, root, envelopes, proofs, seeds = value
+    _, _, height, block, previous, root, envelopes, proofs, seeds, *pauses = value
     shaped = (
         type(height) is int
         and isinstance(block, Link)
@@ -103,4 +109,14 @@ def decode_batch(data: bytes, network: bytes) -> Batch:
         tuple(envelopes),
         tuple(proofs),
         tuple((name, proof) for name, proof in seeds),
+        _pauses(*pauses) if pauses else (),
     )
+
+
+def _pauses(data: object, *more: object) -> tuple[Pause, ...]:
+    """The last field of a batch that has one for pauses. Errors: `NotABatch`."""
+    if isinstance(data, bytes) and not more:
+        with suppress(Malformed):
+            if pauses := codec.decode(list[Pause], data, bytes_max=BATCH_BYTES_MAX):
+                return tuple(pauses)
+    raise NotABatch("the pauses of the batch are malformed")

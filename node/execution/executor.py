@@ -10,6 +10,9 @@ A node takes `execute` in two steps, `arrange` and `complete`, and has proofs ch
 
 Whoever calls this brings the envelopes, and the openings of sealed ones; `missing` tells which
 envelopes to fetch first.
+
+If a block raises `BlockFailed`, the exchange is half changed. The caller makes a new execution from
+stored blocks, and sets its `failed_height`: that one rehearses the block before it executes it.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -18,6 +21,7 @@ from dataclasses import dataclass, replace
 import structlog
 
 from outcry.consensus import Block, Finalized, decode_block, final_order
+from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange import (
     Admitted,
     BlockInput,
@@ -28,14 +32,17 @@ from outcry.exchange import (
     Reported,
     SealedEnvelope,
     Void,
+    claimed,
+    envelope_id,
     judge,
     unsealed,
 )
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
+from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import KNOWN, check_known, starts_mark
-from outcry.node.faults import StorageMismatch
+from outcry.node.faults import BlockFailed, StorageMismatch
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.mempool import Mempool
 from outcry.node.validators.beacon import Seed
@@ -119,6 +126,7 @@ class Execution:
         self.transactions = 0
         self.events = 0
         self.observations_refused = 0
+        self.failed_height = 0
         self._domain = domain
         self._network = domain.network
         self._on_result = on_result
@@ -159,13 +167,24 @@ class Execution:
             batches = stored_wires(index, rows[0].height, len(rows), batches=True)
             for row, wire, data in zip(rows, wires, batches, strict=True):
                 block = decode_block(wire, self._network)
-                self._replay_one(row, block, data)
+                outcomes = index.transactions_at(row.height, BATCH_ITEMS_MAX)
+                self._replay_one(row, block, data, {one.source for one in outcomes if not one.code})
                 on_block(block)
                 count += 1
 
-    def _replay_one(self, row: BlockRow, block: Block, data: bytes) -> None:
-        """The root binds the batch: other envelopes, or another order, give another one."""
-        result = self.repeat(block, decode_batch(data, self._network))
+    def _replay_one(self, row: BlockRow, block: Block, data: bytes, accepted: set[bytes]) -> None:
+        """The root binds the batch: other envelopes, or another order, give another one. So the
+        signatures of those that were `accepted` are not checked again, nor the pauses."""
+        batch, domain = decode_batch(data, self._network), self._domain
+        verdicts = [
+            (claimed if envelope_id(wire, self._network) in accepted else judge)(wire, domain)
+            for wire in batch.envelopes
+        ]
+        given, openings = self._recorded(block, batch, verdicts)
+        try:
+            result = self._apply(block, replace(given, pauses=batch.pauses), openings)
+        except BlockFailed as fault:
+            raise StorageMismatch(f"the stored {fault.sentence}") from fault
         if result.root != row.root:
             raise StorageMismatch(
                 f"the block of height {row.height} leads to another state than the stored one"
@@ -177,11 +196,18 @@ class Execution:
 
         Errors: `BadOpening` when a proof does not open its envelope.
         """
-        epoch = self.begin(block)
-        verdicts = tuple(judge(item, self._domain) for item in batch.envelopes)
+        verdicts = [judge(wire, self._domain) for wire in batch.envelopes]
+        given, openings = self._recorded(block, batch, verdicts)
+        return self._apply(block, self._rehearsed(given) if batch.pauses else given, openings)
+
+    def _recorded(
+        self, block: Block, batch: Batch, verdicts: Sequence[Admitted | Refused]
+    ) -> tuple[BlockInput, Openings]:
+        """What the exchange gets of a recorded batch, and its openings. Errors: `BadOpening`."""
+        self.begin(block)
         proofs, sealed = batch.proofs_by_name(self._network), sealed_in(verdicts, self._due)
         openings = verified_openings(proofs, sealed, block.epoch, self.groups)
-        return self._apply(block, opened(verdicts, openings), epoch, openings, NO_PROOFS)
+        return self._input(block, opened(verdicts, openings), NO_PROOFS), openings
 
     def execute(
         self,
@@ -215,10 +241,15 @@ class Execution:
         return Arranged(block, tuple(wires[place] for place in order), transactions, openings)
 
     def complete(self, arranged: Arranged, proofs: Mapping[bytes, bool]) -> ExecutedBlock:
-        """Execute the block, with verdicts on its `proofs`; the exchange reaches those it lacks."""
+        """Execute the block, with verdicts on its `proofs`; the exchange reaches those it lacks.
+
+        Errors: `BlockFailed`; at the `failed_height` those of `rehearse`.
+        """
         block, transactions, openings = arranged.block, arranged.transactions, arranged.openings
-        epoch = self.begin(block)
-        result = self._apply(block, transactions, epoch, openings, proofs)
+        given = self._input(block, transactions, proofs)
+        if block.height == self.failed_height:
+            given = self._rehearsed(given)
+        result = self._apply(block, given, openings)
         seeds = [seed.context for seed in self._due if seed.context in openings]
         batch = Batch(
             block.height,
@@ -228,6 +259,7 @@ class Execution:
             arranged.wires,
             tuple(openings[item.id].proof if item.id in openings else b"" for item in transactions),
             tuple((name, openings[name].proof) for name in seeds),
+            given.pauses,
         )
         staking = self.exchange.genesis.staking
         stake_token = 0 if staking is None else staking.token
@@ -239,7 +271,7 @@ class Execution:
             record = replace(record, marks=[*record.marks, starts_mark(self.upgrades)])
         self._previous = record.block.batch
         signed = block.height % CHECKPOINT_HEIGHTS == 0 or result.rollup is not None
-        next_set = self.next_set if epoch is not None else None
+        next_set = self.next_set if given.epoch is not None else None
         return ExecutedBlock(result, record, signed, next_set, refused_whole(transactions, record))
 
     def begin(self, block: Block) -> EpochInput | None:
@@ -266,14 +298,9 @@ class Execution:
         """The seeds that are opened with the newest block."""
         return () if self.participation is None else self.participation.due
 
-    def _apply(
-        self,
-        block: Block,
-        verdicts: Verdicts,
-        epoch: EpochInput | None,
-        openings: Openings,
-        proofs: Mapping[bytes, bool],
-    ) -> BlockResult:
+    def _input(self, block: Block, verdicts: Verdicts, proofs: Mapping[bytes, bool]) -> BlockInput:
+        """What the exchange gets of the next block."""
+        epoch = self.begin(block)
         observations, prices = [], []
         for link in block.links:
             observation = self._observation(link.observation)
@@ -282,16 +309,30 @@ class Execution:
             if link.answer and (reported := decode_prices(link.answer)):
                 prices.append(Reported(link.author, link.time_ms, reported))
         said = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
-        result = self.exchange.apply(BlockInput(block.height, block.time_ms, verdicts, *said))
+        return BlockInput(block.height, block.time_ms, verdicts, *said)
+
+    def _rehearsed(self, given: BlockInput) -> BlockInput:
+        """The same block with the pauses that it needs. Errors: those of `rehearse`."""
+        pauses = rehearse(self.exchange, given)
+        log.warning("block_recovered", height=given.height, paused=[str(one) for one in pauses])
+        return replace(given, pauses=pauses)
+
+    def _apply(self, block: Block, given: BlockInput, openings: Openings) -> BlockResult:
+        try:
+            result = self.exchange.apply(given)
+        except Exception as error:  # guard: a defect must not stop the network
+            if is_failure_of_block(error):
+                raise BlockFailed(block.height, error) from error
+            raise
         if self.participation is not None:
             for link in block.links:
                 if link.answer and not is_price_report(link.answer):
                     self.participation.challenges.take(link.author, link.answer)
             self.participation.stir(openings, self.exchange.leases, block.time_ms)
-            if epoch is not None:
+            if given.epoch is not None:
                 self.participation.after(self.exchange.roster())
         self.height, self.time_ms = block.height, block.time_ms
-        self.transactions += len(verdicts)
+        self.transactions += len(given.transactions)
         self.events += len(result.events)
         self._on_result(result)
         return result

@@ -152,6 +152,10 @@ class Ledger:
         """The newest set that execution computed, for the epoch after that of `height`."""
         return self._execution.next_set
 
+    def rehearse_at(self, height: int) -> None:
+        """Find the pauses for the block at this height, which has failed, before it is executed."""
+        self._execution.failed_height = height
+
     def replay(self) -> int:
         """Execute everything that storage holds again; the number of blocks.
 
@@ -165,7 +169,7 @@ class Ledger:
         return self._execution.groups
 
     async def run(self, commits: trio.MemoryReceiveChannel[Finalized]) -> None:
-        """Execute commits in order until cancelled."""
+        """Execute commits in order until cancelled. Errors: `BlockFailed`, in a group."""
         gathered, ready = trio.open_memory_channel[Gathered](UNOPENED_BATCHES_MAX)
         self._fee_totals = fee_totals(self.exchange)
         async with trio.open_nursery() as nursery:

@@ -1,5 +1,6 @@
 """Executing, recording and replaying committed blocks, without a network."""
 
+import os
 from types import SimpleNamespace
 
 import msgspec
@@ -16,13 +17,15 @@ from outcry.consensus.upgrades import Upgrades
 from outcry.exchange import Exchange, Observation, admit, envelope_id
 from outcry.exchange.envelope import Scope, seal_envelope, sign_authorization
 from outcry.exchange.money.inbox import deposited
+from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.types.actions import CancelAll
+from outcry.exchange.types.pauses import Pause
 from outcry.node.execution.batch import Batch, NotABatch, decode_batch
 from outcry.node.execution.feed import Feed
 from outcry.node.execution.ledger import TOGETHER_BLOCKS_MAX, Ledger
 from outcry.node.execution.state import State, first_upgrades
 from outcry.node.execution.upgrading import KNOWN
-from outcry.node.faults import StorageMismatch, VersionUnknown
+from outcry.node.faults import BlockFailed, StorageMismatch, VersionUnknown
 from outcry.node.founding.genesis import agreement
 from outcry.node.keys import create_keys
 from outcry.node.orders.mempool import Mempool
@@ -247,3 +250,72 @@ def test_what_differs_from_a_batch_in_one_field_is_none(house):
     for value in ([], {}, 5, fields[:-1], *other_fields(fields)):
         with pytest.raises(NotABatch):
             decode_batch(dagcbor.encode(value), house.network)
+
+
+# ---- a block that fails -------------------------------------------------------------------------
+
+
+def fail_at_height_2(monkeypatch, error):
+    def begin_block(expiries):
+        if expiries.floor.height == 2:
+            raise error
+
+    monkeypatch.setattr(Expiries, "begin_block", begin_block)
+
+
+async def recover(house, monkeypatch):
+    """Execute three blocks as a node's process does, of which the second one fails."""
+    fail_at_height_2(monkeypatch, KeyError("a defect"))
+    commits, house.ledger = house.commits(3, []), house.make_ledger()
+    with pytest.RaisesGroup(
+        pytest.RaisesExc(BlockFailed, match="block 2 has failed with KeyError")
+    ):
+        await house.run(commits)
+    house.ledger = house.make_ledger()
+    house.ledger.rehearse_at(2)
+    await house.run(commits[house.ledger.replay() :])
+    return commits
+
+
+def stored_batch(house, height):
+    return decode_batch(house.index.blocks.get(house.index.block(height).batch), house.network)
+
+
+async def test_a_failed_block_is_stored_with_its_pauses_and_replayed_without_trials(
+    house, monkeypatch
+):
+    await recover(house, monkeypatch)
+    pauses = [stored_batch(house, height).pauses for height in (1, 2, 3)]
+    assert pauses == [(), (Pause("feature", "expiries"),), ()]
+    monkeypatch.delattr(os, "fork")
+    again = house.make_ledger()
+    assert again.replay() == 3
+    assert again.exchange.root == house.ledger.exchange.root
+
+
+@pytest.mark.parametrize("has_the_defect", [True, False])
+async def test_an_archive_is_not_believed_that_a_block_has_failed(
+    house, monkeypatch, has_the_defect
+):
+    commits = await recover(house, monkeypatch)
+    if not has_the_defect:
+        monkeypatch.undo()
+    execution = house.make_ledger()._execution
+    for commit in commits:
+        result = execution.repeat(commit.block, stored_batch(house, commit.block.height))
+    assert (result.root == house.ledger.exchange.root) == has_the_defect
+
+
+async def test_a_lack_of_memory_is_no_failure_of_the_block(house, monkeypatch):
+    fail_at_height_2(monkeypatch, MemoryError())
+    house.ledger = house.make_ledger()
+    with pytest.RaisesGroup(MemoryError):
+        await house.run(house.commits(3, []))
+
+
+@pytest.mark.parametrize("fields", [[b"\x90"], [b"nonsense"], [7], [b"\x90", b"\x90"]])
+async def test_a_batch_with_malformed_pauses_is_refused(house, fields):
+    await house.run(house.commits(1, []))
+    value = dagcbor.decode(stored_batch(house, 1).encode(house.network), bytes_max=10_000)
+    with pytest.raises(NotABatch):
+        decode_batch(dagcbor.encode([*value, *fields]), house.network)
