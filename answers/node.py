@@ -1,10 +1,12 @@
 """A node itself: how it stands, and how it refuses."""
 
-from typing import Annotated
+from typing import Annotated, Literal
 
 import msgspec
 
-from outcry.answers.texts import ALWAYS, Number
+from outcry.answers.texts import ALWAYS, Hex20, Number, one_of
+
+PauseKind = Literal["action", "market", "feature"]
 
 
 class PeerView(msgspec.Struct, frozen=True):
@@ -100,6 +102,21 @@ class PoolStatus(msgspec.Struct, frozen=True):
     not_carrying: str
 
 
+class PauseView(msgspec.Struct, frozen=True):
+    """A part of the exchange that is paused, because it made the block at `height` fail.
+
+    name        of the action or feature, or the symbol of the market
+    owner       if an action is paused for one owner only, its address; otherwise null
+    is_ending   whether the operators have resolved that it ends when the next epoch begins
+    """
+
+    kind: Annotated[str, one_of(PauseKind)]
+    name: str
+    owner: Hex20 | None
+    height: int
+    is_ending: bool
+
+
 class Status(msgspec.Struct, frozen=True):
     """The state of a node at one moment.
 
@@ -124,6 +141,7 @@ class Status(msgspec.Struct, frozen=True):
     ends_ms                if the validators have named a successor of this network, the time until
                            which this one runs at least; otherwise 0
     pool                   private payments; null while the network has none
+    paused                 the parts of the exchange that are paused after a block has failed
     """
 
     name: str
@@ -160,6 +178,7 @@ class Status(msgspec.Struct, frozen=True):
     wait_ms: Annotated[int, ALWAYS] = 0
     ends_ms: Annotated[int, ALWAYS] = 0
     pool: PoolStatus | None = None
+    paused: Annotated[list[PauseView], ALWAYS] = []
 
 
 class Health(msgspec.Struct, frozen=True):

@@ -6,14 +6,15 @@ import msgspec
 
 from outcry.answers.texts import Hex20, Hex32, Number, one_of
 
-MotionKind = Literal["pool", "move"]
+MotionKind = Literal["pool", "move", "resume"]
 
 
 class MotionView(msgspec.Struct, frozen=True):
     """Something that is not resolved yet, and the operators who are for it.
 
     `subject` is the hash of the keys with which the pool would open, or the id of the network to
-    which this one would move. It is resolved when `support_ppm` reaches 800,000.
+    which this one would move; for "resume" the height at which the pauses began, as a big-endian
+    number. It is resolved when `support_ppm` reaches 800,000.
     """
 
     kind: Annotated[str, one_of(MotionKind)]

@@ -43,6 +43,10 @@ def diagnose(told: "Status") -> Iterator[Finding]:
     if told.evm.stopped:
         what = "the vault has stopped for good: later trades do not count"
         yield fail("vault", what, "outcry exit")
+    for height in sorted({pause.height for pause in told.paused if not pause.is_ending}):
+        what = f"block {height} has failed, and a part of the exchange is paused"
+        advice = f"wait for a release with a fix, or as an operator: outcry vote resume {height}"
+        yield warn("paused", what, advice)
     if told.ends_ms:
         what = f"the network has a successor, and may end after {instant(told.ends_ms)}"
         yield warn("successor", what, "outcry move")

@@ -17,7 +17,7 @@ from outcry.cli._output import print_json
 from outcry.cli._shares import ppm_percent
 
 if TYPE_CHECKING:
-    from outcry.answers.node import GasView, PoolStatus, ProtocolView
+    from outcry.answers.node import GasView, PauseView, PoolStatus, ProtocolView
     from outcry.client import Status, Viewer
 
 
@@ -62,6 +62,7 @@ def status(
             "network": found.network,
             "protocol": protocol_line(found.protocol),
             "height": f"{found.height} (epoch {found.epoch}, round {found.round})" + _stands(found),
+            **({"paused": paused_line(found.paused)} if found.paused else {}),
             "signing": _signing(found),
             **({} if found.gas is None else {"gas": _gas(found.gas)}),
             "clock": _clock(found.clock_ahead_ms),
@@ -103,6 +104,15 @@ def _signing(found: "Status") -> str:
 def _stands(found: "Status") -> str:
     """That no new blocks come, if so."""
     return f", NO BLOCK for {found.stalled_s} s" if found.stalled_s else ""
+
+
+def paused_line(pauses: "list[PauseView]") -> str:
+    """What is paused after blocks have failed, and since when."""
+    return "; ".join(
+        f"{pause.kind} {pause.name}{f' of {pause.owner}' if pause.owner else ''} "
+        f"since block {pause.height}{', until the next epoch' if pause.is_ending else ''}"
+        for pause in pauses
+    )
 
 
 def _pool(pool: "PoolStatus") -> str:

@@ -12,13 +12,13 @@ from outcry.cli._output import instant, print_json, print_table
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from outcry.answers.resolutions import ResolutionsView
+    from outcry.answers.resolutions import MotionView, ResolutionsView
     from outcry.client import Trader
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.network import NetworkGenesis
 
 app = typer.Typer(
-    help="Vote as an operator: to open private payments, or to move to a new vault.",
+    help="Vote as an operator: to open private payments, move to a new vault, or end a pause.",
     no_args_is_help=True,
     epilog="Example: outcry vote list",
 )
@@ -125,6 +125,28 @@ def move(
     _vote(motion, node, wallet, as_json=as_json)
 
 
+@app.command("resume", epilog="Example: outcry vote resume 48211")
+def resume(
+    height: Annotated[
+        int, typer.Argument(min=1, help="The block since which outcry status shows the pause.")
+    ],
+    node: NodeOption = NODE_DEFAULT,
+    wallet: WalletOption = WALLET_DEFAULT,
+    as_json: JsonOption = False,
+) -> None:
+    """Vote to end the pauses that began with a failed block.
+
+    If operators with four fifths of the power agree, they end when the next epoch begins. If their
+    cause is still there, the next block that meets it brings another recovery.
+    """
+    from outcry.exchange.types.resolutions import Resume
+
+    async def motion(_trader: "Trader") -> "Action":
+        return Resume(height)
+
+    _vote(motion, node, wallet, as_json=as_json)
+
+
 @app.command("abstain", epilog="Example: outcry vote abstain")
 def abstain(
     node: NodeOption = NODE_DEFAULT,
@@ -164,11 +186,17 @@ def _vote(
         _show(found)
 
 
+def _subject(motion: "MotionView") -> str:
+    return (
+        f"pauses of block {int(motion.subject, 16)}" if motion.kind == "resume" else motion.subject
+    )
+
+
 def _show(found: "ResolutionsView") -> None:
     from outcry.cli._shares import ppm_percent
 
     rows = [
-        [item.kind, item.subject, len(item.operators), f"{ppm_percent(item.support_ppm):.1f}%"]
+        [item.kind, _subject(item), len(item.operators), f"{ppm_percent(item.support_ppm):.1f}%"]
         for item in found.motions
     ]
     if rows:

@@ -18,6 +18,7 @@ from outcry.answers.node import (
     EvmView,
     GasView,
     OwnView,
+    PauseView,
     PeerView,
     PoolStatus,
     ProtocolView,
@@ -80,7 +81,7 @@ class Status(msgspec.Struct, frozen=True):
     another machine, does not sign. A validator that is `asking` signs nothing until the others have
     said what it signed before it was started. A new order would wait `wait_ms` to be executed.
     `pool` is None while the network has no private payments. If it has a successor, it runs until
-    `ends_ms` at least.
+    `ends_ms` at least. `paused` are the parts of the exchange that have made a block fail.
     """
 
     name: str
@@ -117,6 +118,7 @@ class Status(msgspec.Struct, frozen=True):
     wait_ms: int = 0
     pool: PoolStatus | None = None
     ends_ms: int = 0
+    paused: list[PauseView] = []
 
 
 class AccountView(msgspec.Struct, frozen=True):

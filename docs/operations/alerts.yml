@@ -167,6 +167,15 @@ groups:
           description: >-
             A version of the protocol that this program does not know will start then; that is
             certain. Install a release that knows it, and restart the node: see docs/upgrading.md.
+      - alert: OutcryPaused
+        expr: outcry_exchange_pauses > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }}: a block has failed, and a part of the exchange is paused"
+          description: >-
+            The rest of the exchange goes on. Run outcry status to see what is paused, and report
+            the event block_failed from the node's log. docs/recovery.md says how a pause ends.
       - alert: OutcryMissesVotes
         expr: >-
           quantile by (job, validator) (0.5,

@@ -2,9 +2,15 @@
 
 from outcry.answers.resolutions import MotionView, MovingView, ResolutionsView
 from outcry.exchange.staking.resolutions import Resolutions, Support
-from outcry.exchange.types.resolutions import Move, Moving
+from outcry.exchange.types.resolutions import AnyMotion, Move, Moving, Resume
 from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import hexed
+
+
+def _subject(motion: AnyMotion) -> bytes:
+    if isinstance(motion, Resume):
+        return motion.height.to_bytes(32, "big")
+    return motion.network if isinstance(motion, Move) else motion.terms.keys.digest()
 
 
 def _motion_view(support: Support) -> MotionView:
@@ -12,7 +18,7 @@ def _motion_view(support: Support) -> MotionView:
     return MotionView(
         kind=motion.kind,
         motion=hexed(motion.name()),
-        subject=hexed(motion.network if isinstance(motion, Move) else motion.terms.keys.digest()),
+        subject=hexed(_subject(motion)),
         operators=[hexed(operator) for operator in support.operators],
         support_ppm=support.ppm,
     )

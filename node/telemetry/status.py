@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import psutil
 
-from outcry.answers.node import CheckpointView, EvmView, PeerView, ProtocolView, Status
+from outcry.answers.node import CheckpointView, EvmView, PauseView, PeerView, ProtocolView, Status
+from outcry.exchange.pauses import PauseRecord
 from outcry.exchange.staking.resolutions import Resolutions
 from outcry.p2p import PeerStatus
 
@@ -85,7 +86,14 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
         asking=node.replica.is_asking,
         wait_ms=node.intake.statistics().wait_ms,
         ends_ms=0 if resolutions is None else resolutions.ends_ms,
+        paused=[_pause_view(item) for item in node.exchange.pauses.in_force],
     )
+
+
+def _pause_view(item: PauseRecord) -> PauseView:
+    pause = item.pause
+    owner = None if pause.owner is None else f"0x{pause.owner.hex()}"
+    return PauseView(pause.kind, pause.name, owner, item.height, item.is_ending)
 
 
 def _protocol_of(node: "Node", epoch: int) -> ProtocolView:

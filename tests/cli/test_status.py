@@ -5,9 +5,9 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from outcry.answers.node import EvmView, GasView, OwnView, PeerView, ProtocolView, Status
+from outcry.answers.node import EvmView, GasView, OwnView, PauseView, PeerView, ProtocolView, Status
 from outcry.cli._diagnosis import diagnose
-from outcry.cli.status import protocol_line
+from outcry.cli.status import paused_line, protocol_line
 
 WELL = Status(
     name="eve",
@@ -48,6 +48,17 @@ def advised(**changed: Any) -> list[tuple[str, str]]:
 def test_a_validator_that_hears_of_nobody_what_it_signed_needs_the_others() -> None:
     ((state, advice),) = advised(signing=False, asking=True)
     assert (state, advice.split()[0]) == ("warn", "connect")
+
+
+def test_a_pause_is_shown_with_the_vote_that_ends_it() -> None:
+    market = PauseView("market", "XOM-USD", None, 48, is_ending=False)
+    action = PauseView("action", "Withdraw", "0xa1", 50, is_ending=True)
+    assert paused_line([market, action]) == (
+        "market XOM-USD since block 48; "
+        "action Withdraw of 0xa1 since block 50, until the next epoch"
+    )
+    ((state, advice),) = advised(paused=[market, action])
+    assert (state, advice.rpartition(": ")[2]) == ("warn", "outcry vote resume 48")
 
 
 def test_nothing_is_advised_to_a_node_that_is_well() -> None:

@@ -69,6 +69,7 @@ FIGURES = [
     row("OutcryFilesRunOut", "more than {:.0%} of the file descriptors are in use"),
     row("OutcryNotSigning", "a validator signs nothing"),
     row("OutcryUpgradeNeeded", "the node does not know a version that will start"),
+    row("OutcryPaused", "a part of the exchange is paused after a block has failed"),
     row("OutcryMissesVotes", "a validator misses more than {:.0%} of the certified rounds"),
     row("OutcryPassedOver", "a leader is passed over"),
     row("OutcryJournalSlow", f"a flush takes more than {_flush_ms:.0f} ms"),

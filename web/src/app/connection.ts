@@ -77,14 +77,16 @@ async function reach(): Promise<{ api: Api; network: Network }> {
   }
 }
 
-/** What a visitor learns once: the directory, and that the network has a successor. */
+/** What a visitor learns once: the directory, that the network has a successor, and what is paused. */
 async function readNews(): Promise<void> {
   try {
     const found = await api.get<DirectoryView>("/v1/directory");
     api.add(found.nodes);
     directory.value = found;
-    const { ends_ms } = await api.get<Status>("/v1/status");
+    const { ends_ms, paused = [] } = await api.get<Status>("/v1/status");
     if (ends_ms) notify(t("app.successor", { day: new Date(ends_ms).toDateString() }), "error");
+    if (paused.length)
+      notify(t("app.paused", { names: paused.map((one) => one.name).join(", ") }), "error");
   } catch {
     // Trading needs neither; without a directory the next connection asks again.
   }

@@ -64,6 +64,15 @@ export interface PoolStatus {
   not_carrying: string;
 }
 
+/** A part of the exchange that is paused, because it made the block at `height` fail. */
+export interface PauseView {
+  kind: "action" | "feature" | "market";
+  name: string;
+  owner: string | null;
+  height: number;
+  is_ending: boolean;
+}
+
 /** The state of a node at one moment. */
 export interface Status {
   name: string;
@@ -100,6 +109,7 @@ export interface Status {
   wait_ms: number;
   ends_ms: number;
   pool: PoolStatus | null;
+  paused: PauseView[];
 }
 
 /** The node takes orders. */
