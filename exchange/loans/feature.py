@@ -13,14 +13,13 @@ from operator import sub
 
 from msgspec.structs import astuple
 
-from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.loans.deals import Deals
 from outcry.exchange.loans.lenders import Lenders
 from outcry.exchange.loans.quotes import Quotes
 from outcry.exchange.loans.rounds import VALIDATOR_SECOND_ITEMS_MAX, Rounds
 from outcry.exchange.loans.sale import Sale, SaleRecord
-from outcry.exchange.loans.terms import loan_terms
+from outcry.exchange.loans.terms import LoanFeature, loan_terms
 from outcry.exchange.loans.watch import Watch, WatchRecord
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
@@ -28,7 +27,6 @@ from outcry.exchange.notes.limits import Rate
 from outcry.exchange.orders.asked import Asked
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.loans import Bid, Deal, Enlist, Expose, HandKey, Liquidate, Vouch
 from outcry.primitives import annex
 from outcry.primitives.codec import Bytes20, Record, Unsigned
@@ -51,7 +49,7 @@ class LoansRecord(Record):
     calm_ms: Unsigned
 
 
-class Loans(Feature):
+class Loans(LoanFeature):
     """The lenders, the watch over positions, the rounds and the sale of one network."""
 
     actions = (Deal, Liquidate, Bid, Enlist, HandKey, Vouch, Expose)
@@ -73,10 +71,6 @@ class Loans(Feature):
         self.sale = Sale(self.floor, self.terms, lenders, self.quotes)
         parts = self._notes, self.terms, lenders, self.quotes, self.watch, self.sale
         self.deals, self.rounds = Deals(*parts), Rounds(*parts)
-
-    @classmethod
-    def is_in(cls, genesis: ExchangeGenesis) -> bool:
-        return loan_terms(genesis) is not None
 
     # ---- a block ------------------------------------------------------------------------------
 

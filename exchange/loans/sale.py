@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from outcry.exchange.floor import Floor
 from outcry.exchange.loans.lenders import Lenders
 from outcry.exchange.loans.quotes import Quotes
-from outcry.exchange.loans.terms import LoanTerms
+from outcry.exchange.loans.terms import LoanFeature, LoanTerms
 from outcry.exchange.matching.listings import NOBODY_ASKED
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
@@ -38,7 +38,15 @@ AUCTION_MS: Final = 2_000
 FIRST_DISCOUNT_PPM: Final = 100_000  # the first auction sells no further below the index,
 LOWER_PERCENT: Final = 1  # and each later one so much lower than the one before
 BID_DOLLARS_MIN: Final = 10  # a smaller bid is refused with E144
-BIDS_ITEMS_MAX: Final = 256  # for one token; one more displaces the worst, or is refused: E144
+BIDS_ITEMS_MAX: Final = 256  # of a token and size class; one more displaces the worst, or is E144
+
+
+class BidSizeClasses(LoanFeature):
+    """Bids compete for room only within their size class: 10 to 20 dollars, 20 to 40, and so on.
+
+    Within a class the largest discount loses. So large bids at a deep discount displace no better
+    price, and small bids no large one. Each further class takes twice the money to fill.
+    """
 
 
 class SaleRecord(Record):
@@ -102,12 +110,25 @@ class Sale:
         bids = self.bids[slot]
         before = bids[account].units if account in bids else 0
         self._floor.money.check_free(account, terms.token, bid.units - before, "this bid")
-        if bid.units and not before and len(bids) >= BIDS_ITEMS_MAX:
-            worst = min(reversed(bids), key=lambda other: _merit(bids[other]))
-            if _merit(bids[worst]) >= _merit(bid):
-                raise BidRefused(f"there are many bids, and none is worse; {BidRefused.advice}")
-            self._set(worst, slot, replace(bids[worst], units=0), asked.source)
+        displaced = self._displaced(account, slot, bid) if bid.units else None
+        if displaced is account:
+            raise BidRefused(f"there are many bids, and none is worse; {BidRefused.advice}")
+        if displaced is not None:
+            self._end(displaced, slot, asked.source)
         self._set(account, slot, bid, asked.source)
+
+    def _displaced(self, account: Account, slot: int, bid: Bid) -> Account | None:
+        """Whose bid has no room if an account has this one; of equal ones, the newest."""
+        rivals, merit = self.bids[slot], _merit_among_all
+        if self._floor.get(BidSizeClasses) is not None:
+            least = BID_DOLLARS_MIN * self._terms.dollar
+            above = least << (bid.units // least).bit_length()
+            sizes, merit = range(above // 2 if above > least else 0, above), _merit_in_class
+            rivals = {other: one for other, one in rivals.items() if one.units in sizes}
+        if len(rivals) - (account in rivals) < BIDS_ITEMS_MAX:
+            return None
+        rivals = rivals | {account: bid}
+        return min(reversed(rivals), key=lambda other: merit(rivals[other]))
 
     def queue(self, slot: int) -> list[tuple[Account, Bid]]:
         """The bids for a pledge as they are filled: by their discounts, then as they came."""
@@ -117,7 +138,7 @@ class Sale:
         """End the bids of an account. Effects: `BidSet`."""
         for slot, bids in enumerate(self.bids):
             if account in bids:
-                self._set(account, slot, replace(bids[account], units=0), source)
+                self._end(account, slot, source)
 
     def reserved(self) -> Counter[tuple[Account, int]]:
         """What bids have set aside, by account and token."""
@@ -126,10 +147,13 @@ class Sale:
             found.update({(who, self._terms.token): bid.units for who, bid in bids.items()})
         return found
 
+    def _end(self, account: Account, slot: int, source: bytes) -> None:
+        self._set(account, slot, replace(self.bids[slot][account], units=0), source)
+
     def _set(self, account: Account, slot: int, bid: Bid, source: bytes) -> None:
         before = self.bids[slot].pop(account, None)
         more = bid.units - (0 if before is None else before.units)
-        self._floor.money.reserve(account, self._terms.token, more)
+        self._floor.money.change(account, self._terms.token, -more, more)
         if bid.units:
             self.bids[slot][account] = bid
         told = bid.token, bid.discount_ppm, bid.units
@@ -164,8 +188,10 @@ class Sale:
                 left, price = left - min(left, wanted), offered
         for account, units, is_whole in fills:
             self._fill(account, slot, units, up(units * price, ONE))
-            if is_whole and account in self.bids[slot]:
-                self._set(account, slot, replace(self.bids[slot][account], units=0), NOBODY_ASKED)
+            if (rest := self.bids[slot].get(account)) is None:
+                continue
+            if ended := account if is_whole else self._displaced(account, slot, rest):
+                self._end(ended, slot, NOBODY_ASKED)
         lower = (PPM - lowest_ppm) * (100 - LOWER_PERCENT) // 100
         next_ppm = min(PPM - lower, DISCOUNT_PPM_MAX)
         self.discounts_ppm[slot] = next_ppm if left else FIRST_DISCOUNT_PPM
@@ -216,6 +242,11 @@ class Sale:
             self.bids[slot][self._floor.accounts.by_index[index]] = bid
 
 
-def _merit(bid: Bid) -> tuple[int, int]:
-    """How soon an auction can fill it, then its size: so whoever crowds others out must buy."""
+def _merit_in_class(bid: Bid) -> tuple[int, int]:
+    """The rank of a bid with `BidSizeClasses`: its price, then its size."""
+    return -bid.discount_ppm, bid.units
+
+
+def _merit_among_all(bid: Bid) -> tuple[int, int]:
+    """The rank of a bid without `BidSizeClasses`: how soon an auction can fill it, then its size."""
     return -max(bid.discount_ppm, FIRST_DISCOUNT_PPM), bid.units

@@ -7,6 +7,7 @@ no limit could stop somebody who pushes its price.
 from dataclasses import dataclass
 from typing import Final
 
+from outcry.exchange.feature import Feature
 from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
 from outcry.exchange.perpetuals.terms import Terms, margin_token, terms_of
 from outcry.exchange.types.genesis import ExchangeGenesis, Token
@@ -58,6 +59,14 @@ def loan_terms(genesis: ExchangeGenesis) -> LoanTerms | None:
     if token is None or not pledges or not genesis.pays_notes:
         return None
     return LoanTerms(token, 10 ** genesis.tokens[token].decimals, len(genesis.tokens), pledges)
+
+
+class LoanFeature(Feature):
+    """A feature that only networks with loans have."""
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        return loan_terms(genesis) is not None
 
 
 def note_tokens(genesis: ExchangeGenesis) -> list[Token]:

@@ -2,11 +2,13 @@
 
 from typing import Final
 
+from outcry.exchange.loans.sale import BidSizeClasses
 from outcry.exchange.protocol.rules import Rules
 
 RULES: Final = Rules(
     6,
-    "sizes and amounts below their minimum are refused from every caller",
-    (),
+    "sizes and amounts below their minimum are refused from every caller; "
+    "a bid for seized pledges displaces only a worse one of its size class",
+    (BidSizeClasses,),
     is_fix=True,
 )

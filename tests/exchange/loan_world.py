@@ -159,9 +159,8 @@ class Person:
 class LoanWorld(PerpetualWorld):
     """The validators in `awake` do their duties; `carrier` brings all proofs of people."""
 
-    version = 5
-
-    def __init__(self, *, proves=False, day_units=10**15, **changes):
+    def __init__(self, *, version=5, proves=False, day_units=10**15, **changes):
+        self.version = version
         self.proves, self.people, self._verdicts = proves, [], {}
         self.validators = [Validator(number) for number in range(VALIDATORS)]
         self.awake = list(self.validators)

@@ -78,4 +78,4 @@ class BidRefused(ActionFault):
     """A bid is below ten dollars, is for no pledge, or is the worst of very many."""
 
     code = "E144"
-    advice = "bid more, for a token that outcry lend status lists"
+    advice = "bid more or at a smaller discount, for a token that outcry lend status lists"
