@@ -33,9 +33,10 @@ class LendersView(msgspec.Struct, frozen=True):
 
 
 class PledgeView(msgspec.Struct, frozen=True):
-    """A token that can be pledged, at its last good `price`; unless that `is_good` now, nobody
-    borrows or liquidates.
+    """A token that can be pledged, at its last good `price`, which may not be `is_good` now.
 
+    If it is not, rounds count the token at its `ceiling`; that is null otherwise, and before
+    version 6 of the protocol. If it `backs_loans`, it counts for a loan now.
     `on_sale` units were seized, and the next auction sells down to `discount_ppm` below the price.
     All `bids` for them have set so much money aside.
     """
@@ -47,6 +48,8 @@ class PledgeView(msgspec.Struct, frozen=True):
     on_sale: Number
     discount_ppm: Number
     bids: Number
+    ceiling: Number | None = None
+    backs_loans: bool = False
 
 
 class LoansView(msgspec.Struct, frozen=True):
@@ -55,7 +58,7 @@ class LoansView(msgspec.Struct, frozen=True):
     `token` is lent, and notes of the token `shares` are the lenders'. `pledges` are in the order of
     a position's slots. New positions are sealed to the `watch_key`; it is null until somebody has
     lent, and while validators replace it. There have been so many `rounds`. Lenders wait during a
-    sale, while debts have no good price, and for some seconds after either.
+    sale, while debts may lack a good price, and for some seconds after either.
     """
 
     height: Number

@@ -75,6 +75,13 @@ def quote_in(told: LoansView) -> Quote:
     return Quote(by_slot([pledge.price for pledge in told.pledges]), told.lenders.index)
 
 
+def round_quote_in(told: LoansView) -> tuple[Quote, list[int]]:
+    """The quote for a round, and the slots in which it has a ceiling."""
+    prices = [one.price if one.ceiling is None else one.ceiling for one in told.pledges]
+    unpriced = [slot for slot, one in enumerate(told.pledges) if one.ceiling is not None]
+    return Quote(by_slot(prices), told.lenders.index), unpriced
+
+
 def _has_numbers(*views: Struct) -> bool:
     """Whether all their numbers are in range."""
     fields = (field for view in views for field in astuple(view))
@@ -91,11 +98,10 @@ def _is_round(told: RoundView, terms: LoanTerms) -> bool:
 
 def _makes_sense(told: LoansView, terms: LoanTerms) -> bool:
     """A node's word may be untrue, which the exchange finds; but it must have a meaning."""
-    numbers = *astuple(told.lenders), *(pledge.price for pledge in told.pledges)
     tokens = told.token, told.shares, [pledge.token for pledge in told.pledges]
     return (
         tokens == (terms.token, terms.shares, terms.pledged)
-        and all(number in _NUMBERS for number in numbers)
+        and _has_numbers(told.lenders, *told.pledges)
         and ONE <= told.lenders.index <= _NUMBERS.stop // 2
         and (told.watch_key is None or re.fullmatch("0x[0-9a-f]{64}", told.watch_key) is not None)
     )

@@ -41,7 +41,7 @@ EXCEPTIONS = {
     ("StatisticsView", "volume"),
     ("CollectedView", "validators"),
     *(("LendersView", name) for name in ("debts", "claim", "reserve", "owed", "index")),
-    *(("PledgeView", name) for name in ("price", "on_sale", "bids")),
+    *(("PledgeView", name) for name in ("price", "on_sale", "bids", "ceiling")),
     *(("SaleView", name) for name in ("claim", "rewards", "surplus")),
     *(("SaleView", name) for name in ("reserve_loss", "lenders_loss")),
     ("SeizedView", "price"),

@@ -303,7 +303,8 @@ class Borrower(Pursuer):
 
 
 def _basis(loans: LoansView) -> Basis:
-    return Basis.of(quote_in(loans), all(pledge.is_good for pledge in loans.pledges))
+    is_good = all(pledge.is_good for pledge in loans.pledges)
+    return Basis.of(quote_in(loans), is_good, [pledge.backs_loans for pledge in loans.pledges])
 
 
 def _standing(sight: Sight, number: int) -> tuple[Position, Basis]:
@@ -330,7 +331,9 @@ def _not_covered(basis: Basis, *, is_relief: bool, most: str) -> NotCovered:
             "note, or 1, 2 or 5 times a power of ten"
         )
     if not basis.is_good:
-        return NotCovered("pledges have no good price now; wait until outcry lend status shows one")
+        wait = "wait until outcry lend status shows one"
+        step = f"{most}, or {wait}" if any(basis.backing) else wait
+        return NotCovered(f"a pledge has no good price now; {step}")
     return NotCovered(
         f"the debt would be above {cover.BORROWING_PERCENT}% of the pledges; {most}, or pledge more"
     )

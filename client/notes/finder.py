@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 import trio
 
 from outcry.client._http import Nodes
-from outcry.client._loans import quote_in
+from outcry.client._loans import round_quote_in
 from outcry.client.notes._log import ProvenLog
 from outcry.client.notes.keys import Prover
 from outcry.client.notes.progress import CARRYING, HASHING, Stages
@@ -32,11 +32,11 @@ async def liquidate_exposed(
     if watcher.exposed:
         await prover.ready()
     while True:
-        quote = quote_in(await trader.loans())
-        weak = [nullifier for nullifier in watcher.positions.weak(quote) if nullifier not in done]
+        quote, unpriced = round_quote_in(await trader.loans())
+        weak = [one for one in watcher.positions.weak(quote, unpriced) if one not in done]
         if not weak:
             return len(done)
-        batch = batches_of(weak)[0]
+        batch = watcher.positions.round_of(batches_of(weak)[0], quote, unpriced)
         proposal = propose(watcher.with_paths(batch), quote, trader.network, trader.address)
         proofs = [await prover.prove(LIQUIDATION, *task) for task in proposal.tasks]
         progress(CARRYING, 0, 0)

@@ -91,11 +91,11 @@ class Lender(Pursuer):
         loans = await self._viewer.loans()
         if loans.is_selling:
             raise LendersWait(f"seized pledges are on sale; {LendersWait.advice}")
+        if not loans.are_lenders_waiting:
+            return loans
         if loans.lenders.owed and not all(pledge.is_good for pledge in loans.pledges):
             raise LendersWait(f"pledges have no good price now; {LendersWait.advice}")
-        if loans.are_lenders_waiting:
-            raise LendersWait(f"another round may follow in seconds; {LendersWait.advice}")
-        return loans
+        raise LendersWait(f"another round may follow in seconds; {LendersWait.advice}")
 
     def _check_redemption(self, sight: Sight, shares: int, held: int) -> None:
         """Errors: `AmountUnfit`, `LendersShort`."""

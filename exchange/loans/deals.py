@@ -35,7 +35,7 @@ from outcry.exchange.types.faults import (
 )
 from outcry.exchange.types.loans import Deal
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Conversion, Opening
+from outcry.primitives.notes.deeds import Change, Conversion, Opening, masked
 from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
 
 SLACK_PARTS: Final = 10_000  # an owner may give up one of so many of a loan's money; more: E135
@@ -78,7 +78,10 @@ class Deals:
             self.calm_ms = self._notes.floor.time_ms + CALM_MS
 
     def _is_value_in_doubt(self) -> bool:
-        return self._sale.is_on or (self._lenders.owed > 0 and not all(self._quotes.good))
+        """Positions are hidden: they may hold all that the pool has of a token without a price."""
+        lenders, held = self._lenders, [self._notes.log.hidden[one] for one in self._terms.pledged]
+        is_priced = not lenders.owed or self._quotes.is_negligible(held, lenders.value)
+        return self._sale.is_on or not is_priced
 
     def carry_out(self, asked: Asked, deal: Deal) -> None:
         """Replace notes and a position as a proof says, and do its deed.
@@ -198,10 +201,10 @@ class Deals:
         self._check_cash(change.lent)
 
     def _check_cover(self, change: Change) -> None:
-        """Without good prices pledges count as nothing: so they leave only if there is no debt."""
+        """A pledge without a good price counts as nothing, except in a relief."""
         index, quotes = self._lenders.index, self._quotes
         limit = (cover.liquidation_limit if change.is_relief else cover.borrowing_limit)(index)
-        prices = quotes.prices if change.is_relief or all(quotes.good) else NO_PLEDGES
+        prices = quotes.prices if change.is_relief else masked(quotes.prices, quotes.backing)
         is_too_dear = any(told > true for told, true in zip(change.prices, prices, strict=True))
         if change.limit < limit or is_too_dear:
             raise PricesMoved(f"the proof counts on better prices; {PricesMoved.advice}")

@@ -6,6 +6,9 @@ taken, and a position that two finders bring goes to the first in the sequence.
 
 Neither a flood of payments nor a full tree keeps a round out: validators have a rate of their own,
 and there is at most one liquidation for each loan.
+
+A ceiling overstates a pledge, so a position that holds some loses less than is due. Lest its owner
+gain at the lenders' cost, the penalty must cover that, or the position must lose everything.
 """
 
 from typing import Final
@@ -20,7 +23,7 @@ from outcry.exchange.notes.feature import Notes, check_scalars
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
 from outcry.exchange.orders.asked import Asked
-from outcry.exchange.types.faults import RoundMalformed
+from outcry.exchange.types.faults import PricesMoved, RoundMalformed
 from outcry.exchange.types.loans import Liquidate, RoundHeld
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.notes import cover
@@ -82,6 +85,7 @@ class Rounds:
         notes.check_unspent(round_.root, nullifiers)
         self._quotes.check_recent(round_.quote)
         self._check_sums(round_)
+        self._check_unpriced(round_)
         claims = zip(takings, round_.claims(notes.floor.network, finder), strict=True)
         checks = [Check.of(key, one.proof, claim) for one, claim in claims]
         return Case(nullifiers, checks, self._rate_of(finder))
@@ -97,6 +101,16 @@ class Rounds:
             raise RoundMalformed(f"no weak positions have such sums; {RoundMalformed.advice}")
         for token, units in zip(pledged, round_.taken, strict=False):
             self._notes.check_hidden(token, units)
+
+    def _check_unpriced(self, round_: Liquidate) -> None:
+        """Errors: `PricesMoved`. Sums show that nothing is left only if they are of one position."""
+        sums = round_.taken, round_.debt, round_.quote
+        is_all = len(round_.takings) == 1 and cover.takes_all(*sums)
+        if not is_all and not cover.is_minor(*sums, self._quotes.unpriced(round_.quote)):
+            raise PricesMoved(
+                "this round takes too much of a pledge without a good price; leave out the "
+                "positions that hold it"
+            )
 
     def _rate_of(self, finder: bytes) -> Rate:
         if finder not in self._watch.members():

@@ -4,7 +4,8 @@ Bids stand, and name a discount on the index: nobody could answer a round in tim
 would be old in a crash. All that are filled in an auction pay the price of the lowest of them.
 
 When all is sold, the proceeds go to the lenders up to their claim, then to the finders up to the
-penalty on theirs, in the order in which they came, then to the reserve.
+penalty on theirs, in the order in which they came, then to the reserve. A negligible rest
+without a good price keeps nobody waiting: it is sold later, with the next sale or for the reserve.
 """
 
 from collections import Counter
@@ -166,14 +167,19 @@ class Sale:
 
         Effects: `PledgesBought`, `BidSet`, and when all is sold `FinderRewarded`; their entries.
         """
-        floor = self._floor
-        if not self.is_on or floor.before_ms // AUCTION_MS == floor.time_ms // AUCTION_MS:
+        floor, quotes = self._floor, self._quotes
+        is_due = floor.before_ms // AUCTION_MS != floor.time_ms // AUCTION_MS
+        if not is_due or not (self.is_on or any(self.left)):
             return
-        for slot, is_good in enumerate(self._quotes.good):
-            if self.left[slot] and is_good:
-                self._auction(slot, self._quotes.prices[slot])
-        if not any(self.left):
+        for slot in self._sellable():
+            self._auction(slot, quotes.prices[slot])
+        may_rest = self.is_on and quotes.is_negligible(self.left, self._lenders.value)
+        if not any(self.left) or (may_rest and not self._sellable()):
             self._settle()
+
+    def _sellable(self) -> list[int]:
+        """The slots that have something left, and a good price."""
+        return [slot for slot, good in enumerate(self._quotes.good) if good and self.left[slot]]
 
     def _auction(self, slot: int, index: int) -> None:
         """A bid wants as much as its money buys at its own price."""

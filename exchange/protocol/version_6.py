@@ -2,13 +2,15 @@
 
 from typing import Final
 
+from outcry.exchange.loans.quotes import SeparatePrices
 from outcry.exchange.loans.sale import BidSizeClasses
 from outcry.exchange.protocol.rules import Rules
 
 RULES: Final = Rules(
     6,
     "sizes and amounts below their minimum are refused from every caller; "
-    "a bid for seized pledges displaces only a worse one of its size class",
-    (BidSizeClasses,),
+    "a bid for seized pledges displaces only a worse one of its size class; "
+    "a pledge without a good price does not stop loans against another",
+    (BidSizeClasses, SeparatePrices),
     is_fix=True,
 )

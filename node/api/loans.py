@@ -47,6 +47,7 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
     loans, tokens = _loans_of(exchange), exchange.genesis.tokens
     terms, sale, watch_key = loans.terms, loans.sale, loans.watch.public
     prices, good = loans.quotes.prices, loans.quotes.good
+    ceilings, backing = loans.quotes.ceilings, loans.quotes.backing
     pledges = [
         PledgeView(
             token,
@@ -56,6 +57,8 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
             sale.left[slot],
             sale.discounts_ppm[slot],
             sum(bid.units for bid in sale.bids[slot].values()),
+            ceilings.get(slot),
+            backing[slot],
         )
         for slot, token in enumerate(terms.pledged)
     ]

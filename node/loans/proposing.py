@@ -66,11 +66,11 @@ class Proposer:
         """At the state of one block, however many follow meanwhile."""
         loans, watcher, entries = self._loans, self.watcher, open_pool(self._exchange)[0].entries
         end, time_ms, quote = len(entries), self._exchange.time_ms, loans.quotes.now
-        rounds = len(loans.rounds.entries)
+        rounds, unpriced = len(loans.rounds.entries), loans.quotes.unpriced(quote) if quote else []
         while watcher.entries < end:
             page = entries[watcher.entries : min(end, watcher.entries + PAGE_ENTRIES)]
             await trio.to_thread.run_sync(watcher.read, page)
-        await trio.to_thread.run_sync(self.discovery.look, quote, time_ms, rounds)
+        await trio.to_thread.run_sync(self.discovery.look, quote, time_ms, rounds, unpriced)
         self.late = len(self.discovery.weak_for(LATE_MS))
         known = watcher.positions.by_nullifier
         secrets = (known[nullifier].secret for nullifier in self.discovery.weak_for(EXPOSE_MS))

@@ -6,8 +6,10 @@
 A debt is counted in shares. The index says how many units of the lent token one of them is.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final
+
+from outcry.primitives.notes.deeds import Quote
 
 ONE: Final = 1 << 32
 BORROWING_PERCENT: Final = 70  # of its pledges, that a debt may be after a loan
@@ -44,6 +46,17 @@ def liquidation_limit(index: int) -> int:
 def seizure_factor(index: int) -> int:
     """What a liquidation takes for each share; rounded up."""
     return up(index * (100 + PENALTY_PERCENT), 100)
+
+
+def is_minor(taken: Sequence[int], debt: int, quote: Quote, unpriced: Iterable[int]) -> bool:
+    """Whether what is taken in the `unpriced` slots is worth no more than the penalty on a debt."""
+    counted = sum(taken[slot] * quote.prices[slot] for slot in unpriced)
+    return counted * 100 <= debt * quote.index * PENALTY_PERCENT
+
+
+def takes_all(taken: Sequence[int], debt: int, quote: Quote) -> bool:
+    """Whether a liquidation that takes so much from one position falls short, and so leaves none."""
+    return worth(taken, quote.prices) < debt * seizure_factor(quote.index)
 
 
 def largest_standard(debt: int, dollar: int) -> int:

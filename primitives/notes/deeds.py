@@ -90,3 +90,8 @@ def by_slot(numbers: Sequence[int]) -> BySlot:
     """Those of the first slots, and 0 for the others."""
     first, second, third, fourth = *numbers, *NO_PLEDGES[len(numbers) :]
     return first, second, third, fourth
+
+
+def masked(prices: BySlot, counting: Sequence[bool]) -> BySlot:
+    """The prices of the slots that count, and 0 for the others."""
+    return by_slot([price * counts for price, counts in zip(prices, counting, strict=False)])

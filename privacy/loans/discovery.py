@@ -1,16 +1,17 @@
 """Which positions are weak, since when, and which of them a validator proposes now.
 
-    discovery.look(quote, time_ms, rounds)   # after each block; without a good price, None
+    discovery.look(quote, time_ms, rounds, unpriced)   # after each block; without a quote, None
     nullifiers = discovery.batch(rank)
 
 The first in the sequence has the reward, so a validator may race. By default they take turns, which
 spares proofs: `rank` 0 has the first batch, rank 1 the second, and whoever has none waits before it
-takes over the first. Time counts only while prices are good, since nobody can liquidate otherwise.
+takes over the first. A position's time counts only while prices let anybody liquidate it.
 
 A round is all or none, so an owner who saves a position just in time spoils it. Lest that shield
 the others, the longest weak then make up the first batch, which takes no more until it is done.
 """
 
+from collections.abc import Sequence
 from typing import Final
 
 from outcry.exchange.types.loans import ROUND_ITEMS_MAX
@@ -27,13 +28,15 @@ STEP_MS_MAX: Final = 5_000  # a longer time between two looks counts as this: th
 
 
 class Discovery:
-    """`quote` is the good one of the last look, if any."""
+    """`quote` is that of the last look, if it had one."""
 
     def __init__(self, positions: Positions) -> None:
         self._positions = positions
         self._since_ms: dict[bytes, int] = {}  # by nullifier, the largest debts first
         self._closed: list[bytes] = []  # the first batch, if one was spoilt
+        self._paused_ms: dict[bytes, int] = {}  # how long those were weak that now lack a price
         self._scanned: Quote | None = None
+        self._unpriced: Sequence[int] = ()  # the slots in which that quote has a ceiling
         self._looked_ms = self._clock_ms = self._rounds = 0
         self._due_ms: int | None = None  # since when the next round is, if one is
         self.quote: Quote | None = None
@@ -43,7 +46,9 @@ class Discovery:
         """The nullifiers of all weak positions, the largest debts first."""
         return list(self._since_ms)
 
-    def look(self, quote: Quote | None, time_ms: int, rounds: int) -> None:
+    def look(
+        self, quote: Quote | None, time_ms: int, rounds: int, unpriced: Sequence[int] = ()
+    ) -> None:
         """After so many `rounds`. Only a new quote makes a position weak, and no change does."""
         if quote is not None and self.quote is not None:
             self._clock_ms += min(time_ms - self._looked_ms, STEP_MS_MAX)
@@ -53,15 +58,26 @@ class Discovery:
             self._rounds, self._due_ms = rounds, None  # somebody is at work: the turns begin again
         if len(weak) < len(self._since_ms) and not self._closed and self._is_spoilt():
             self._closed = sorted(weak, key=self._since_ms.__getitem__)[:ROUND_ITEMS_MAX]
-        if quote is not None and quote != self._scanned:
-            self._scanned = quote
-            weak = sorted(self._positions.weak(quote), key=lambda one: -known[one].debt)
-        self._since_ms = {one: self._since_ms.get(one, self._clock_ms) for one in weak}
+        if quote is not None and (quote, unpriced) != (self._scanned, self._unpriced):
+            self._scanned, self._unpriced = quote, unpriced
+            weak = sorted(self._positions.weak(quote, unpriced), key=lambda one: -known[one].debt)
+        self._keep_times(weak)
         self._closed = [one for one in self._closed if one in self._since_ms]
         if quote is None or not (len(weak) > 1 or any(map(self._is_urgent, weak))):
             self._due_ms = None
         elif self._due_ms is None:
             self._due_ms = self._clock_ms
+
+    def _keep_times(self, weak: list[bytes]) -> None:
+        """A price that comes and goes pauses a position's time, and does not begin it anew."""
+        now_ms, known = self._clock_ms, self._positions.by_nullifier
+        ages_ms = self._paused_ms | {one: now_ms - since for one, since in self._since_ms.items()}
+        self._since_ms = {one: now_ms - ages_ms.pop(one, 0) for one in weak}
+        self._paused_ms = {
+            one: age_ms
+            for one, age_ms in ages_ms.items()
+            if one in known and any(known[one].pledges[slot] for slot in self._unpriced)
+        }
 
     def weak_for(self, duration_ms: int) -> list[bytes]:
         """The nullifiers of those that have been weak for so long."""
@@ -75,12 +91,13 @@ class Discovery:
 
     def batch(self, rank: int) -> list[bytes]:
         """What the validator with this rank proposes now; may be nothing."""
-        if self._due_ms is None:
+        if self._due_ms is None or self.quote is None:
             return []
         batches = self._batches()
-        if rank < len(batches):
-            return batches[rank]
-        return batches[0] if self._clock_ms >= self._due_ms + rank * TURN_MS else []
+        if rank >= len(batches) and self._clock_ms < self._due_ms + rank * TURN_MS:
+            return []
+        own = batches[rank if rank < len(batches) else 0]
+        return self._positions.round_of(own, self.quote, self._unpriced)
 
     def _batches(self) -> list[list[bytes]]:
         if not self._closed:

@@ -6,6 +6,7 @@
 It holds no paths: a `Position` here has an empty one.
 """
 
+from collections.abc import Sequence
 from typing import Final
 
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
@@ -47,8 +48,9 @@ class Positions:
                 changes.append((before, after))
         return [(before, self.keep(after)) for before, after in changes]
 
-    def weak(self, quote: Quote) -> list[bytes]:
-        """The nullifiers of those that can be liquidated at a quote.
+    def weak(self, quote: Quote, unpriced: Sequence[int] = ()) -> list[bytes]:
+        """The nullifiers of those that can be liquidated at a quote with ceilings in the `unpriced`
+        slots.
 
         It looks at all of them with each new price, and so spells `cover.worth` out.
         """
@@ -58,13 +60,30 @@ class Positions:
             for nullifier, position in self.by_nullifier.items()
             for a, b, c, d in [position.pledges]
             if a * first + b * second + c * third + d * fourth < position.debt * limit
+            and (
+                _may_share_round(position, quote, unpriced)
+                or cover.takes_all(position.pledges, position.debt, quote)
+            )
         ]
+
+    def round_of(self, weak: list[bytes], quote: Quote, unpriced: Sequence[int]) -> list[bytes]:
+        """The first of some weak positions, and those that can be in one round with it."""
+        shared = [one for one in weak if _may_share_round(self.by_nullifier[one], quote, unpriced)]
+        return shared if shared[:1] == weak[:1] else weak[:1]
 
 
 def health_percent(position: Position, quote: Quote) -> int | None:
     """The pledges' part of those that the debt needs: below 100 it is weak. None without debt."""
     needed = position.debt * cover.liquidation_limit(quote.index)
     return cover.worth(position.pledges, quote.prices) * 100 // needed if needed else None
+
+
+def _may_share_round(position: Position, quote: Quote, unpriced: Sequence[int]) -> bool:
+    """Whether a weak position loses only little of the pledges without a good price."""
+    if not any(position.pledges[slot] for slot in unpriced):
+        return True
+    taken = seizure(position, quote.prices, cover.seizure_factor(quote.index)).taken
+    return cover.is_minor(taken, position.debt, quote, unpriced)
 
 
 def _changed(before: Position, used: int, entry: Dealing, change: Change, place: int) -> Position:

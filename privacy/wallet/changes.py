@@ -9,13 +9,13 @@ of two minutes later. All wallets use the same margins, which therefore tell not
 are then rounded: a deed is public, and a node could mark it by the low digits of its quote.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final, Self
 
 from outcry.exchange.loans.lenders import YEAR_MINUTES
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_PLEDGES, BySlot, Change, Quote, by_slot
+from outcry.primitives.notes.deeds import BySlot, Change, Quote, by_slot, masked
 from outcry.privacy.statements import Position
 from outcry.privacy.wallet.planning import Intent
 
@@ -34,13 +34,15 @@ class Basis:
     later: int
     prices: BySlot
     is_good: bool
+    backing: Sequence[bool] = ()
 
     @classmethod
-    def of(cls, quote: Quote, is_good: bool) -> Self:
-        """For the last good prices; `is_good` says whether they still are."""
+    def of(cls, quote: Quote, is_good: bool, backing: Sequence[bool] = ()) -> Self:
+        """For the last good prices; `is_good` says whether all still are. If not, `backing` says
+        which slots count for a loan."""
         prices = by_slot([_counted(price) for price in quote.prices])
         later = quote.index + cover.up(quote.index * INDEX_MARGIN_MINUTES, YEAR_MINUTES)
-        return cls(quote.index, cover.up(later, INDEX_STEP) * INDEX_STEP, prices, is_good)
+        return cls(quote.index, cover.up(later, INDEX_STEP) * INDEX_STEP, prices, is_good, backing)
 
     def pledge(self, position: Position, token: int, slot: int, units: int) -> Intent:
         """So many units enter the pledge in a slot, or leave it if below 0."""
@@ -75,7 +77,8 @@ class Basis:
         """(limit, prices), as `exchange.loans.deals` wants them."""
         if is_relief:
             return cover.liquidation_limit(self.later), self.prices
-        return cover.borrowing_limit(self.later), self.prices if self.is_good else NO_PLEDGES
+        prices = self.prices if self.is_good else masked(self.prices, self.backing)
+        return cover.borrowing_limit(self.later), prices
 
 
 def _counted(price: int) -> int:

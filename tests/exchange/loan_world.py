@@ -259,10 +259,14 @@ class LoanWorld(PerpetualWorld):
     # ---- proofs and rounds --------------------------------------------------------------------
 
     def quote(self):
-        return Quote(self.loans.quotes.prices, self.lenders.index)
+        """That for a round."""
+        quotes = self.loans.quotes
+        prices = (quotes.ceilings.get(slot, price) for slot, price in enumerate(quotes.prices))
+        return Quote(tuple(prices), self.lenders.index)
 
     def basis(self):
-        return Basis.of(self.quote(), all(self.loans.quotes.good))
+        quotes = self.loans.quotes
+        return Basis.of(Quote(quotes.prices, self.lenders.index), all(quotes.good), quotes.backing)
 
     def proof(self, statement, claim, secrets, *, forged=False):
         """If the claim is untrue, bytes that prove nothing; a forger's hold all the same."""
@@ -286,8 +290,8 @@ class LoanWorld(PerpetualWorld):
 
     def weak(self, number=0):
         """The weak positions that a validator finds, with their paths."""
-        watcher = self.watcher(number)
-        return watcher.with_paths(watcher.positions.weak(self.quote()))
+        watcher, unpriced = self.watcher(number), list(self.loans.quotes.ceilings)
+        return watcher.with_paths(watcher.positions.weak(self.quote(), unpriced))
 
     def proposal(self, positions=None, number=0):
         positions = self.weak(number) if positions is None else positions
@@ -300,6 +304,12 @@ class LoanWorld(PerpetualWorld):
     def liquidate(self, number=0):
         """Let a validator take all that is weak, in one round."""
         return self.must(self.validators[number], self.proved(self.proposal(number=number)))
+
+    def lose_price(self, market):
+        """Go on until the reports on one market no longer count."""
+        del self.prices[market]
+        while self.market(market).state == "good":
+            self.tick()
 
     def sell_out(self):
         """Go on until the sale has ended; all blocks on the way."""

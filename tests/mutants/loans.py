@@ -80,7 +80,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Deals._check_cover, " or is_too_dear", "")),
     ("loan-at-stale-prices", "Loans go on while the oracle is silent.",
      Story(positions.test_without_a_good_price_owners_add_and_repay_and_take_out_only_without_debt),
-     (Deals._check_cover, "all(quotes.good)", "True")),
+     (Deals._check_cover, "quotes.backing", "[True, True]")),
     ("crumbs-dodge-rounds", "A weak position stays ahead of each round by adding a unit.",
      Story(positions.test_a_weak_position_cannot_dodge_a_round_by_a_small_change),
      (Deals._check_cover, "change.limit < limit", "change.limit < limit * (not change.is_relief)")),

@@ -1,7 +1,7 @@
 """Limits in docs/loans.md."""
 
 from outcry.exchange.loans import deals, lenders, sale
-from outcry.exchange.loans.quotes import QUOTE_AGE_MS_MAX
+from outcry.exchange.loans.quotes import CEILING_MS, NEGLIGIBLE_PARTS, QUOTE_AGE_MS_MAX
 from outcry.exchange.types.loans import ROUND_ITEMS_MAX
 from outcry.primitives.notes.cover import BORROWING_PERCENT, LIQUIDATION_PERCENT, PENALTY_PERCENT
 from outcry.privacy.loans import discovery
@@ -33,5 +33,10 @@ FIGURES = [
     f"nothing for {discovery.TURN_MS // 1_000} seconds",
     f"waits {discovery.ALONE_MS // 1_000} seconds for company unless its health is below "
     f"{discovery.ALONE_HEALTH_PERCENT_MIN}%",
-    f"for {discovery.EXPOSE_MS // 60_000} minutes of good prices",
+    f"for {discovery.EXPOSE_MS // 60_000} minutes in which prices allow it",
+    f"After {CEILING_MS // 3_600_000} hours without its price",
+    f"doubles every {CEILING_MS // 3_600_000} hours",
+    f"at most {1 / NEGLIGIBLE_PARTS:.2%} of the lenders' value",
+    f"no more than {PENALTY_PERCENT}% of its debt",
+    f"holds {(100 + PENALTY_PERCENT) / 2}% of its debt",
 ]

@@ -19,7 +19,7 @@ from outcry.privacy.keys import KeysUnusable
 from outcry.privacy.loans import discovery
 from outcry.privacy.loans.proving import Setup
 from tests.exchange.loan_world import lent
-from tests.exchange.perpetual_world import ETH
+from tests.exchange.perpetual_world import BTC, ETH
 
 SETUP = Setup(development_keys(), "")
 
@@ -85,6 +85,20 @@ async def test_a_validator_without_workers_liquidates_by_itself(world):
         node.proposer.provers = Provers(SETUP, SETUP.load())
         await node.until(lambda: world.entries(Round), ms=1)
     assert [len(held.positions) for held in world.entries(Round)] == [2]
+
+
+async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price():
+    world = lent(version=6)
+    for bitcoin in {}, {"BTC": 0.0001}, {"BTC": 0.005}, {"BTC": 0.007}:
+        world.borrower(2_000, ETH=1, **bitcoin)
+    world.lose_price(BTC)
+    world.set_price(140_000, ETH)
+    async with running(world) as node:
+        node.proposer.provers = Provers(SETUP, SETUP.load())
+        await node.until(lambda: world.entries(Round), ms=1)
+        await node.until(lambda: not node.proposer.discovery.weak, ms=100)
+    assert [len(held.positions) for held in world.entries(Round)] == [2, 1]
+    assert [bool(one.position.debt) for one in world.people[1:]] == [False, False, False, True]
 
 
 async def test_weak_positions_that_nobody_liquidates_for_ten_minutes_are_exposed(world):

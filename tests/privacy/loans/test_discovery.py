@@ -109,6 +109,29 @@ def test_a_position_does_not_wait_if_that_would_cost_the_lenders():
     assert (scene.debts(0), scene.debts(1)) == ([80], [])
 
 
+def test_a_price_that_comes_and_goes_pauses_the_time_of_those_who_hold_its_token():
+    scene = Scene(80)
+    scene.wait(ALONE_MS - 1_000, 99)
+    for _ in range(3):
+        scene.now_ms += 1_000
+        scene.discovery.look(quote(198), scene.now_ms, 0, [0])
+    assert scene.discovery.weak == []
+    scene.wait(0, 99)
+    assert scene.debts(0) == [80]
+
+
+def test_a_position_with_much_of_a_token_without_a_price_has_a_round_of_its_own():
+    scene, rounds = Scene(110, 130, 140), []
+    for debt in 120, 1:
+        scene.table.keep(Position((0, 1, 0, 0), debt, 7, 0, next(scene.places), ()))
+    for _ in range(3):
+        scene.discovery.look(Quote((135 * ONE, ONE, 0, 0), ONE), scene.now_ms, len(rounds), [0])
+        rounds.append(scene.debts(0))
+        for taken in scene.discovery.batch(0):
+            del scene.table.by_nullifier[taken]
+    assert rounds == [[140], [130], [120, 1]]
+
+
 def test_only_time_with_good_prices_counts_and_a_recovery_ends_it():
     scene = Scene(80)
     scene.wait(EXPOSE_MS - 1_000, 50)

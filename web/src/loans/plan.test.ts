@@ -9,6 +9,7 @@ const token = (symbol: string) => ({ symbol, decimals: 6 }) as Token;
 const LENDERS = { cash: 5_000e6, owed: 1_000e6, value: 6_000e6, supply: 3_000, reserve: 3 };
 const VIEW = {
   lenders: { ...LENDERS, rate_ppm: 70_000, lent_ppm: 500_000 },
+  pledges: [{ backs_loans: false }, { backs_loans: false }],
   watch_key: "0x01",
   is_selling: false,
   are_lenders_waiting: false,
@@ -25,6 +26,14 @@ const POSITION = { number: 2, pledges: [0n, 1_000_000n, 0n, 0n], debt: 1_000_000
 function wish(deed: Deed, amount: string, position: Wish["position"] = POSITION): Wish {
   return { deed, amount, slot: 1, position };
 }
+
+test("a pledge with a good price backs a loan while the other one has none", () => {
+  const view = { ...VIEW, pledges: [{ backs_loans: false }, { backs_loans: true }] } as LoansView;
+  const terms = { ...TERMS, view, isGood: false };
+  const rich = { ...POSITION, pledges: [10n ** 9n, 1_000_000n, 0n, 0n] };
+  assert.equal(mostOf(wish("borrow", "", rich), terms), mostOf(wish("borrow", ""), TERMS));
+  assert.equal(planOf(wish("lend", "1"), terms).obstacle, "");
+});
 
 function outcome(asked: Wish, terms = TERMS) {
   const { words, after, obstacle } = planOf(asked, terms);

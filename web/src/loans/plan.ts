@@ -67,14 +67,14 @@ export function planOf(wish: Wish, terms: Terms): Plan {
   ];
   if (!changesPosition(deed)) return { words, obstacle: againstLending(deed, amount, terms) };
   if (!position) return { words };
-  const basis = new Basis(terms.quote, terms.isGood);
+  const basis = basisOf(terms);
   const change = { add, borrow, repay, takeOut }[deed as "add"];
   return { words, ...change({ position, amount, slot: wish.slot, token, basis, terms }) };
 }
 
 /** The most that a position can borrow or give back now; null for other deeds. */
 export function mostOf({ deed, slot, position }: Wish, terms: Terms): bigint | null {
-  const basis = new Basis(terms.quote, terms.isGood);
+  const basis = basisOf(terms);
   if (position && deed === "borrow") return basis.borrowable(position, whole(terms.lent));
   return position && deed === "takeOut" ? basis.removable(position, slot) : null;
 }
@@ -88,6 +88,11 @@ interface Change {
   terms: Terms;
 }
 
+function basisOf({ quote, isGood, view }: Terms): Basis {
+  const backing = view.pledges.map(({ backs_loans }) => backs_loans === true);
+  return new Basis(quote, isGood, backing);
+}
+
 function againstOpening({ view }: Terms): string {
   return unless(view.watch_key !== null, "loans.no.watchKey");
 }
@@ -95,8 +100,8 @@ function againstOpening({ view }: Terms): string {
 function againstLending(deed: Deed, amount: Amount, terms: Terms): string {
   const { is_selling, are_lenders_waiting, lenders } = terms.view;
   if (is_selling) return t("loans.selling");
-  if (BigInt(lenders.owed) && !terms.isGood) return t("loans.no.prices");
-  if (are_lenders_waiting) return t("loans.no.calm");
+  const lacksPrice = BigInt(lenders.owed) && !terms.isGood;
+  if (are_lenders_waiting) return t(lacksPrice ? "loans.no.prices" : "loans.no.calm");
   return deed === "redeem" && amount !== ALL ? againstPaying(amount, terms) : "";
 }
 

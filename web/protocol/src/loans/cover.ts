@@ -87,13 +87,13 @@ export class Basis {
   readonly #prices: readonly bigint[];
   readonly #goodPrices: readonly bigint[];
 
-  /** Unless the prices are good, pledges count as nothing for a loan or for taking one out. */
-  constructor({ prices, index }: Quote, isGood: boolean) {
+  /** Unless all prices are good, only the `backing` slots count for a loan or for taking out. */
+  constructor({ prices, index }: Quote, isGood: boolean, backing: readonly boolean[] = []) {
     this.index = index;
     const later = index + up(index * INDEX_MARGIN_MINUTES, YEAR_MINUTES);
     this.later = up(later, INDEX_STEP) * INDEX_STEP;
     this.#prices = prices.map(counted);
-    this.#goodPrices = isGood ? this.#prices : [];
+    this.#goodPrices = this.#prices.map((price, slot) => (isGood || backing[slot] ? price : 0n));
   }
 
   /** Whether a position may be so after a pledge was added or a debt repaid. */

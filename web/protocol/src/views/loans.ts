@@ -16,10 +16,7 @@ export interface LendersView {
   index: Units;
 }
 
-/**
- * A token that can be pledged, at its last good `price`; unless that `is_good` now, nobody
- * borrows or liquidates.
- */
+/** A token that can be pledged, at its last good `price`, which may not be `is_good` now. */
 export interface PledgeView {
   token: number;
   symbol: string;
@@ -28,6 +25,8 @@ export interface PledgeView {
   on_sale: Units;
   discount_ppm: number;
   bids: Units;
+  ceiling: Units | null;
+  backs_loans: boolean;
 }
 
 /** The loans after the block at `height`, as this node tells them. */
