@@ -58,7 +58,8 @@ class LoansView(msgspec.Struct, frozen=True):
     `token` is lent, and notes of the token `shares` are the lenders'. `pledges` are in the order of
     a position's slots. New positions are sealed to the `watch_key`; it is null until somebody has
     lent, and while validators replace it. There have been so many `rounds`. Lenders wait during a
-    sale, while debts may lack a good price, and for some seconds after either.
+    sale, while debts may lack a good price, and for some seconds after either. If the tree of
+    notes is full, from version 6 of the protocol on, a change of pledges `needs_amounts` in public.
     """
 
     height: Number
@@ -72,6 +73,7 @@ class LoansView(msgspec.Struct, frozen=True):
     is_selling: bool
     are_lenders_waiting: bool
     rounds: Number
+    needs_amounts: bool = False
 
 
 class SeizedView(msgspec.Struct, frozen=True):

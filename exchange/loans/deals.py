@@ -19,6 +19,7 @@ from msgspec.structs import asdict
 from outcry.exchange.loans.lenders import Lenders
 from outcry.exchange.loans.quotes import Quotes
 from outcry.exchange.loans.sale import Sale
+from outcry.exchange.loans.spare import SPARE_LEAVES, SpareForExits, moved_dollars
 from outcry.exchange.loans.terms import LoanTerms
 from outcry.exchange.loans.watch import Watch
 from outcry.exchange.notes.feature import Notes, check_form, check_scalars
@@ -35,11 +36,10 @@ from outcry.exchange.types.faults import (
 )
 from outcry.exchange.types.loans import Deal
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import Change, Conversion, Opening, masked
-from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
+from outcry.primitives.notes.deeds import Change, Conversion, Opening, Quote, masked
+from outcry.primitives.notes.entries import DEAL_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Dealing
 
 SLACK_PARTS: Final = 10_000  # an owner may give up one of so many of a loan's money; more: E135
-SPARE_LEAVES: Final = 1 << 20  # beyond a full tree, for what saves or ends a loan
 SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130
 RELIEFS_SECOND_ITEMS_MAX: Final = 50  # beyond the proofs that all share; more: E130
 CALM_MS: Final = 15_000  # after a sale, or a price that was not good, lenders wait so long: E137
@@ -72,6 +72,12 @@ class Deals:
         """Whether nobody may lend or redeem now."""
         return self._is_value_in_doubt() or self._notes.floor.time_ms < self.calm_ms
 
+    @property
+    def spare(self) -> SpareForExits | None:
+        """What deals take their leaves from, if the tree is full and the protocol has it."""
+        notes = self._notes
+        return None if notes.has_room(DEAL_LEAVES_MAX) else notes.floor.get(SpareForExits)
+
     def note_doubt(self) -> None:
         """Once a block, before a sale can end in it."""
         if self._is_value_in_doubt():
@@ -93,6 +99,8 @@ class Deals:
         """
         notes, carrier, token = self._notes, asked.account.address, self.fee_token(deal)
         notes.verifier.verify(asked, notes.check(deal, carrier, notes.floor.height))
+        if spare := self.spare:
+            spare.use(self._exit_dollars(deal))
         proceeds = self._do(deal)
         spending = asdict(deal.entry(notes.floor.time_ms, carrier))
         dealing = Dealing(**spending, deed=deal.deed, fee_token=token, proceeds=proceeds)
@@ -150,7 +158,10 @@ class Deals:
             self._watch.check_key(deed.key)
             notes.check_hidden(token, deal.fee)
         notes.check_leaving(token, deal.fee, deal.fee)
-        notes.check_room(len(deal.leaves) + 1 - SPARE_LEAVES * self._is_way_out(deal))
+        if self._is_way_out(deal) and (spare := self.spare):
+            spare.check(self._exit_dollars(deal))
+        else:
+            notes.check_room(DEAL_LEAVES_MAX - SPARE_LEAVES * self._is_way_out(deal))
         case = notes.case_of(deal, carrier)
         if not (isinstance(deed, Change) and deed.is_relief):
             return case
@@ -161,6 +172,15 @@ class Deals:
         if isinstance(deal.deed, Change):
             return deal.deed.debt <= 0
         return deal.token == self._terms.shares
+
+    def _exit_dollars(self, deal: Deal) -> int:
+        """The size of a redemption, a repayment or a change of pledges. Errors: `TreeFull`."""
+        deed, dollar = deal.deed, self._terms.dollar
+        if not isinstance(deed, Change):
+            return self._lenders.units_for(deal.out) // dollar
+        if deed.debt:
+            return -deed.lent // dollar
+        return moved_dollars(deed, Quote(self._quotes.prices, self._lenders.index), dollar)
 
     def _check_conversion(self, deal: Deal, deed: Conversion) -> None:
         """Errors: `DeedMalformed`, `LendersWait`, `PoolShort`, `LendersShort`."""
@@ -205,7 +225,8 @@ class Deals:
         index, quotes = self._lenders.index, self._quotes
         limit = (cover.liquidation_limit if change.is_relief else cover.borrowing_limit)(index)
         prices = quotes.prices if change.is_relief else masked(quotes.prices, quotes.backing)
-        is_too_dear = any(told > true for told, true in zip(change.prices, prices, strict=True))
+        counted = change.counted if self._notes.floor.get(SpareForExits) else change.prices
+        is_too_dear = any(told > true for told, true in zip(counted, prices, strict=True))
         if change.limit < limit or is_too_dear:
             raise PricesMoved(f"the proof counts on better prices; {PricesMoved.advice}")
 

@@ -319,9 +319,13 @@ class Notes(Feature):
         """The daily limit counts what lenders own, too: else a forger would lend, and borrow."""
         return self.publisher.held()
 
+    def has_room(self, leaves: int) -> bool:
+        """Whether the tree takes so many more."""
+        return self.log.leaves + leaves <= KEPT_LEAVES_MAX
+
     def check_room(self, leaves: int) -> None:
         """Errors: `TreeFull`."""
-        if self.log.leaves + leaves > KEPT_LEAVES_MAX:
+        if not self.has_room(leaves):
             raise TreeFull(f"the tree of notes is full; {TreeFull.advice}")
 
     def claims(self, transactions: Iterable[Admitted | Refused], time_ms: int) -> list[Check]:

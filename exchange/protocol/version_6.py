@@ -4,13 +4,15 @@ from typing import Final
 
 from outcry.exchange.loans.quotes import SeparatePrices
 from outcry.exchange.loans.sale import BidSizeClasses
+from outcry.exchange.loans.spare import SpareForExits
 from outcry.exchange.protocol.rules import Rules
 
 RULES: Final = Rules(
     6,
     "sizes and amounts below their minimum are refused from every caller; "
     "a bid for seized pledges displaces only a worse one of its size class; "
-    "a pledge without a good price does not stop loans against another",
-    (BidSizeClasses, SeparatePrices),
+    "a pledge without a good price does not stop loans against another; "
+    "a full tree of notes takes only exits and rescues, with room for each size",
+    (BidSizeClasses, SeparatePrices, SpareForExits),
     is_fix=True,
 )

@@ -74,6 +74,7 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
         is_selling=sale.is_on,
         are_lenders_waiting=loans.deals.are_lenders_waiting,
         rounds=len(loans.rounds.entries),
+        needs_amounts=loans.deals.spare is not None,
     )
 
 

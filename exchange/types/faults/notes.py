@@ -79,7 +79,7 @@ class TreeFull(ActionFault):
     """The tree of notes has no room for new ones."""
 
     code = "E128"
-    advice = "withdraw whole notes, which needs no room"
+    advice = "withdraw whole notes, which needs no room, or in a loan move a larger amount"
 
 
 class CarrierBondMissing(ActionFault):

@@ -1,8 +1,9 @@
 """Limits in docs/loans.md."""
 
-from outcry.exchange.loans import deals, lenders, sale
+from outcry.exchange.loans import deals, lenders, sale, spare
 from outcry.exchange.loans.quotes import CEILING_MS, NEGLIGIBLE_PARTS, QUOTE_AGE_MS_MAX
 from outcry.exchange.types.loans import ROUND_ITEMS_MAX
+from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import BORROWING_PERCENT, LIQUIDATION_PERCENT, PENALTY_PERCENT
 from outcry.privacy.loans import discovery
 from outcry.privacy.wallet import changes
@@ -38,5 +39,11 @@ FIGURES = [
     f"doubles every {CEILING_MS // 3_600_000} hours",
     f"at most {1 / NEGLIGIBLE_PARTS:.2%} of the lenders' value",
     f"no more than {PENALTY_PERCENT}% of its debt",
+    f"at most {BORROWING_PERCENT / cover.EXIT_TIMES:g}% of the pledges",
+    f"above {BORROWING_PERCENT / cover.RESCUE_TIMES:g}% of the pledges",
+    f"Amounts of {spare.CLASS_DOLLARS[-1]:,} dollars or more",
+    "below {0}, from {0}, from {1} and from {2} dollars".format(*spare.CLASS_DOLLARS),
+    f"room for {spare.CLASS_ITEMS_MAX:,} each",
+    f"share {spare.SPARE_LEAVES:,} leaves",
     f"holds {(100 + PENALTY_PERCENT) / 2}% of its debt",
 ]

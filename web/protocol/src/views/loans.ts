@@ -42,6 +42,7 @@ export interface LoansView {
   is_selling: boolean;
   are_lenders_waiting: boolean;
   rounds: number;
+  needs_amounts: boolean;
 }
 
 /** A round took `units` of a token from all its positions together, at this `price`. */
