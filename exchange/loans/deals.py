@@ -16,7 +16,7 @@ from typing import Final
 
 from msgspec.structs import asdict
 
-from outcry.exchange.loans.lenders import Lenders
+from outcry.exchange.loans.lenders import BoundedDebts, Lenders
 from outcry.exchange.loans.quotes import Quotes
 from outcry.exchange.loans.sale import Sale
 from outcry.exchange.loans.spare import SPARE_LEAVES, SpareForExits, moved_dollars
@@ -35,6 +35,7 @@ from outcry.exchange.types.faults import (
     PricesMoved,
 )
 from outcry.exchange.types.loans import Deal
+from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import Change, Conversion, Opening, Quote, masked
 from outcry.primitives.notes.entries import DEAL_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Dealing
@@ -219,6 +220,9 @@ class Deals:
         if lenders.owed + change.debt < 0:
             raise PoolShort(f"positions owe only {lenders.owed} shares; {PoolShort.advice}")
         self._check_cash(change.lent)
+        owing = cover.debt_units(lenders.owed + change.debt, lenders.index) + lenders.claim
+        if change.debt > 0 and owing > AMOUNT_MAX and self._notes.floor.get(BoundedDebts):
+            raise LendersShort(f"all debts together would be too large; {LendersShort.advice}")
 
     def _check_cover(self, change: Change) -> None:
         """A pledge without a good price counts as nothing, except in a relief."""

@@ -15,7 +15,7 @@ from msgspec.structs import astuple
 
 from outcry.exchange.floor import Floor
 from outcry.exchange.loans.deals import Deals
-from outcry.exchange.loans.lenders import Lenders
+from outcry.exchange.loans.lenders import INDEX_UNITS_MAX, BoundedDebts, Lenders
 from outcry.exchange.loans.quotes import Quotes
 from outcry.exchange.loans.rounds import VALIDATOR_SECOND_ITEMS_MAX, Rounds
 from outcry.exchange.loans.sale import Sale, SaleRecord
@@ -80,7 +80,8 @@ class Loans(LoanFeature):
 
     def begin_block(self) -> None:
         """Let interest accrue, and note the prices, which the perpetual markets have by now."""
-        self.lenders.accrue(self.floor.time_ms)
+        index_max = self.lenders.index_max if self.floor.get(BoundedDebts) else INDEX_UNITS_MAX
+        self.lenders.accrue(self.floor.time_ms, index_max)
         if self.lenders.owed:
             self.quotes.note(self.lenders.index)
         self.watch.begin_block()

@@ -11,6 +11,7 @@ from typing import Final
 
 import msgspec
 
+from outcry.exchange.loans.terms import LoanFeature
 from outcry.exchange.types.genesis import MINUTE_MS, PPM
 from outcry.primitives.codec import AMOUNT_MAX, Unsigned
 from outcry.primitives.notes.cover import ONE, debt_units, up
@@ -22,6 +23,10 @@ FULL_RATE_PPM: Final = PPM  # and this if all is
 RESERVE_PARTS: Final = 10  # one of so many of the interest buys shares for the reserve
 INDEX_UNITS_MAX: Final = AMOUNT_MAX // 2  # the index stops here, so that a limit is an amount
 YEAR_MINUTES: Final = 365 * 24 * 60
+
+
+class BoundedDebts(LoanFeature):
+    """All debts and the claim together stay an amount: interest and new loans end before that."""
 
 
 class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
@@ -68,6 +73,12 @@ class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
         rate = BASE_RATE_PPM + gentle * (KINK_RATE_PPM - BASE_RATE_PPM) // KINK_PPM
         return rate + steep * (FULL_RATE_PPM - KINK_RATE_PPM) // (PPM - KINK_PPM)
 
+    @property
+    def index_max(self) -> int:
+        """The index up to which the `value` stays an amount; never below the present one."""
+        most = (AMOUNT_MAX - self.cash - self.claim) * ONE // max(1, self.owed)
+        return max(self.index, min(most, INDEX_UNITS_MAX))
+
     def shares_for(self, units: int, dollar: int) -> int:
         """What so much money buys; 0 if that is nothing, or more shares than can be counted."""
         if not self.supply:
@@ -96,13 +107,13 @@ class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
         self.cash -= units
         self.owed += debt
 
-    def accrue(self, time_ms: int) -> None:
+    def accrue(self, time_ms: int, index_max: int = INDEX_UNITS_MAX) -> None:
         """Let debts grow for each minute that has begun; rounded up."""
         minutes, self.minute = time_ms // MINUTE_MS - self.minute, time_ms // MINUTE_MS
         if not minutes or not self.owed:
             return
         before, growth = self.debts, up(self.index * self.rate_ppm * minutes, PPM * YEAR_MINUTES)
-        self.index = min(self.index + growth, INDEX_UNITS_MAX)
+        self.index = min(self.index + growth, index_max)
         self._credit_reserve((self.debts - before) // RESERVE_PARTS)
 
     def call_in(self, debt: int) -> int:

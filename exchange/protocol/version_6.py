@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from outcry.exchange.loans.lenders import BoundedDebts
 from outcry.exchange.loans.quotes import SeparatePrices
 from outcry.exchange.loans.sale import BidSizeClasses
 from outcry.exchange.loans.spare import SpareForExits
@@ -12,7 +13,8 @@ RULES: Final = Rules(
     "sizes and amounts below their minimum are refused from every caller; "
     "a bid for seized pledges displaces only a worse one of its size class; "
     "a pledge without a good price does not stop loans against another; "
-    "a full tree of notes takes only exits and rescues, with room for each size",
-    (BidSizeClasses, SeparatePrices, SpareForExits),
+    "a full tree of notes takes only exits and rescues, with room for each size; "
+    "all debts together stay an amount",
+    (BidSizeClasses, SeparatePrices, SpareForExits, BoundedDebts),
     is_fix=True,
 )

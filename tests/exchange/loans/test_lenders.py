@@ -25,7 +25,7 @@ from outcry.privacy.wallet.records import Kind
 from tests.exchange.loan_world import FEE, SHARES, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.pool_world import STRANGER, PoolWorld
-from tests.exchange.world import codes
+from tests.exchange.world import codes, restored
 
 
 def test_the_first_dollar_buys_shares_for_nobody():
@@ -80,6 +80,25 @@ def test_the_index_stops_where_a_limit_is_still_an_amount():
     lenders = Lenders(index=INDEX_UNITS_MAX - 1, owed=1, shares=USD)
     lenders.accrue(100 * YEAR_MINUTES * MINUTE_MS)
     assert lenders.index == INDEX_UNITS_MAX
+
+
+def test_interest_ends_where_a_snapshot_could_not_hold_the_claim():
+    world = lent(50_001, version=6)
+    world.borrower(50_000, ETH=100)
+    for _ in range(29):
+        world.tick(ms=YEAR_MINUTES * MINUTE_MS)
+    world.set_price(300_000, ETH)
+    world.liquidate()
+    assert AMOUNT_MAX // 2 < restored(world.exchange).loans.lenders.value <= AMOUNT_MAX
+
+
+def test_no_loan_makes_all_debts_more_than_an_amount():
+    world = lent(version=6)
+    alice = world.borrower(ETH=1)
+    world.lenders.claim = AMOUNT_MAX - 100 * USD
+    alice.borrow(100)
+    assert world.refusal(alice.borrowing(1)) == LendersShort.code
+    alice.borrow(-50)
 
 
 @given(st.integers(0, 10**15), st.integers(USD, 10**15), st.integers(1, 10**15))
