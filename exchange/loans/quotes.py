@@ -72,7 +72,7 @@ class SeparatePrices(LoanFeature):
 
 
 class Quotes:
-    """`recent` has each quote for rounds with the block time at which it held last, the oldest first."""
+    """`recent` has each quote for rounds with the block time when it held last, oldest first."""
 
     def __init__(self, floor: Floor, terms: LoanTerms) -> None:
         self._floor = floor

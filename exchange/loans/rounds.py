@@ -103,7 +103,7 @@ class Rounds:
             self._notes.check_hidden(token, units)
 
     def _check_unpriced(self, round_: Liquidate) -> None:
-        """Errors: `PricesMoved`. Sums show that nothing is left only if they are of one position."""
+        """Errors: `PricesMoved`. Only the sums of one position show that nothing is left."""
         sums = round_.taken, round_.debt, round_.quote
         is_all = len(round_.takings) == 1 and cover.takes_all(*sums)
         if not is_all and not cover.is_minor(*sums, self._quotes.unpriced(round_.quote)):

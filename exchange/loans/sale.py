@@ -254,5 +254,5 @@ def _merit_in_class(bid: Bid) -> tuple[int, int]:
 
 
 def _merit_among_all(bid: Bid) -> tuple[int, int]:
-    """The rank of a bid without `BidSizeClasses`: how soon an auction can fill it, then its size."""
+    """The rank of a bid without `BidSizeClasses`: how soon it can be filled, then its size."""
     return -max(bid.discount_ppm, FIRST_DISCOUNT_PPM), bid.units

@@ -68,7 +68,7 @@ def is_minor(taken: Sequence[int], debt: int, quote: Quote, unpriced: Iterable[i
 
 
 def takes_all(taken: Sequence[int], debt: int, quote: Quote) -> bool:
-    """Whether a liquidation that takes so much from one position falls short, and so leaves none."""
+    """Whether a liquidation that takes so much from one position falls short, so none is left."""
     return worth(taken, quote.prices) < debt * seizure_factor(quote.index)
 
 

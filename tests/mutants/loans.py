@@ -26,6 +26,7 @@ from outcry.privacy.loans.sealing import open_position
 from tests.exchange.loan_world import LoanWorld
 from tests.exchange.loans import attacks
 from tests.exchange.loans import test_lenders as lenders
+from tests.exchange.loans import test_missing_price as missing
 from tests.exchange.loans import test_positions as positions
 from tests.exchange.loans import test_rounds as rounds
 from tests.exchange.loans import test_sale as sale
@@ -120,6 +121,12 @@ STORIES = [  # name, the mistake, the test, and what is changed
     ("liquidated-again", "A round's positions are not marked as used.",
      Story(rounds.test_the_first_in_the_sequence_has_a_position_and_the_other_repeats_the_rest),
      (nullifiers_of, "isinstance(entry, Round)", "False")),
+    ("round-at-last-price", "A round counts a pledge without a good price at its last one.",
+     Story(missing.test_no_round_counts_the_token_below_its_ceiling),
+     (Quotes.note, "ceilings.get(slot, price)", "price")),
+    ("ceiling-pays-owner", "An owner keeps what a ceiling has overstated.",
+     Story(missing.test_no_owner_keeps_pledges_that_a_ceiling_overstates_at_the_lenders_cost),
+     (Rounds._check, "self._check_unpriced(round_)", "")),
     ("finders-before-lenders", "Finders are paid although the lenders lose.",
      Story(sale.test_a_loss_is_the_reserves_first_and_then_that_of_all_lenders, arguments=(0, 0)),
      (Sale._settle, "self.proceeds - claim", "self.proceeds")),

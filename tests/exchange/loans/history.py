@@ -33,7 +33,8 @@ class History:
 
     def play(self):
         steps = [self.lend, self.pledge, self.borrow, self.borrow, self.fall, self.wait, self.sell]
-        for _ in range(STEPS):
+        for step in range(STEPS):
+            self.world.version = 5 if step < STEPS // 2 else 6
             before, sales = self.share_value(), len(self.world.entries(Sold))
             with suppress(NotEnough):
                 self.dice.choice(steps)()

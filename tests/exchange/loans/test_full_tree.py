@@ -45,7 +45,7 @@ def lie(person, intent, **changes):
 def test_a_loan_is_rescued_repaid_and_emptied_in_a_full_tree_with_real_proofs(fill):
     world = lent(version=6)
     alice = world.borrower(2_000, ETH=1)
-    alice.shield(USD=1)
+    alice.shield(USD=2_001)
     fill(world).set_price(240_000, ETH)
     world.proves = True
     world.carry(alice.action(shown(alice, 0.1)))

@@ -1,0 +1,62 @@
+"""What a purse plans from a node's answer about a real exchange, whose blocks the test makes."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from outcry.client._loans import round_quote_in
+from outcry.client.notes import borrower
+from outcry.client.notes._goals import Sight
+from outcry.client.notes.faults import NotCovered
+from outcry.exchange.notes import feature
+from outcry.exchange.types.faults import TreeFull
+from outcry.node.api.loans import read_loans
+from tests.exchange.loan_world import COIN, FEE, lent
+from tests.exchange.perpetual_world import BTC, USD
+
+
+async def told(world):
+    return await read_loans(SimpleNamespace(node=world))
+
+
+class Purse(borrower.Borrower):
+    """It takes one step for a person of the world, and gives its deed."""
+
+    def __init__(self, person):
+        self.person, genesis = person, SimpleNamespace(exchange=person.world.exchange.genesis)
+        self._viewer = SimpleNamespace(genesis=genesis, loans=None)
+
+    async def _number(self, _number):
+        return 1
+
+    async def _pursue(self, pursuit):
+        world = self.person.world
+        sight = Sight(self.person.wallet, await told(world), FEE, [])
+        intent = pursuit.step(sight, pursuit.size(sight)).step.transfer
+        world.carry(self.person.action(intent))
+        return intent.deed
+
+
+async def test_a_purse_borrows_against_the_pledge_that_has_a_price():
+    world = lent(version=6)
+    purse = Purse(world.borrower(ETH=1, BTC=1))
+    world.lose_price(BTC)
+    with pytest.raises(NotCovered, match="no good price now; borrow at most 2080 USD"):
+        await purse.borrow("5000")
+    assert (await purse.borrow("2000")).debt == 2_000 * USD
+    world.tick()
+    assert round_quote_in(await told(world)) == (world.loans.quotes.now, [0])
+
+
+async def test_a_purse_shows_amounts_only_if_its_own_log_has_a_full_tree(monkeypatch):
+    world = lent(version=6)
+    purse = Purse(world.borrower(1_000, ETH=0.6))
+    monkeypatch.setattr(feature, "KEPT_LEAVES_MAX", world.notes.log.leaves)
+    sight = Sight(purse.person.wallet, await told(world), FEE, [])
+    assert (sight.loans.needs_amounts, borrower._needs_amounts(sight)) == (True, False)
+    monkeypatch.setattr(borrower, "KEPT_LEAVES_MAX", world.notes.log.leaves)
+    assert (await purse.pledge("ETH", "0.4")).shown == 0.4 * COIN
+    with pytest.raises(TreeFull, match="add less"):
+        await purse.pledge("ETH", "0.1")
+    with pytest.raises(TreeFull, match="take out less"):
+        await purse.take_out("ETH", "0.1")
