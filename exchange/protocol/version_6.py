@@ -2,6 +2,10 @@
 
 from typing import Final
 
+from outcry.exchange.loans.lenders import BoundedDebts
+from outcry.exchange.loans.quotes import SeparatePrices
+from outcry.exchange.loans.sale import BidSizeClasses
+from outcry.exchange.loans.spare import SpareForExits
 from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.staking.resolutions import ResumeVotes
@@ -9,7 +13,18 @@ from outcry.exchange.staking.resolutions import ResumeVotes
 RULES: Final = Rules(
     6,
     "sizes and amounts below their minimum are refused from every caller; "
-    "operators resolve to end a pause",
-    (Minimums, ResumeVotes),
+    "operators resolve to end a pause; "
+    "a bid for seized pledges displaces only a worse one of its size class; "
+    "a pledge without a good price does not stop loans against another; "
+    "a full tree of notes takes only exits and rescues, with room for each size; "
+    "all debts together stay an amount",
+    (
+        Minimums,
+        ResumeVotes,
+        BidSizeClasses,
+        SeparatePrices,
+        SpareForExits,
+        BoundedDebts,
+    ),
     is_fix=True,
 )

@@ -6,13 +6,18 @@
 A debt is counted in shares. The index says how many units of the lent token one of them is.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final
+
+from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.notes.deeds import Quote
 
 ONE: Final = 1 << 32
 BORROWING_PERCENT: Final = 70  # of its pledges, that a debt may be after a loan
 LIQUIDATION_PERCENT: Final = 80  # with more, it is liquidated
 PENALTY_PERCENT: Final = 5  # of the debt, that a liquidation takes on top
+RESCUE_TIMES: Final = 2  # in a full tree a pledge lifts a position to so many borrowing limits,
+EXIT_TIMES: Final = 4  # at most, and one that is taken out leaves it at so many, at least
 STANDARD_DIGITS: Final = (5, 2, 1)
 
 
@@ -41,9 +46,30 @@ def liquidation_limit(index: int) -> int:
     return index * 100 // LIQUIDATION_PERCENT
 
 
+def rescue_limit(index: int) -> int:
+    """The highest limit to which a pledge lifts a position in a full tree."""
+    return min(RESCUE_TIMES * borrowing_limit(index), AMOUNT_MAX)
+
+
+def exit_limit(index: int) -> int:
+    """What pledges must be worth for each share after one was taken out in a full tree."""
+    return min(EXIT_TIMES * borrowing_limit(index), AMOUNT_MAX)
+
+
 def seizure_factor(index: int) -> int:
     """What a liquidation takes for each share; rounded up."""
     return up(index * (100 + PENALTY_PERCENT), 100)
+
+
+def is_minor(taken: Sequence[int], debt: int, quote: Quote, unpriced: Iterable[int]) -> bool:
+    """Whether what is taken in the `unpriced` slots is worth no more than the penalty on a debt."""
+    counted = sum(taken[slot] * quote.prices[slot] for slot in unpriced)
+    return counted * 100 <= debt * quote.index * PENALTY_PERCENT
+
+
+def takes_all(taken: Sequence[int], debt: int, quote: Quote) -> bool:
+    """Whether a liquidation that takes so much from one position falls short, so none is left."""
+    return worth(taken, quote.prices) < debt * seizure_factor(quote.index)
 
 
 def largest_standard(debt: int, dollar: int) -> int:

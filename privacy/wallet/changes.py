@@ -9,13 +9,15 @@ of two minutes later. All wallets use the same margins, which therefore tell not
 are then rounded: a deed is public, and a node could mark it by the low digits of its quote.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final, Self
 
+from msgspec.structs import replace
+
 from outcry.exchange.loans.lenders import YEAR_MINUTES
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_PLEDGES, BySlot, Change, Quote, by_slot
+from outcry.primitives.notes.deeds import BySlot, Change, Quote, by_slot, masked
 from outcry.privacy.statements import Position
 from outcry.privacy.wallet.planning import Intent
 
@@ -34,17 +36,36 @@ class Basis:
     later: int
     prices: BySlot
     is_good: bool
+    backing: Sequence[bool] = ()
 
     @classmethod
-    def of(cls, quote: Quote, is_good: bool) -> Self:
-        """For the last good prices; `is_good` says whether they still are."""
+    def of(cls, quote: Quote, is_good: bool, backing: Sequence[bool] = ()) -> Self:
+        """For the last good prices; `is_good` says whether all still are. If not, `backing` says
+        which slots count for a loan."""
         prices = by_slot([_counted(price) for price in quote.prices])
         later = quote.index + cover.up(quote.index * INDEX_MARGIN_MINUTES, YEAR_MINUTES)
-        return cls(quote.index, cover.up(later, INDEX_STEP) * INDEX_STEP, prices, is_good)
+        return cls(quote.index, cover.up(later, INDEX_STEP) * INDEX_STEP, prices, is_good, backing)
 
     def pledge(self, position: Position, token: int, slot: int, units: int) -> Intent:
         """So many units enter the pledge in a slot, or leave it if below 0."""
         change = Change(slot, units > 0, 0, 0, *self._cover(is_relief=units > 0))
+        return Intent(token, units, change, token, position.place)
+
+    def shown_pledge(self, position: Position, token: int, slot: int, units: int) -> Intent | None:
+        """Like `pledge`, with the amount in public, as a full tree wants it; None if that takes the
+        change neither as a rescue nor as an exit."""
+        lowest, prices = self._cover(is_relief=units > 0)
+        worth = cover.worth(position.pledges, prices) + units * prices[slot]
+        told = by_slot([*prices[:-1], abs(units)])
+        change = Change(slot, units > 0, 0, 0, cover.exit_limit(self.later), told)
+        if change.gains and position.debt:  # a limit just below the worth, as round as it can be
+            step = 1 << max(0, (change.surplus_bound // position.debt).bit_length() - 1)
+            highest = cover.rescue_limit(self.index // INDEX_STEP * INDEX_STEP)
+            limit = min(worth // position.debt // step * step, highest)
+            change = replace(change, limit=max(lowest, limit))
+        surplus = worth - position.debt * change.limit
+        if surplus < 0 or (change.gains and surplus >= change.surplus_bound):
+            return None
         return Intent(token, units, change, token, position.place)
 
     def borrow(self, position: Position, token: int, shares: int) -> Intent:
@@ -75,7 +96,8 @@ class Basis:
         """(limit, prices), as `exchange.loans.deals` wants them."""
         if is_relief:
             return cover.liquidation_limit(self.later), self.prices
-        return cover.borrowing_limit(self.later), self.prices if self.is_good else NO_PLEDGES
+        prices = self.prices if self.is_good else masked(self.prices, self.backing)
+        return cover.borrowing_limit(self.later), prices
 
 
 def _counted(price: int) -> int:

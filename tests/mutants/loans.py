@@ -26,6 +26,7 @@ from outcry.privacy.loans.sealing import open_position
 from tests.exchange.loan_world import LoanWorld
 from tests.exchange.loans import attacks
 from tests.exchange.loans import test_lenders as lenders
+from tests.exchange.loans import test_missing_price as missing
 from tests.exchange.loans import test_positions as positions
 from tests.exchange.loans import test_rounds as rounds
 from tests.exchange.loans import test_sale as sale
@@ -80,7 +81,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Deals._check_cover, " or is_too_dear", "")),
     ("loan-at-stale-prices", "Loans go on while the oracle is silent.",
      Story(positions.test_without_a_good_price_owners_add_and_repay_and_take_out_only_without_debt),
-     (Deals._check_cover, "all(quotes.good)", "True")),
+     (Deals._check_cover, "quotes.backing", "[True, True]")),
     ("crumbs-dodge-rounds", "A weak position stays ahead of each round by adding a unit.",
      Story(positions.test_a_weak_position_cannot_dodge_a_round_by_a_small_change),
      (Deals._check_cover, "change.limit < limit", "change.limit < limit * (not change.is_relief)")),
@@ -120,6 +121,12 @@ STORIES = [  # name, the mistake, the test, and what is changed
     ("liquidated-again", "A round's positions are not marked as used.",
      Story(rounds.test_the_first_in_the_sequence_has_a_position_and_the_other_repeats_the_rest),
      (nullifiers_of, "isinstance(entry, Round)", "False")),
+    ("round-at-last-price", "A round counts a pledge without a good price at its last one.",
+     Story(missing.test_no_round_counts_the_token_below_its_ceiling),
+     (Quotes.note, "ceilings.get(slot, price)", "price")),
+    ("ceiling-pays-owner", "An owner keeps what a ceiling has overstated.",
+     Story(missing.test_no_owner_keeps_pledges_that_a_ceiling_overstates_at_the_lenders_cost),
+     (Rounds._check, "self._check_unpriced(round_)", "")),
     ("finders-before-lenders", "Finders are paid although the lenders lose.",
      Story(sale.test_a_loss_is_the_reserves_first_and_then_that_of_all_lenders, arguments=(0, 0)),
      (Sale._settle, "self.proceeds - claim", "self.proceeds")),
