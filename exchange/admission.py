@@ -18,11 +18,14 @@ import msgspec
 from outcry.exchange.envelope import (
     AUTHORIZE,
     ENVELOPE_BYTES_MAX,
+    SIGNED_WITHDRAWALS_VERSION,
+    WITHDRAW,
     Admitted,
     Authorization,
     Envelope,
     Refused,
     SealedEnvelope,
+    SignedWithdrawal,
     Transaction,
     Void,
     envelope_id,
@@ -111,7 +114,7 @@ def claimed(wire: bytes, domain: Domain) -> Admitted:
         raise WrongNetwork(transaction.network, domain.network)
     name = envelope_id(wire, domain.network)
     if not isinstance(transaction, Envelope):
-        return Admitted(name, transaction)
+        return Admitted(name, transaction, version=_version_of_kind(transaction))
     actions = _decode_actions(transaction.payload)
     return Admitted(name, transaction, tuple(actions), version_of(actions))
 
@@ -127,6 +130,8 @@ def screen(wire: bytes, domain: Domain) -> Admitted | Unproved:
     name = envelope_id(wire, domain.network)
     if isinstance(transaction, Authorization):
         return _admit_authorization(name, transaction, domain)
+    if isinstance(transaction, SignedWithdrawal):
+        return _admit_withdrawal(name, transaction, domain)
     if isinstance(transaction, SealedEnvelope):
         if not ed25519.verify(transaction.key, transaction.signed, transaction.signature):
             raise BadSignature("the trading key named in the envelope did not sign it")
@@ -138,8 +143,11 @@ def judge(wire: bytes, domain: Domain) -> Admitted | Refused:
     """`admit` for bytes that are already in a batch: a fault becomes part of the result."""
     try:
         return admit(wire, domain)
-    except (OversizedEnvelope, MalformedEnvelope, WrongNetwork) as fault:
+    except (OversizedEnvelope, MalformedEnvelope) as fault:
         return Refused(envelope_id(wire, domain.network), fault.code)
+    except WrongNetwork as fault:
+        version = _version_of_kind(_decode(wire))
+        return Refused(envelope_id(wire, domain.network), fault.code, version=version)
     except (BadSignature, BadKeys) as fault:
         return Refused(envelope_id(wire, domain.network), fault.code, version=_version_in(wire))
 
@@ -208,6 +216,11 @@ def version_of(actions: Sequence[Action]) -> int:
     return version
 
 
+def _version_of_kind(transaction: Transaction) -> int:
+    """The first version of the protocol that can decode such a transaction, whatever is in it."""
+    return SIGNED_WITHDRAWALS_VERSION if isinstance(transaction, SignedWithdrawal) else 1
+
+
 def _version_in(wire: bytes) -> int:
     """That of what is in a transaction whose signature or keys are wrong."""
     try:
@@ -215,8 +228,8 @@ def _version_in(wire: bytes) -> int:
         if isinstance(transaction, Envelope):
             return version_of(_decode_actions(transaction.payload))
     except (OversizedEnvelope, MalformedEnvelope):
-        pass  # it is so by the rules of all versions
-    return 1
+        return 1  # it is so by the rules of all versions
+    return _version_of_kind(transaction)
 
 
 def _decode(wire: bytes) -> Transaction:
@@ -283,3 +296,10 @@ def _admit_authorization(name: bytes, request: Authorization, domain: Domain) ->
     if secp256k1.recover(signed, request.signature) != request.account:
         raise BadSignature("the account's owner did not sign this authorization")
     return Admitted(name, request)
+
+
+def _admit_withdrawal(name: bytes, request: SignedWithdrawal, domain: Domain) -> Admitted:
+    signed = WITHDRAW.digest(domain, *request.terms)
+    if secp256k1.recover(signed, request.signature) != request.owner:
+        raise BadSignature("the account's owner did not sign this withdrawal")
+    return Admitted(name, request, version=SIGNED_WITHDRAWALS_VERSION)

@@ -5,8 +5,8 @@
 
 An account is an EVM address. Its owner authorises Ed25519 keys by EIP-712 signatures, each with an
 expiry and a scope; such a key signs envelopes, and one envelope may carry many actions. A sealed
-one hides its actions until its place in the sequence is fixed. `exchange.admission` says whether
-bytes are one of these.
+one hides its actions until its place in the sequence is fixed. The owner can also sign a withdrawal
+directly, which needs no such key. `exchange.admission` says whether bytes are one of these.
 """
 
 from dataclasses import dataclass, field
@@ -15,10 +15,11 @@ from typing import Annotated
 import msgspec
 
 from outcry.exchange.types.actions import Action
+from outcry.exchange.types.genesis import Symbol
 from outcry.exchange.types.scopes import NOBODY as NOBODY
 from outcry.exchange.types.scopes import SCOPE_ALL
 from outcry.exchange.types.scopes import Scope as Scope
-from outcry.exchange.types.subaccounts import AccountNumber
+from outcry.exchange.types.subaccounts import AccountNumber, subaccount_address
 from outcry.primitives import codec, ed25519, secp256k1
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Bytes65, Record, Unsigned
 from outcry.primitives.eip712 import Domain, TypedMessage
@@ -26,10 +27,13 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.sealing import Group, Sealed, seal
 
 ENVELOPE_BYTES_MAX = 16_384  # larger: refused with E106
+SIGNED_WITHDRAWALS_VERSION = 6  # of the protocol; before it a `SignedWithdrawal` is malformed
 _SIGNED = "outcry/envelope/1"
 _SIGNED_SEALED = "outcry/sealed-envelope/1"
 _CONTEXT = "outcry/seal-context/1"
 _ID = "outcry/envelope-id/1"
+
+DecimalText = Annotated[str, msgspec.Meta(pattern=r"^(0|[1-9][0-9]{0,18})(\.[0-9]{1,9})?\Z")]
 
 
 class Envelope(Record, tag=1):
@@ -95,7 +99,43 @@ class Authorization(Record, tag=2):
     signature: Bytes65
 
 
-Transaction = Envelope | SealedEnvelope | Authorization
+class SignedWithdrawal(Record, tag=4):
+    """The `owner` withdraws `amount` from one of the owner's accounts to `receiver`, with `fee`.
+
+    A wallet shows the fields as they are, so `token` is a symbol, and `amount` and `fee` are whole
+    tokens in decimal. It is valid up to block time `expires_ms` and height `last_valid`, and at
+    most one with the owner's `nonce` is executed: see `exchange.money.signed_withdrawals`.
+    """
+
+    network: Bytes32
+    owner: Bytes20
+    subaccount: AccountNumber
+    token: Symbol
+    amount: DecimalText
+    receiver: Bytes20
+    fee: DecimalText
+    nonce: Unsigned
+    expires_ms: Unsigned
+    last_valid: Unsigned
+    signature: Bytes65
+
+    @property
+    def account(self) -> bytes:
+        """The address of the account that pays."""
+        return subaccount_address(self.network, self.owner, self.subaccount)
+
+    @property
+    def key(self) -> bytes:
+        """Empty: no trading key signs it, so no revocation concerns it."""
+        return b""
+
+    @property
+    def terms(self) -> tuple[int | bytes | str, ...]:
+        """What the owner has signed: the values of `WITHDRAW`."""
+        return msgspec.structs.astuple(self)[1:-1]
+
+
+Transaction = Envelope | SealedEnvelope | Authorization | SignedWithdrawal
 
 AUTHORIZE = TypedMessage(
     "Authorize",
@@ -109,14 +149,29 @@ AUTHORIZE = TypedMessage(
         ("uint64", "sequence"),
     ),
 )
+WITHDRAW = TypedMessage(
+    "Withdraw",
+    (
+        ("address", "owner"),
+        ("uint8", "subaccount"),
+        ("string", "token"),
+        ("string", "amount"),
+        ("address", "receiver"),
+        ("string", "fee"),
+        ("uint64", "nonce"),
+        ("uint64", "expiresMs"),
+        ("uint64", "lastValid"),
+    ),
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Admitted:
     """A transaction whose bytes and signature are right.
 
-    `actions` is empty for an authorization, and for a sealed envelope until it is opened. Networks
-    on an older `version` of the protocol take it for malformed.
+    `actions` is empty for an authorization, for a sealed envelope until it is opened, and for a
+    signed withdrawal until its turn. Networks on an older `version` of the protocol take it for
+    malformed.
     """
 
     id: bytes
@@ -210,3 +265,22 @@ def sign_authorization(
     said = owner.address, subaccount, key, broker, int(scope), expires_ms, sequence
     signature = owner.sign(AUTHORIZE.digest(domain, *said))
     return codec.encode(Authorization(domain.network, *said, signature))
+
+
+def sign_withdrawal(
+    owner: secp256k1.EvmKey,
+    domain: Domain,
+    token: str,
+    amount: str,
+    receiver: bytes,
+    fee: str,
+    *,
+    nonce: int,
+    expires_ms: int,
+    last_valid: int,
+    subaccount: int = 0,
+) -> bytes:
+    """The wire bytes of a `SignedWithdrawal`."""
+    terms = owner.address, subaccount, token, amount, receiver, fee, nonce, expires_ms, last_valid
+    signature = owner.sign(WITHDRAW.digest(domain, *terms))
+    return codec.encode(SignedWithdrawal(domain.network, *terms, signature))

@@ -49,6 +49,8 @@ from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.money.sequences import BoundedSequences
+from outcry.exchange.money.signed_withdrawals import SignedWithdrawal, SignedWithdrawals
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.notes import Notes
@@ -310,6 +312,8 @@ class Exchange(Queries):
         account = self.accounts.known(transaction.account)
         if isinstance(transaction, Authorization):
             account.check_authorization(transaction, height, self.time_ms)
+            if sequences := self.floor.get(BoundedSequences):
+                sequences.check(account, transaction)
             return account, None
         last_valid = transaction.last_valid
         if last_valid < height:
@@ -319,6 +323,9 @@ class Exchange(Queries):
                 f"the envelope is valid up to height {last_valid}, and the network is at {height}; "
                 f"choose a last valid height of at most {height + LIFETIME_HEIGHTS_MAX}"
             )
+        if isinstance(transaction, SignedWithdrawal):
+            self.floor.the(SignedWithdrawals).check(account, transaction)
+            return account, None
         key = account.key(transaction.key)
         key.check(scope_needed(admitted.actions), self.floor.time_ms)
         key.nonces.check(transaction.nonce)
@@ -354,7 +361,8 @@ class Exchange(Queries):
         if isinstance(transaction, Authorization):
             self._authorize(item.id, transaction, account)
             return None
-        assert key is not None
+        if key is None:
+            return account, self.floor.the(SignedWithdrawals).accept(admitted)
         self.floor.touched.add(account.owner)  # who has the key
         key.use(transaction.nonce, transaction.last_valid)
         if Fence in map(type, admitted.actions):  # now: others may be judged before it acts

@@ -3,8 +3,8 @@
     AUTHORIZE = TypedMessage("Authorize", (("address", "account"), ("bytes32", "key")))
     digest = AUTHORIZE.digest(domain, account, key)
 
-Only static types are known here (address, bytes32, uint8, uint64, uint256): each is one word,
-which makes the encoding a concatenation. A wallet shows the same fields from `as_json`.
+A field is an address, bytes32, uint8, uint64, uint256 or string. Each is one word, a string by its
+hash, which makes the encoding a concatenation. A wallet shows the same fields from `as_json`.
 """
 
 from collections.abc import Mapping
@@ -15,7 +15,8 @@ from outcry.primitives.anchors import keccak, word
 Fields = tuple[tuple[str, str], ...]
 """(type, name) in order."""
 
-_STATIC = frozenset({"address", "bytes32", "uint8", "uint64", "uint256"})
+_FLAT = frozenset({"address", "bytes32", "uint8", "uint64", "uint256", "string"})
+_LARGEST_SAFE = 2**53 - 1  # a larger integer is written as text: wallets would round it
 _DOMAIN_TYPE: Fields = (
     ("string", "name"),
     ("string", "version"),
@@ -62,33 +63,33 @@ class TypedMessage:
     """A message type: its name and its (type, name) fields in order."""
 
     def __init__(self, name: str, fields: Fields) -> None:
-        unknown = {kind for kind, _ in fields} - _STATIC
+        unknown = {kind for kind, _ in fields} - _FLAT
         if unknown:
-            raise ValueError(f"not a static type: {sorted(unknown)}")
+            raise ValueError(f"not a flat type: {sorted(unknown)}")
         self.name = name
         self.fields = fields
         self._type_hash = _type_hash(name, fields)
 
-    def digest(self, domain: Domain | bytes, *values: int | bytes) -> bytes:
+    def digest(self, domain: Domain | bytes, *values: int | bytes | str) -> bytes:
         """The 32 bytes that the owner signs (EIP-712, `\\x19\\x01` prefix).
 
         `domain` may be the separator alone.
         """
         if len(values) != len(self.fields):
             raise ValueError(f"{self.name} has {len(self.fields)} fields, not {len(values)}")
-        struct = keccak(self._type_hash + b"".join(word(value) for value in values))
+        words = (keccak(item.encode()) if isinstance(item, str) else word(item) for item in values)
+        struct = keccak(self._type_hash + b"".join(words))
         separator = domain if isinstance(domain, bytes) else domain.separator
         return keccak(b"\x19\x01" + separator + struct)
 
-    def as_json(self, domain: Domain, *values: int | bytes) -> dict[str, Any]:
+    def as_json(self, domain: Domain, *values: int | bytes | str) -> dict[str, Any]:
         """The same message as `eth_signTypedData_v4` takes it."""
         types = {
             "EIP712Domain": [{"name": name, "type": kind} for kind, name in _DOMAIN_TYPE],
             self.name: [{"name": name, "type": kind} for kind, name in self.fields],
         }
         message = {
-            name: value if isinstance(value, int) else "0x" + value.hex()
-            for (_, name), value in zip(self.fields, values, strict=True)
+            name: _as_json(value) for (_, name), value in zip(self.fields, values, strict=True)
         }
         return {
             "types": types,
@@ -96,6 +97,12 @@ class TypedMessage:
             "domain": domain.as_json(),
             "message": message,
         }
+
+
+def _as_json(value: int | bytes | str) -> int | str:
+    if isinstance(value, bytes):
+        return "0x" + value.hex()
+    return str(value) if isinstance(value, int) and value > _LARGEST_SAFE else value
 
 
 def _type_hash(name: str, fields: Fields) -> bytes:

@@ -8,7 +8,6 @@ from collections.abc import Container, Iterable, Iterator
 
 from outcry.exchange.envelope import (
     Admitted,
-    Authorization,
     Envelope,
     Refused,
     SealedEnvelope,
@@ -27,9 +26,11 @@ def actions_in(
     nonces: set[tuple[bytes, int]] = set()
     for item in items:
         admitted = item.admitted if isinstance(item, Void) else item
-        if isinstance(admitted, Refused) or isinstance(admitted.transaction, Authorization):
+        if isinstance(admitted, Refused):
             continue
         envelope, actions = admitted.transaction, admitted.actions
+        if not isinstance(envelope, Envelope | SealedEnvelope):
+            continue
         if (envelope.key, envelope.nonce) in nonces:
             continue
         nonces.add((envelope.key, envelope.nonce))

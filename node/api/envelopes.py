@@ -12,7 +12,13 @@ from msgspec import UNSET, UnsetType
 
 from outcry.answers.orders import EnvelopeStatus, ReceiptView, Result, Results
 from outcry.exchange.admission import ACTIONS
-from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Authorization, Envelope, Transaction
+from outcry.exchange.envelope import (
+    ENVELOPE_BYTES_MAX,
+    Authorization,
+    Envelope,
+    SignedWithdrawal,
+    Transaction,
+)
 from outcry.exchange.types.actions import (
     Accept,
     AllOrNone,
@@ -174,12 +180,13 @@ _WAITING: Final = (Bracket, Conditional, Offer, Accept, *_PARENTS)
 _ORDERS: Final = (Place, Reduce, Iceberg, *_WAITING, PlaceUntil, Replace, Commit, Reveal, Together)
 _CANCELS: Final = (Cancel, CancelClient, CancelAll, CancelAfter, Fence)
 _TRANSFERS: Final = (Transfer, Pay, CloseAccount)
+_WITHDRAWALS: Final = (Withdraw, SignedWithdrawal)
 _TAKEN: Final[dict[str, tuple[tuple[type, ...], tuple[type, ...], str]]] = {
     # path: (kinds that may be in it, kinds of which one must be, how people call them)
     "/v1/orders": ((*_ORDERS, *_CANCELS), _ORDERS, "orders, and perhaps cancels"),
     "/v1/cancels": (_CANCELS, _CANCELS, "cancels"),
     "/v1/transfers": (_TRANSFERS, _TRANSFERS, "transfers, or the closing of an account"),
-    "/v1/withdrawals": ((Withdraw,), (Withdraw,), "withdrawals"),
+    "/v1/withdrawals": (_WITHDRAWALS, _WITHDRAWALS, "withdrawals"),
     "/v1/authorizations": ((Authorization,), (Authorization,), "an authorization"),
 }
 

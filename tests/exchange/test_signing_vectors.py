@@ -7,7 +7,9 @@ import pytest
 from nacl.signing import SigningKey
 
 from outcry.exchange import Admitted, admit
+from outcry.exchange.envelope import sign_withdrawal
 from outcry.primitives.eip712 import Domain
+from outcry.primitives.secp256k1 import EvmKey
 from tests.exchange import signing_vectors
 
 
@@ -54,6 +56,13 @@ def test_the_page_authorizes_a_key_with_the_same_bytes(page, one) -> None:
     given = VECTORS["owner_secret"], VECTORS["chain_id"], NETWORK, VECTORS["trading_key"]
     assert page["authorize"](*given, *fields) == one["wire"]
     assert page["digest"]("outcry/envelope-id/1", NETWORK, one["wire"]) == one["id"]
+
+
+def test_the_page_signs_a_withdrawal_with_the_same_bytes(page) -> None:
+    secret, chain_id, terms = VECTORS["owner_secret"], VECTORS["chain_id"], ("USD", "2.5", ACCOUNT)
+    until = {"nonce": 2**60, "expires_ms": 2**40, "last_valid": 9}
+    ours = sign_withdrawal(EvmKey(secret), Domain(chain_id, NETWORK), *terms, "0", **until)
+    assert page["withdrawal"](secret, chain_id, NETWORK, 0, *terms, "0", *until.values()) == ours
 
 
 @pytest.mark.parametrize("one", VECTORS["envelopes"], ids=lambda one: one["about"])

@@ -105,9 +105,9 @@ def test_a_wallet_signs_the_same_typed_data():
     assert signer == secp256k1.EvmKey(secret).address
 
 
-def test_only_static_types_can_be_declared():
-    with pytest.raises(ValueError, match="static"):
-        TypedMessage("X", (("string", "name"),))
+def test_only_flat_types_can_be_declared():
+    with pytest.raises(ValueError, match="flat"):
+        TypedMessage("X", (("address[]", "names"),))
 
 
 @given(st.integers(1, 70), st.data())

@@ -19,8 +19,10 @@ from outcry.exchange.types.faults.commitments import TooManyWaiting as TooManyWa
 from outcry.exchange.types.faults.commitments import UnknownCommitment as UnknownCommitment
 from outcry.exchange.types.faults.envelopes import BadKeys as BadKeys
 from outcry.exchange.types.faults.envelopes import BadSignature as BadSignature
+from outcry.exchange.types.faults.envelopes import CounterTooHigh as CounterTooHigh
 from outcry.exchange.types.faults.envelopes import EnvelopeFault as EnvelopeFault
 from outcry.exchange.types.faults.envelopes import Expired as Expired
+from outcry.exchange.types.faults.envelopes import InvalidWithdrawal as InvalidWithdrawal
 from outcry.exchange.types.faults.envelopes import KeyNotAuthorized as KeyNotAuthorized
 from outcry.exchange.types.faults.envelopes import LifetimeTooLong as LifetimeTooLong
 from outcry.exchange.types.faults.envelopes import MalformedEnvelope as MalformedEnvelope
@@ -30,6 +32,8 @@ from outcry.exchange.types.faults.envelopes import SealedWrongly as SealedWrongl
 from outcry.exchange.types.faults.envelopes import StaleAuthorization as StaleAuthorization
 from outcry.exchange.types.faults.envelopes import UnknownAccount as UnknownAccount
 from outcry.exchange.types.faults.envelopes import VoidBondMissing as VoidBondMissing
+from outcry.exchange.types.faults.envelopes import WithdrawalExpired as WithdrawalExpired
+from outcry.exchange.types.faults.envelopes import WithdrawalRepeated as WithdrawalRepeated
 from outcry.exchange.types.faults.envelopes import WrongNetwork as WrongNetwork
 from outcry.exchange.types.faults.fees import NoReferrals as NoReferrals
 from outcry.exchange.types.faults.fees import ReferralFixed as ReferralFixed

@@ -13,6 +13,10 @@ RemoteFault
     LifetimeTooLong       E110
     StaleAuthorization    E111
     SealedWrongly         E112
+    CounterTooHigh        E113
+    WithdrawalRepeated    E114
+    WithdrawalExpired     E115
+    InvalidWithdrawal     E116
     BadKeys               E221
     VoidBondMissing       E237
 """
@@ -139,6 +143,34 @@ class SealedWrongly(EnvelopeFault):
 
     code = "E112"
     advice = "correct the program that sealed it: each such envelope costs a bond"
+
+
+class CounterTooHigh(EnvelopeFault):
+    """The authorization's sequence or the withdrawal's nonce jumps too far ahead."""
+
+    code = "E113"
+    advice = "sign it again with the next sequence, or with the block time in nanoseconds as nonce"
+
+
+class WithdrawalRepeated(EnvelopeFault):
+    """A withdrawal with this nonce was executed before, or many with higher nonces."""
+
+    code = "E114"
+    advice = "check outcry wallet balance and outcry wallet withdrawals before you withdraw again"
+
+
+class WithdrawalExpired(EnvelopeFault):
+    """The time until which the withdrawal was signed has passed."""
+
+    code = "E115"
+    advice = "check your clock, and repeat the withdrawal"
+
+
+class InvalidWithdrawal(EnvelopeFault):
+    """The signed withdrawal names an unknown token, or an amount that the token cannot have."""
+
+    code = "E116"
+    advice = "use a symbol from GET /v1/genesis, and no more decimals than that token has"
 
 
 class BadKeys(EnvelopeFault):

@@ -1,0 +1,71 @@
+"""A bound on the sequence of an authorization, so that an owner can always sign another one.
+
+An authorization takes the next sequence, or jumps to at most `counter_max`, which follows the block
+time in nanoseconds. So programs can count, or use a timestamp in any unit. The bound does not
+depend on earlier jumps: however many an owner signs, the highest sequence is centuries away.
+"""
+
+from outcry.exchange.envelope import Authorization
+from outcry.exchange.feature import Feature
+from outcry.exchange.floor import Floor
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.types.faults import CounterTooHigh
+from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.sections import Form
+
+COUNTER_AHEAD_MS_MAX = 60_000  # a sequence or nonce further ahead of the block time: E113
+NS_PER_MS = 1_000_000
+
+
+def counter_max(time_ms: int) -> int:
+    """The highest sequence or withdrawal nonce that an owner may choose at this block time."""
+    return (time_ms + COUNTER_AHEAD_MS_MAX) * NS_PER_MS
+
+
+class SequencesRecord(Record):
+    """The indexes of the accounts whose sequence was lowered, ascending."""
+
+    lowered: list[Unsigned]
+
+
+class BoundedSequences(Feature):
+    """Refuses jumps beyond `counter_max`, and in its first block lowers higher sequences to that.
+
+    An account whose sequence was lowered can never jump again: otherwise an authorization that it
+    has executed before could be replayed as soon as the block time reaches its sequence.
+    """
+
+    form = Form("sequences", 1, SequencesRecord)
+
+    def __init__(self, floor: Floor) -> None:
+        super().__init__(floor)
+        self._lowered: set[int] = set()
+        self._has_begun = False
+
+    def begin_block(self) -> None:
+        if self._has_begun:
+            return
+        self._has_begun = True
+        highest = counter_max(self.floor.time_ms)
+        for account in self.floor.accounts.by_index:
+            if account.sequence > highest:
+                account.sequence = highest
+                self._lowered.add(account.index)
+                self.floor.touched.add(account)
+
+    def check(self, account: Account, request: Authorization) -> None:
+        """Errors: `CounterTooHigh`."""
+        highest = account.sequence + 1
+        if account.index not in self._lowered:
+            highest = max(highest, counter_max(self.floor.time_ms))
+        if request.sequence > highest:
+            raise CounterTooHigh(
+                f"the authorization has sequence {request.sequence}, and at most {highest} is "
+                f"accepted now; sign it again with {account.sequence + 1}"
+            )
+
+    def record(self) -> SequencesRecord:
+        return SequencesRecord(sorted(self._lowered))
+
+    def restore(self, record: SequencesRecord) -> None:
+        self._lowered, self._has_begun = set(record.lowered), True
