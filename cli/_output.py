@@ -16,6 +16,7 @@ from outcry.primitives.faults import Fault
 from outcry.primitives.human_text import escaped, harmless
 
 LINE_S = 10.0  # between two progress lines if there is no terminal
+INSTANT_MS_MAX = 253_402_300_799_000  # the end of the year 9999; a key may expire later
 _STEP = 1_000  # from a unit of bytes to the next
 
 
@@ -39,8 +40,8 @@ def explain(fault: Fault) -> str:
 
 
 def instant(time_ms: int) -> str:
-    """A block time for people and programs, in UTC."""
-    return datetime.fromtimestamp(time_ms / 1_000, UTC).isoformat()
+    """A block time for people and programs, in UTC; the end of the year 9999 for any later one."""
+    return datetime.fromtimestamp(min(time_ms, INSTANT_MS_MAX) / 1_000, UTC).isoformat()
 
 
 def size_text(count: float) -> str:

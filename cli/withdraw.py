@@ -1,7 +1,7 @@
 """`outcry withdraw`: withdrawing tokens from the exchange to the chain."""
 
 import os
-from typing import Annotated, Any
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
@@ -31,6 +31,15 @@ from outcry.cli._options import (
 from outcry.cli._output import print_json, progress
 from outcry.cli._who import check_who, receiver_of
 
+if TYPE_CHECKING:
+    from outcry.answers.settlement import ClaimView
+    from outcry.client import Trader
+    from outcry.exchange.types.actions import Withdraw
+
+_AnotherOption = Annotated[
+    bool, typer.Option("--another", help="Withdraw again although the same one was interrupted.")
+]
+
 
 def register(app: typer.Typer) -> None:
     """Add the command to `app`."""
@@ -58,6 +67,7 @@ def withdraw(
         bool,
         typer.Option("--receive", help="Wait until the chain has paid the wallet; needs --evm."),
     ] = False,
+    another: _AnotherOption = False,
     node: NodeOption = NODE_DEFAULT,
     evm: EvmOption = "",
     wallet: WalletOption = WALLET_DEFAULT,
@@ -65,7 +75,10 @@ def withdraw(
     wait: WaitOption = True,
     as_json: JsonOption = False,
 ) -> None:
-    """Withdraw tokens to the chain. They are paid out after the next rollup block."""
+    """Withdraw tokens to the chain. They are paid out after the next rollup block.
+
+    From version 6 of the protocol on, you can repeat an interrupted command: it withdraws once.
+    """
     from outcry.cli._run import run
 
     if recipient is not None:
@@ -88,27 +101,48 @@ def withdraw(
                     "--receive works only for the wallet's own address; leave out --receive or --to"
                 )
             asked = trader.withdrawal(token, units, to, fee=fee)
-            told = await finish(trader, await trader.batch([asked]), wait=wait)
-            told["amount"] = units
-            told["sent_by_validators"] = trader.is_sent(asked)
-            if receive:
-                with telling_more(), progress("waiting for the rollup block"):
-                    paid = await trader.receive(before=before)
-                    told["paid"] = ["0x" + mined.tx.hex() for _, mined in paid if mined.tx]
-                    told["received"] = len(paid)
+            async with trader.withdrawing(asked, another=another) as sent:
+                told = await finish(trader, sent, wait=wait)
+                told |= {"amount": units, "sent_by_validators": trader.is_sent(asked)}
+                if sent.begun_ms is not None:
+                    before = _without_claim(before, asked, told["state"])
+                if receive:
+                    told |= await _receive(trader, before)
             return told
 
     with money_may_be_left(), sending_may_end():
         told = run(work)
     if as_json:
         print_json(told)
-        return
+    else:
+        _say_withdrawn(told, token)
+
+
+def _without_claim(claims: "list[ClaimView]", asked: "Withdraw", state: str) -> "list[ClaimView]":
+    """`claims` without that of a withdrawal that was executed earlier, and is in this `state`.
+
+    Claims do not name their envelope: it is the newest with these terms, and is not paid before its
+    rollup block is on the chain.
+    """
+    for claim in claims:
+        is_alike = (claim.token, claim.units, claim.fee) == (asked.token, asked.units, asked.fee)
+        if is_alike and (claim.state == "signed" or state != "executed"):
+            return [other for other in claims if other is not claim]
+    return claims
+
+
+async def _receive(trader: "Trader", before: "list[ClaimView]") -> dict[str, Any]:
+    """Wait until the chain has paid a withdrawal that is not in `before`; what to report of it."""
+    with telling_more(), progress("waiting for the rollup block"):
+        paid = await trader.receive(before=before)
+        hashes = ["0x" + mined.tx.hex() for _, mined in paid if mined.tx]
+        return {"paid": hashes, "received": len(paid)}
+    return {}
+
+
+def _say_withdrawn(told: dict[str, Any], token: str) -> None:
+    """Print what was withdrawn, and how the tokens reach their address."""
     say_done(told, f"{told['amount']} {token.upper()} withdrawn from the account")
-    _say_paid(told)
-
-
-def _say_paid(told: dict[str, Any]) -> None:
-    """Print how the tokens reach their address."""
     if told.get("paid"):
         typer.echo("paid in " + ", ".join(told["paid"]))
     elif told.get("received"):

@@ -1,15 +1,15 @@
 """A trader's money between the chain and the exchange, and actions through the vault."""
 
 from abc import abstractmethod
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
 
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client._logs import get_logger
-from outcry.client._owner import Owner
 from outcry.client._polling import poll
-from outcry.client._renewal import Renewing
 from outcry.client._submission import Submission
+from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
 from outcry.client.chain import Chain, Mined
 from outcry.client.faults import (
@@ -22,6 +22,7 @@ from outcry.client.faults import (
 from outcry.client.genesis import check_receiver, check_receivers, find_token
 from outcry.client.views import AccountView
 from outcry.exchange.admission import check_actions
+from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
 from outcry.exchange.types.actions import Action, Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, OversizedEnvelope, UnknownRecipient
 from outcry.primitives import codec
@@ -34,10 +35,10 @@ RECEIVED_DEADLINE_S = 120.0  # a withdrawal waits for the next rollup block
 PAYOUT_S = 15.0  # what validators have not sent by then is claimed by the wallet
 
 
-class Money(Owner, Renewing):
+class Money(Withdrawing):
     """A wallet that deposits and withdraws."""
 
-    _number: int
+    _is_insisting: bool
     _chain: Chain | None
 
     @property
@@ -124,6 +125,7 @@ class Money(Owner, Renewing):
         recipient: bytes | None = None,
         *,
         fee: Amount | None = None,
+        another: bool = False,
     ) -> Submission:
         """Withdraw tokens to the wallet's address on the chain, or to `recipient`. `withdrawal`
         only makes the action.
@@ -131,9 +133,33 @@ class Money(Owner, Renewing):
         `fee`, at most half of them, goes to the sender of the payment. With less than the default,
         which validators ask for, you have to `claim` the tokens.
 
+        From version 6 of the protocol on, the wallet's EVM key signs these terms, and no trading
+        key is needed. Then a call that has not returned is safe to repeat: it withdraws once,
+        unless you want `another`. Before that, and for another owner's account, the trading key
+        signs, and needs the scope `withdraw`.
+
         Errors: `PaidToNobody`.
         """
-        return await self.batch([self.withdrawal(token, amount, recipient, fee=fee)])
+        action = self.withdrawal(token, amount, recipient, fee=fee)
+        async with self.withdrawing(action, another=another) as sent:
+            return sent
+
+    @asynccontextmanager
+    async def withdrawing(
+        self, action: Withdraw, *, another: bool = False
+    ) -> AsyncIterator[Submission]:
+        """`withdraw` for an action that `withdrawal` made. It stays safe to repeat until the body
+        has ended without an exception, so `confirm` it there.
+        """
+        check_actions([action])
+        check_receivers(self.genesis, [action])
+        if not self._is_insisting and not self.acts_for_others:
+            status = await self.status()
+            if status.protocol and status.protocol.version >= SIGNED_WITHDRAWALS_VERSION:
+                async with self._withdrawing_signed(action, status, another=another) as sent:
+                    yield sent
+                return
+        yield await self.batch([action])
 
     def withdrawal(
         self,

@@ -82,8 +82,8 @@ class Submission:
     Its turn comes at height `last_valid` at the latest, or never; what went through the vault has 0
     there, and always has its turn. Actions for a market that waits
     for a committed order are carried out later. `actions` says how many there are, 0 if it was not
-    made here. `begun_ms` is None unless an earlier call for the same had sent it through the vault
-    and not heard of it: nothing was sent by this one.
+    made here. `begun_ms` is None unless an earlier call for the same had sent it, through the vault
+    or as a signed withdrawal, and not heard of it: nothing was sent by this one.
     """
 
     id: bytes

@@ -65,6 +65,8 @@ if TYPE_CHECKING:
     from outcry.client.private import Private
 
 SILENCE_S = 30.0  # after which a program counts as dead unless told
+SEQUENCE_AHEAD_NS_MAX = 86_400 * 10**9  # of the clock; a higher sequence is not believed (E443):
+#                                         before version 6 the highest one locks an account's keys
 
 
 @dataclass(frozen=True)
@@ -277,7 +279,7 @@ class Trader(Offers, Positions, Operator, Leases, Listings, Bids, Money, Outcome
         """
         status = await self.status()
         account = await self.account(self.wallet.account)
-        if account.authorization_sequence > time.time_ns():  # they only rise, and have an end
+        if account.authorization_sequence > time.time_ns() + SEQUENCE_AHEAD_NS_MAX:
             raise NodeMisbehaved(self._nodes.endpoints[0], "too high a sequence of authorizations")
         wire = sign_authorization(
             self.wallet.evm,

@@ -4,8 +4,8 @@
     wallet.save(path, passphrase)             # takes a second on purpose: use a thread
     wallet = Wallet.load(path, passphrase)
 
-Only the EVM key can move money on chain and authorise trading keys. The Ed25519 trading key
-signs envelopes; whoever steals it can do what it was authorised for and nothing else.
+Only the EVM key can move money on chain and authorise trading keys, and it signs withdrawals. The
+Ed25519 trading key signs envelopes; whoever steals it can do only what it was authorised for.
 """
 
 import secrets
@@ -29,10 +29,10 @@ class Wallet:
     """The keys of one account. `evm` owns it, `trading` signs for it.
 
     `notes` are of what it sent to the EVM chain and has not heard of yet, `payments` likewise of
-    private payments; they lie beside its file.
+    private payments, and `withdrawals` of signed withdrawals; they lie beside its file.
     """
 
-    __slots__ = ("evm", "notes", "payments", "trading", "trading_seed")
+    __slots__ = ("evm", "notes", "payments", "trading", "trading_seed", "withdrawals")
 
     def __init__(self, evm_secret: bytes, trading_seed: bytes) -> None:
         """Errors: `InvalidKey` unless both are 32 bytes that make a key."""
@@ -42,7 +42,7 @@ class Wallet:
         except ValueError as error:
             raise InvalidKey(f"not a private key ({error}); give 32 bytes") from None
         self.trading_seed = trading_seed
-        self.notes, self.payments = Notes(), Notes()
+        self.notes, self.payments, self.withdrawals = Notes(), Notes(), Notes()
 
     @classmethod
     def create(cls) -> Self:
@@ -79,7 +79,7 @@ class Wallet:
                 "a wallet with: outcry wallet new"
             )
         found = cls(named[_EVM], named[_TRADING])
-        found.notes, found.payments = Notes(Path(path)), Notes(Path(path))
+        found._keep_notes_beside(Path(path))
         return found
 
     def save(
@@ -97,8 +97,11 @@ class Wallet:
             keystore.write(Path(path), named, passphrase, scrypt_n=_DEVELOPMENT_SCRYPT_N)
         else:
             keystore.write(Path(path), named, passphrase)
-        self.notes.keep_beside(Path(path))
-        self.payments.keep_beside(Path(path))
+        self._keep_notes_beside(Path(path))
+
+    def _keep_notes_beside(self, path: Path) -> None:
+        for notes in (self.notes, self.payments, self.withdrawals):
+            notes.keep_beside(path)
 
     @property
     def account(self) -> bytes:

@@ -4,7 +4,9 @@ from outcry.cli import main
 from outcry.cli._exit_notes import PROOFS_MAX
 from outcry.cli.exits import CLAIMS_ITEMS_MAX
 from outcry.client._rpc import ATTEMPT_S_MAX, CALL_S_MAX
+from outcry.client._submission import LIFETIME_BLOCKS
 from outcry.client._under_way import KEPT_MS
+from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX
@@ -20,6 +22,7 @@ FIGURES = [
     "After a day without a rollup block",
     f"at least one every {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours",
     f"For {KEPT_MS // 86_400_000} days it finds",
+    f"expires after {WITHDRAWAL_LIFETIME_MS // 60_000} minutes or {LIFETIME_BLOCKS:,} blocks",
     f"or is silent for {ATTEMPT_S_MAX:.0f} seconds",
     f"A call ends after at most {CALL_S_MAX:.0f} seconds",
     f"each holds {ROLLUP_WITHDRAWALS_MAX} withdrawals",
