@@ -17,6 +17,8 @@ from tests.page.wallet import MAINNET, NAME, BrowserWallet, connect, funded, ins
 
 SIGN, SEND = "eth_signTypedData_v4", "eth_sendTransaction"
 SWITCH, ADD = "wallet_switchEthereumChain", "wallet_addEthereumChain"
+SUBMIT = re.compile(r"/v1/envelopes(\?|$)")
+REFUSAL = {"code": "E116", "message": "not now", "next": "try again"}
 USD = 10**6
 ROLLUP_MS = 90_000
 
@@ -82,20 +84,51 @@ def test_a_newcomer_gets_tokens_deposits_and_withdraws(cluster, visit):
     assert [key["scope"] for key in keys_of(cluster, wallet)] == [scope]
     expect_free(page, "USD", "250.5")
 
-    # From the signature to the reload the page hears nothing of the payment.
-    page.route("**/withdrawals?*", lambda route: wallet.prompts or route.continue_())
+    # The first signature is refused and the second is lost: a reload sends that one again.
+    page.route(SUBMIT, lambda route: route.fulfill(status=400, json={"error": REFUSAL}))
     button(page, "Withdraw USD").click()
     dialog.get_by_label("Amount").fill("100")
     button(dialog, "Withdraw USD").click()
-    expect(dialog).to_contain_text("It leaves your balance (done)")
+    expect(dialog).to_contain_text("Not now")
+    page.unroute(SUBMIT)
+    page.route(SUBMIT, lambda route: route.abort())
+    button(dialog, "Make another withdrawal").click()
+    expect(dialog).not_to_contain_text("lets this page withdraw everything")
+    dialog.get_by_label("Amount").fill("100")
+    with page.expect_request(SUBMIT):
+        button(dialog, "Withdraw USD").click()
     page.reload()
-    assert wallet.asked() == [SIGN]
+    page.unroute(SUBMIT)
+    first, second = (json.loads(params[1])["message"] for _, params in wallet.prompts)
+    named = [second[name] for name in ("token", "amount", "receiver", "fee")]
+    assert named == ["USD", "100", wallet.address.lower(), "0"]
+    assert first["nonce"] == second["nonce"]
+    assert wallet.asked() == [SIGN, SIGN]
     arrived = page.get_by_text("Your withdrawal of 100 USD has reached your wallet.")
     expect(arrived).to_be_visible(timeout=ROLLUP_MS)
     expect_free(page, "USD", "150.5")
     assert dollars_on_chain(cluster, wallet) == 9_849_500_000
     assert wallet.asked() == []
     assert len(stored_secrets(page)) == 1
+    assert [key["scope"] for key in keys_of(cluster, wallet)] == [scope]
+
+
+def test_before_version_6_the_page_says_that_it_withdraws_with_a_key(cluster, sign_in):
+    def older(route):
+        status = route.fetch().json()
+        route.fulfill(json=status | {"protocol": status["protocol"] | {"version": 5}})
+
+    page = sign_in(wallet=funded(cluster.layout, {"USD": 7}))
+    dialog = page.get_by_role("dialog")
+    page.route("**/v1/status*", older)
+    expect_free(page, "USD", "7")
+    button(page, "Withdraw USD").click()
+    expect(dialog).to_contain_text("lets this page withdraw everything for 15 minutes")
+    dialog.get_by_label("Amount").fill("5")
+    button(dialog, "Withdraw USD").click()
+    expect(dialog).to_contain_text("It leaves your balance (done)")
+    assert Scope.WITHDRAW in [key["scope"] for key in keys_of(cluster, page.wallet)]
+    page.unroute_all(behavior="ignoreErrors")
 
 
 def test_a_deposit_whose_answer_was_lost_is_found_after_a_reload(cluster, sign_in):

@@ -3,6 +3,9 @@
 import runpy
 from pathlib import Path
 
+from eth_account import Account
+from eth_account.messages import encode_typed_data
+
 from outcry.exchange.admission import SINCE
 from outcry.exchange.loans import Loans
 from outcry.exchange.notes import Notes
@@ -15,6 +18,14 @@ VIEWS = Path(__file__).resolve().parents[2] / "scripts" / "views.py"
 
 def test_the_vectors_are_current():
     assert vectors.FILE.read_text() == vectors.text(), "run: python -m tests.page.vectors"
+
+
+def test_another_implementation_of_typed_data_signs_the_withdrawal_alike():
+    vector = vectors.withdrawal(vectors.geneses()[0])
+    message = encode_typed_data(full_message=vector["typed"])
+    signed = Account.sign_message(message, vectors.OWNER_SECRET)
+    assert signed.message_hash.to_0x_hex() == vector["digest"]
+    assert signed.signature.to_0x_hex() == vector["signature"]
 
 
 def test_the_vectors_of_loans_are_current():

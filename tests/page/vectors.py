@@ -12,14 +12,17 @@ import msgspec
 from msgspec.structs import replace
 
 from outcry.client.amounts import Grid
+from outcry.client.amounts import text as amount_text
 from outcry.exchange.envelope import (
     AUTHORIZE,
     NOBODY,
+    WITHDRAW,
     Scope,
     envelope_id,
     seal_envelope,
     sign_authorization,
     sign_envelope,
+    sign_withdrawal,
 )
 from outcry.exchange.perpetuals.terms import terms_of
 from outcry.exchange.types import actions as a
@@ -230,6 +233,23 @@ def authorization(genesis):
     }
 
 
+def withdrawal(genesis):
+    """Of 1,250,500,000 units of the first token, of which 30,000 are the fee."""
+    domain, token = genesis.domain(), genesis.exchange.tokens[0]
+    said = token.symbol, amount_text(1_250_500_000, token), SOMEBODY, amount_text(30_000, token)
+    until = {"nonce": 1_800_000_000_000_000_123, "expires_ms": 1_800_000_600_000}
+    until["last_valid"] = 19_812
+    wire = sign_withdrawal(OWNER, domain, *said, **until, subaccount=2)
+    terms = OWNER.address, 2, *said, *until.values()
+    return {
+        "typed": WITHDRAW.as_json(domain, *terms),
+        "digest": shown(WITHDRAW.digest(domain, *terms)),
+        "signature": shown(wire[-65:]),
+        "wire": shown(wire),
+        "id": shown(envelope_id(wire, domain.network)),
+    }
+
+
 def vectors():
     """All but `networks` is for the first of them."""
     genesis = geneses()[0]
@@ -248,6 +268,7 @@ def vectors():
             for name, action in ACTIONS.items()
         },
         "authorization": authorization(genesis),
+        "withdrawal": withdrawal(genesis),
         "allocations": [
             {"powers": powers, **msgspec.to_builtins(allocate(powers))} for powers in POWERS
         ],

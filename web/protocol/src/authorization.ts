@@ -6,6 +6,9 @@ import { Refused } from "./refused.ts";
 /** What a key may do is a sum of these. */
 export const SCOPE = { trade: 1, transfer: 2, withdraw: 4, chat: 8, stake: 16 } as const;
 
+/** Sequences and the nonces of withdrawals go up to the block time in nanoseconds. */
+export const NS_PER_MS = 1_000_000n;
+
 export interface Permission {
   chainId: number;
   network: Uint8Array;
@@ -13,42 +16,52 @@ export interface Permission {
   key: Uint8Array;
   scope: number;
   expiresMs: number;
-  sequence: number;
+  sequence: number | bigint;
 }
 
 /** What the account's owner signs in the wallet, for `eth_signTypedData_v4`. */
 export function authorizeMessage(asked: Permission): object {
-  const field = (type: string, name: string) => ({ name, type });
-  return {
-    types: {
-      EIP712Domain: [
-        field("string", "name"),
-        field("string", "version"),
-        field("uint256", "chainId"),
-        field("bytes32", "salt"),
-      ],
-      Authorize: [
-        field("address", "account"),
-        field("uint8", "subaccount"),
-        field("bytes32", "key"),
-        field("address", "broker"),
-        field("uint8", "scope"),
-        field("uint64", "expiresMs"),
-        field("uint64", "sequence"),
-      ],
-    },
-    primaryType: "Authorize",
-    domain: { name: "Outcry", version: "1", chainId: asked.chainId, salt: hex(asked.network) },
-    message: {
-      account: hex(asked.account),
-      subaccount: 0,
-      key: hex(asked.key),
-      broker: hex(new Uint8Array(20)),
-      scope: asked.scope,
-      expiresMs: asked.expiresMs,
-      sequence: asked.sequence,
-    },
+  const fields = {
+    account: "address",
+    subaccount: "uint8",
+    key: "bytes32",
+    broker: "address",
+    scope: "uint8",
+    expiresMs: "uint64",
+    sequence: "uint64",
   };
+  return typedData(asked.chainId, asked.network, "Authorize", fields, {
+    account: hex(asked.account),
+    subaccount: 0,
+    key: hex(asked.key),
+    broker: hex(new Uint8Array(20)),
+    scope: asked.scope,
+    expiresMs: asked.expiresMs,
+    sequence: exact(asked.sequence),
+  });
+}
+
+/** A message in a network's domain. `fields` has the types of its fields by name, in order. */
+export function typedData(
+  chainId: number,
+  network: Uint8Array,
+  primaryType: string,
+  fields: Record<string, string>,
+  message: object,
+): object {
+  const listed = (types: object) => Object.entries(types).map(([name, type]) => ({ name, type }));
+  const domainFields = { name: "string", version: "string", chainId: "uint256", salt: "bytes32" };
+  return {
+    types: { EIP712Domain: listed(domainFields), [primaryType]: listed(fields) },
+    primaryType,
+    domain: { name: "Outcry", version: "1", chainId, salt: hex(network) },
+    message,
+  };
+}
+
+/** An integer for JSON: as text if a number would round it. */
+export function exact(value: number | bigint): number | string {
+  return value > Number.MAX_SAFE_INTEGER ? `${value}` : Number(value);
 }
 
 /** The wire bytes of the authorization that the wallet has signed. */
@@ -62,7 +75,7 @@ export function authorization(asked: Permission, signature: string): Uint8Array 
 const CURVE_ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 
 /** r, s, v with s in the lower half and v 27 or 28, which is all that validators take. */
-function canonicalSignature(given: Uint8Array): Uint8Array {
+export function canonicalSignature(given: Uint8Array): Uint8Array {
   if (given.length !== 65) {
     const message = "this wallet signs as a contract, which validators cannot check";
     throw new Refused("E107", message, "use a wallet that has a key of its own");

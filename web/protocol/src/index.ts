@@ -28,3 +28,13 @@ export { type Eip1193, type Grant, Trader } from "./trader.ts";
 export { firstSet, isSigned, type Member, type ValidatorSet } from "./validators.ts";
 export type * from "./views.ts";
 export { every, pause } from "./waiting.ts";
+export {
+  hasSignedWithdrawals,
+  type SignedWithdrawal,
+  sendWithdrawal,
+  signWithdrawal,
+  type WithdrawalRequest,
+  type WithdrawalTerms,
+  withdrawalMessage,
+  withdrawalWire,
+} from "./withdrawal.ts";

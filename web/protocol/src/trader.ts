@@ -7,7 +7,7 @@
 
 import { type Action, addressBytes } from "./actions.ts";
 import type { Api } from "./api.ts";
-import { authorization, authorizeMessage, SCOPE } from "./authorization.ts";
+import { authorization, authorizeMessage, NS_PER_MS, SCOPE } from "./authorization.ts";
 import { checkActions, hasFence, needSeal } from "./checks.ts";
 import { hex } from "./codec.ts";
 import { Courier } from "./courier.ts";
@@ -43,7 +43,6 @@ const HEIGHT_AGE_MS_MAX = 10_000; // an older height is asked for again
 const ATTEMPTS_MAX = 4; // envelopes that are signed for one `submit`
 const GRANT_DAYS = 30;
 const DAY_MS = 86_400_000;
-const SEQUENCES_PER_MS = 1_000; // since 1970; a higher sequence of authorizations is not believed
 const [BAD_SEAL, EXPIRED, NONCE_USED, TOO_LONG, NO_BOND] = ["E020", "E103", "E104", "E110", "E237"];
 const NOT_FOUND = 404;
 
@@ -104,9 +103,9 @@ export class Trader {
     const { scope = SCOPE.trade | SCOPE.chat, days = GRANT_DAYS } = grant;
     const [view, status] = await Promise.all([this.#view(), this.#api.get<Status>("/v1/status")]);
     if (!view) throw new Refused("E108", "the account has had no deposit", "make a deposit first");
-    // Sequences only rise: after the highest, no key could ever be authorized or revoked again.
-    const last = view.authorization_sequence;
-    if (!Number.isSafeInteger(last) || last > Date.now() * SEQUENCES_PER_MS) {
+    // Before version 6 no key could ever be authorized or revoked after the highest sequence.
+    const last = `${view.authorization_sequence}`; // a large one comes as text
+    if (!/^(-1|\d+)$/.test(last) || BigInt(last) > BigInt(Date.now() + DAY_MS) * NS_PER_MS) {
       throw misbehaved(this.#api.node, "a sequence of authorizations that is too high");
     }
     // Block time counts, but a node is not to lengthen the life of a key by naming a later one.
@@ -118,7 +117,7 @@ export class Trader {
       key: this.key,
       scope,
       expiresMs: nowMs + Math.round(days * DAY_MS),
-      sequence: last + 1,
+      sequence: BigInt(last) + 1n,
     };
     const params = [this.account, JSON.stringify(authorizeMessage(permission))];
     const signature = await wallet.request({ method: "eth_signTypedData_v4", params });

@@ -55,9 +55,8 @@ export function Progress({ transfer }: { transfer: Transfer }) {
 function Present({ transfer, nowMs }: { transfer: Transfer; nowMs: number }) {
   const { id, stage, sinceMs, expectedMs } = transfer;
   if (isDraft(transfer)) {
-    return t(
-      stage === "signing" ? "account.ask.withdrawal" : `account.ask.${leave.value ?? "none"}`,
-    );
+    if (stage !== "signing") return t(`account.ask.${leave.value ?? "none"}`);
+    return t(transfer.usesKey ? "account.ask.withdrawalKey" : "account.ask.withdrawal");
   }
   const [elapsedMs, expected] = [Math.max(nowMs - sinceMs, 0), expectedMs[stage]];
   const isLate = elapsedMs > 2 * (expected ?? 0) + GRACE_MS;

@@ -1,7 +1,8 @@
 // Moving free tokens from the exchange to the owner's own address on the chain.
 
-import { parseUnits } from "@outcry/protocol";
+import { hasSignedWithdrawals, parseUnits, type Status } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
+import { api } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
 import { Address } from "../ui/Address.tsx";
 import { amount } from "../ui/format.ts";
@@ -22,6 +23,7 @@ export function WithdrawForm() {
     [token, terms.isSent],
   );
   useLoaded(() => adoptUnpaid(account, vault), []); // if it fails, they are found the next time
+  const status = useLoaded(() => api.get<Status>("/v1/status"), []).value;
   const facts = (
     <>
       <dt>{t("account.withdrawal.to")}</dt>
@@ -38,6 +40,9 @@ export function WithdrawForm() {
       <p class="muted">
         {t(terms.isSent ? "account.withdrawal.isSent" : "account.withdrawal.isClaimed")}
       </p>
+      {status && !hasSignedWithdrawals(status) && (
+        <p class="warning">{t("account.withdrawal.usesKey")}</p>
+      )}
     </MoneyForm>
   );
 }

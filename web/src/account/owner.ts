@@ -8,7 +8,7 @@ import { leave, walletChain } from "./connecting.ts";
 import { forgetKey, KEY_DAYS, keyHolder, traderOf } from "./key.ts";
 import { address, wallet } from "./session.ts";
 
-const ERRAND_DAYS = 1 / 96; // a quarter of an hour
+const WITHDRAWING_DAYS = 1 / 96; // a quarter of an hour
 
 /** The wallet and its account at one moment: work that has begun stays with them. */
 export interface Owner {
@@ -47,11 +47,11 @@ export async function enableTrading(): Promise<void> {
   await grant(owner, await keyHolder(owner.account), scope, KEY_DAYS);
 }
 
-/** A trader for one errand that the browser's key may not run, such as a withdrawal. It costs a
- * signature. Its key is never stored, and soon expires. */
-export async function errandRunner(scope: number, owner = presentOwner()): Promise<Trader> {
+/** A trader that can withdraw, for networks before version 6 of the protocol. It costs a signature.
+ * Its key is never stored, and soon expires. */
+export async function withdrawingTrader(owner: Owner): Promise<Trader> {
   const runner = await traderOf(owner.account, newSecret());
-  await grant(owner, runner, scope, ERRAND_DAYS);
+  await grant(owner, runner, SCOPE.withdraw, WITHDRAWING_DAYS);
   return runner;
 }
 

@@ -1,6 +1,7 @@
 // Deposits and withdrawals that this browser follows. From the moment at which money may move,
 // each is stored, so that a reload or another tab goes on with it.
 
+import type { SignedWithdrawal } from "@outcry/protocol";
 import { batch, computed, signal } from "@preact/signals";
 import { network } from "../app/connection.ts";
 import { remembered } from "../app/remembered.ts";
@@ -33,6 +34,10 @@ export interface Transfer {
   transaction: string;
   /** The envelope of a withdrawal. */
   envelope: string;
+  /** What the wallet has signed for a withdrawal; null if that has failed and used its nonce. */
+  signed?: SignedWithdrawal | null;
+  /** Whether a trading key signs the withdrawal, as the network is older than version 6. */
+  usesKey?: boolean;
   /** The first block of the chain, or rollup block, in which it is still to be looked for. */
   from: number;
   /** Once it is found: its entry in the vault's inbox, or its rollup block and its place there. */
@@ -131,6 +136,7 @@ function isTransfer(found: unknown): boolean {
   const one: Transfer = Object(found);
   const stages: readonly string[] = Object.hasOwn(STAGES, one.kind) ? STAGES[one.kind] : [];
   const texts = [one.id, one.owner, one.units, one.failure, one.transaction, one.envelope];
+  if (one.signed) texts.push(one.signed.wire, one.signed.nonce);
   return (
     stages.includes(one.stage) &&
     texts.every((text) => typeof text === "string") &&

@@ -4,10 +4,12 @@ import {
   type Claims,
   type ClaimView,
   type EnvelopeView,
+  hasSignedWithdrawals,
   isRefused,
   Refused,
-  SCOPE,
   type Status,
+  sendWithdrawal,
+  signWithdrawal,
   type Token,
   withdraw as withdrawAction,
 } from "@outcry/protocol";
@@ -15,7 +17,7 @@ import type { Vault } from "@outcry/protocol/vault";
 import { api, network } from "../app/connection.ts";
 import { explain } from "../app/notices.ts";
 import { t } from "../app/texts.ts";
-import { enterChain, errandRunner, presentOwner } from "./owner.ts";
+import { enterChain, type Owner, presentOwner, withdrawingTrader } from "./owner.ts";
 import { chainPace } from "./pace.ts";
 import { address } from "./session.ts";
 import { advance, begin, forget, type Transfer, transfers } from "./transfers.ts";
@@ -24,7 +26,9 @@ const EXECUTION_MS = 2_000;
 const SIGNING_MS = 3_000; // for validators to sign a rollup block, and to send it
 const ROLLUP_MS_MAX = 6 * 3_600_000; // there is a rollup block at least so often
 const ADOPTED_MAX = 8; // anybody can send you tiny withdrawals: only the largest are shown
-const UNKNOWN = "E404";
+const SPREAD_MS = 4_000; // a signed withdrawal that is not executed by then is sent again
+const SPREAD_NODES_MAX = 4;
+const [REPEATED, UNKNOWN] = ["E114", "E404"];
 const EXECUTED = ["executed", "committed", "final"];
 
 export interface Terms {
@@ -65,20 +69,71 @@ export async function withdraw(token: Token, units: bigint, onBegun: (id: string
   const { account, vault } = owner;
   await enterChain(owner);
   const terms = termsOf(token.id, units);
-  const [expectedMs, claims, { rollup }] = await Promise.all([
+  const [expectedMs, claims, status] = await Promise.all([
     expectedOfWithdrawal(vault, token.id, terms),
     claimsOf(account),
     api.get<Status>("/v1/status"),
   ]);
-  const from = 1 + Math.max(rollup, ...claims.map((claim) => claim.rollup));
+  const from = 1 + Math.max(status.rollup, ...claims.map((claim) => claim.rollup));
   const what = { owner: account, token: token.id, units: `${units}`, from, expectedMs };
-  const { id } = begin({ kind: "withdrawal", ...what });
-  onBegun(id);
+  const usesKey = !hasSignedWithdrawals(status);
+  const draft = begin({ kind: "withdrawal", ...what, usesKey });
+  onBegun(draft.id);
+  await (usesKey ? sendByKey : sendSigned)(draft, owner, terms.fee);
+}
+
+/** If the same withdrawal was signed before and has no outcome, at most one of the two is executed:
+ * that one while it still can be, or else this one, which takes its nonce. */
+async function sendSigned(draft: Transfer, { account, provider }: Owner, fee: bigint) {
+  const { id, token, units } = draft;
+  const isSame = (one: Transfer) => one.token === token && one.units === units;
+  const earlier = transfers
+    .peek()
+    .find((one) => one.signed && one.stage === "executing" && isSame(one));
+  if (earlier && !earlier.failure && isValid(earlier)) return forget(id);
+  const request = {
+    owner: account,
+    token,
+    units: BigInt(units),
+    fee,
+    nonce: earlier?.signed?.nonce,
+  };
+  const signed = await signWithdrawal(api, network, provider, request).catch((error) => {
+    forget(id);
+    throw error;
+  });
+  if (earlier) forget(earlier.id);
+  advance(draft, { stage: "executing", envelope: signed.envelope, signed });
+  await sendWithdrawal(api, network, signed).catch((error) => {
+    if (!(error instanceof Refused)) throw error;
+    if (!error.isInDoubt) fail({ id, stage: "executing" }, error, error.code === REPEATED);
+  });
+}
+
+function isValid({ signed }: Transfer): boolean {
+  return Date.now() < (signed?.expiresMs ?? 0);
+}
+
+/** Unless its nonce is used, the signature is kept: the node that refused it may have the bytes. */
+function fail(transfer: Pick<Transfer, "id" | "stage">, why: Refused, isNonceUsed: boolean): void {
+  advance(transfer, { failure: explain(why), ...(isNonceUsed ? { signed: null } : {}) });
+}
+
+/** Give several nodes a withdrawal that is late: the first may have lost it, or hold it back. */
+async function spread(transfer: Transfer): Promise<void> {
+  if (!isValid(transfer) || Date.now() < transfer.sinceMs + SPREAD_MS) return;
+  const request = { path: "/v1/envelopes", body: { envelope: transfer.signed?.wire } };
+  await Promise.allSettled(
+    api.nodes.slice(0, SPREAD_NODES_MAX).map((node) => api.ask(node, request)),
+  );
+}
+
+/** Before version 6 of the protocol only a trading key can ask for a withdrawal. */
+async function sendByKey({ id, token, units }: Transfer, owner: Owner, fee: bigint) {
   let stage: Transfer["stage"] = "signing";
   try {
-    const runner = await errandRunner(SCOPE.withdraw, owner);
-    const action = withdrawAction(token.id, units, account, terms.fee);
-    await runner.submit([action], (envelope) => {
+    const runner = await withdrawingTrader(owner);
+    await runner.submit([withdrawAction(token, units, owner.account, fee)], (envelope) => {
       advance({ id, stage }, { stage: "executing", envelope });
       stage = "executing";
     });
@@ -140,15 +195,13 @@ async function followEnvelope(transfer: Transfer): Promise<boolean> {
   const found = await api.get<EnvelopeView>(`/v1/envelopes/${transfer.envelope}`).catch((error) => {
     if (!isRefused(error, UNKNOWN)) throw error;
   });
+  if (!found || found.state === "accepted") await spread(transfer);
   if (!found) return false; // a node that has forgotten it still knows its claim
   const code = found.code || found.rejections[0]?.[1];
-  if (code)
-    advance(transfer, {
-      failure: explain(
-        new Refused(code, found.message || t("account.withdrawal.refused"), found.next),
-      ),
-    });
-  else if (EXECUTED.includes(found.state)) advance(transfer, { stage: "rolling" });
+  if (code) {
+    const why = new Refused(code, found.message || t("account.withdrawal.refused"), found.next);
+    fail(transfer, why, !found.code || code === REPEATED);
+  } else if (EXECUTED.includes(found.state)) advance(transfer, { stage: "rolling" });
   return true;
 }
 

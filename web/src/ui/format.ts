@@ -6,6 +6,7 @@ import { formatUnits, type Units } from "@outcry/protocol";
 export const PPM = 1_000_000;
 const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: "medium", hourCycle: "h23" });
 const DAY = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
+const DATE_MS_MAX = 8.64e15; // the latest that can be shown; a key may expire later
 const SPANS = [
   ["day", 86_400_000],
   ["hour", 3_600_000],
@@ -41,12 +42,12 @@ export function percent(ppm: number, places = 2): string {
 }
 
 export function clock(timeMs: number): string {
-  return CLOCK.format(timeMs);
+  return CLOCK.format(Math.min(timeMs, DATE_MS_MAX));
 }
 
 /** The time of day, with its date unless that is today. */
 export function moment(timeMs: number): string {
-  const day = DAY.format(timeMs);
+  const day = DAY.format(Math.min(timeMs, DATE_MS_MAX));
   return day === DAY.format(Date.now()) ? clock(timeMs) : `${day} ${clock(timeMs)}`;
 }
 

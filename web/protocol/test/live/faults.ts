@@ -154,13 +154,30 @@ test("a lone node that takes an order and calls its nonce used gets no second on
 test("no node can have the owner sign away all later authorizations", async (context) => {
   const { one, trader } = await relayed(context);
   const untouched = { request: async () => assert.fail("the wallet was asked") };
-  for (const authorization_sequence of ["922337203685477580", Number.MAX_SAFE_INTEGER - 1]) {
+  for (const authorization_sequence of [
+    "9223372036854775806",
+    `${Date.now() + 2 * 86_400_000}000000`,
+  ]) {
     one.meddle = changing<object>(`/v1/accounts/${trader.account}`, (view) => ({
       ...view,
       authorization_sequence,
     }));
     await assert.rejects(trader.authorize(untouched), { code: "E443" });
   }
+});
+
+test("a key is authorized and revoked after a sequence that no number can hold", async (context) => {
+  const { one, api } = await relayed(context);
+  const other = await outcry.Trader.connect(api, network, wallet.address, outcry.newSecret());
+  one.meddle = changing<object>(`/v1/accounts/${other.account}`, (view) => ({
+    ...view,
+    authorization_sequence: `${Date.now()}000000`,
+  }));
+  await other.authorize(wallet);
+  one.meddle = (_, pass) => pass();
+  assert.equal(await other.isAuthorized(), true);
+  await other.authorize(wallet, { scope: 0 });
+  assert.equal(await other.isAuthorized(), false);
 });
 
 test("a receipt that is not signed leaves the order in doubt", async (context) => {
