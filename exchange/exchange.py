@@ -37,7 +37,14 @@ from collections.abc import Iterable, Sequence
 
 from outcry.exchange.admission import by_rules_of, scope_needed
 from outcry.exchange.dispatch import Dispatcher
-from outcry.exchange.envelope import Admitted, Authorization, Refused, SealedEnvelope, Void
+from outcry.exchange.envelope import (
+    Admitted,
+    Authorization,
+    Refused,
+    SealedEnvelope,
+    SignedWithdrawal,
+    Void,
+)
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.ground import TimeRecord
@@ -49,6 +56,8 @@ from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.money.sequences import BoundedSequences
+from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.notes import Notes
@@ -305,6 +314,8 @@ class Exchange(Queries):
             self.pauses.check_transaction(account, transaction)
         if isinstance(transaction, Authorization):
             account.check_authorization(transaction, height, self.time_ms)
+            if sequences := self.floor.get(BoundedSequences):
+                sequences.check(account, transaction)
             return account, None
         last_valid = transaction.last_valid
         if last_valid < height:
@@ -314,6 +325,9 @@ class Exchange(Queries):
                 f"the envelope is valid up to height {last_valid}, and the network is at {height}; "
                 f"choose a last valid height of at most {height + LIFETIME_HEIGHTS_MAX}"
             )
+        if isinstance(transaction, SignedWithdrawal):
+            self.floor.the(SignedWithdrawals).check(account, transaction)
+            return account, None
         key = account.key(transaction.key)
         key.check(scope_needed(admitted.actions), self.floor.time_ms)
         key.nonces.check(transaction.nonce)
@@ -335,7 +349,8 @@ class Exchange(Queries):
         if isinstance(transaction, Authorization):
             self._authorize(item.id, transaction, account)
             return None
-        assert key is not None
+        if key is None:
+            return account, self.floor.the(SignedWithdrawals).accept(admitted)
         self.floor.touched.add(account.owner)  # who has the key
         key.use(transaction.nonce, transaction.last_valid)
         if Fence in map(type, admitted.actions):  # now: others may be judged before it acts

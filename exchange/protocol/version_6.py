@@ -7,6 +7,8 @@ from outcry.exchange.loans.quotes import SeparatePrices
 from outcry.exchange.loans.sale import BidSizeClasses
 from outcry.exchange.loans.spare import SpareForExits
 from outcry.exchange.money.minimums import Minimums
+from outcry.exchange.money.sequences import BoundedSequences
+from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.staking.resolutions import ResumeVotes
 
@@ -17,7 +19,9 @@ RULES: Final = Rules(
     "a bid for seized pledges displaces only a worse one of its size class; "
     "a pledge without a good price does not stop loans against another; "
     "a full tree of notes takes only exits and rescues, with room for each size; "
-    "all debts together stay an amount",
+    "all debts together stay an amount; "
+    "an authorization's sequence jumps no further than the time; "
+    "owners sign withdrawals directly",
     (
         Minimums,
         ResumeVotes,
@@ -25,6 +29,8 @@ RULES: Final = Rules(
         SeparatePrices,
         SpareForExits,
         BoundedDebts,
+        BoundedSequences,
+        SignedWithdrawals,
     ),
     is_fix=True,
 )
