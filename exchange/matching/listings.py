@@ -21,6 +21,7 @@ from typing import Final
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
+from outcry.exchange.loops import endless
 from outcry.exchange.matching.book import Book
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.asked import Asked
@@ -285,7 +286,14 @@ class Listings(Feature):
 
 def owners_in(book: Book) -> Iterator[Account]:
     """The main accounts of all who have orders in a market, while these are cancelled: first those
-    in the book, then those outside it."""
+    in the book, then those outside it.
+
+    Errors: `StateCorrupt` if the first order in the book is still there after its owner's turn.
+    """
+    first = None
     while (level := book.bids.best or book.asks.best) is not None:
-        yield level.head.account.owner
+        if level.head is first:
+            raise endless(1, f"cancelling order {level.head.number}")
+        first = level.head
+        yield first.account.owner
     yield from sorted(book.places, key=lambda owner: owner.index)

@@ -79,7 +79,9 @@ class Alarms:
                 queue.room = 2 * len(queue.heap) + OUTDATED_ITEMS_MAX
                 heapify(queue.heap)
             heap, reached = queue.heap, queue.gauge << _STAMP_BITS
-            while heap and heap[0] < reached:
+            for _ in range(len(heap)):
+                if heap[0] >= reached:
+                    break
                 margin = watched.pop(heappop(heap) & _STAMPS, None)
                 if margin is not None:
                     found.add(margin)

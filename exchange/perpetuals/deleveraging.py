@@ -12,6 +12,7 @@ also cost as much as there are losers times winners.
 from collections.abc import Sequence
 from typing import Final
 
+from outcry.exchange.loops import steps
 from outcry.exchange.perpetuals.house import House, in_order
 from outcry.exchange.perpetuals.margin import Contract, Margin
 from outcry.exchange.perpetuals.shares import spread
@@ -27,12 +28,15 @@ def deleverage(house: House, contract: Contract, forced: Sequence[tuple[Margin, 
     """
     total = sum(step.lots for _, step in forced)
     sign = 1 if total > 0 else -1
-    parts = iter(_parts(contract, sign, abs(total)))
+    found = _parts(contract, sign, abs(total))
+    parts = iter(found)
     other, has = next(parts)
     for margin, step in forced:
         house.fill(margin, contract, step.lots, step.price, 0, "deleveraging")
         left = abs(step.lots)
-        while left:
+        for _ in steps(len(found) + 1, "dividing a step"):
+            if not left:
+                break
             if not has:
                 other, has = next(parts)
             lots = min(left, has)

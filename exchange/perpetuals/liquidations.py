@@ -18,6 +18,7 @@ from collections.abc import Collection, Iterable, Sequence
 from functools import partial
 from typing import Final
 
+from outcry.exchange.loops import steps
 from outcry.exchange.matching.book import Order
 from outcry.exchange.perpetuals.backstops import Backstops
 from outcry.exchange.perpetuals.deleveraging import deleverage
@@ -27,7 +28,7 @@ from outcry.exchange.perpetuals.losses import Losses
 from outcry.exchange.perpetuals.margin import Contract, Margin
 from outcry.exchange.perpetuals.reopening import reopen
 from outcry.exchange.perpetuals.requirements import exposures, free, margined_orders
-from outcry.exchange.perpetuals.steps import Step, is_hopeless, next_step
+from outcry.exchange.perpetuals.steps import STEPS_PER_POSITION_MAX, Step, is_hopeless, next_step
 from outcry.exchange.types.actions import Lifetime, Reduce, SelfTrade, Side
 from outcry.exchange.types.events import Liquidating
 from outcry.exchange.types.genesis import PPM
@@ -70,8 +71,11 @@ class Liquidations:
         weak = weak if not waiting else sorted(set(weak).difference(waiting), key=_weakness)
         if reopening:
             self._hold_auctions(weak, reopening)
-        left = weak
-        while left := [margin for margin in left if not self._sell_off(margin)]:
+        left = weak  # each round closes a step of at least one of them, or has one leave
+        for _ in steps(len(weak) * self._steps_max + 1, "deleveraging"):
+            left = [margin for margin in left if not self._sell_off(margin)]
+            if not left:
+                break
             self._deleverage(left)
         self.losses.pay()
 
@@ -90,6 +94,11 @@ class Liquidations:
 
     # ---- steps --------------------------------------------------------------------------------
 
+    @property
+    def _steps_max(self) -> int:
+        """More steps than it takes to close all positions of an account."""
+        return STEPS_PER_POSITION_MAX * len(self._desks)
+
     def _hold_auctions(self, weak: Iterable[Margin], reopening: Sequence[Contract]) -> None:
         for margin in weak:
             step = next_step(margin)
@@ -102,7 +111,9 @@ class Liquidations:
         """Offer steps as long as the account is hopeless; False if one has to be deleveraged."""
         self._withdraw(margin)
         self.losses.sell_collateral(margin)
-        while (step := next_step(margin)) is not None:
+        for _ in steps(self._steps_max, "a liquidation"):
+            if (step := next_step(margin)) is None:
+                break
             is_taken = self._offer(margin, step)
             self.losses.sell_collateral(margin)  # what takers have gained is a loss, too
             if next_step(margin) is None:
@@ -151,10 +162,10 @@ class Liquidations:
             if (step := next_step(margin)) is not None:
                 sides.setdefault((step.contract, step.lots > 0), []).append(margin)
         for (contract, buys), group in sides.items():
-            steps = [(margin, next_step(margin)) for margin in group if is_hopeless(margin)]
+            found = [(margin, next_step(margin)) for margin in group if is_hopeless(margin)]
             forced = [
                 (margin, step)
-                for margin, step in steps
+                for margin, step in found
                 if step is not None and (step.contract, step.lots > 0) == (contract, buys)
             ]
             if forced:

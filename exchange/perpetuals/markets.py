@@ -62,6 +62,8 @@ class PerpetualMarket:
             for account in (owner, *owner.subaccounts.values()):
                 floor.touched.add(account)
                 floor.engine.cancel_all(account, CancelAll(contract.number))
+                for order in account.open_orders(contract.number):  # that of a liquidation
+                    self.desk.remove(order, "withdrawn")
         self.house.close_all(contract)
         floor.engine.close_book(contract.number)
         self.guard.state = ENDED

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from itertools import groupby
 from typing import Final, NamedTuple
 
+from outcry.exchange.loops import steps
 from outcry.exchange.matching.auctions import clear
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.perpetuals.desk import Desk
@@ -28,13 +29,16 @@ def reopen(house: House, desk: Desk) -> None:
     """
     contract, book, engine = desk.contract, desk.contract.book, house.floor.engine
     engine.emit(Reopened(book.market))
+    most = 1 + sum(1 for side in (book.bids, book.asks) for _ in side.orders())
     for _ in range(ROUNDS_MAX):
         found = clear(_levels(house, contract, book.bids), _levels(house, contract, book.asks))
         if not found:
             break
-        while (first := _crossing(book)) and first.ask <= found.price <= first.bid:
+        for first in _crossings(book, most):
+            if not first.ask <= found.price <= first.bid:
+                break
             _meet(house, desk, first.orders, found.price)
-    while first := _crossing(book):
+    for first in _crossings(book, most):
         _meet(house, desk, first.orders, min(max(first.ask, contract.mark), first.bid))
     engine.end_passing(book)
     book.trade()
@@ -48,12 +52,14 @@ class _Crossing(NamedTuple):
     orders: tuple[Order, Order]
 
 
-def _crossing(book: Book) -> _Crossing | None:
-    bid, ask = book.bids.best, book.asks.best
-    if bid is None or ask is None or bid.price < ask.price:
-        return None
-    older, younger = sorted((bid.head, ask.head), key=lambda order: order.number)
-    return _Crossing(bid.price, ask.price, (older, younger))
+def _crossings(book: Book, most: int) -> Iterator[_Crossing]:
+    """The first orders, as long as the book is crossed. The caller ends one of each pair."""
+    for _ in steps(most, "an auction"):
+        bid, ask = book.bids.best, book.asks.best
+        if bid is None or ask is None or bid.price < ask.price:
+            return
+        older, younger = sorted((bid.head, ask.head), key=lambda order: order.number)
+        yield _Crossing(bid.price, ask.price, (older, younger))
 
 
 def _levels(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[int, int]]:

@@ -16,6 +16,7 @@ from outcry.exchange.types.genesis import PPM
 DISCOUNT_PPM_MAX: Final = 50_000  # of the value of what is taken over
 STEP_DOLLARS_MIN: Final = 1_000  # so much is closed at once, if the position has it,
 STEP_PARTS_MAX: Final = 10  # and one of so many parts of it
+STEPS_PER_POSITION_MAX: Final = 300  # more than it takes to close the largest one in such parts
 
 
 class Step(NamedTuple):

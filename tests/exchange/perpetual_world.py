@@ -48,7 +48,8 @@ class PerpetualWorld(World):
 
     version = 3
 
-    def __init__(self, insurance=0, *, opened=True, **changes):
+    def __init__(self, insurance=0, *, opened=True, version=None, **changes):
+        self.version = version or self.version
         usual = {"tokens": TOKENS, "markets": MARKETS, "funding_ms": NEVER_MS}
         super().__init__(funded=False, **usual | changes)
         self.prices = dict(FIRST)

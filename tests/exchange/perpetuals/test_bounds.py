@@ -1,0 +1,65 @@
+"""Every loop of a price update ends, or fails; and no number grows beyond what can be stored."""
+
+import pytest
+
+from outcry.exchange.matching.engine import Engine
+from outcry.exchange.perpetuals import liquidations, reopening
+from outcry.exchange.perpetuals.desk import Desk
+from outcry.exchange.perpetuals.steps import STEPS_PER_POSITION_MAX, next_step
+from outcry.exchange.types.actions import SIZE_LOTS_MAX
+from outcry.exchange.types.events import Closed, Liquidating
+from outcry.exchange.types.faults import StateCorrupt
+from tests.exchange.perpetual_world import BTC, ETH, USD, PerpetualWorld, of
+from tests.exchange.perpetuals.history import BookedWorld
+from tests.exchange.world import buy, restored
+
+
+@pytest.mark.parametrize("version", [3, 5, 6])
+def test_a_market_ends_while_the_order_of_a_liquidation_rests(version):
+    world = BookedWorld(version=version)
+    world.set_price(1_003, ETH)
+    alice, bob = world.trader(8_800_000), world.trader(1_000 * USD)
+    world.trade(alice, bob, 75_000, 1_003, ETH)
+    results = world.set_price(997, ETH)
+    (step,) = of(results, Liquidating)
+    assert [(event.order, event.reason) for event in of(results, Closed)] == [
+        (step.order, "withdrawn")
+    ]
+    assert (world.market(ETH).state, world.size(alice, ETH)) == ("ended", 0)
+    twin = restored(world.exchange)
+    assert world.run() == twin.apply(world.blocks[-1])
+
+
+@pytest.mark.parametrize(
+    ("price", "stuck", "work"),
+    [
+        (588_000, [(liquidations, "deleverage", None)], "deleveraging"),
+        (588_000, [(Desk, "force", 0)], "a liquidation"),
+        (500_000, [(reopening, "_meet", None)], "an auction"),
+        (999, [(Engine, "cancel_all", None), (Desk, "remove", None)], "cancelling"),
+    ],
+)
+def test_a_loop_that_makes_no_progress_fails(monkeypatch, price, stuck, work):
+    world = PerpetualWorld()
+    alice, bob, carol = (world.trader(dollars * USD) for dollars in (900, 9_000, 9_000))
+    world.trade(alice, bob, 1_000, 600_000)
+    world.must(carol, buy(1, 1, market=BTC))
+    if work == "an auction":
+        world.tick(ms=10_000)
+        world.trade(bob, carol, 1, price)
+    for owner, name, answer in stuck:
+        monkeypatch.setattr(owner, name, lambda *_, answer=answer: answer)
+    with pytest.raises(StateCorrupt, match=f"{work} .*has not ended after"):
+        world.set_price(price)
+
+
+def test_the_smallest_steps_close_the_largest_position_within_their_bound():
+    house = PerpetualWorld().perpetuals.house
+    contract, margin, count = house.contracts[BTC], house.of(house.insurance), 0
+    margin.trade(contract, SIZE_LOTS_MAX, contract.mark)
+    while margin.positions:
+        equity, needed = margin.health()
+        margin.cash += needed - equity - 1
+        margin.trade(contract, next_step(margin).lots, contract.mark)
+        count += 1
+    assert STEPS_PER_POSITION_MAX // 2 < count < STEPS_PER_POSITION_MAX
