@@ -119,8 +119,12 @@ class Alarms:
         return True
 
     def orders_of(self, margin: Margin) -> Exposures:
-        """Its exposures, unless all orders only close: those stay, whatever margin there is."""
-        if not margin.account.open_count:
+        """Its exposures, unless all orders only close: those stay, whatever margin there is.
+
+        With the safeguards there are none: orders cost nothing, and neither would alarms that go
+        off with every tick. See `Liquidations.review_orders`.
+        """
+        if self._house.is_safeguarded or not margin.account.open_count:
             return {}
         orders = exposures(margin, self._house.contracts.values())
         return orders if any_opens(margin, orders) else {}

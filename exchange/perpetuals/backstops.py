@@ -3,13 +3,18 @@
 What the book leaves of a liquidation goes to them at the liquidation's own price, the oldest offer
 first. Each has its own margin and limit, so no common vault has to take what nobody wants. An offer
 needs the margin of an order when it comes, reserves none, and ends if it cannot afford a trade.
+
+With the safeguards, better limits come before age: else offers that take nothing could use up the
+looks of a block, and hide all that are behind them.
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left, insort
 from dataclasses import dataclass
 from typing import Final
 
+from outcry.exchange.matching.book import ANY_PRICE_KEY
 from outcry.exchange.matching.engine import taken
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.asked import Asked, AskedRecord
@@ -72,7 +77,7 @@ class Backstops:
         self.looks = LOOKS_PER_BLOCK_MAX
         self._house = house
         self._engine = house.floor.engine
-        self._queues: dict[tuple[int, int], dict[int, BackstopOffer]] = {}  # by market, direction
+        self._queues: dict[tuple[int, int], list[BackstopOffer]] = {}  # by market, direction
 
     def place(self, desk: Desk, asked: Asked, action: Backstop) -> None:
         """Let an offer stand.
@@ -98,11 +103,13 @@ class Backstops:
         """Have offers take over so many lots at a price; those that are left."""
         house, contract, side = self._house, desk.contract, -liquidated[0].direction
         ended = []
-        for offer in self._queues.get((contract.number, side), {}).values():
+        for offer in self._queues.get((contract.number, side), ()):
             if not lots or not self.looks:
                 break
             self.looks -= 1
             if offer.order.price and side * (price - offer.order.price) > 0:
+                if house.is_safeguarded:
+                    break
                 continue
             party = Party(house.of(offer.account), side, MAKER_PPM, offer.carry)
             part = min(lots, offer.left)
@@ -118,21 +125,32 @@ class Backstops:
 
     def end(self, offer: BackstopOffer, reason: str) -> None:
         """Let an offer stand no longer. Effects: `Disarmed`."""
-        del self._queue(offer)[offer.number]
+        queue = self._queue(offer)
+        del queue[bisect_left(queue, self._rank(offer), key=self._rank)]
         leave_place(self._engine.books[offer.market], offer)
         self._engine.touched.add(offer.account)
         self._engine.emit(Disarmed(offer.number, offer.account.address, offer.market, reason))
 
+    def sort(self) -> None:
+        """Bring all offers into the order of the safeguards, which have just begun."""
+        for queue in self._queues.values():
+            queue.sort(key=self._rank)
+
+    def _rank(self, offer: BackstopOffer) -> tuple[int, int]:
+        """Its place in its queue: ascending."""
+        limit = offer.order.price if self._house.is_safeguarded else 0
+        return -direction(offer.order.side) * limit or ANY_PRICE_KEY, offer.number
+
     def _enter(self, offer: BackstopOffer) -> None:
-        self._queue(offer)[offer.number] = offer
+        insort(self._queue(offer), offer, key=self._rank)
         take_place(self._engine.books[offer.market], offer)
 
-    def _queue(self, offer: BackstopOffer) -> dict[int, BackstopOffer]:
-        return self._queues.setdefault((offer.market, direction(offer.order.side)), {})
+    def _queue(self, offer: BackstopOffer) -> list[BackstopOffer]:
+        return self._queues.setdefault((offer.market, direction(offer.order.side)), [])
 
     def record(self) -> list[BackstopRecord]:
         """All offers, the oldest first."""
-        offers = [offer for queue in self._queues.values() for offer in queue.values()]
+        offers = [offer for queue in self._queues.values() for offer in queue]
         return [
             BackstopRecord(item.number, item.asked.record, item.action, item.left, item.carry)
             for item in sorted(offers, key=lambda offer: offer.number)

@@ -5,7 +5,10 @@ A request there is never refused, and no validator has to listen to its owner an
 and then pays what is left. An owner who adds margin has come back, which ends that.
 """
 
+from collections import OrderedDict
 from contextlib import suppress
+from itertools import islice
+from typing import Final
 
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
@@ -17,12 +20,14 @@ from outcry.exchange.perpetuals.margin import Contract, Margin
 from outcry.exchange.types.actions import Lifetime, Reduce, SelfTrade, Side, Withdraw
 from outcry.exchange.types.faults import ActionFault
 
+DEPARTURES_PER_UPDATE_MAX: Final = 50  # accounts; with the safeguards, more take turns
+
 
 class Departures:
     """`leaving` are the margins whose positions are being closed, each with the request."""
 
     def __init__(self, house: House, desks: dict[Contract, Desk], funds: Funds) -> None:
-        self.leaving: dict[Margin, bytes] = {}
+        self.leaving: OrderedDict[Margin, bytes] = OrderedDict()
         self._house = house
         self._desks = desks
         self._funds = funds
@@ -39,8 +44,10 @@ class Departures:
 
         Effects: those of the orders; `MarginMoved`, `Transferred`, `Withdrawn`.
         """
-        for margin in in_order(self.leaving):
+        most = DEPARTURES_PER_UPDATE_MAX if self._house.is_safeguarded else None
+        for margin in in_order(islice(self.leaving, most)):
             source = self.leaving[margin]
+            self.leaving.move_to_end(margin)
             for contract in margin.contracts():
                 size = margin.size(contract)
                 asked = contract.number, Side.SELL if size > 0 else Side.BUY, 0, abs(size)

@@ -8,6 +8,7 @@ delivered; positions change.
 """
 
 from collections.abc import Callable, Collection, Sequence
+from itertools import takewhile
 from typing import Final
 
 import msgspec
@@ -19,9 +20,17 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.house import NOBODY_ASKED, House
 from outcry.exchange.perpetuals.margin import Contract, Margin
 from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
-from outcry.exchange.perpetuals.plan import FOK_ORDERS_MAX, Party, Plan, limit_key, taker_of
+from outcry.exchange.perpetuals.plan import (
+    FOK_ORDERS_MAX,
+    Party,
+    Plan,
+    is_beyond_band,
+    limit_key,
+    taker_of,
+)
 from outcry.exchange.perpetuals.requirements import (
     Exposure,
+    band,
     direction,
     exposures,
     free,
@@ -33,6 +42,7 @@ from outcry.exchange.types.actions import Lifetime, Place, Reduce, Side
 from outcry.exchange.types.events import Closed, Filled, Placed
 from outcry.exchange.types.faults import (
     BeingLiquidated,
+    FarFromMark,
     InvalidOrder,
     IsolationRefused,
     MarginShort,
@@ -103,13 +113,15 @@ class Desk:
     def trade_privately(self, offer: Place, owner: Account, taker: Account) -> tuple[int, int]:
         """Let two accounts trade the lots of an offer outside the book; their fees.
 
-        Errors: `PriceUncertain`, `IsolationRefused`, `MarginShort`; then nothing changed.
+        Errors: `PriceUncertain`, `IsolationRefused`, `FarFromMark`, `MarginShort`; then nothing
+            changed.
         """
         house, contract, side = self._house, self.contract, direction(offer.side)
         parties = Party(house.of(owner), side, MAKER_PPM), Party(house.of(taker), -side, TAKER_PPM)
         for party in parties:
             self._check_market(party.margin)
             self._check_prices(party.margin)
+            self._check_band(party.direction, offer.price)
         fees = [party.fee(offer.size * offer.price * contract.tick_units) for party in parties]
         of_owner, of_taker = Plan(house, contract).trade(*parties, offer.size, offer.price)
         if of_owner or of_taker:
@@ -142,6 +154,15 @@ class Desk:
         is_priced = self.contract.is_good and without_price(self._house.of(account)) is None
         return is_priced or lots <= self.closable(account, side)
 
+    def lacks_makers(self, account: Account, action: Place) -> bool:
+        """Whether a fill-or-kill order would be refused because of the orders that it meets."""
+        if not self._house.is_safeguarded:
+            return False
+        action = self.cut(account, action)
+        plan = Plan(self._house, self.contract, action.size)
+        plan.match(taker_of(self._house.of(account), action), action)
+        return plan.left > 0 and not plan.reason
+
     def successor(self, old: Order, new: Place) -> Place:
         """The order that replaces one in the book."""
         if old.number not in self._house.of(old.account).reducing:
@@ -164,8 +185,8 @@ class Desk:
     def check(self, margin: Margin, action: Place, leaving: Collection[int] = ()) -> Plan:
         """What an order would do if it came now, and the orders that are `leaving` were gone.
 
-        Errors: `UnknownMarket`, `DuplicateClientId`, `TooManyOrders`, those of `check_margin` and
-            of `check_lifetime`.
+        Errors: `UnknownMarket`, `DuplicateClientId`, `TooManyOrders`, `FarFromMark`, those of
+            `check_margin` and of `check_lifetime`.
         """
         account, book = margin.account, self._engine.open_for(self._book.market)
         against = self._against(action.side)
@@ -177,9 +198,16 @@ class Desk:
         best, last_key = against.best, limit_key(action, against)
         is_taking = best is not None and best.key >= last_key and not book.is_calling
         price = best.price if best is not None and is_taking else action.price or self.mark
+        if action.price and action.lifetime in RESTING and not is_taking and not book.is_calling:
+            self._check_band(direction(action.side), action.price)
         self.check_margin(margin, action, price, leaving)
-        check_lifetime(account, action, against, last_key, 0)
         plan = Plan(self._house, self.contract, action.size)
+        is_post_only = action.lifetime is Lifetime.POST_ONLY and action.price > 0
+        if is_taking and is_post_only and self._house.is_safeguarded:
+            plan.pass_untradable(action)
+            if plan.steps:
+                return plan
+        check_lifetime(account, action, against, last_key, 0)
         if is_taking:
             plan.match(taker_of(margin, action), action)
         if plan.left and action.lifetime is Lifetime.FOK:
@@ -193,6 +221,7 @@ class Desk:
         self, account: Account, action: Place, leaving: Collection[int], coming: Sequence[Place]
     ) -> None:
         """`check_margin` for an order that meets nobody, after others that are `coming`."""
+        self._check_band(direction(action.side), action.price)
         self.check_margin(self._house.of(account), action, action.price, leaving, coming)
 
     def check_margin(
@@ -261,6 +290,14 @@ class Desk:
                 f"{self._book.symbol} from another account"
             )
 
+    def _check_band(self, way: int, price: int) -> None:
+        """Errors: `FarFromMark`."""
+        if is_beyond_band(self._house, self.contract, way, price):
+            low, high = band(self.contract)
+            raise FarFromMark(
+                f"{self._book.symbol} trades from {low} to {high} ticks now; {FarFromMark.advice}"
+            )
+
     def _check_prices(self, margin: Margin) -> None:
         """New risk needs all prices on which an account depends: else who sees a loss coming in one
         market could trade the margin over to a friend in another. Errors: `PriceUncertain`."""
@@ -292,6 +329,8 @@ class Desk:
 
     def _why_not_rest(self, margin: Margin, rest: Place) -> str:
         """What is left of an order that met others was not judged at its own price so far."""
+        if is_beyond_band(self._house, self.contract, direction(rest.side), rest.price):
+            return "band"
         try:
             self.check_margin(margin, rest, rest.price)
         except (MarginShort, PositionTooLarge, PriceUncertain):
@@ -346,6 +385,16 @@ class Desk:
         self._engine.remove(order, reason)
         self._house.floor.touched.add(order.account)
 
+    def end_beyond_band(self) -> None:
+        """End the orders that the mark has left so far behind that they cannot trade any more."""
+        for side in (self._book.bids, self._book.asks):
+            for order in list(takewhile(self._is_beyond_band, side.orders())):
+                self.remove(order, "band")
+
+    def _is_beyond_band(self, order: Order) -> bool:
+        way = direction(order.level.side.side)
+        return is_beyond_band(self._house, self.contract, way, order.level.price)
+
     def _finish(self, party: Party, action: Place, number: int, left: int, reason: str) -> None:
         """Let what is left of an order rest, unless there is a `reason` to close it."""
         margin, book = party.margin, self._book
@@ -362,6 +411,8 @@ class Desk:
             own.note(order)
         account.orders[market][number] = order
         account.open_count += 1
+        if self._house.is_safeguarded:
+            self._house.reviewed.setdefault(margin)
         if action.client_id:
             account.clients[market, action.client_id] = order
         if action.lifetime is Lifetime.IOC:

@@ -10,7 +10,7 @@ A *price update* is what the first block of a new second does, before its inbox 
 
 Withdrawals come after it, so money never leaves while somebody's loss is unpaid. To read on: what
 an account has is in `margin`, what it needs in `requirements`, and all changes go through `house`.
-`desk` takes the orders.
+`desk` takes the orders. `safeguards` lists what version 6 changes.
 """
 
 from collections import Counter
@@ -83,10 +83,10 @@ class Perpetuals(PerpetualQueries, Custodian):
         self.house = house = House(floor, token, insurance)
         self.alarms = Alarms(house)
         self._funds = Funds(house)
-        self._backstops = Backstops(house)
+        self.backstops = Backstops(house)
         self._isolation = Isolation(house, self._funds)
-        self._departures = Departures(house, self._desks, self._funds)
-        self.liquidations = Liquidations(house, self._desks, self._backstops)
+        self.departures = Departures(house, self._desks, self._funds)
+        self.liquidations = Liquidations(house, self._desks, self.backstops)
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
@@ -110,7 +110,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         floor = self.floor
         if not self._is_listed:
             self._list()
-        self._backstops.looks = LOOKS_PER_BLOCK_MAX
+        self.backstops.looks = LOOKS_PER_BLOCK_MAX
         self.liquidations.losses.begin_day(floor.time_ms)
         if floor.before_ms // UPDATE_MS < floor.time_ms // UPDATE_MS:
             self._update()
@@ -130,6 +130,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         floor, oracle, triggers = self.floor, self.floor.the(Oracle), self.floor.the(Triggers)
         markets = [market for market in self._markets.values() if market.guard.state != ENDED]
         self.liquidations.withdraw()
+        self.house.gains.begin(self.house.contracts.values())
         for market in markets:
             market.read(oracle.read(market.contract.number), self._opening_updates)
             market.draw_band()
@@ -137,10 +138,11 @@ class Perpetuals(PerpetualQueries, Custodian):
         for market in markets:
             market.funding.update(self.house, market.contract, floor.before_ms, floor.time_ms)
         triggers.follow_marks([(contract.number, contract.mark) for contract in good])
+        self.liquidations.review_orders()
         self.liquidations.run(self.alarms.due(), [item for item in good if item.book.is_calling])
         for market in markets:
             market.draw_band()
-        self._departures.work()
+        self.departures.work()
         for contract in good:
             if contract.mark < ENDING_TICKS_MIN:
                 self._end(contract)
@@ -172,7 +174,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         margin, action, source = self.house.of(asked.account), asked.action, asked.source
         if isinstance(action, AddMargin):
             self._funds.add(margin, action.token, action.units, source)
-            self._departures.leaving.pop(margin, None)
+            self.departures.leaving.pop(margin, None)
         elif isinstance(action, RemoveMargin):
             self._funds.remove(margin, action.token, action.units, source)
         elif isinstance(action, SetLeverage):
@@ -180,9 +182,9 @@ class Perpetuals(PerpetualQueries, Custodian):
         elif isinstance(action, Isolate):
             desk = self._desk(action.order.market)
             check_leverage(desk.contract, action.leverage)
-            self._departures.leaving.pop(self._isolation.open(desk, asked, action), None)
+            self.departures.leaving.pop(self._isolation.open(desk, asked, action), None)
         elif isinstance(action, Backstop):
-            self._backstops.place(self._desk(action.order.market), asked, action)
+            self.backstops.place(self._desk(action.order.market), asked, action)
 
     def _desk(self, number: int) -> Desk:
         """Errors: `UnknownMarket`, `NotPerpetual`."""
@@ -264,7 +266,7 @@ class Perpetuals(PerpetualQueries, Custodian):
     def leave(self, account: Account, source: bytes) -> None:
         for one in (account, *account.subaccounts.values()):
             if one in self.house.margins:
-                self._departures.leave(self.house.margins[one], source)
+                self.departures.leave(self.house.margins[one], source)
 
     # ---- what must hold, and what is kept -----------------------------------------------------
 
@@ -295,7 +297,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         return self.house.held & AMOUNT_MAX, sums
 
     def record(self) -> PerpetualsRecord:
-        house, offered, leaving = self.house, self.liquidations.offered, self._departures.leaving
+        house, offered, leaving = self.house, self.liquidations.offered, self.departures.leaving
         margins = [
             item for item in in_order(house.margins.values()) if not records.is_empty(house, item)
         ]
@@ -303,7 +305,7 @@ class Perpetuals(PerpetualQueries, Custodian):
             self._is_listed,
             [records.contract_record(market) for market in self._markets.values()],
             [records.margin_record(house, margin) for margin in margins],
-            self._backstops.record(),
+            self.backstops.record(),
             sorted((item.index, where.number, item.forced) for item, where in offered.items()),
             sorted((margin.index, source) for margin, source in leaving.items()),
             records.losses_record(self.liquidations.losses),
@@ -319,10 +321,10 @@ class Perpetuals(PerpetualQueries, Custodian):
         margins = [records.restore_margin(house, kept) for kept in record.margins]
         house.recount()
         self._isolation.accounts.update(item.account for item in margins if item.isolated)
-        self._backstops.restore(record.backstops)
+        self.backstops.restore(record.backstops)
         for index, market, number in record.offered:
             margin = house.of(accounts[index])
             margin.forced, self.liquidations.offered[margin] = number, house.contracts[market]
         for index, source in record.leaving:
-            self._departures.leaving[house.of(accounts[index])] = source
+            self.departures.leaving[house.of(accounts[index])] = source
         records.restore_losses(self.liquidations.losses, record.losses)

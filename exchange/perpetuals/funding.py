@@ -17,7 +17,8 @@ from typing import Final
 from outcry.exchange.matching.book import BookSide, Order
 from outcry.exchange.perpetuals.house import House, in_order
 from outcry.exchange.perpetuals.margin import Contract, up
-from outcry.exchange.perpetuals.requirements import band, direction
+from outcry.exchange.perpetuals.plan import Plan
+from outcry.exchange.perpetuals.requirements import direction, within_band
 from outcry.exchange.types.events import Funded
 from outcry.exchange.types.genesis import PPM
 
@@ -55,7 +56,7 @@ class Funding:
         """Do what has come due between two blocks. Several minutes are one instalment, and without
         a good price there is none: nobody pays for an outage.
 
-        Effects: `Funded`, `FundingSettled`.
+        Effects: `Funded`, `FundingSettled`, and those of `premium`.
         """
         if contract.is_good and before_ms // self.minute_ms < time_ms // self.minute_ms:
             pay(house, contract, self.rate)
@@ -94,29 +95,59 @@ def _settle_some(house: House, contract: Contract, minute: int) -> None:
 
 
 def premium(house: House, contract: Contract) -> int:
-    """One sample, in millionths of the mark."""
+    """One sample, in millionths of the mark.
+
+    Effects: with the safeguards, `Closed` for orders that would count and cannot trade.
+    """
     terms, book = contract.terms, contract.book
+    if house.is_safeguarded and book.is_calling:
+        return 0  # its orders wait for an auction, and nobody could take them at their limits
     lots = up(IMPACT_DOLLARS * terms.leverage_max * terms.dollar, contract.lot_worth)
-    at_mark = lots * contract.mark
-    bids, asks = (_ticks_for(house, contract, side, lots) for side in (book.bids, book.asks))
-    above = max(0, (bids or at_mark) - at_mark) * PPM // at_mark
-    below = max(0, at_mark - (asks or at_mark)) * PPM // at_mark
+    above, below = (
+        _tradable_excess(house, contract, side, lots) * PPM // (lots * contract.mark)
+        for side in (book.bids, book.asks)
+    )
     return _within(above - below, PREMIUM_PPM_MAX)
 
 
-def _ticks_for(house: House, contract: Contract, side: BookSide, lots: int) -> int:
-    """The sum of the prices of the first so many lots that one could take; 0 if there are fewer."""
-    total, way, (low, high) = 0, direction(side.side), band(contract)
+def _tradable_excess(house: House, contract: Contract, side: BookSide, lots: int) -> int:
+    """`_excess` of the orders that could trade. To judge them takes time, so they are judged only
+    if they make a premium; and those that fail end, as if somebody had sent such an order."""
+    excess, desk = _excess(house, contract, side, lots), contract.book.desk
+    if excess and house.is_safeguarded and desk is not None:
+        plan = Plan(house, contract)
+        excess = _excess(house, contract, side, lots, plan)
+        for order, _, reason in plan.steps:
+            desk.remove(order, reason)
+    return excess
+
+
+def _excess(
+    house: House, contract: Contract, side: BookSide, lots: int, plan: Plan | None = None
+) -> int:
+    """By how many ticks in all the first so many lots are better for their taker than the mark; 0
+    if they are not, or there are fewer. With a `plan`, only those count that it lets trade."""
+    total, way = 0, direction(side.side)
     for order, has in islice(real_lots(house, contract, side), IMPACT_ORDERS_MAX):
         price = order.level.price
-        is_beyond = price > high if way > 0 else price < low
+        better = way * (price - contract.mark)
+        if better <= 0 and total <= 0:
+            break
+        is_beyond = within_band(contract, way, price) != price
         if is_beyond and house.of(order.account).closable(contract, way):
             continue  # it would end instead of closing there
-        total += min(has, lots) * price
-        lots -= has
-        if lots <= 0:
-            return total
+        taken = min(has, lots) if plan is None else plan.tradable(order, min(has, lots))
+        total, lots = total + taken * better, lots - taken
+        if not lots:
+            return max(0, total)
     return 0
+
+
+def tradable_lots(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[Order, int]]:
+    """`real_lots`; with the safeguards, 0 for orders whose accounts cannot afford them."""
+    plan = Plan(house, contract)
+    for order, lots in real_lots(house, contract, side):
+        yield order, plan.tradable(order, lots) if house.is_safeguarded else lots
 
 
 def real_lots(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[Order, int]]:

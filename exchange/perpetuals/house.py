@@ -8,12 +8,14 @@ Margin is in no wallet. Cash less costs of all accounts, with the pots, is what 
 what was paid out: `held`. Sizes add up to 0, so that is also the sum of all values, at any mark.
 """
 
+from collections import OrderedDict
 from collections.abc import Iterable
 from operator import attrgetter
 from typing import Final
 
 from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.perpetuals.gains import Gains
 from outcry.exchange.perpetuals.margin import SCALE, Contract, Margin
 from outcry.exchange.types.events import FundingSettled, PositionChanged
 from outcry.exchange.types.faults import StateCorrupt
@@ -38,6 +40,8 @@ class House:
     """`contracts` are by the number of their market, ascending; `token` is that of all margin.
 
     `changed` collects the margins that are different from when their alarms were set.
+    `is_safeguarded` says whether the rules of `exchange.perpetuals.safeguards` hold. If so, all
+    margins with open orders are among the `reviewed`, the one whose turn is next first.
     """
 
     def __init__(self, floor: Floor, token: int, insurance: Account) -> None:
@@ -48,6 +52,9 @@ class House:
         self.margins: dict[Account, Margin] = {}
         self.changed: set[Margin] = set()
         self.held = 0
+        self.is_safeguarded = False
+        self.reviewed: OrderedDict[Margin, None] = OrderedDict()
+        self.gains = Gains()
         self._uncounted: set[Margin] = set()
         self._pots = 0  # as they were counted last
         self._posted: dict[Contract, int] = {}  # likewise
@@ -64,6 +71,10 @@ class House:
     def insured(self) -> int:
         """What the insurance has."""
         return self.insurance.wallets[self.token].free
+
+    def has_orders(self, margin: Margin) -> bool:
+        """Whether its account has any in the book of a perpetual market."""
+        return any(map(margin.account.orders.get, self.contracts))
 
     def touch(self, margin: Margin) -> None:
         """Something about a margin, or the orders of its account, has changed."""
@@ -144,6 +155,7 @@ class House:
         """`fill` for lots that do not turn the position round."""
         before, old = margin.positions.get(contract), margin.size(contract)
         realised = margin.trade(contract, lots, price)
+        self.gains.count_trade(margin, contract, lots, price)
         position = margin.positions.get(contract)
         contract.open_lots += max(0, old + lots) - max(0, old)
         self._unmatched[contract] = self._unmatched.get(contract, 0) + lots

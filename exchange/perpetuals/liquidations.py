@@ -3,12 +3,13 @@
     liquidations.withdraw()                       # the orders of the last price update
     liquidations.run(alarms.due(), reopening)     # at the new marks
 
-1. Who cannot afford open orders loses the newest that would open a position.
+1. Who cannot afford open orders loses the newest that would open a position. With the safeguards,
+   only weak accounts do so at once, and all others when `review_orders` comes to them.
 2. Collateral is sold where the value is below 0.
 3. Who lacks maintenance margin, the weakest first, loses the orders in the market. One step of the
    position is offered in the book, then to backstop offers. The rest stays in the book.
 4. Who is hopeless cannot wait for that: step after step is offered, and what nobody takes at once
-   is deleveraged.
+   is deleveraged. With the safeguards neither can dust, which every update would offer again.
 5. Debts are paid.
 
 A liquidation moves no mark, so one never causes the next. Nothing in here raises a fault.
@@ -34,6 +35,9 @@ from outcry.exchange.types.events import Liquidating
 from outcry.exchange.types.genesis import PPM
 
 OFFERS_PER_UPDATE_MAX: Final = 1_000  # accounts that are not hopeless; others wait for the next one
+REVIEWED_ORDERS_PER_UPDATE_MAX: Final = 1_000  # then the next update goes on with the next account,
+REVIEWED_ORDERS_MIN: Final = 20  # and an account with fewer counts as so many
+DUST_DOLLARS: Final = 100  # if all positions of an account are worth less, it cannot wait
 
 
 class Liquidations:
@@ -62,12 +66,13 @@ class Liquidations:
         takes part in the auction."""
         for margin in in_order(margins):
             self._withdraw(margin)
-            self.drop_orders(margin)
+            if not self._house.is_safeguarded or _is_weak(margin):
+                self.drop_orders(margin)
         weak = sorted(filter(_is_weak, margins), key=_weakness)
         for margin in weak:
             self.losses.sell_collateral(margin)
             self.losses.foresee(margin)
-        waiting = [margin for margin in weak if not is_hopeless(margin)][OFFERS_PER_UPDATE_MAX:]
+        waiting = [margin for margin in weak if self._can_wait(margin)][OFFERS_PER_UPDATE_MAX:]
         weak = weak if not waiting else sorted(set(weak).difference(waiting), key=_weakness)
         if reopening:
             self._hold_auctions(weak, reopening)
@@ -78,6 +83,21 @@ class Liquidations:
                 break
             self._deleverage(left)
         self.losses.pay()
+
+    def review_orders(self) -> None:
+        """`drop_orders` for the accounts whose turn it is, however many others there are.
+
+        Until then their orders harm nobody: each is judged before it trades, or counts for a price.
+        """
+        reviewed, left = self._house.reviewed, REVIEWED_ORDERS_PER_UPDATE_MAX
+        for _ in range(len(reviewed)):
+            if left <= 0:
+                break
+            margin, _ = reviewed.popitem(last=False)
+            left -= max(REVIEWED_ORDERS_MIN, margin.account.open_count)
+            self.drop_orders(margin)
+            if self._house.has_orders(margin):
+                reviewed[margin] = None
 
     def drop_orders(self, margin: Margin, *, every: bool = False) -> None:
         """End an account's newest opening orders until it can afford the rest, or `every` one."""
@@ -99,6 +119,14 @@ class Liquidations:
         """More steps than it takes to close all positions of an account."""
         return STEPS_PER_POSITION_MAX * len(self._desks)
 
+    def _can_wait(self, margin: Margin) -> bool:
+        """Whether a step of an account may rest in the book, if nobody takes it at once."""
+        if self._house.is_safeguarded and any(
+            margin.notional() < DUST_DOLLARS * item.terms.dollar for item in margin.positions
+        ):
+            return False
+        return not is_hopeless(margin)
+
     def _hold_auctions(self, weak: Iterable[Margin], reopening: Sequence[Contract]) -> None:
         for margin in weak:
             step = next_step(margin)
@@ -108,7 +136,7 @@ class Liquidations:
             reopen(self._house, self._desks[contract])
 
     def _sell_off(self, margin: Margin) -> bool:
-        """Offer steps as long as the account is hopeless; False if one has to be deleveraged."""
+        """Offer steps as long as the account cannot wait; False if one has to be deleveraged."""
         self._withdraw(margin)
         self.losses.sell_collateral(margin)
         for _ in steps(self._steps_max, "a liquidation"):
@@ -118,7 +146,7 @@ class Liquidations:
             self.losses.sell_collateral(margin)  # what takers have gained is a loss, too
             if next_step(margin) is None:
                 self._withdraw(margin)  # a part has been enough
-            if not is_hopeless(margin):
+            if self._can_wait(margin):
                 break
             if not is_taken:
                 self._withdraw(margin)
@@ -162,7 +190,7 @@ class Liquidations:
             if (step := next_step(margin)) is not None:
                 sides.setdefault((step.contract, step.lots > 0), []).append(margin)
         for (contract, buys), group in sides.items():
-            found = [(margin, next_step(margin)) for margin in group if is_hopeless(margin)]
+            found = [(item, next_step(item)) for item in group if not self._can_wait(item)]
             forced = [
                 (margin, step)
                 for margin, step in found

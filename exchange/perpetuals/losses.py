@@ -7,7 +7,8 @@
 1. Its collateral: the insurance buys it, 5% below the mark.
 2. The insurance, but for one market no more in a day than a tenth of what it would have without
    that day's debts.
-3. Those who have gained against it, in proportion, and never below their maintenance margin.
+3. Those who have gained, in proportion, and never below their maintenance margin. With the
+   safeguards see `gains`; without them it is the open profit of positions on the other side.
 4. All who hold positions, in proportion to their value; then all margin. Never a free balance.
 
 Debts are cancelled first, and collected together. So nothing depends on who else is bankrupt, and
@@ -86,7 +87,7 @@ class Losses:
         sides = tuple((contract, margin.size(contract) > 0) for contract in margin.contracts())
         self._causes[margin] = _Cause(step.contract, sides)
         for contract, is_long in sides:
-            if (contract, is_long) not in self._gains:
+            if (contract, is_long) not in self._gains and not self._house.is_safeguarded:
                 self._gains[contract, is_long] = {
                     other: max(0, held.size * contract.lot_worth - held.cost)
                     for other, held in contract.holders.items()
@@ -114,6 +115,7 @@ class Losses:
                 debt -= self._share(contract, debt, self._profits(sides), "profit")
             self._socialise(contract, debt)
         self._causes, self._gains, self._purchases = {}, {}, Counter()
+        self._house.gains.end()
 
     def _allowance(self, contract: Contract) -> int:
         """What the insurance may still pay today."""
@@ -133,10 +135,11 @@ class Losses:
         return paid
 
     def _profits(self, sides: Iterable[_Side]) -> dict[Margin, int]:
-        """What those can pay who have gained against these sides."""
-        gains: Counter[Margin] = Counter()
-        for side in sides:
-            gains.update(self._gains[side])
+        """What those can pay who have gained, against accounts on these sides."""
+        if self._house.is_safeguarded:
+            gains = self._house.gains.of_all()
+        else:
+            gains = sum((Counter(self._gains[side]) for side in sides), Counter())
         found = {}
         for margin in in_order(gains):
             value, needed = margin.standing()
@@ -164,6 +167,7 @@ class Losses:
         parts = spread(debt, weights)
         for margin, part in parts.items():
             self._house.credit(margin, -part)
+            self._house.gains.count_payment(margin, part)
             self._emit(LossShared(margin.account.address, contract.number, told(part), reason))
         self.shared += sum(parts.values())
         return sum(parts.values())

@@ -51,6 +51,7 @@ class PerpetualMarket:
         if not book.is_calling:
             low, high = band(self.contract)
             book.bids.low_key, book.asks.low_key = low, -high
+            self.desk.end_beyond_band()
 
     def end(self) -> None:
         """Cancel all orders, close all positions at the mark, and take no more orders.

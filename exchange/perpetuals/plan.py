@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 from outcry.exchange.matching.book import BookSide, Order
 from outcry.exchange.perpetuals.house import House
 from outcry.exchange.perpetuals.margin import Contract, Margin
-from outcry.exchange.perpetuals.requirements import after_trade, direction, objection
+from outcry.exchange.perpetuals.requirements import after_trade, direction, objection, within_band
 from outcry.exchange.perpetuals.terms import MAKER_PPM, TAKER_PPM
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.genesis import PPM
@@ -104,6 +104,35 @@ class Plan:
             if self.reason or not self.left:
                 return
 
+    def pass_untradable(self, action: Place) -> None:
+        """Let a post-only order end those that it crosses, up to one that it could trade with."""
+        book = self._contract.book
+        against = book.asks if action.side is Side.BUY else book.bids
+        for order, offered in _offers(against, limit_key(action, against)):
+            if self.tradable(order, min(offered, self.left)):
+                self.reason = "unfilled"
+                return
+
+    def tradable(self, order: Order, lots: int) -> int:
+        """How many of so many lots a resting order trades at its limit, with one that opens a
+        position. If its account may not, that is none, and a step ends the order."""
+        contract, party = self._contract, Party.resting(self._house.of(order.account), order)
+        before = self._tried.get(party.margin, party.margin)
+        closable = before.closable(contract, party.direction)
+        if order.number in before.reducing:
+            lots = min(lots, closable)
+        if not lots:
+            return 0
+        price = within_band(contract, party.direction, order.level.price)
+        fee = party.fee(lots * price * contract.tick_units)
+        after = after_trade(before, contract, party.direction * lots, price, fee)
+        open_lots = self._open_lots + max(0, lots - closable)
+        if reason := self._objection(party, before, after, fee, price, open_lots):
+            self.steps.append(Step(order, 0, reason))
+            return 0
+        self._tried[party.margin], self._open_lots = after, open_lots
+        return lots
+
     def _keep_apart(self, mode: SelfTrade) -> str:
         """An order meets one of its own account; why that one ends, or empty."""
         if mode is not SelfTrade.CANCEL_RESTING:
@@ -136,19 +165,30 @@ class Plan:
             open_lots += max(0, after.size(contract)) - max(0, before.size(contract))
             tried.append((party, before, after, fee))
         for party, before, after, fee in tried:
-            if party.forced:
-                reason = _recovered(before, after) if party.rests else ""
-            elif 2 * fee > self._held:  # a price update has left debts, and they come first
-                reason = "margin"
-            else:
-                reason = objection(before, after, contract, price, open_lots)
-            if reason:
+            if reason := self._objection(party, before, after, fee, price, open_lots):
                 return (reason, "") if party is first else ("", reason)
         for party, _, after, fee in tried:
             self._tried[party.margin] = after
             self._held -= fee
         self._open_lots = open_lots
         return "", ""
+
+    def _objection(
+        self, party: Party, before: Margin, after: Margin, fee: int, price: int, open_lots: int
+    ) -> str:
+        """Why one side may not trade, as the reason for which its order ends; else empty."""
+        if party.forced:
+            return _recovered(before, after) if party.rests else ""
+        if is_beyond_band(self._house, self._contract, party.direction, price):
+            return "band"
+        if 2 * fee > self._held:  # a price update has left debts, and they come first
+            return "margin"
+        return objection(before, after, self._contract, price, open_lots)
+
+
+def is_beyond_band(house: House, contract: Contract, way: int, price: int) -> bool:
+    """Whether the safeguards forbid a purchase (`way` 1) or a sale (-1) at this price."""
+    return house.is_safeguarded and within_band(contract, way, price) != price
 
 
 def taker_of(margin: Margin, action: Place) -> Party:

@@ -9,7 +9,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
 from outcry.exchange.perpetuals.alarms import Alarms
 from outcry.exchange.perpetuals.backstops import BackstopOffer
-from outcry.exchange.perpetuals.funding import IMPACT_ORDERS_MAX, real_lots
+from outcry.exchange.perpetuals.funding import IMPACT_ORDERS_MAX, tradable_lots
 from outcry.exchange.perpetuals.funds import Funds
 from outcry.exchange.perpetuals.house import House
 from outcry.exchange.perpetuals.isolation import Isolation
@@ -156,7 +156,7 @@ class PerpetualQueries:
         """The mean of what the book offers, and for the rest of the order's own or the mark."""
         book, left, total = contract.book, order.size, 0
         against = book.asks if order.side is Side.BUY else book.bids
-        for other, lots in islice(real_lots(self.house, contract, against), IMPACT_ORDERS_MAX):
+        for other, lots in islice(tradable_lots(self.house, contract, against), IMPACT_ORDERS_MAX):
             if not left or book.is_calling or other.level.key < limit_key(order, against):
                 break
             total += min(left, lots) * other.level.price

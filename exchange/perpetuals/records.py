@@ -122,7 +122,7 @@ def restore_contract(market: PerpetualMarket, kept: ContractRecord) -> None:
 def is_empty(house: House, margin: Margin) -> bool:
     """Whether it is as good as none. Whoever has orders in a book has a margin on every node."""
     held = margin.cash, margin.positions, margin.posted, margin.leverage, margin.isolated
-    return not any(held) and not any(map(margin.account.orders.get, house.contracts))
+    return not any(held) and not house.has_orders(margin)
 
 
 def margin_record(house: House, margin: Margin) -> MarginRecord:

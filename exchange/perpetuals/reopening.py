@@ -2,7 +2,9 @@
 
 The price is that of all auctions, see `exchange.matching.auctions`; both sides pay the maker's fee.
 An order whose account cannot afford its trade ends. If orders still cross after that, they meet at
-the price that is found for them; in the end, at the one that is nearest to the mark.
+the price that is found for them; in the end, at the one that is nearest to the mark. With the
+safeguards, a limit beyond the band counts as its edge, and an order that its account could not
+afford at that limit does not count for the price.
 """
 
 from collections.abc import Iterator
@@ -13,10 +15,11 @@ from outcry.exchange.loops import steps
 from outcry.exchange.matching.auctions import clear
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.perpetuals.desk import Desk
-from outcry.exchange.perpetuals.funding import real_lots
+from outcry.exchange.perpetuals.funding import tradable_lots
 from outcry.exchange.perpetuals.house import House
 from outcry.exchange.perpetuals.margin import Contract
 from outcry.exchange.perpetuals.plan import Party, Plan
+from outcry.exchange.perpetuals.requirements import direction, within_band
 from outcry.exchange.types.events import Reopened
 
 ROUNDS_MAX: Final = 4  # each counts all orders that cross, and one that ends can force another
@@ -63,9 +66,11 @@ def _crossings(book: Book, most: int) -> Iterator[_Crossing]:
 
 
 def _levels(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[int, int]]:
-    offered = (
-        (order.level.price, lots) for order, lots in real_lots(house, contract, side) if lots
-    )
+    def limit(price: int) -> int:
+        return within_band(contract, direction(side.side), price) if house.is_safeguarded else price
+
+    found = tradable_lots(house, contract, side)
+    offered = ((limit(order.level.price), lots) for order, lots in found if lots)
     for price, orders in groupby(offered, key=lambda item: item[0]):
         yield price, sum(lots for _, lots in orders)
 

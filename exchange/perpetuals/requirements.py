@@ -20,7 +20,7 @@ from outcry.exchange.perpetuals.terms import TAKER_PPM
 from outcry.exchange.types.actions import SIZE_LOTS_MAX, Side
 from outcry.exchange.types.genesis import PPM
 
-BAND_PPM: Final = 50_000  # no position is closed at a price that is so much worse than the mark
+BAND_PPM: Final = 50_000  # no trade is further from the mark; before version 6, none that closes
 STAYING_PPM: Final = 100_000  # of the value of all positions, when money is taken out
 OPEN_INTEREST_UNITS_MAX: Final = 10**16  # of a market; no trade opens more: E248
 
@@ -36,6 +36,12 @@ def band(contract: Contract) -> tuple[int, int]:
     """The lowest price at which a long position is closed, and the highest for a short one."""
     width = contract.mark * BAND_PPM // PPM
     return contract.mark - width, contract.mark + width
+
+
+def within_band(contract: Contract, way: int, price: int) -> int:
+    """The limit of a purchase (`way` 1) or a sale (-1), but no worse than the band allows."""
+    low, high = band(contract)
+    return min(price, high) if way > 0 else max(price, low)
 
 
 @dataclass(slots=True)

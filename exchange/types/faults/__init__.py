@@ -96,6 +96,7 @@ from outcry.exchange.types.faults.orders import WouldMatch as WouldMatch
 from outcry.exchange.types.faults.orders import WrongExit as WrongExit
 from outcry.exchange.types.faults.perpetuals import BeingLiquidated as BeingLiquidated
 from outcry.exchange.types.faults.perpetuals import CollateralRefused as CollateralRefused
+from outcry.exchange.types.faults.perpetuals import FarFromMark as FarFromMark
 from outcry.exchange.types.faults.perpetuals import IsolationRefused as IsolationRefused
 from outcry.exchange.types.faults.perpetuals import LeverageTooHigh as LeverageTooHigh
 from outcry.exchange.types.faults.perpetuals import MarginBound as MarginBound

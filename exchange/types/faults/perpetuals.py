@@ -11,6 +11,7 @@ ActionFault
   IsolationRefused    E247
   PositionTooLarge    E248
   BeingLiquidated     E249
+  FarFromMark         E253
 """
 
 from outcry.exchange.types.faults.orders import ActionFault
@@ -93,3 +94,10 @@ class BeingLiquidated(ActionFault):
 
     code = "E249"
     advice = "add margin with outcry margin add, which ends the liquidation"
+
+
+class FarFromMark(ActionFault):
+    """The order would rest, or the offer would trade, at a price too much worse than the mark."""
+
+    code = "E253"
+    advice = "choose a price nearer to the mark, which outcry market perpetuals shows"

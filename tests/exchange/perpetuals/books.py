@@ -32,7 +32,7 @@ COLLATERAL = {  # the market that prices a token, the units of a lot, the percen
 LAWS = {
     1: "money", 2: "sizes", 3: "solvent", 4: "leaves", 5: "pots", 6: "wallets", 7: "initial",
     8: "staying", 9: "healthier", 10: "unharmed", 11: "parts", 12: "instalments", 13: "mark",
-    14: "affordable", 15: "no-error", 16: "honest-index",
+    14: "affordable", 15: "no-error", 16: "honest-index", 17: "band", 18: "gains",
 }  # fmt: skip
 
 
@@ -79,6 +79,8 @@ class Books:
     def __init__(self):
         self.holders = defaultdict(Holder)
         self.marks = {}
+        self.version = 0
+        self.gains = Counter()  # since the marks of the block before, less what was paid of them
         self.judged = set()  # accounts whose liquidation has begun in this block
         self.paid_in = self.fees = self.insured = self.pots = 0
         self.wallets = Counter()
@@ -126,9 +128,11 @@ class Books:
 
     # ---- events -------------------------------------------------------------------------------
 
-    def enter(self, happened, marks):
+    def enter(self, happened, marks, version):
         """The events of a block whose price update has led to these marks."""
-        self.marks, self.judged = marks, set()
+        before = {address: self.profit(holder) for address, holder in self.holders.items()}
+        self.marks, self.judged, self.version = marks, set(), version
+        self.gains = Counter({at: self.profit(self.holders[at]) - before[at] for at in before})
         for event in happened:
             name = type(event).__name__
             self.seen[" ".join([name, getattr(event, "cause", getattr(event, "reason", ""))])] += 1
@@ -193,6 +197,9 @@ class Books:
             del holder.held[market]
         equity, needs = self.health(holder)
         gain = self.worth(market, event.lots) - spent
+        self.gains[event.account] += gain
+        is_near = 20 * abs(event.price - self.marks[market]) <= self.marks[market]
+        law(17, is_near or self.version < 6, f"{event} is far from {self.marks[market]}")
         if event.cause == "trade":
             law(3, self.value(holder) >= 0, "a trade leaves less than nothing")
             law(7, abs(held.size) < abs(old) or self.free(holder) >= 0, "risk without margin")
@@ -224,6 +231,9 @@ class Books:
         equity, needed = self.health(holder)
         law(14, self.value(holder) >= 0, "somebody has paid more than was there")
         law(14, event.reason != "profit" or equity >= needed, "a winner lost maintenance margin")
+        self.gains[event.account] -= event.units
+        if event.reason == "profit" and self.version >= 6:
+            law(18, self.gains[event.account] >= 0, "a winner has paid more than the gain")
 
     # ---- after a block ------------------------------------------------------------------------
 

@@ -44,17 +44,19 @@ class BookedWorld(PerpetualWorld):
         except (ArithmeticError, LookupError, StopIteration, ValueError) as error:
             raise Broken(15, f"a block raises {error!r}") from error
         marks = {number: item.mark for number, item in self.perpetuals.house.contracts.items()}
-        self.books.enter(result.events, marks)
+        self.books.enter(result.events, marks, self.version)
         self.books.compare(self)
         if result.rollup is not None:
             self.books.compare_leaves(self)
         return result
 
 
-def play(seed, steps=STEPS):
-    """One history; how often which events were seen."""
+def play(seed, steps=STEPS, upgrade=None):
+    """One history, with version 6 from the step `upgrade` on; how often which events were seen."""
     history = History(Random(seed))
-    for _ in range(steps):
+    for step in range(steps):
+        if upgrade is not None:
+            history.world.version = 5 if step < upgrade else 6
         history.step()
     return history.world.books.seen
 

@@ -9,6 +9,7 @@ from outcry.exchange.perpetuals.steps import STEPS_PER_POSITION_MAX, next_step
 from outcry.exchange.types.actions import SIZE_LOTS_MAX
 from outcry.exchange.types.events import Closed, Liquidating
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.primitives import codec
 from tests.exchange.perpetual_world import BTC, ETH, USD, PerpetualWorld, of
 from tests.exchange.perpetuals.history import BookedWorld
 from tests.exchange.world import buy, restored
@@ -63,3 +64,17 @@ def test_the_smallest_steps_close_the_largest_position_within_their_bound():
         margin.trade(contract, next_step(margin).lots, contract.mark)
         count += 1
     assert STEPS_PER_POSITION_MAX // 2 < count < STEPS_PER_POSITION_MAX
+
+
+@pytest.mark.parametrize("version", [5, 6])
+def test_profits_and_debts_beyond_64_bits_are_stored_and_told(version):
+    world = PerpetualWorld(version=version, funding_ms=1_000)
+    world.set_price(1_000)
+    alice, bob = world.trader(10**10 * USD), world.trader(10**10 * USD)
+    world.trade(alice, bob, 9 * 10**10, 1_000)
+    results = world.set_price(2**31 - 1)
+    funds = world.perpetuals.funds()
+    assert funds.shared > 2**64
+    assert restored(world.exchange).perpetuals.funds() == funds
+    for event in results[-1].events:
+        assert codec.decode(type(event), codec.encode(event), bytes_max=1_000) == event

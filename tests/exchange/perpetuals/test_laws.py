@@ -1,4 +1,4 @@
-"""The sixteen laws of docs/perpetuals.md. `books` holds each event of a history against them."""
+"""The laws of docs/perpetuals.md. `books` holds each event of a history against them."""
 
 from collections import Counter
 
@@ -27,10 +27,20 @@ def test_all_laws_hold_after_every_event_of_random_histories_and_nothing_is_rare
     assert sum(map(play, range(55, 80)), Counter()).keys() >= RARE
 
 
+def upgraded(seed):
+    """A history that goes over to version 6, with whatever is open then."""
+    return play(seed, upgrade=seed % 5 * 8)
+
+
+def test_they_hold_across_the_upgrade_to_version_6_and_after_it():
+    assert sum(map(upgraded, range(55, 80)), Counter()).keys() >= RARE
+
+
 @pytest.mark.long
+@pytest.mark.parametrize("history", [play, upgraded])
 @pytest.mark.parametrize("first", [100, 200])
-def test_they_hold_in_many_more(first):
-    assert sum(map(play, range(first, first + 100)), Counter()).keys() >= RARE
+def test_they_hold_in_many_more(history, first):
+    assert sum(map(history, range(first, first + 100)), Counter()).keys() >= RARE
 
 
 @pytest.fixture(scope="module")

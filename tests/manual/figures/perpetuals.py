@@ -4,10 +4,16 @@ from decimal import Decimal
 
 from outcry.exchange.perpetuals import funding, guards, losses, oracle, requirements, steps, terms
 from outcry.exchange.perpetuals.deleveraging import CLASSES
+from outcry.exchange.perpetuals.departures import DEPARTURES_PER_UPDATE_MAX
 from outcry.exchange.perpetuals.desk import ORDERS_PER_MARKET_MAX
 from outcry.exchange.perpetuals.feature import ROLLUP_MOVE_PPM
 from outcry.exchange.perpetuals.house import INSURANCE_SHARE_PPM
-from outcry.exchange.perpetuals.liquidations import OFFERS_PER_UPDATE_MAX
+from outcry.exchange.perpetuals.liquidations import (
+    DUST_DOLLARS,
+    OFFERS_PER_UPDATE_MAX,
+    REVIEWED_ORDERS_MIN,
+    REVIEWED_ORDERS_PER_UPDATE_MAX,
+)
 from outcry.exchange.perpetuals.margin import INSTALMENTS
 from outcry.exchange.perpetuals.plan import FOK_ORDERS_MAX
 from outcry.exchange.perpetuals.queries import WARNING_PERCENT
@@ -62,6 +68,10 @@ FIGURES = [
     f"a discount: {_percent(steps.DISCOUNT_PPM_MAX)}",
     "exceed {} times their equity, then {} times".format(*CLASSES),
     f"at most {OFFERS_PER_UPDATE_MAX:,} accounts",
+    f"{REVIEWED_ORDERS_PER_UPDATE_MAX // REVIEWED_ORDERS_MIN} accounts or about",
+    f"about {REVIEWED_ORDERS_PER_UPDATE_MAX:,} orders each",
+    f"worth less than {DUST_DOLLARS} USD",
+    f"more than {DEPARTURES_PER_UPDATE_MAX} accounts are leaving",
     f"a {_TENTH[losses.DAILY_PARTS]} of what it would have",
     f"or {losses.DAILY_DOLLARS_MIN:,} USD if that is more",
     f"a mark has moved {_percent(ROLLUP_MOVE_PPM)}",
