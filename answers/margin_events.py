@@ -108,8 +108,8 @@ class InsurancePaidView(msgspec.Struct, frozen=True, tag_field="type", tag="insu
 class LossSharedView(msgspec.Struct, frozen=True, tag_field="type", tag="loss_shared"):
     """The account has paid `units` of a debt that the insurance could not, from its margin.
 
-    `reason`: profit (out of what it gained against the bankrupt), socialised (in proportion to the
-    value of its margin).
+    `reason`: profit (out of what it gained since the previous marks), socialised (in proportion to
+    the value of its margin).
     """
 
     market: str

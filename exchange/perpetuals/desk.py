@@ -198,12 +198,13 @@ class Desk:
         best, last_key = against.best, limit_key(action, against)
         is_taking = best is not None and best.key >= last_key and not book.is_calling
         price = best.price if best is not None and is_taking else action.price or self.mark
-        if action.price and action.lifetime in RESTING and not is_taking and not book.is_calling:
+        is_far = last_key < against.low_key and not book.is_calling
+        if is_far and action.lifetime in RESTING and not is_taking:
             self._check_band(direction(action.side), action.price)
         self.check_margin(margin, action, price, leaving)
         plan = Plan(self._house, self.contract, action.size)
-        is_post_only = action.lifetime is Lifetime.POST_ONLY and action.price > 0
-        if is_taking and is_post_only and self._house.is_safeguarded:
+        is_crossing = is_taking and action.price and action.lifetime is Lifetime.POST_ONLY
+        if is_crossing and self._house.is_safeguarded:
             plan.pass_untradable(action)
             if plan.steps:
                 return plan
