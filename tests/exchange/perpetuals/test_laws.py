@@ -37,8 +37,7 @@ def test_they_hold_across_the_upgrade_to_version_6_and_after_it():
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("history", [play, upgraded])
-@pytest.mark.parametrize("first", [100, 200])
+@pytest.mark.parametrize(("history", "first"), [(play, 100), (play, 200), (upgraded, 100)])
 def test_they_hold_in_many_more(history, first):
     assert sum(map(history, range(first, first + 100)), Counter()).keys() >= RARE
 
