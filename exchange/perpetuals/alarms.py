@@ -79,7 +79,9 @@ class Alarms:
                 queue.room = 2 * len(queue.heap) + OUTDATED_ITEMS_MAX
                 heapify(queue.heap)
             heap, reached = queue.heap, queue.gauge << _STAMP_BITS
-            while heap and heap[0] < reached:
+            for _ in range(len(heap)):
+                if heap[0] >= reached:
+                    break
                 margin = watched.pop(heappop(heap) & _STAMPS, None)
                 if margin is not None:
                     found.add(margin)
@@ -117,8 +119,12 @@ class Alarms:
         return True
 
     def orders_of(self, margin: Margin) -> Exposures:
-        """Its exposures, unless all orders only close: those stay, whatever margin there is."""
-        if not margin.account.open_count:
+        """Its exposures, unless all orders only close: those stay, whatever margin there is.
+
+        With the safeguards there are none: orders cost nothing, and neither would alarms that go
+        off with every tick. See `Liquidations.review_orders`.
+        """
+        if self._house.is_safeguarded or not margin.account.open_count:
             return {}
         orders = exposures(margin, self._house.contracts.values())
         return orders if any_opens(margin, orders) else {}

@@ -62,6 +62,7 @@ class PerpetualMarket:
         if not book.is_calling:
             low, high = band(self.contract)
             book.bids.low_key, book.asks.low_key = low, -high
+            self.desk.end_beyond_band()
 
     def end(self) -> None:
         """Cancel all orders, close all positions at the mark, and take no more orders.
@@ -73,6 +74,8 @@ class PerpetualMarket:
             for account in (owner, *owner.subaccounts.values()):
                 floor.touched.add(account)
                 floor.engine.cancel_all(account, CancelAll(contract.number))
+                for order in account.open_orders(contract.number):  # that of a liquidation
+                    self.desk.remove(order, "withdrawn")
         self.house.close_all(contract)
         floor.engine.close_book(contract.number)
         self.guard.state = ENDED

@@ -2,20 +2,24 @@
 
 The price is that of all auctions, see `exchange.matching.auctions`; both sides pay the maker's fee.
 An order whose account cannot afford its trade ends. If orders still cross after that, they meet at
-the price that is found for them; in the end, at the one that is nearest to the mark.
+the price that is found for them; in the end, at the one that is nearest to the mark. With the
+safeguards, a limit beyond the band counts as its edge, and an order that its account could not
+afford at that limit does not count for the price.
 """
 
 from collections.abc import Iterator
 from itertools import groupby
 from typing import Final, NamedTuple
 
+from outcry.exchange.loops import steps
 from outcry.exchange.matching.auctions import clear
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.perpetuals.desk import Desk
-from outcry.exchange.perpetuals.funding import real_lots
+from outcry.exchange.perpetuals.funding import tradable_lots
 from outcry.exchange.perpetuals.house import House
 from outcry.exchange.perpetuals.margin import Contract
 from outcry.exchange.perpetuals.plan import Party, Plan
+from outcry.exchange.perpetuals.requirements import direction, within_band
 from outcry.exchange.types.events import Reopened
 
 ROUNDS_MAX: Final = 4  # each counts all orders that cross, and one that ends can force another
@@ -28,13 +32,16 @@ def reopen(house: House, desk: Desk) -> None:
     """
     contract, book, engine = desk.contract, desk.contract.book, house.floor.engine
     engine.emit(Reopened(book.market))
+    most = 1 + sum(1 for side in (book.bids, book.asks) for _ in side.orders())
     for _ in range(ROUNDS_MAX):
         found = clear(_levels(house, contract, book.bids), _levels(house, contract, book.asks))
         if not found:
             break
-        while (first := _crossing(book)) and first.ask <= found.price <= first.bid:
+        for first in _crossings(book, most):
+            if not first.ask <= found.price <= first.bid:
+                break
             _meet(house, desk, first.orders, found.price)
-    while first := _crossing(book):
+    for first in _crossings(book, most):
         _meet(house, desk, first.orders, min(max(first.ask, contract.mark), first.bid))
     engine.end_passing(book)
     book.trade()
@@ -48,18 +55,22 @@ class _Crossing(NamedTuple):
     orders: tuple[Order, Order]
 
 
-def _crossing(book: Book) -> _Crossing | None:
-    bid, ask = book.bids.best, book.asks.best
-    if bid is None or ask is None or bid.price < ask.price:
-        return None
-    older, younger = sorted((bid.head, ask.head), key=lambda order: order.number)
-    return _Crossing(bid.price, ask.price, (older, younger))
+def _crossings(book: Book, most: int) -> Iterator[_Crossing]:
+    """The first orders, as long as the book is crossed. The caller ends one of each pair."""
+    for _ in steps(most, "an auction"):
+        bid, ask = book.bids.best, book.asks.best
+        if bid is None or ask is None or bid.price < ask.price:
+            return
+        older, younger = sorted((bid.head, ask.head), key=lambda order: order.number)
+        yield _Crossing(bid.price, ask.price, (older, younger))
 
 
 def _levels(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[int, int]]:
-    offered = (
-        (order.level.price, lots) for order, lots in real_lots(house, contract, side) if lots
-    )
+    def limit(price: int) -> int:
+        return within_band(contract, direction(side.side), price) if house.is_safeguarded else price
+
+    found = tradable_lots(house, contract, side)
+    offered = ((limit(order.level.price), lots) for order, lots in found if lots)
     for price, orders in groupby(offered, key=lambda item: item[0]):
         yield price, sum(lots for _, lots in orders)
 

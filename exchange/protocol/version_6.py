@@ -9,6 +9,7 @@ from outcry.exchange.loans.spare import SpareForExits
 from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
+from outcry.exchange.perpetuals.safeguards import PerpetualSafeguards
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.staking.resolutions import ResumeVotes
 
@@ -21,7 +22,9 @@ RULES: Final = Rules(
     "a full tree of notes takes only exits and rescues, with room for each size; "
     "all debts together stay an amount; "
     "an authorization's sequence jumps no further than the time; "
-    "owners sign withdrawals directly",
+    "owners sign withdrawals directly; "
+    "perpetual futures trade within a band, share debts by the gain since the previous marks, "
+    "count only orders that could trade, and review open orders in turns",
     (
         Minimums,
         ResumeVotes,
@@ -31,6 +34,7 @@ RULES: Final = Rules(
         BoundedDebts,
         BoundedSequences,
         SignedWithdrawals,
+        PerpetualSafeguards,
     ),
     is_fix=True,
 )
