@@ -123,6 +123,7 @@ class Halts(Feature):
     def __init__(self, floor: Floor) -> None:
         super().__init__(floor)
         self._guarded: dict[int, _Guarded] = {}
+        self.forgets_closed = False
         for number, market in enumerate(floor.markets):
             self.open_market(number, market)
 
@@ -140,7 +141,7 @@ class Halts(Feature):
     def resume_market(self, number: int) -> None:
         """Let a market trade at once that has no auction to end its call; no order came in it."""
         book = self.floor.engine.books[number]
-        if number not in self._guarded and not book.auction_ms and book.desk is None:
+        if not (number in self._guarded or book.auction_ms or book.desk or book.is_closed):
             book.trade()
 
     def end_block(self) -> None:
@@ -176,8 +177,11 @@ class Halts(Feature):
         before_ms, time_ms = self.floor.before_ms, self.floor.time_ms
         paused = self.floor.the(Pauses).markets
         self._note_prices(reversed(events))
-        for market in self._guarded.values():
+        for market in list(self._guarded.values()):
             book = market.book
+            if book.is_closed and self.forgets_closed:
+                del self._guarded[book.market]
+                continue
             if book.market in paused:
                 continue
             if book.is_calling:
@@ -211,6 +215,7 @@ class Halts(Feature):
         )
 
     def restore(self, record: HaltsRecord) -> None:
+        self._guarded = {kept.market: self._guarded[kept.market] for kept in record.markets}
         for kept in record.markets:
             for name in GuardedRecord.__struct_fields__[1:]:
                 setattr(self._guarded[kept.market], name, getattr(kept, name))
@@ -223,3 +228,11 @@ class Halts(Feature):
             waits = crossed or book.bids.owned or book.asks.owned or book.reopens_ms
             if waits and not book.is_calling:
                 raise StateCorrupt(f"{book.symbol} trades although its orders wait for an auction")
+
+
+class NoBandsWhenClosed(Feature):
+    """A closed market has no band and no call to follow, and so costs later blocks nothing."""
+
+    def __init__(self, floor: Floor) -> None:
+        super().__init__(floor)
+        floor.the(Halts).forgets_closed = True

@@ -71,9 +71,9 @@ class AtMarkets:
         """Let an order wait no longer."""
         del self._queue(parent.order)[parent.number]
 
-    def work(self) -> Iterator[None]:
-        """Place those that find offers; pauses after each."""
-        queues = [queue for sides in self._queues for queue in sides.values() if queue]
+    def work(self, markets: Sequence[int]) -> Iterator[None]:
+        """Place those that find offers in these markets; pauses after each."""
+        queues = [queue for market in markets for queue in self._queues[market].values() if queue]
         for queue in queues:
             for _ in range(CHILD_ORDERS_PER_BLOCK_MAX // len(queues)):
                 parent = next(iter(queue.values()), None)

@@ -15,11 +15,10 @@ The engine knows nothing of this.
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import Order
-from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.asked import Asked
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.reduction import cut_to_free
-from outcry.exchange.orders.timetable import Timetable, TimetableRecord
+from outcry.exchange.orders.timetable import TimetableRecord, Timetables
 from outcry.exchange.types.actions import PlaceUntil
 from outcry.exchange.types.events import Timed
 from outcry.exchange.types.faults import TimeOver
@@ -44,14 +43,16 @@ class Expiries(Feature):
 
     def __init__(self, floor: Floor) -> None:
         super().__init__(floor)
-        self._markets = [_timetable(book.market) for book in floor.engine.books]
+        self._markets = Timetables()
+        for number, market in enumerate(floor.markets):
+            self.open_market(number, market)
 
     def open_market(self, number: int, _market: Market) -> None:
-        self._markets.append(_timetable(number))
+        self._markets.open_market(lambda account, order: order in account.orders.get(number, ()))
 
     def __len__(self) -> int:
         """How many times it remembers."""
-        return sum(map(len, self._markets))
+        return len(self._markets)
 
     def act(self, asked: Asked) -> None:
         """Place an order that ends at a time of its own.
@@ -81,7 +82,7 @@ class Expiries(Feature):
             self._add(new, until_ms)
 
     def _add(self, order: Order, until_ms: int) -> None:
-        self._markets[order.market].put(order.number, order.account, until_ms)
+        self._markets.put(order.market, order.number, order.account, until_ms)
         self.floor.engine.emit(Timed(order.number, order.account.address, order.market, until_ms))
 
     def until_ms(self, market: int, order: int) -> int:
@@ -96,7 +97,7 @@ class Expiries(Feature):
         time_ms, closed = self.floor.time_ms, self.floor.the(Commitments).closed
         due = [
             (market, timetable)
-            for market, timetable in enumerate(self._markets)
+            for market, timetable in self._markets.filled()
             if market not in closed and timetable.is_due(time_ms)
         ]
         for market, timetable in due:
@@ -106,17 +107,7 @@ class Expiries(Feature):
                 self.floor.touched.add(account)
 
     def record(self) -> ExpiriesRecord:
-        return ExpiriesRecord([timetable.record() for timetable in self._markets])
+        return ExpiriesRecord(self._markets.record())
 
     def restore(self, record: ExpiriesRecord) -> None:
-        for timetable, kept in zip(self._markets, record.markets, strict=True):
-            timetable.restore(kept, self.floor.accounts.by_index)
-
-
-def _timetable(market: int) -> Timetable:
-    """That of a market; an order that is not open any more is not wanted."""
-
-    def is_open(account: Account, number: int) -> bool:
-        return number in account.orders.get(market, ())
-
-    return Timetable(is_open)
+        self._markets.restore(record.markets, self.floor.accounts.by_index)

@@ -292,13 +292,14 @@ class Parents(Feature):
         pauses = self.floor.the(Pauses)
         if self in pauses.features:
             return
-        yield from self._at_markets.work()
+        watched = [book.market for book in self.books if book.watched]
+        yield from self._at_markets.work(watched)
         if not pauses.of(Twap.__name__):
             yield from self._twaps.work()
         if not pauses.of(Participate.__name__):
             yield from self._participants.work(self.floor.time_ms)
         if not pauses.of(AllOrNone.__name__):
-            yield from self._all_or_nones.work()
+            yield from self._all_or_nones.work(watched)
 
     def hear(self, event: Event) -> None:
         """Count what children trade, and notice when they end."""

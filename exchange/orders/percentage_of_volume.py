@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from outcry.exchange.orders.places import parent_of
-from outcry.exchange.orders.timetable import Timetable, TimetableRecord, waits
+from outcry.exchange.orders.timetable import Timetable, TimetableRecord, Timetables, waits
 from outcry.exchange.types.genesis import PPM
 from outcry.primitives.codec import Record
 
@@ -70,15 +70,17 @@ class Participants:
         self._accounts = accounts
         self._shares: defaultdict[tuple[int, Account], dict[int, Share]] = defaultdict(dict)
         """By market and main account, then by the order's number."""
-        self._volumes = [0] * markets  # counted while anybody waits in the market
-        self._turns = [Timetable(waits) for _ in range(markets)]  # lots in place of milliseconds
+        self._volumes = list[int]()  # counted while anybody waits in the market
+        self._turns = Timetables()  # lots in place of milliseconds
         self._ends = Timetable(waits)
         self._own = 0
+        for _ in range(markets):
+            self.open_market()
 
     def open_market(self) -> None:
         """There is one more, behind all others."""
         self._volumes.append(0)
-        self._turns.append(Timetable(waits))
+        self._turns.open_market()
 
     def add(self, parent: Parent, rate_ppm: int) -> None:
         """Let an order take part in what its market trades from now on."""
@@ -99,7 +101,7 @@ class Participants:
 
     def _put(self, parent: Parent) -> None:
         assert parent.share is not None, "see `know`"
-        self._turns[parent.market].put(parent.number, parent.account, parent.share.next_volume)
+        self._turns.put(parent.market, parent.number, parent.account, parent.share.next_volume)
 
     def hear(self, event: Filled) -> None:
         """Count a trade."""
@@ -118,9 +120,9 @@ class Participants:
         for account, number in self._ends.take(time_ms, CHILD_ORDERS_PER_BLOCK_MAX):
             parent_of(account, number).end("over")
         due = [
-            (turns, volume)
-            for turns, volume in zip(self._turns, self._volumes, strict=True)
-            if turns.is_due(volume)
+            (turns, self._volumes[market])
+            for market, turns in self._turns.filled()
+            if turns.is_due(self._volumes[market])
         ]
         for turns, volume in due:
             for account, number in turns.take(volume, CHILD_ORDERS_PER_BLOCK_MAX // len(due)):
@@ -137,11 +139,9 @@ class Participants:
                     self._put(parent)
 
     def record(self) -> ParticipantsRecord:
-        turns = [timetable.record() for timetable in self._turns]
-        return ParticipantsRecord(list(self._volumes), turns, self._ends.record())
+        return ParticipantsRecord(list(self._volumes), self._turns.record(), self._ends.record())
 
     def restore(self, record: ParticipantsRecord, accounts: Sequence[Account]) -> None:
         self._volumes = list(record.volumes)
-        for timetable, kept in zip(self._turns, record.turns, strict=True):
-            timetable.restore(kept, accounts)
+        self._turns.restore(record.turns, accounts)
         self._ends.restore(record.ends, accounts)

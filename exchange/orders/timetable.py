@@ -100,3 +100,44 @@ class Timetable:
         """Remember what a record says; `accounts` are by index."""
         self._items = {number: (due, accounts[index]) for number, due, index in record.items}
         self._queue, self._room = list(record.queue), record.room
+
+
+class Timetables:
+    """One timetable for each market. A block looks only at those that have anything in them, so
+    markets without such orders cost it nothing."""
+
+    def __init__(self) -> None:
+        self._tables: list[Timetable] = []
+        self._filled: set[int] = set()
+
+    def __getitem__(self, market: int) -> Timetable:
+        return self._tables[market]
+
+    def __len__(self) -> int:
+        """How many times they remember."""
+        return sum(len(self._tables[market]) for market in self._filled)
+
+    def open_market(self, is_wanted: Callable[[Account, int], bool] = waits) -> None:
+        """There is one more, behind all others."""
+        self._tables.append(Timetable(is_wanted))
+
+    def put(self, market: int, number: int, account: Account, due_ms: int) -> None:
+        """`Timetable.put` in a market."""
+        self._tables[market].put(number, account, due_ms)
+        self._filled.add(market)
+
+    def filled(self) -> list[tuple[int, Timetable]]:
+        """The markets in which anything may be due, ascending, each with its timetable."""
+        if not self._filled:
+            return []
+        self._filled = {market for market in self._filled if self._tables[market]}
+        return [(market, self._tables[market]) for market in sorted(self._filled)]
+
+    def record(self) -> list[TimetableRecord]:
+        return [table.record() for table in self._tables]
+
+    def restore(self, records: Sequence[TimetableRecord], accounts: Sequence[Account]) -> None:
+        """Remember what the records of all markets say; `accounts` are by index."""
+        for table, record in zip(self._tables, records, strict=True):
+            table.restore(record, accounts)
+        self._filled = {market for market, table in enumerate(self._tables) if table}

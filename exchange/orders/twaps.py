@@ -18,7 +18,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from outcry.exchange.orders.places import parent_of
-from outcry.exchange.orders.timetable import Timetable, TimetableRecord, waits
+from outcry.exchange.orders.timetable import Timetable, TimetableRecord, Timetables
 from outcry.exchange.types.actions import Twap
 from outcry.primitives.codec import Record, Unsigned
 
@@ -46,20 +46,22 @@ class Twaps:
 
     def __init__(self, books: Sequence[Book]) -> None:
         self._books = books
-        self._markets = [Timetable(waits) for _ in books]
+        self._markets = Timetables()
         self._time_ms = 0
-        self.stood_ms = [0] * len(books)
+        self.stood_ms: list[int] = []
+        for _ in books:
+            self.open_market()
 
     def open_market(self) -> None:
         """There is one more, behind all others."""
-        self._markets.append(Timetable(waits))
+        self._markets.open_market()
         self.stood_ms.append(0)
 
     def begin_block(self, before_ms: int, time_ms: int) -> None:
         """Let the clocks stand where no market has traded since the last block."""
-        for market, book in enumerate(self._books):
+        for book in self._books:
             if book.is_calling:
-                self.stood_ms[market] += time_ms - before_ms
+                self.stood_ms[book.market] += time_ms - before_ms
         self._time_ms = time_ms
 
     def add(self, parent: Parent) -> None:
@@ -67,15 +69,15 @@ class Twaps:
         stood_ms = self.stood_ms[parent.market]
         parent.until_ms -= stood_ms
         begin_ms = self._time_ms - stood_ms
-        self._markets[parent.market].put(parent.number, parent.account, begin_ms)
+        self._markets.put(parent.market, parent.number, parent.account, begin_ms)
 
     def work(self) -> Iterator[None]:
         """Place the slices that are due; pauses after each."""
-        clocks = [self._time_ms - stood_ms for stood_ms in self.stood_ms]
         due = [
             (timetable, clock_ms)
-            for timetable, clock_ms, book in zip(self._markets, clocks, self._books, strict=True)
-            if timetable.is_due(clock_ms) and not book.is_calling
+            for market, timetable in self._markets.filled()
+            if timetable.is_due(clock_ms := self._time_ms - self.stood_ms[market])
+            and not self._books[market].is_calling
         ]
         for timetable, clock_ms in due:
             yield from self._work(timetable, clock_ms, SLICES_PER_BLOCK_MAX // len(due))
@@ -95,13 +97,12 @@ class Twaps:
                 parent.end("over")
 
     def record(self) -> TwapsRecord:
-        return TwapsRecord(list(self.stood_ms), [item.record() for item in self._markets])
+        return TwapsRecord(list(self.stood_ms), self._markets.record())
 
     def restore(self, record: TwapsRecord, time_ms: int, accounts: Sequence[Account]) -> None:
         """Remember what a record of the block at `time_ms` says."""
         self._time_ms, self.stood_ms = time_ms, list(record.stood_ms)
-        for timetable, kept in zip(self._markets, record.markets, strict=True):
-            timetable.restore(kept, accounts)
+        self._markets.restore(record.markets, accounts)
 
 
 def due(parent: Parent, clock_ms: int) -> tuple[int, int]:

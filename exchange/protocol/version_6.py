@@ -6,6 +6,7 @@ from outcry.exchange.loans.lenders import BoundedDebts
 from outcry.exchange.loans.quotes import SeparatePrices
 from outcry.exchange.loans.sale import BidSizeClasses
 from outcry.exchange.loans.spare import SpareForExits
+from outcry.exchange.matching.halts import NoBandsWhenClosed
 from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
@@ -24,7 +25,8 @@ RULES: Final = Rules(
     "an authorization's sequence jumps no further than the time; "
     "owners sign withdrawals directly; "
     "perpetual futures trade within a band, share debts by the gain since the previous marks, "
-    "count only orders that could trade, and review open orders in turns",
+    "count only orders that could trade, and review open orders in turns; "
+    "a closed market has no band",
     (
         Minimums,
         ResumeVotes,
@@ -35,6 +37,7 @@ RULES: Final = Rules(
         BoundedSequences,
         SignedWithdrawals,
         PerpetualSafeguards,
+        NoBandsWhenClosed,
     ),
     is_fix=True,
 )

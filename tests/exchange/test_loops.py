@@ -1,0 +1,70 @@
+"""Every loop of the state machine ends: by a bound in steps, or for a reason that is given here."""
+
+import ast
+from pathlib import Path
+
+import pytest
+
+import outcry.exchange
+from outcry.exchange import BlockInput
+from outcry.exchange.matching.engine import Engine
+from outcry.exchange.types.faults import StateCorrupt
+from outcry.exchange.types.genesis import Market, MarketRules
+from tests.exchange.test_bounds import steps
+from tests.exchange.world import World, buy, sell
+
+PACKAGE = Path(outcry.exchange.__file__).parent
+BANDED = MarketRules(band_ppm=50_000, halt_ms=1_000)
+WHY_IT_ENDS = {
+    "first_release.py _resting": "walks a list that was read from finite bytes",
+    "loans/watch.py begin_block": "each step deletes an applicant",
+    "matching/auctions.py clear": "each step uses up a level of one side",
+    "matching/book.py orders": "walks a queue, to which nobody adds meanwhile",
+    "matching/book.py best_keys": "counts down",
+    "matching/engine.py _match": "each step trades lots or ends an own order, or raises",
+    "matching/engine.py _trade_all": "each step fills an order whole",
+    "matching/listings.py owners_in": "raises if a step leaves the first order there",
+    "money/inbox.py agreed": "each step consumes a reported entry",
+    "money/volumes.py _forget": "each step removes a volume or a day",
+    "money/withdrawals.py take": "counts up to a bound",
+    "orders/together.py best_key": "each step advances an iterator over a book",
+    "orders/triggers.py follow": "each step takes a due order; only counted steps add any",
+    "orders/waiting.py reached": "each step takes an order out",
+    "recovery.py _needed": "each step shortens the list of candidates",
+    "views.py merged_depth": "each step adds a level, up to the depth",
+}
+
+
+def while_loops(module):
+    for function in ast.walk(ast.parse(module.read_text())):
+        is_function = isinstance(function, ast.FunctionDef)
+        if is_function and any(isinstance(node, ast.While) for node in ast.walk(function)):
+            yield f"{module.relative_to(PACKAGE)} {function.name}"
+
+
+def test_a_new_while_loop_needs_a_reason_or_becomes_one_over_steps():
+    found = {loop for module in PACKAGE.rglob("*.py") for loop in while_loops(module)}
+    assert found == set(WHY_IT_ENDS)
+
+
+@pytest.mark.parametrize("rules", [MarketRules(), MarketRules(auction_ms=10_000)])
+def test_self_trade_prevention_that_makes_no_progress_fails_the_block(monkeypatch, rules):
+    world = World(markets=[Market("BASE-QUOTE", 0, 1, 1_000, 2, 1_000, 2_000, rules)])
+    world.run(world.alice.envelope(sell(100, 1)))
+    monkeypatch.setattr(Engine, "remove", lambda *_: None)
+    exchange, crossing = world.exchange, world.alice.envelope(buy(100, 1))
+    with pytest.raises(StateCorrupt, match="has not ended after"):
+        exchange.apply(BlockInput(exchange.height + 1, exchange.time_ms, (crossing,)))
+
+
+def test_a_closed_market_costs_a_block_next_to_nothing():
+    def lines(markets):
+        world = World()
+        world.version, floor = 6, world.exchange.floor
+        for number in range(markets):
+            market = Market(f"BASE-QUOTE{number}", 0, 1, 1_000, 2, 1_000, 2_000, BANDED)
+            floor.engine.close_book(floor.open_market(market))
+        world.run()
+        return steps(world, buy(5, 1))
+
+    assert lines(200) - lines(100) <= 100 * 3
