@@ -432,6 +432,11 @@ class Replica:
             found |= set() if place is None else {place}
         return tuple(sorted(found))
 
+    def is_linked(self, observation: bytes) -> bool:
+        """Whether this is the newest observation that a link of the own report has."""
+        reporter = self._state.reporter
+        return reporter is not None and reporter.linked_observation == observation
+
     def statistics(self) -> ReplicaStatistics:
         state = self._state
         newest = state.checkpoints.newest

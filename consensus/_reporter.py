@@ -46,6 +46,7 @@ class Reporter:
         self.sequence = 0
         self._previous = FIRST_PREVIOUS
         self.dropped = 0
+        self.linked_observation = b""
 
     @property
     def waiting(self) -> int:
@@ -172,6 +173,7 @@ class Reporter:
             if item in self._waiting:
                 del self._waiting[item]
                 self._reported[item] = None
+        self.linked_observation = link.observation or self.linked_observation
         if link.observation == self._observation:
             self._observation = b""
         if self._answers and link.answer == self._answers[0]:

@@ -34,7 +34,8 @@ SCAN_S_MAX = 10.0  # likewise
 ENTRIES_CACHED_MAX = 16_384  # older ones are read from the chain again
 ENTRIES_VIEW_MAX = 1_000  # per answer; the rest waits for the next call
 MARK_EVERY_ENTRIES = 64
-MARKS_MAX = 65_536  # beyond, every second one is dropped
+MARK_EVERY_BLOCKS = 32  # so one call gets from a mark to its entries, even block by block
+MARKS_MAX = 65_536  # beyond, every second one of the older half is dropped
 _KINDS = range(5)  # the vault knows no others
 
 Confirmations = int | Literal["finalized"]
@@ -258,10 +259,11 @@ class InboxLedger:
                 raise ChainBehind(self._scanned, last)
 
     def _append(self, entry: ChainEntry, block: int) -> None:
-        if not self._marks or entry.index >= self._marks[-1][0] + MARK_EVERY_ENTRIES:
+        index, marked = self._marks[-1] if self._marks else (-MARK_EVERY_ENTRIES, block)
+        if entry.index >= index + MARK_EVERY_ENTRIES or block >= marked + MARK_EVERY_BLOCKS:
             self._marks.append((entry.index, block))
             if len(self._marks) > MARKS_MAX:
-                del self._marks[1::2]
+                del self._marks[1 : MARKS_MAX // 2 : 2]
         self._cached.append(entry)
         self._last_block = block
         self._count += 1

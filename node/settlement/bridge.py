@@ -41,6 +41,8 @@ async def open_bridge(node: "Node", keys: NodeKeys) -> Bridge:
         poll_ms=evm.fixed_poll_ms,
         next_entry=lambda: node.exchange.inbox.next_index,
         accusation=partial(_accusation, node),
+        is_linked=node.replica.is_linked,
+        epoch=lambda: node.replica.committee.epoch,
     )
     observer.driver = node.driver if votes else None
     anchor = module.Anchor(

@@ -6,6 +6,10 @@
 
 What a validator sees on its own EVM node goes into its report; the exchange consumes an entry of
 the vault's inbox when two thirds of the power saw the same.
+
+The vault assumes a rate at which entries are consumed, and anybody can end an exchange that is
+slower. So that rate depends neither on how often the chain is asked nor on how long a block takes:
+one look reads entries for many reports, and each report continues the one before it.
 """
 
 import math
@@ -24,12 +28,15 @@ from outcry.primitives.faults import RemoteFault
 from outcry.settlement.faults import ChainBehind
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
-    from outcry.settlement import Chain
+    from outcry.settlement import Chain, ChainView
 
 log = structlog.get_logger(__name__)
 
-ENTRIES_PER_VIEW_ITEMS_MAX = 32  # more are reported with the next view
-ENTRIES_PER_VIEW_BYTES_MAX = 15_000  # likewise: a report has room for 16 KiB
+ENTRIES_PER_LOOK_ITEMS_MAX = 512  # entries of one look at the chain; the next look brings more
+ENTRIES_PER_VIEW_ITEMS_MAX = 32  # entries of one report; more wait for the next one
+ENTRIES_PER_VIEW_BYTES_MAX = 15_000  # likewise: a link has room for 16 KiB
+ENTRIES_AHEAD_ITEMS_MAX = 128  # reported and not consumed yet; more wait for the exchange
+REPORT_PAUSE_MS = 500  # between two reports of a backlog
 ENTRY_BYTES = 112  # at most, without its actions
 HEARTBEAT_MS = 10_000  # the chain's head, and entries not consumed yet, are reported this often
 FAILURE_PAUSE_MS_MIN = 500
@@ -63,21 +70,37 @@ class Observer:
         poll_ms: int | None,
         next_entry: Callable[[], int],
         accusation: Callable[[], Accusation | None] = lambda: None,
+        is_linked: Callable[[bytes], bool] = lambda _observation: True,
+        epoch: Callable[[], int] = lambda: 0,
     ) -> None:
         """`poll_ms` None leaves it to the chain how often to look. `accusation` gives what is to be
-        said against another validator, if there is anything."""
+        said against another validator, if there is anything. `is_linked` tells whether an
+        observation is in a link of this validator, and `epoch` is that of its next link."""
         self._accusation = accusation
         self._chain = chain
         self._poll_ms = poll_ms
         self._next_entry = next_entry
-        self._reported = 0
-        self._reported_s: float | None = None
+        self._is_linked = is_linked
+        self._epoch = epoch
+        self._view: ChainView | None = None
+        self._observation = b""  # the newest report
+        self._reported = 0  # the entry after its last one
+        self._reported_epoch = 0
+        self._heartbeat_s = -math.inf
         self._progress_s = -math.inf
         self._reachable = False
         self._number = self._entries = self._failures = 0
         self.driver: Driver | None = None
 
     async def run(self) -> None:
+        """Look and report for ever."""
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(self._watch)
+            while True:
+                await trio.sleep(REPORT_PAUSE_MS / 1_000)
+                self._report_more()
+
+    async def _watch(self) -> None:
         """Look for ever; an unreachable chain is asked again later."""
         failure_ms = FAILURE_PAUSE_MS_MIN
         while True:
@@ -98,44 +121,53 @@ class Observer:
             await trio.sleep(pause_ms / 1_000)
 
     async def _look(self) -> None:
-        now = trio.current_time()
-        due = self._reported_s is None or now > self._reported_s + HEARTBEAT_MS / 1_000
-        # Always from the first that is not consumed: a report may replace the one before it.
-        start = self._next_entry()
-        view = await self._chain.entries_view(start, ENTRIES_PER_VIEW_ITEMS_MAX)
+        limit = 0 if self.driver is None else ENTRIES_PER_LOOK_ITEMS_MAX
+        self._view = view = await self._chain.entries_view(self._next_entry(), limit)
         self._number, self._entries = view.number, view.count
-        fresh = start + len(view.entries) > self._reported
-        if self.driver is None or not (fresh or due):
+        if trio.current_time() > self._heartbeat_s + HEARTBEAT_MS / 1_000:
+            self._heartbeat_s = trio.current_time()
+            self._report(view, _fitting(view, self._next_entry()))
+        else:
+            self._report_more()
+
+    def _report_more(self) -> None:
+        """Report entries that were read and not reported yet, if there are any."""
+        view, first = self._view, self._next_entry()
+        if view is None or not view.entries:
             return
-        entries = [
-            Entry(
-                item.index,
-                EntryKind(item.kind),
-                item.account,
-                item.token,
-                item.units,
-                item.accumulator,
-                item.actions,
-            )
-            for item in view.entries
-        ]
+        if self._reported_epoch != self._epoch():
+            self._reported = 0  # the last links of an epoch get into no block
+        start, end = max(first, self._reported), view.entries[-1].index + 1
+        if start >= min(end, first + ENTRIES_AHEAD_ITEMS_MAX):
+            return
+        entries = _fitting(view, first)
+        if start == first or first + len(entries) == end:
+            self._report(view, entries)
+        elif self._is_linked(self._observation):  # else this would replace it, and leave a gap
+            self._report(view, _fitting(view, start))
+
+    def _report(self, view: "ChainView", entries: list[Entry]) -> None:
+        if self.driver is None:
+            return
         seen = view.number, view.hash, view.count, view.accumulator
-        entries = _fitting(entries)
         observation = Observation(*seen, entries, view.rollup, self._accusation())
-        self.driver.post(Observed(codec.encode(observation)))
-        self._reported_s = now
-        self._reported = start + len(entries)
+        self._observation = codec.encode(observation)
+        self.driver.post(Observed(self._observation))
+        self._reported = entries[-1].index + 1 if entries else 0
+        self._reported_epoch = self._epoch()
 
     def statistics(self) -> ObserverStatistics:
         return ObserverStatistics(self._reachable, self._number, self._entries, self._failures)
 
 
-def _fitting(entries: list[Entry]) -> list[Entry]:
-    """The first of them, as many as a report has room for; at least one."""
-    size, count = 0, 0
-    for entry in entries:
-        size += ENTRY_BYTES + len(entry.actions)
-        if count and size > ENTRIES_PER_VIEW_BYTES_MAX:
+def _fitting(view: "ChainView", start: int) -> list[Entry]:
+    """The entries of a view from number `start` on, as many as a report has room for."""
+    entries: list[Entry] = []
+    size = 0
+    for item in (item for item in view.entries if item.index >= start):
+        size += ENTRY_BYTES + len(item.actions)
+        if size > ENTRIES_PER_VIEW_BYTES_MAX or len(entries) == ENTRIES_PER_VIEW_ITEMS_MAX:
             break
-        count += 1
-    return entries[:count]
+        told = item.account, item.token, item.units, item.accumulator, item.actions
+        entries.append(Entry(item.index, EntryKind(item.kind), *told))
+    return entries

@@ -4,6 +4,7 @@ from outcry.exchange.money.inbox import REQUESTS_PER_BLOCK_ITEMS_MAX
 from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX
 from outcry.node.config import EvmSection
 from outcry.node.founding.network_file import DAY_S, NetworkFile
+from outcry.node.settlement import observer
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX, PART_BYTES_MAX
 from outcry.settlement.chain import PAYMENT_GAS_MAX, PAYOUTS_PER_TRANSACTION_MAX
 from outcry.settlement.compile import ROOM
@@ -22,7 +23,12 @@ assert "ENTRIES_PER_SECOND: constant(uint256) = 4" in (ROOM / "contracts/inbox.v
 assert "GRACE_S: constant(uint256) = 180 * 86_400" in (ROOM / "contracts/Pool.vy").read_text()
 assert "\nTOKENS_MAX: constant(uint256) = 256" in (ROOM / "contracts/purse.vy").read_text()
 
+assert observer.REPORT_PAUSE_MS == 500
+_LONGEST = observer.ENTRIES_PER_VIEW_BYTES_MAX // (observer.ENTRY_BYTES + ACTIONS_BYTES_MAX)
+
 FIGURES = [
+    f"reports {_LONGEST} of the longest kind, or {observer.ENTRIES_PER_VIEW_ITEMS_MAX} short ones, "
+    f"twice a second, and up to {observer.ENTRIES_AHEAD_ITEMS_MAX} ahead",
     "180 days after the opening",
     "up to 256 tokens",
     f"up to {REQUESTS_PER_BLOCK_ITEMS_MAX} requests in a block",
