@@ -10,7 +10,7 @@ behind        all blocks wait, as after a restart
 
 import sys
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import islice
 from pathlib import Path
 from time import process_time
@@ -127,6 +127,10 @@ class Ear:
 
     def offer(self, payload: bytes) -> None:
         """Nothing is sent anywhere."""
+
+    def offer_large(self, _update: object, payloads: Iterable[bytes]) -> None:
+        for payload in payloads:
+            self.offer(payload)
 
     def end(self, fault: Exception) -> None:
         raise fault

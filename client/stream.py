@@ -48,7 +48,8 @@ class Update:
     `height` is that of the block that caused it. `book` is the whole book after it, in ticks
     and lots, on channel "book" only. `events` is what the block did to the account, in order, on
     channel "account" only: see `outcry.answers.account_events`. A later node may tell of more than
-    this version knows; that is in `data` alone.
+    this version knows; that is in `data` alone. If `more` is true, the next update has more of the
+    same block.
     """
 
     channel: str
@@ -58,6 +59,7 @@ class Update:
     data: dict[str, Any]
     book: BookView | None = None
     events: tuple[EventView, ...] = ()
+    more: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +78,7 @@ class Frame(msgspec.Struct):
     type: str
     sequence: int = 0
     height: int = 0
+    more: bool = False
     room: str = ""
     data: dict[str, Any] = {}
     error: dict[str, str] = {}
@@ -180,11 +183,8 @@ class Stream:
             except (BookDiverged, msgspec.ValidationError) as error:
                 self._gaps += 1
                 raise Lost(str(error)) from None
-        await self._sender.send(
-            Update(
-                self._channel, is_snapshot, frame.sequence, frame.height, frame.data, book, events
-            )
-        )
+        told = frame.sequence, frame.height, frame.data, book, events, frame.more
+        await self._sender.send(Update(self._channel, is_snapshot, *told))
 
 
 @asynccontextmanager

@@ -3,19 +3,23 @@
 A subscription joins its topic first and asks for a snapshot then. What is published meanwhile
 waits in it; once the snapshot is there, whatever the snapshot covers is dropped, and the rest
 follows it. So nothing is missing between a snapshot and its updates, and nothing comes twice.
+
+A large change is split into several updates, each with the next number.
 """
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, Protocol
 
 import msgspec
 import structlog
 import trio
+from msgspec.structs import replace
 
 from outcry.node.api.face import NodeFace
 from outcry.node.api.faults import FeedLost, TooSlow
 from outcry.node.api.integers import Integers, written
+from outcry.node.api.outbox import LargeUpdate
 from outcry.node.api.topics import RequestId, SnapshotMessage, Topic, UpdateMessage
 from outcry.node.execution.feed import Update
 from outcry.node.telemetry.repetition import Repeated
@@ -24,6 +28,8 @@ from outcry.primitives.faults import RemoteFault
 log = structlog.get_logger(__name__)
 
 WAITING_ITEMS_MAX: Final = 512  # changes held back for one snapshot; more: the stream is cut off
+COPIED_BYTES_MAX: Final = 32 << 10  # of a change; a larger one is held once for all streams
+PART_BYTES_MAX: Final = 128 << 10  # of the data of an update; a longer list is split
 
 _NO_DATA: Final = b"null}"  # how an update ends before its data, which all share, is put there
 _encode = msgspec.json.Encoder().encode
@@ -44,12 +50,14 @@ class Snapshot:
 @dataclass(frozen=True)
 class Change:
     """What happened to one topic. With a `name`, not the height but the name says whether a
-    snapshot has it."""
+    snapshot has it. `listed` names the list in `data` that may be split; without one, its channel
+    bounds the size."""
 
     topic: Topic
     height: int
     data: Any
     name: object = None
+    listed: str = ""
 
 
 Publish = Callable[[Change], None]
@@ -82,10 +90,35 @@ class Encoded(dict[Integers, bytes]):
         return self[integers]
 
 
+class Updates:
+    """A change as all subscriptions get it: the data of each update. If they are too much to be
+    copied for each stream, they are `large`."""
+
+    def __init__(self, change: Change) -> None:
+        self.height, self.name = change.height, change.name
+        self.parts = _parts(change.data, change.listed)
+        size = sum(len(part["numbers"]) for part in self.parts)
+        cause = change.name or change.height
+        self.large = LargeUpdate(cause, size) if size > COPIED_BYTES_MAX else None
+
+
+def _parts(data: Any, listed: str) -> list[Encoded]:
+    """Copies of `data` that share its list `listed` among them, each within `PART_BYTES_MAX`."""
+    whole = Encoded(data)
+    items, size = getattr(data, listed) if listed else (), len(whole["numbers"])
+    if size <= PART_BYTES_MAX or len(items) <= 1:
+        return [whole]
+    step = max(1, len(items) * PART_BYTES_MAX // size * 7 // 8)  # items differ in size
+    pieces = (replace(data, **{listed: items[at : at + step]}) for at in range(0, len(items), step))
+    return [part for piece in pieces for part in _parts(piece, listed)]
+
+
 class Listener(Protocol):
-    """A stream, as the hub sees it; neither call waits."""
+    """A stream, as the hub sees it; no call waits."""
 
     def offer(self, payload: bytes) -> None: ...
+
+    def offer_large(self, update: LargeUpdate, payloads: Iterator[bytes]) -> None: ...
 
     def end(self, fault: RemoteFault) -> None: ...
 
@@ -99,14 +132,14 @@ class Subscription:
     integers: Integers = "numbers"
     sequence: int = 0
     _snapshot: Snapshot | None = None
-    _waiting: list[tuple[Change, Encoded]] = field(default_factory=list)
+    _waiting: list[Updates] = field(default_factory=list)
 
-    def take(self, change: Change, data: Encoded) -> None:
+    def take(self, change: Updates) -> None:
         """Hand a change on, or keep it until the snapshot is there."""
         if self._snapshot is not None:
-            self._hand_on(self._snapshot, change, data)
+            self._hand_on(self._snapshot, change)
         elif len(self._waiting) < WAITING_ITEMS_MAX:
-            self._waiting.append((change, data))
+            self._waiting.append(change)
         else:
             self.listener.end(TooSlow())
 
@@ -122,18 +155,31 @@ class Subscription:
         )
         self.listener.offer(written(_encode(message), self.integers))
         waiting, self._waiting = self._waiting, []
-        for change, data in waiting:
-            self._hand_on(snapshot, change, data)
+        for change in waiting:
+            self._hand_on(snapshot, change)
 
-    def _hand_on(self, snapshot: Snapshot, change: Change, data: Encoded) -> None:
+    def _hand_on(self, snapshot: Snapshot, change: Updates) -> None:
         if change.name in snapshot.covers if change.name else change.height <= snapshot.height:
             return
-        self.sequence += 1
-        message = UpdateMessage(
-            **self.topic.fields(), sequence=self.sequence, height=change.height, data=None
-        )
-        head = written(_encode(message), self.integers).removesuffix(_NO_DATA)
-        self.listener.offer(b"%b%b}" % (head, data[self.integers]))
+        payloads = self._payloads(change, self.sequence)
+        self.sequence += len(change.parts)
+        if change.large is None:
+            self.listener.offer(next(payloads))
+        else:
+            self.listener.offer_large(change.large, payloads)
+
+    def _payloads(self, change: Updates, before: int) -> Iterator[bytes]:
+        """The messages of a change, numbered on from `before`."""
+        for number, data in enumerate(change.parts, 1):
+            message = UpdateMessage(
+                **self.topic.fields(),
+                sequence=before + number,
+                height=change.height,
+                more=number < len(change.parts),
+                data=None,
+            )
+            head = written(_encode(message), self.integers).removesuffix(_NO_DATA)
+            yield b"%b%b}" % (head, data[self.integers])
 
 
 @dataclass(frozen=True)
@@ -214,9 +260,9 @@ class Hub:
         if not members:
             return
         self._changes += 1
-        data = Encoded(change.data)
+        updates = Updates(change)
         for subscription in list(members):
-            subscription.take(change, data)
+            subscription.take(updates)
 
     def statistics(self) -> HubStatistics:
         topics = [members for group in self._topics.values() for members in group.values()]

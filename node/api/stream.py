@@ -34,6 +34,7 @@ from outcry.node.api.faults import (
 )
 from outcry.node.api.hub import Hub, Subscription
 from outcry.node.api.integers import Integers, form_in, written
+from outcry.node.api.outbox import LargeUpdates, Outbox
 from outcry.node.api.refusals import refusal_of
 from outcry.node.api.route import JSON, Services, read_body
 from outcry.node.api.shares import Shares
@@ -60,8 +61,6 @@ log = structlog.get_logger(__name__)
 
 STREAMS_MAX: Final = 256  # of all clients; more: refused with E412 or E487 before they begin
 SUBSCRIPTIONS_MAX: Final = 64  # more on one stream: refused with E481
-OUTGOING_ITEMS_MAX: Final = 1_024  # messages that wait to be written; more: cut off with 4008
-OUTGOING_BYTES_MAX: Final = 4 << 20  # likewise, and beyond the client's share of unread bytes
 MESSAGES_PER_SECOND_MAX: Final = 200  # more of a client on one stream: refused with E429
 FAULTS_MAX: Final = 50  # refused messages; then the stream ends with 4029
 IDLE_TIMEOUT_S: Final = 300.0  # without subscriptions and messages: ends with 4009
@@ -110,6 +109,7 @@ class Streams:
         self._hub = hub
         self._door = door
         self._shares = Shares("streams", STREAMS_MAX)
+        self._large = LargeUpdates()
         self._open: set[_Stream] = set()
         self._received = 0
         self._ended: Counter[str] = Counter()
@@ -134,7 +134,8 @@ class Streams:
         await websocket.send_denial_response(self._door.refuse(fault))
 
     async def _serve_admitted(self, websocket: WebSocket, client: str, integers: Integers) -> None:
-        stream = _Stream(websocket, client, integers, self._services, self._hub, self._door)
+        outbox = Outbox(self._services.unread.hold(client), self._large)
+        stream = _Stream(websocket, outbox, integers, self._services, self._hub, self._door)
         self._open.add(stream)
         try:
             await websocket.accept()
@@ -144,12 +145,12 @@ class Streams:
         finally:
             self._open.discard(stream)
             self._received += stream.received
-            self._ended[stream.ending.code if stream.ending else "client"] += 1
+            self._ended[outbox.ending.code if outbox.ending else "client"] += 1
 
     def stop(self) -> None:
         """End all streams: the node stops."""
         for stream in list(self._open):
-            stream.end(NotReady("this node is stopping; connect to another one"))
+            stream.outbox.end(NotReady("this node is stopping; connect to another one"))
 
     def statistics(self) -> StreamStatistics:
         hub = self._hub.statistics()
@@ -165,83 +166,53 @@ class Streams:
 
 
 class _Stream:
-    """One connection: a task that reads, one that writes, and a bounded queue between them."""
+    """One connection: a task that reads, one that writes, and an outbox between them."""
 
     def __init__(
         self,
         websocket: WebSocket,
-        client: str,
+        outbox: Outbox,
         integers: Integers,
         services: Services,
         hub: Hub,
         door: Door,
     ) -> None:
         self._websocket = websocket
-        self._client = client
+        self.outbox = outbox
+        self._client = client_of(websocket.scope)
         self._integers = integers
         self._connection = connection_of(websocket.scope)
         self._services = services
         self._hub = hub
         self._door = door
         self._subscriptions: dict[Topic, Subscription] = {}
-        self._outgoing, self._to_write = trio.open_memory_channel[bytes](OUTGOING_ITEMS_MAX)
-        self._outgoing_bytes = 0
-        self._unread = services.unread.hold(client)
         self._second = 0
         self._in_second = 0
         self._faults = 0
         self.received = 0
-        self.ending: RemoteFault | None = None
 
     async def run(self) -> None:
-        """Until the client leaves, or `end` was called."""
+        """Until the client leaves, or the outbox ends."""
         try:
-            with self._unread:
-                async with trio.open_nursery() as nursery:
-                    nursery.start_soon(self._write, nursery.cancel_scope)
-                    await self._read()
-                    nursery.cancel_scope.cancel()
+            async with trio.open_nursery() as nursery:
+                nursery.start_soon(self._write, nursery.cancel_scope)
+                await self._read()
+                nursery.cancel_scope.cancel()
         finally:
             for subscription in self._subscriptions.values():
                 self._hub.leave(subscription)
-            self._outgoing.close()
-
-    # What the hub calls
-
-    def offer(self, payload: bytes) -> None:
-        """Queue a message; a full queue ends the stream."""
-        if self.ending is not None:
-            return
-        size = len(payload)
-        if self._outgoing_bytes + size > OUTGOING_BYTES_MAX or not self._unread.more(size):
-            self.end(TooSlow())
-            return
-        self._outgoing_bytes += size
-        try:
-            self._outgoing.send_nowait(payload)
-        except trio.WouldBlock:
-            self.end(TooSlow())
-
-    def end(self, fault: RemoteFault) -> None:
-        """End the stream for this reason; what has not been written yet is dropped."""
-        if self.ending is None:
-            self.ending = fault
-            self._outgoing.close()
+            self.outbox.clear()
 
     # The tasks
 
     async def _write(self, scope: trio.CancelScope) -> None:
-        async for payload in self._to_write:
+        while (payload := await self.outbox.take()) is not None:
             await self._connection.turn()  # a block has news for all streams at once
-            if self.ending is not None:
-                break
             await self._websocket.send_text(payload.decode())
-            self._outgoing_bytes -= len(payload)
-            self._unread.less(len(payload))
-        if self.ending is not None:
-            reason = f"{self.ending.code}: {self.ending.sentence}".encode()
+        if (ending := self.outbox.ending) is not None:
+            reason = f"{ending.code}: {ending.sentence}".encode()
             await self._websocket.close(
-                CLOSE_CODES.get(self.ending.code, 1011),
+                CLOSE_CODES.get(ending.code, 1011),
                 reason[:CLOSE_REASON_BYTES_MAX].decode(errors="ignore"),
             )
         scope.cancel()
@@ -252,7 +223,7 @@ class _Stream:
                 message = await self._websocket.receive()
             if waiting.cancelled_caught:
                 if not self._subscriptions:
-                    self.end(StreamIdle(IDLE_TIMEOUT_S))
+                    self.outbox.end(StreamIdle(IDLE_TIMEOUT_S))
                 continue
             if message["type"] == "websocket.disconnect":
                 return
@@ -292,13 +263,13 @@ class _Stream:
             )
 
     def _say(self, message: msgspec.Struct) -> None:
-        self.offer(written(_encode(message), self._integers))
+        self.outbox.offer(written(_encode(message), self._integers))
 
     def _refuse(self, fault: RemoteFault, request: RequestId) -> None:
         self._say(ErrorMessage(request, refusal_of(fault)))
         self._faults += 1
         if self._faults >= FAULTS_MAX:
-            self.end(TooManyFaults(FAULTS_MAX))
+            self.outbox.end(TooManyFaults(FAULTS_MAX))
 
     # The operations
 
@@ -323,7 +294,7 @@ class _Stream:
         if len(self._subscriptions) >= SUBSCRIPTIONS_MAX:
             raise TooManySubscriptions(SUBSCRIPTIONS_MAX)
         self._subscriptions[topic] = await self._hub.subscribe(
-            topic, self, request.id, self._integers
+            topic, self.outbox, request.id, self._integers
         )
 
     def _unsubscribe(self, request: Unsubscribe) -> None:

@@ -184,10 +184,12 @@ class SnapshotMessage(_About, frozen=True, kw_only=True, tag_field="type", tag="
 
 
 class UpdateMessage(_About, frozen=True, kw_only=True, tag_field="type", tag="update"):
-    """What changed; `sequence` is one more than that of the message before."""
+    """What changed; `sequence` is one more than that of the message before. With `more`, the next
+    update of this subscription has more of the same change."""
 
     sequence: Number
     height: Number
+    more: bool = False
     data: Any
 
 

@@ -10,6 +10,7 @@ import trio
 from trio_websocket import ConnectionRejected, wrap_client_stream
 
 from outcry.exchange.types.actions import CancelAll, Lifetime
+from outcry.node.api import outbox
 from outcry.node.api import stream as streams
 from outcry.node.api.server import serve_api
 from outcry.node.execution.feed import FEED_ITEMS_MAX, ChatUpdate
@@ -470,7 +471,7 @@ async def test_when_the_feed_is_lost_streams_begin_anew(world):
 
 
 async def test_a_stream_that_does_not_read_is_cut_off(world, monkeypatch):
-    monkeypatch.setattr(streams, "OUTGOING_BYTES_MAX", 300_000)
+    monkeypatch.setattr(outbox, "OUTGOING_BYTES_MAX", 300_000)
     port = int(world.url.split(":")[2].partition("/")[0])
     async with connected(world) as reading, trio.open_nursery() as nursery:
         raw = await trio.open_tcp_stream("127.0.0.1", port)

@@ -58,7 +58,8 @@ class AccountChannel(Quiet):
             account = self._node.exchange.account(address) if views else None
             if account is not None:
                 data = AccountUpdate(balances(self._node, account), views)
-                yield Change(Topic("account", account=hexed(address)), update.height, data)
+                topic = Topic("account", account=hexed(address))
+                yield Change(topic, update.height, data, listed="events")
 
 
 def _address(topic: Topic) -> bytes:

@@ -30,7 +30,7 @@ class ChatChannel(Quiet):
     def changes(self, update: Update, topics: Collection[Topic]) -> Iterator[Change]:
         height = self._services.node.exchange.height
         for topic, kept in _by_topic(update, topics, _topic_of_public):
-            yield Change(topic, height, ChatData(message_views(kept)), kept[-1].cid)
+            yield Change(topic, height, ChatData(message_views(kept)), kept[-1].cid, "messages")
 
 
 class PrivateChannel(Quiet):
@@ -43,7 +43,7 @@ class PrivateChannel(Quiet):
     def changes(self, update: Update, topics: Collection[Topic]) -> Iterator[Change]:
         height = self._services.node.exchange.height
         for topic, kept in _by_topic(update, topics, _topic_of_private):
-            yield Change(topic, height, SealedData(sealed_views(kept)), kept[-1].cid)
+            yield Change(topic, height, SealedData(sealed_views(kept)), kept[-1].cid, "messages")
 
 
 def _newest(chat: ChatService, room: str) -> list[KeptMessage]:

@@ -36,7 +36,8 @@ class LiquidationsChannel(Quiet):
             symbol = self._services.node.exchange.markets[market].symbol
             topic = Topic("liquidations", market=symbol)
             if topic in topics:
-                yield Change(topic, update.height, Liquidations(symbol, views))
+                data = Liquidations(symbol, views)
+                yield Change(topic, update.height, data, listed="liquidations")
 
 
 def _newest(index: Index, market: int) -> tuple[int, list[LiquidationRow]]:

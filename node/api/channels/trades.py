@@ -46,7 +46,7 @@ class TradesChannel(Quiet):
         for market, trades in found.items():
             topic = Topic("trades", market=self._services.node.exchange.markets[market].symbol)
             if topic in topics:
-                yield Change(topic, update.height, TradesData(trades))
+                yield Change(topic, update.height, TradesData(trades), listed="trades")
 
 
 def _newest(index: Index, market: int) -> tuple[int, list[TradeRow]]:
