@@ -63,6 +63,8 @@ class LeasesOfAccount(msgspec.Struct, frozen=True):
 
 
 class LeasesOfFile(msgspec.Struct, frozen=True):
-    """The leases of a file, by any account."""
+    """The leases of a file, by the addresses of their accounts. If `next` is not null, there are
+    more: ask again with `after` = `next`."""
 
     leases: list[LeaseView]
+    next: Hex20 | None = None

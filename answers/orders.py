@@ -201,9 +201,13 @@ class OfferView(msgspec.Struct, frozen=True):
 
 
 class OfferList(msgspec.Struct, frozen=True):
-    """Private offers, oldest first."""
+    """Private offers: those that an account makes, then those made to it, each oldest first.
+
+    If `next` is not null, older ones were made to it: ask again with `before` = `next`.
+    """
 
     offers: list[OfferView]
+    next: Number | None = None
 
 
 class PrivateTradeView(msgspec.Struct, frozen=True):

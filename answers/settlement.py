@@ -75,7 +75,8 @@ class ClaimView(msgspec.Struct, frozen=True):
 
     `state` is "signed" until its rollup block is on the chain, "committed" while that block can be
     disputed, then "payable", and "paid" at the end. If somebody else has the vault pay it, that
-    account gets `fee` of its `units`.
+    account gets `fee` of its `units`. If it `is_dust`, somebody else asked for it, and it is not
+    worth the gas of a claim.
     """
 
     rollup: int
@@ -86,14 +87,17 @@ class ClaimView(msgspec.Struct, frozen=True):
     fee: int
     proof: list[str]
     state: Annotated[str, one_of(WithdrawalState)]
+    is_dust: bool = False
 
 
 class Claims(msgspec.Struct, frozen=True):
     """Withdrawals, newest first, and what is needed to claim them on the chain.
 
     `withdrawals` are paid to this account. `given` are those that its owner has asked to be paid to
-    somebody else, from any of their accounts.
+    somebody else, from any of their accounts. If `next` is not null, there are more: ask again with
+    `before` = `next`.
     """
 
     withdrawals: list[ClaimView]
     given: list[ClaimView] = []
+    next: Number | None = None

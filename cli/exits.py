@@ -55,7 +55,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-CLAIMS_ITEMS_MAX = 32  # withdrawals paid by one command, the largest first; others are "not yet"
+CLAIMS_ITEMS_MAX = 32  # paid by one command, the largest of each token; others are "not yet"
 WATCH_INTERVAL_S = 15.0
 _WHILE_IT_RUNS = {
     "collect": "outcry lend redeem",

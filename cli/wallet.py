@@ -62,6 +62,10 @@ _WITHDRAWAL_STATES = {
     "payable": "payable: validators send it, or outcry wallet claim",
     "paid": "paid",
 }
+DustOption = Annotated[
+    bool,
+    typer.Option("--dust", help="Also withdrawals of others to you that are not worth their gas."),
+]
 
 
 @app.command("balance", epilog="Example: outcry wallet balance --evm http://127.0.0.1:8545")
@@ -215,6 +219,7 @@ def claim(
     node: NodeOption = NODE_DEFAULT,
     evm: EvmOption = "",
     wallet: WalletOption = WALLET_DEFAULT,
+    dust: DustOption = False,
     as_json: JsonOption = False,
 ) -> None:
     """Pay out all withdrawals that are ready, by transactions on the chain."""
@@ -226,7 +231,7 @@ def claim(
     async def work() -> list[dict[str, Any]]:
         async with open_trader(node, opened, evm) as trader:
             with progress("claiming"):
-                paid = await trader.claim()
+                paid = await trader.claim(dust=dust)
             tokens = trader.genesis.exchange.tokens
             return [
                 {
@@ -247,6 +252,7 @@ def claim(
     elif not rows:
         typer.echo(
             "nothing can be claimed now; withdrawals become ready with the next rollup block"
+            + ("" if dust else ", and tiny ones of others need --dust")
         )
     else:
         columns = ["rollup>", "index>", "token", "amount>", "account", "tx"]
@@ -257,6 +263,7 @@ def claim(
 def withdrawals(
     node: NodeOption = NODE_DEFAULT,
     wallet: WalletOption = WALLET_DEFAULT,
+    dust: DustOption = False,
     as_json: JsonOption = False,
 ) -> None:
     """Show the state of your withdrawals, newest first, also of those to other addresses."""
@@ -280,7 +287,7 @@ def withdrawals(
                     "state": item.state,
                 }
                 for item in sorted(
-                    [*await trader.withdrawals(), *await trader.withdrawals_to_others()],
+                    [*await trader.withdrawals(dust=dust), *await trader.withdrawals_to_others()],
                     key=lambda item: (item.rollup, item.index),
                     reverse=True,
                 )

@@ -159,9 +159,11 @@ class Money(Owner, Renewing):
         wanted = self.genesis.exchange.tokens[item.token].payout_fee_units
         return wanted is not None and item.fee >= wanted
 
-    async def withdrawals(self) -> list[ClaimView]:
-        """Withdrawals that rollup blocks hold, with their proofs, newest first."""
-        return await self.account_withdrawals(self.wallet.account)
+    async def withdrawals(self, *, dust: bool = False) -> list[ClaimView]:
+        """Withdrawals that rollup blocks hold, with their proofs, newest first; `dust` as for
+        `claim`.
+        """
+        return await self.account_withdrawals(self.wallet.account, dust=dust)
 
     async def withdrawals_to_others(self) -> list[ClaimView]:
         """Withdrawals that the owner had paid to other addresses, newest first."""
@@ -219,10 +221,12 @@ class Money(Owner, Renewing):
 
         await poll(ask, PAYOUT_S)
 
-    async def claim(self) -> list[tuple[ClaimView, Mined]]:
-        """Claim all withdrawals that can be claimed, and return each with its transaction."""
+    async def claim(self, *, dust: bool = False) -> list[tuple[ClaimView, Mined]]:
+        """Claim all withdrawals that can be claimed, and return each with its transaction. With
+        `dust` also those that others asked for, and that are not worth their gas.
+        """
         paid = []
-        for item in await self.withdrawals():
+        for item in await self.withdrawals(dust=dust):
             place = item.rollup, item.index
             if item.state != "payable" or await self.chain.is_claimed(*place):
                 continue

@@ -28,7 +28,6 @@ from outcry.answers.markets import (
     TradeView,
 )
 from outcry.answers.orders import (
-    OfferList,
     OfferView,
     ParentOrders,
     ParentOrderView,
@@ -38,12 +37,13 @@ from outcry.answers.orders import (
     WaitingOrderView,
 )
 from outcry.answers.resolutions import ResolutionsView
-from outcry.answers.settlement import Claims, ClaimView
+from outcry.answers.settlement import ClaimView
 from outcry.answers.validators import Contradictions, ContradictionView, ScoreView, ValidatorView
 from outcry.client import amounts
 from outcry.client._futures import Futures
 from outcry.client._listening import Listener
 from outcry.client._loans import Loans
+from outcry.client._pages import all_claims, all_offers
 from outcry.client._pool import Pool
 from outcry.client.amounts import Amount, Grid
 from outcry.client.faults import NodeUnreachable, Unanswered
@@ -333,8 +333,7 @@ class Viewer(Listener, Futures, Pool, Loans):
 
     async def account_offers(self, address: bytes) -> list[OfferView]:
         """Private offers that the account makes or can accept, oldest first."""
-        path = f"/v1/accounts/{checksum_address(address)}/offers"
-        return (await self._nodes.get(path, OfferList)).offers
+        return await all_offers(self._nodes, address)
 
     async def account_private_trades(
         self, address: bytes, *, limit: int = ROWS_DEFAULT, before: int | None = None
@@ -356,15 +355,15 @@ class Viewer(Listener, Futures, Pool, Loans):
         )
         return found.trades
 
-    async def account_withdrawals(self, address: bytes) -> list[ClaimView]:
-        """Withdrawals that rollup blocks hold, with their proofs, newest first."""
-        path = f"/v1/accounts/{checksum_address(address)}/withdrawals"
-        return (await self._nodes.get(path, Claims)).withdrawals
+    async def account_withdrawals(self, address: bytes, *, dust: bool = False) -> list[ClaimView]:
+        """Withdrawals that rollup blocks hold, with their proofs, newest first. With `dust` also
+        those that others asked for, and that are not worth the gas of a claim.
+        """
+        return (await all_claims(self._nodes, address, dust=dust)).withdrawals
 
     async def account_withdrawals_to_others(self, address: bytes) -> list[ClaimView]:
         """Withdrawals that the owner had paid to other addresses, newest first."""
-        path = f"/v1/accounts/{checksum_address(address)}/withdrawals"
-        return (await self._nodes.get(path, Claims)).given
+        return (await all_claims(self._nodes, address, dust=False)).given
 
     async def envelope(self, identity: bytes) -> EnvelopeView:
         """How far an envelope has come. Errors: E404 if the node does not know it."""

@@ -3,6 +3,8 @@
 exchange.book(0), exchange.account(address), exchange.statistics()
 """
 
+from bisect import bisect_left
+
 from outcry.exchange.feature import Feature
 from outcry.exchange.floor import Floor
 from outcry.exchange.matching.engine import Engine
@@ -41,7 +43,7 @@ from outcry.exchange.views import (
 )
 from outcry.primitives.merkle import MerkleTree
 
-OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are found with their owners
+OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are on the next page
 
 
 class Queries:
@@ -143,14 +145,17 @@ class Queries:
             for order in self.accounts.known(address).open_orders(market)
         ]
 
-    def offers(self, address: bytes) -> list[OfferView]:
+    def offers(self, address: bytes, before: int | None = None) -> list[OfferView]:
         """The private offers that an account makes, then the newest of those made to it, of which
-        there are `OFFERS_SHOWN_ITEMS_MAX` at most; each of both from the oldest to the newest."""
+        there are `OFFERS_SHOWN_ITEMS_MAX` at most; each of both from the oldest to the newest.
+        With `before`, only those made to it with a lower number."""
         account = self.accounts.get(address)
-        outside = [] if account is None else account.waiting_orders()
+        outside = [] if account is None or before is not None else account.waiting_orders()
         made = [item for item in outside if isinstance(item, PrivateOffer)]
-        received = self.floor.the(Offers).received(address)[-OFFERS_SHOWN_ITEMS_MAX:]
-        return [offer_view(item) for item in [*made, *received]]
+        received = self.floor.the(Offers).received(address)
+        if before is not None:
+            del received[bisect_left(received, before, key=lambda item: item.number) :]
+        return [offer_view(item) for item in [*made, *received[-OFFERS_SHOWN_ITEMS_MAX:]]]
 
     def account_proof(self, address: bytes) -> tuple[int, bytes, list[list[bytes]]]:
         """(index, leaf, path) for `primitives.merkle.verify` against the first of `root_parts`.

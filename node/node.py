@@ -61,7 +61,7 @@ from outcry.node.orders.status import envelope_status
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.pool.service import Pool
 from outcry.node.settlement.bridge import open_bridge
-from outcry.node.settlement.claims import claims_of
+from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.purse import Purse
 from outcry.node.settlement.rollups import Rollups
@@ -434,12 +434,10 @@ class Node:
             return Settled()
         return Settled(self.anchor.committed_height, self.anchor.final_height)
 
-    async def withdrawals(self, address: bytes) -> Claims:
-        """Withdrawals of an account, newest first, with proofs once their block is on chain.
-
-        Errors: those of `settlement.Chain`.
-        """
-        return await claims_of(self.index, self.anchor, address)
+    async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
+        """A page of an account's withdrawals, or an overview. Errors: `ChainFault`."""
+        tokens = self.genesis.exchange.tokens
+        return await claims_of(self.index, self.anchor, tokens, address, page)
 
     async def metrics(self) -> list[Metric]:
         """Every number that a part of this node keeps, for Prometheus."""

@@ -10,7 +10,7 @@ leaves its thread to end by itself. Everything here may raise `ChainUnreachable`
 """
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from typing import Any, TypeVar
 
@@ -25,6 +25,7 @@ from outcry.primitives import anchors, bls
 from outcry.primitives.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
+from outcry.settlement._claimed import CLAIMED, CLAIMED_THREADS_MAX, read_claimed
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._inbox import VAULT_HEAD, ChainView, Confirmations, InboxLedger
 from outcry.settlement._outcome import outcome
@@ -63,6 +64,7 @@ _ANSWER_FAULTS = (
 )
 
 T = TypeVar("T")
+_Threads = trio.CapacityLimiter | None
 
 
 class Payouts(msgspec.Struct, frozen=True):
@@ -124,6 +126,7 @@ class Chain:
         self._vault = self._web3.eth.contract(abi=artifacts.load("Vault").abi)
         self._token = self._web3.eth.contract(abi=artifacts.load("TestToken").abi)
         self._threads = trio.CapacityLimiter(THREADS_MAX)
+        self._claimed_threads = trio.CapacityLimiter(CLAIMED_THREADS_MAX)
         self._reading = trio.Lock()
         self._sending = trio.Lock()
         self._nonsense = 0
@@ -334,7 +337,12 @@ class Chain:
 
     async def claimed(self, number: int) -> int:
         """A bit for each withdrawal of rollup block `number` that was paid, from the lowest."""
-        return int(await self._ask("claimed(uint256)(uint256)", number))
+        return int(await self._ask(CLAIMED, number))
+
+    async def claimed_of(self, numbers: Collection[int]) -> dict[int, int]:
+        """`claimed` of many rollup blocks, by number, in threads of its own."""
+        asked = partial(read_claimed, self._web3, self.deployment.vault, numbers)
+        return await self._run(asked, threads=self._claimed_threads)
 
     async def approve(self, token: int, units: int) -> Receipt:
         """Let the vault take `units` of an ERC-20 token from this chain's account."""
@@ -444,12 +452,14 @@ class Chain:
             sent = await self._run(partial(writer.submit, to, data, value, gas), math.inf)
         return await outcome(writer, sent, self._run, self._sending)
 
-    async def _run(self, work: Callable[[], T], deadline_s: float = CALL_DEADLINE_S) -> T:
+    async def _run(
+        self, work: Callable[[], T], deadline_s: float = CALL_DEADLINE_S, threads: _Threads = None
+    ) -> T:
         """Run `work` in a thread; whatever web3 makes of an answer becomes one of our faults."""
         try:
             with trio.fail_after(deadline_s):
                 return await trio.to_thread.run_sync(  # type: ignore[call-arg]
-                    work, limiter=self._threads, abandon_on_cancel=True
+                    work, limiter=threads or self._threads, abandon_on_cancel=True
                 )
         except trio.TooSlowError:
             raise ChainUnreachable(f"no answer within {deadline_s:.0f} s") from None

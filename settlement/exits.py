@@ -11,6 +11,7 @@ Synchronous: run it in a thread. Anybody may send the calls; the vault pays the 
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
+from itertools import chain, groupby, zip_longest
 from typing import Any, Literal
 
 import msgspec
@@ -22,6 +23,7 @@ from outcry.primitives.closing import Closing
 from outcry.primitives.eip712 import TypedMessage, vault_separator
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement._calls import arguments
+from outcry.settlement._claimed import read_claimed
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import read_balance, read_block, view
 from outcry.settlement.discovery import discover
@@ -166,8 +168,8 @@ class Exits(Closing):
     def payments(self, offering: tuple[EvmKey, int] | None = None) -> Iterator[Payment]:
         """What the owner has not been paid yet, by what `follow` has read.
 
-        Withdrawals come last, large ones first: anybody can make him some that are worth less than
-        the gas.
+        Withdrawals come last, the largest of each token first: anybody can make him some that are
+        worth less than the gas.
         `offering` are his key and the part of each exit, in parts per million, that he wants to
         give to whoever sends it; refunds and claims have no fee that he could choose now.
         Errors: `ChainContradiction`, `ChainUnreachable`.
@@ -177,8 +179,12 @@ class Exits(Closing):
         yield from self._claims()
 
     def _claims(self) -> Iterator[Payment]:
-        for one in sorted(self._rebuild.payouts, key=lambda one: -one.units):
-            if not self._view("is_claimed(uint256,uint256)(bool)", one.number, one.index):
+        payouts = sorted(self._rebuild.payouts, key=lambda one: (one.token, -one.units))
+        claimed = read_claimed(self._web3, self.deployment.vault, {one.number for one in payouts})
+        unpaid = (one for one in payouts if not claimed[one.number] >> one.index & 1)
+        by_token = [list(some) for _, some in groupby(unpaid, key=lambda one: one.token)]
+        for one in chain.from_iterable(zip_longest(*by_token)):
+            if one is not None:
                 data = calldata(
                     CLAIM,
                     one.number,

@@ -44,6 +44,13 @@ CREATE TABLE liquidations(
 ) STRICT;
 CREATE INDEX liquidations_of_market ON liquidations(market, position);
 """
+_CLAIM_TABLES: Final = """
+CREATE TABLE own_withdrawals(
+    account BLOB NOT NULL, rollup INTEGER NOT NULL, leaf INTEGER NOT NULL,
+    PRIMARY KEY(account, rollup, leaf)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX withdrawals_by_size ON withdrawals(account, token, units, rollup, leaf);
+"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
@@ -156,6 +163,7 @@ CREATE TABLE chat(
 ) STRICT;
 CREATE INDEX chat_of_room ON chat(room, position);
 """
+    + _CLAIM_TABLES
 )
 
 
@@ -174,6 +182,15 @@ def _note_margin(connection: apsw.Connection) -> None:
     connection.execute(_MARGIN_TABLES)
 
 
+def _index_claims(connection: apsw.Connection) -> None:
+    """An owner's own withdrawals, and large ones, are found among any number of others."""
+    connection.execute(_CLAIM_TABLES)
+    connection.execute(
+        """INSERT INTO own_withdrawals SELECT account, rollup, leaf FROM withdrawals
+        WHERE position NOT IN (SELECT position FROM given JOIN withdrawals USING(rollup, leaf))"""
+    )
+
+
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -183,6 +200,7 @@ LAYOUT: Final = Layout(
         Migration("0.2.0", _note_askers),
         Migration("0.2.0", _note_details),
         Migration("0.2.0", _note_margin),
+        Migration("0.2.0", _index_claims),
     ),
     readable=11,
 )

@@ -79,6 +79,9 @@ def write_record(connection: apsw.Connection, record: ChainRecord) -> None:
         record.withdrawals,
     )
     many("INSERT INTO given VALUES(?, ?, ?)", record.given)
+    given = {(row.rollup, row.leaf) for row in record.given}
+    own = [row[:3] for row in record.withdrawals if (row.rollup, row.leaf) not in given]
+    many("INSERT INTO own_withdrawals(rollup, leaf, account) VALUES(?, ?, ?)", own)
     many("INSERT INTO opening_balances VALUES(?, ?, ?, ?)", record.opening_balances)
     many(_ADD_FLOW, record.flows)
     many("INSERT OR REPLACE INTO marks VALUES(?, ?)", record.marks)

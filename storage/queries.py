@@ -4,6 +4,7 @@ Lists come newest first unless said otherwise. A cursor `before` is the number, 
 height of the last row of the page before; None starts at the newest.
 """
 
+from collections.abc import Sequence
 from typing import Any, Final
 
 from outcry.storage._candle_queries import CandleQueries
@@ -52,10 +53,18 @@ _ROLLUP_COLUMNS: Final = (
     "signers, absent, signature, tx"
 )
 _WITHDRAWAL_COLUMNS: Final = "rollup, leaf, account, token, units, fee"
-_NEWEST_LEAVES: Final = "ORDER BY rollup DESC, leaf DESC LIMIT ?"
+_LEAVES_PAGE: Final = "(rollup, leaf) < (?, ?) ORDER BY rollup DESC, leaf DESC LIMIT ?"
 _KEY_COLUMNS: Final = "account, key, time_ms, scope, expires_ms, height"
 _ROOM_COLUMNS: Final = "room, height, time_ms, since_ms, owner, slow_ms, keep_hours, moderators"
 _CHAT_COLUMNS: Final = "room, cid, shown, entry"
+
+Place = tuple[int, int]  # of a withdrawal: its rollup block and its leaf
+
+
+def _leaves_page(limit: int, before: Place | None) -> tuple[int, int, int]:
+    """The values of `_LEAVES_PAGE`."""
+    rollup, leaf = before or (INTEGER_MAX, INTEGER_MAX)
+    return integer(rollup), integer(leaf), rows_at_most(limit)
 
 
 class Queries(CandleQueries, MarginQueries):
@@ -336,17 +345,37 @@ class Queries(CandleQueries, MarginQueries):
         return self._withdrawals(rows, integer(number), first, rows_at_most(limit))
 
     def withdrawals(
-        self, account: bytes, limit: int, before: tuple[int, int] | None = None
+        self, account: bytes, limit: int, before: Place | None = None
     ) -> list[WithdrawalRow]:
-        """Withdrawals of an account; `before` is (rollup, leaf) of a row."""
-        rollup, leaf = before or (INTEGER_MAX, INTEGER_MAX)
-        rows = f"withdrawals WHERE account = ? AND (rollup, leaf) < (?, ?) {_NEWEST_LEAVES}"
-        return self._withdrawals(rows, account, integer(rollup), integer(leaf), rows_at_most(limit))
+        """Withdrawals to an account; `before` is (rollup, leaf) of a row."""
+        rows = f"withdrawals WHERE account = ? AND {_LEAVES_PAGE}"
+        return self._withdrawals(rows, account, *_leaves_page(limit, before))
 
-    def given_withdrawals(self, asker: bytes, limit: int) -> list[WithdrawalRow]:
-        """Those that an owner had paid to others."""
-        rows = f"given JOIN withdrawals USING(rollup, leaf) WHERE asker = ? {_NEWEST_LEAVES}"
-        return self._withdrawals(rows, asker, rows_at_most(limit))
+    def own_withdrawals(
+        self, account: bytes, limit: int, before: Place | None = None
+    ) -> list[WithdrawalRow]:
+        """Withdrawals to an account that its owner asked for."""
+        rows = "own_withdrawals CROSS JOIN withdrawals USING(account, rollup, leaf)"
+        rows += f" WHERE account = ? AND {_LEAVES_PAGE}"
+        return self._withdrawals(rows, account, *_leaves_page(limit, before))
+
+    def given_withdrawals(
+        self, asker: bytes, limit: int, before: Place | None = None
+    ) -> list[WithdrawalRow]:
+        """Withdrawals that an owner had paid to others."""
+        rows = f"given JOIN withdrawals USING(rollup, leaf) WHERE asker = ? AND {_LEAVES_PAGE}"
+        return self._withdrawals(rows, asker, *_leaves_page(limit, before))
+
+    def withdrawals_above(
+        self, units: Sequence[int], account: bytes, limit: int, before: Place | None = None
+    ) -> list[WithdrawalRow]:
+        """Withdrawals to an account of more than `units`, by token. Smaller ones are not read."""
+        rows = "withdrawals INDEXED BY withdrawals_by_size"
+        rows += f" WHERE account = ? AND token = ? AND units > ? AND {_LEAVES_PAGE}"
+        page, found = _leaves_page(limit, before), []
+        for token, least in enumerate(units):
+            found += self._withdrawals(rows, account, token, min(least, INTEGER_MAX), *page)
+        return sorted(found, reverse=True)[:limit]
 
     def _withdrawals(self, rows: str, *values: Any) -> list[WithdrawalRow]:
         return self._many(WithdrawalRow, f"SELECT {_WITHDRAWAL_COLUMNS} FROM {rows}", *values)

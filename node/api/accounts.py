@@ -1,7 +1,7 @@
 """Routes about one account: balances, keys, orders, trades, withdrawals, proof."""
 
 from functools import partial
-from typing import Final, Literal
+from typing import Annotated, Final, Literal
 
 import msgspec
 
@@ -32,6 +32,7 @@ from outcry.node.api.markets import Limit, market_id, quote_units, side_text
 from outcry.node.api.offers import offers, private_trade
 from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import GivenHex20, GivenNumber, GivenSymbol, hexed, unhexed
+from outcry.node.settlement.claims import WITHDRAWALS_ITEMS_MAX, Page
 from outcry.storage import OrderRow, TradeRow
 
 ORDERS: Final = 100
@@ -62,6 +63,22 @@ class OwnTradesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     market: GivenSymbol
     limit: Limit = ORDERS
     before: GivenNumber | None = None
+
+
+class OffersQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """With `before` come only offers that were made to the account."""
+
+    address: GivenHex20
+    before: GivenNumber | None = None
+
+
+class ClaimsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """With `limit`, `before` or `dust` the answer is a page; without any, an overview."""
+
+    address: GivenHex20
+    limit: Annotated[int, msgspec.Meta(ge=1, le=WITHDRAWALS_ITEMS_MAX)] | None = None
+    before: GivenNumber | None = None
+    dust: Literal["true", "false"] | None = None
 
 
 async def read_account(call: Call[AccountQuery, Nothing]) -> AccountView:
@@ -102,9 +119,9 @@ async def list_parent_orders(call: Call[AccountQuery, Nothing]) -> ParentOrders:
     return ParentOrders([] if account is None else parent_orders(call.node, account))
 
 
-async def list_offers(call: Call[AccountQuery, Nothing]) -> OfferList:
+async def list_offers(call: Call[OffersQuery, Nothing]) -> OfferList:
     """An account that nobody knows may have some made to it."""
-    return OfferList(offers(call.node, unhexed(call.parameters.address)))
+    return offers(call.node, unhexed(call.parameters.address), call.parameters.before)
 
 
 async def list_private_trades(call: Call[PrivateTradesQuery, Nothing]) -> PrivateTrades:
@@ -125,9 +142,12 @@ async def list_own_trades(call: Call[OwnTradesQuery, Nothing]) -> OwnTrades:
     return OwnTrades(query.market, [_own_trade_view(row, address) for row in rows])
 
 
-async def list_claims(call: Call[AccountQuery, Nothing]) -> Claims:
+async def list_claims(call: Call[ClaimsQuery, Nothing]) -> Claims:
     """Errors: `ChainFault` while the EVM chain does not answer."""
-    return await call.node.withdrawals(unhexed(call.parameters.address))
+    query = call.parameters
+    page = Page(query.limit or WITHDRAWALS_ITEMS_MAX, query.before, query.dust != "false")
+    is_overview = query == ClaimsQuery(query.address)
+    return await call.node.withdrawals(unhexed(query.address), None if is_overview else page)
 
 
 async def read_proof(call: Call[AccountQuery, Nothing]) -> ProofView:
@@ -231,7 +251,7 @@ ACCOUNT_ROUTES = [
         "Private offers from and to an account, oldest first",
         list_offers,
         OfferList,
-        AccountQuery,
+        OffersQuery,
     ),
     Route(
         "GET",
@@ -255,7 +275,7 @@ ACCOUNT_ROUTES = [
         "Withdrawals of an account with their proofs, newest first",
         list_claims,
         Claims,
-        AccountQuery,
+        ClaimsQuery,
     ),
     Route(
         "GET",

@@ -16,6 +16,7 @@ from outcry.node.execution.feed import Feed
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import Files
 from outcry.node.pool.service import Pool
+from outcry.node.settlement.claims import Page
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.status import Settled
 from outcry.node.validators.directory import Validators
@@ -91,5 +92,5 @@ class NodeFace(Protocol):
     async def envelope(self, name: bytes) -> EnvelopeStatus | None:
         """How far an envelope has come, None for one that this node has not seen."""
 
-    async def withdrawals(self, address: bytes) -> Claims:
-        """Withdrawals of an account, newest first. Errors: `ChainFault`."""
+    async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
+        """A page of an account's withdrawals, or an overview. Errors: `ChainFault`."""

@@ -12,7 +12,7 @@ from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import GivenCid, GivenHex20, cid_bytes, hexed, unhexed
 from outcry.primitives.cid import to_text
 
-LEASES_OF_FILE_ITEMS_MAX: Final = 100  # more are left out: the file is kept in any case
+LEASES_OF_FILE_ITEMS_MAX: Final = 100  # more are on the next page
 
 
 class AccountQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -21,6 +21,7 @@ class AccountQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 class FileQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     cid: GivenCid
+    after: GivenHex20 | None = None
 
 
 async def list_leases(call: Call[AccountQuery, Nothing]) -> LeasesOfAccount:
@@ -43,8 +44,11 @@ async def list_leases(call: Call[AccountQuery, Nothing]) -> LeasesOfAccount:
 async def read_leases(call: Call[FileQuery, Nothing]) -> LeasesOfFile:
     """Who has leased a file, whoever it is. Errors: `BadRequest`, `NoStaking`."""
     cid, leases = cid_bytes(call.parameters.cid), _leases(call.node)
-    found = [item for item in leases.all() if item.cid == cid]
-    return LeasesOfFile(await _views(call, found[:LEASES_OF_FILE_ITEMS_MAX]))
+    after = b"" if call.parameters.after is None else unhexed(call.parameters.after)
+    found = [item for item in leases.all() if item.cid == cid and item.account > after]
+    page = sorted(found, key=lambda item: item.account)[:LEASES_OF_FILE_ITEMS_MAX]
+    following = hexed(page[-1].account) if len(found) > len(page) else None
+    return LeasesOfFile(await _views(call, page), following)
 
 
 def _leases(node: NodeFace) -> Leases:

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from outcry.answers.account_events import OfferedView, OfferEndedView, OfferTakenView
-from outcry.answers.orders import OfferView, PrivateTradeView
+from outcry.answers.orders import OfferList, OfferView, PrivateTradeView
 from outcry.exchange import OfferView as Held
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Offered, OfferEnded, OfferTaken
@@ -31,13 +31,14 @@ def private_trade(row: PrivateTradeRow, symbol: str, address: bytes) -> PrivateT
     )
 
 
-def offers(node: NodeFace, address: bytes) -> list[OfferView]:
-    """What an account offers, and what is offered to it."""
-    markets = node.exchange.markets
-    return [
-        _offer(item, markets[item.asked.order.market].symbol)
-        for item in node.exchange.offers(address)
-    ]
+def offers(node: NodeFace, address: bytes, before: int | None = None) -> OfferList:
+    """What an account offers and the newest offers to it, or those to it below number `before`."""
+    exchange, markets = node.exchange, node.exchange.markets
+    held = exchange.offers(address, before)
+    oldest = next((item.offer for item in held if item.owner != address), None)
+    has_more = oldest is not None and bool(exchange.offers(address, oldest))
+    views = [_offer(item, markets[item.asked.order.market].symbol) for item in held]
+    return OfferList(views, oldest if has_more else None)
 
 
 def _offer(held: Held, symbol: str) -> OfferView:

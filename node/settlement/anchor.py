@@ -9,7 +9,7 @@ A node that is no validator only watches what the vault has.
 """
 
 import math
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -103,12 +103,12 @@ class Anchor:
         """The newest rollup block by which the vault pays."""
         return self._disputes.payable
 
-    async def claimed(self, number: int) -> int:
-        """A bit for each withdrawal of a rollup block that was paid out, from the lowest.
+    async def claimed(self, numbers: Collection[int]) -> dict[int, int]:
+        """A bit for each paid withdrawal, from the lowest, by the number of its rollup block.
 
         Errors: those of `settlement.Chain`.
         """
-        return await self._chain.claimed(number)
+        return await self._chain.claimed_of(numbers)
 
     async def run(self) -> None:
         """Bring rollup blocks to the chain in order, for ever. Errors: `OtherHistory`."""

@@ -1,79 +1,158 @@
 """What can be claimed on chain: withdrawals to an account, and those that its owner gave to others.
 
-views = await claims_of(index, anchor, address)
+    claims = await claims_of(index, anchor, tokens, address, Page(limit=50))
 
-Anybody can withdraw to anybody. So what was not paid yet comes before what was, and what is large
-before what is small: nobody hides somebody's money among thousands of crumbs.
+Anybody can withdraw to anybody. So the index finds an owner's own withdrawals, and those that are
+not dust, without reading the dust. Whether a withdrawal is paid is asked of the chain each time.
 """
 
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
 from itertools import groupby
 from operator import attrgetter
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from outcry.answers.settlement import Claims, ClaimView, WithdrawalState
+from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
+from outcry.exchange.types.genesis import Token
 from outcry.node.reading import read
 from outcry.primitives.anchors import withdrawal_leaf
 from outcry.primitives.keccak_tree import KeccakTree
 from outcry.storage import Index, WithdrawalRow
 
-if TYPE_CHECKING:
-    from outcry.node.settlement.anchor import Anchor
+WITHDRAWALS_ITEMS_MAX = 200  # of a page, or of each list of an overview
+LOOKED_AT_ITEMS_MAX = 1_000  # the newest of each kind, of which an overview is chosen
+NEWEST_OWN_ITEMS = 64  # an overview has these, paid or not: programs wait for them
+DUST_VOID_BONDS = 50  # a void bond is about a cent, and the gas of a claim is worth so many
+DUST_TOKEN_PARTS = 10_000  # of a token that has neither a payout fee nor a void bond
 
-WITHDRAWALS_ITEMS_MAX = 200  # claims in one answer
-LOOKED_AT_ITEMS_MAX = 1_000  # the newest, of which they are chosen
-ROLLUPS_ASKED_MAX = 32  # the newest of theirs, of which the chain is asked what it has paid
+
+class Payments(Protocol):
+    """What the vault can pay, and has paid: see `Anchor`."""
+
+    @property
+    def committed(self) -> int: ...
+
+    @property
+    def payable(self) -> int: ...
+
+    async def claimed(self, numbers: Collection[int]) -> dict[int, int]: ...
 
 
-async def claims_of(index: Index, anchor: "Anchor | None", address: bytes) -> Claims:
-    """Withdrawals of an account, newest first, with proofs once their block is on chain.
+@dataclass(frozen=True)
+class Page:
+    """The newest `limit` withdrawals below the cursor `before`, with `dust` or without."""
+
+    limit: int = WITHDRAWALS_ITEMS_MAX
+    before: int | None = None
+    dust: bool = True
+
+
+def dust_units(token: Token) -> int:
+    """Up to so many units, a withdrawal that somebody else asked for is not worth its gas."""
+    worth = max(token.payout_fee_units or 0, DUST_VOID_BONDS * token.void_bond_units)
+    return worth or max(1, int(10**token.decimals) // DUST_TOKEN_PARTS)
+
+
+async def claims_of(
+    index: Index, vault: Payments | None, tokens: Sequence[Token], address: bytes, page: Page | None
+) -> Claims:
+    """A page of an account's withdrawals, or else an overview; newest first, with proofs.
 
     Errors: those of `settlement.Chain`.
     """
-    rows = await read(index.withdrawals, address, LOOKED_AT_ITEMS_MAX)
-    given = await read(index.given_withdrawals, address, LOOKED_AT_ITEMS_MAX)
-    return Claims(await _views(index, anchor, rows), await _views(index, anchor, given))
+    listing = _Listing(index, vault, [dust_units(token) for token in tokens], address)
+    return await (listing.overview() if page is None else listing.page(page))
 
 
-async def _views(
-    index: Index, anchor: "Anchor | None", rows: list[WithdrawalRow]
-) -> list[ClaimView]:
-    committed, payable = (0, 0) if anchor is None else (anchor.committed, anchor.payable)
-    paid: dict[int, int] = {}
-    for number in dict.fromkeys(row.rollup for row in rows if row.rollup <= payable):
-        if anchor is not None and len(paid) < ROLLUPS_ASKED_MAX:
-            paid[number] = await anchor.claimed(number)
+class _Listing:
+    """The making of one answer."""
 
-    def is_paid(row: WithdrawalRow) -> bool:
-        return bool(paid.get(row.rollup, 0) >> row.leaf & 1)
+    def __init__(
+        self, index: Index, vault: Payments | None, dust: Sequence[int], address: bytes
+    ) -> None:
+        self._index = index
+        self._vault = vault
+        self._dust = dust
+        self._address = address
+        self._committed, self._payable = (vault.committed, vault.payable) if vault else (0, 0)
+        self._claimed: dict[int, int] = {}
+        self._asked: set[WithdrawalRow] = set()  # by the owner
 
-    def state(row: WithdrawalRow) -> WithdrawalState:
-        if row.rollup <= payable:
-            return "paid" if is_paid(row) else "payable"
-        return "committed" if row.rollup <= committed else "signed"
+    async def page(self, page: Page) -> Claims:
+        index, before = self._index, None
+        if page.before is not None:
+            before = divmod(page.before, ROLLUP_WITHDRAWALS_MAX)
+        asked = self._address, page.limit + 1, before
+        own = await read(index.own_withdrawals, *asked)
+        given = await read(index.given_withdrawals, *asked)
+        if page.dust:
+            others = await read(index.withdrawals, *asked)
+        else:
+            others = await read(index.withdrawals_above, self._dust, *asked)
+        self._asked = {*own, *given}
+        found = sorted({*self._asked, *others}, reverse=True)
+        rows = found[: page.limit]
+        await self._ask_chain(rows)
+        return await self._answer(rows, _cursor(rows[-1]) if len(found) > len(rows) else None)
 
-    chosen = sorted(rows, key=lambda row: (is_paid(row), -row.units))[:WITHDRAWALS_ITEMS_MAX]
-    chosen.sort(key=lambda row: (row.rollup, row.leaf), reverse=True)
-    proofs = await read(_proofs, index, chosen)
-    return [
-        ClaimView(
-            row.rollup,
-            row.leaf,
-            "0x" + row.account.hex(),
-            row.token,
-            row.units,
-            row.fee,
-            ["0x" + item.hex() for item in siblings],
-            state(row),
-        )
-        for row, siblings in zip(chosen, proofs, strict=True)
-    ]
+    async def overview(self) -> Claims:
+        """Those that matter most, for programs that know no cursor. If that leaves any out, the
+        cursor begins at the newest."""
+        index, asked = self._index, (self._address, LOOKED_AT_ITEMS_MAX)
+        own = await read(index.own_withdrawals, *asked)
+        given = await read(index.given_withdrawals, *asked)
+        large = await read(index.withdrawals_above, self._dust, *asked)
+        newest = await read(index.withdrawals, self._address, WITHDRAWALS_ITEMS_MAX + 1)
+        self._asked, awaited = {*own, *given}, set(own[:NEWEST_OWN_ITEMS])
+        received, given = {*own, *large, *newest}, given[: WITHDRAWALS_ITEMS_MAX + 1]
+        found = [*received, *given]
+        await self._ask_chain(found)
+
+        def rank(row: WithdrawalRow) -> tuple[int, ...]:
+            if self._state(row) == "paid":
+                return row in awaited, not self._is_dust(row), False, _cursor(row)
+            worth = row.units // self._dust[row.token]
+            return row in awaited, not self._is_dust(row), True, row in self._asked, worth
+
+        chosen = sorted(received, key=lambda row: (rank(row), row), reverse=True)
+        rows = [*chosen[:WITHDRAWALS_ITEMS_MAX], *given[:WITHDRAWALS_ITEMS_MAX]]
+        following = _cursor(max(found)) + 1 if len(found) > len(rows) else None
+        return await self._answer(sorted(rows, reverse=True), following)
+
+    async def _ask_chain(self, rows: Iterable[WithdrawalRow]) -> None:
+        numbers = {row.rollup for row in rows if row.rollup <= self._payable}
+        if self._vault is not None and numbers:
+            self._claimed = await self._vault.claimed(numbers)
+
+    def _is_dust(self, row: WithdrawalRow) -> bool:
+        return row.units <= self._dust[row.token] and row not in self._asked
+
+    def _state(self, row: WithdrawalRow) -> WithdrawalState:
+        if row.rollup <= self._payable:
+            return "paid" if self._claimed[row.rollup] >> row.leaf & 1 else "payable"
+        return "committed" if row.rollup <= self._committed else "signed"
+
+    async def _answer(self, rows: list[WithdrawalRow], following: int | None) -> Claims:
+        claims = Claims([], [], following)
+        for row, siblings in zip(rows, await read(_proofs, self._index, rows), strict=True):
+            proof = ["0x" + item.hex() for item in siblings]
+            told = row.rollup, row.leaf, "0x" + row.account.hex(), row.token, row.units, row.fee
+            view = ClaimView(*told, proof, self._state(row), self._is_dust(row))
+            (claims.withdrawals if row.account == self._address else claims.given).append(view)
+        return claims
+
+
+def _cursor(row: WithdrawalRow) -> int:
+    """The same on every node."""
+    return int(row.rollup * ROLLUP_WITHDRAWALS_MAX + row.leaf)
 
 
 def _proofs(index: Index, rows: list[WithdrawalRow]) -> list[list[bytes]]:
     """The siblings of each; `rows` are sorted by their rollup block."""
     found = []
     for number, mine in groupby(rows, key=attrgetter("rollup")):
-        tree, leaves = KeccakTree(), index.rollup_withdrawals(number, LOOKED_AT_ITEMS_MAX)
+        tree, leaves = KeccakTree(), index.rollup_withdrawals(number, ROLLUP_WITHDRAWALS_MAX)
         tree.update({row.leaf: withdrawal_leaf(*row) for row in leaves})
         found += [tree.proof(row.leaf) for row in mine]
     return found

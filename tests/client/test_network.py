@@ -90,6 +90,14 @@ async def test_money_comes_in_is_traded_and_goes_back(network: SingleNode) -> No
             assert paid == (60_000_000 - PAYOUT_FEE) * alice.genesis.contracts[0].scale
             assert await alice.claim() == []
 
+            dust = bob.withdrawal("USD", "0.01", seller.account, fee="0")
+            await bob.confirm(await bob.batch([dust, bob.withdrawal("USD", "5")]))  # a rollup block
+            while (await alice.withdrawals(dust=True))[0].state != "payable":
+                await trio.sleep(0.05)
+            assert await alice.claim() == [], "dust costs no gas unasked"
+            assert [item.units for item, _ in await alice.claim(dust=True)] == [100]
+            assert {item.state for item in await alice.withdrawals(dust=True)} == {"paid"}
+
 
 @pytest.mark.xdist_group("client")
 async def test_orders_are_sealed_to_whom_a_real_network_agrees_on(tmp_path: Path) -> None:

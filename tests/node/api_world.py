@@ -8,7 +8,7 @@ async with open_world(tmp_path) as world:
 
 import os
 import time
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Collection, Sequence
 from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any, cast
@@ -20,7 +20,7 @@ from msgspec.structs import replace
 from outcry.answers.node import CheckpointView, EvmView, PeerView, Status
 from outcry.answers.orders import EnvelopeStatus
 from outcry.answers.perpetuals import SourceView
-from outcry.answers.settlement import Claims, ClaimView
+from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
 from outcry.consensus import Block, Evidence, Finalized, Member, QuorumCertificate
 from outcry.consensus.block import make_block
@@ -50,17 +50,17 @@ from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
 from outcry.node.pool.service import Pool
+from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.telemetry.metrics import Metric, from_statistics
 from outcry.node.telemetry.status import Settled
 from outcry.node.validators.directory import Validators
 from outcry.primitives import codec
-from outcry.primitives.anchors import entry_accumulator, withdrawal_leaf
+from outcry.primitives.anchors import entry_accumulator
 from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
-from outcry.primitives.keccak_tree import proof as keccak_proof
 from outcry.primitives.validator_set import SetCertificate, SetSignature
 from outcry.storage import ChainRecord, Index
 from tests.node.api_people import ALL_SCOPES as ALL_SCOPES
@@ -88,6 +88,22 @@ class NoPeers:
 
     def peers(self) -> list[Any]:
         return []
+
+
+class Vault:
+    """A vault that has every rollup block, and has `paid` these (rollup block, leaf)."""
+
+    committed = payable = AMOUNT_MAX
+
+    def __init__(self) -> None:
+        self.paid: set[tuple[int, int]] = set()
+
+    async def claimed(self, numbers: Collection[int]) -> dict[int, int]:
+        found = dict.fromkeys(numbers, 0)
+        for number, leaf in self.paid:
+            if number in found:
+                found[number] |= 1 << leaf
+        return found
 
 
 class LocalNode:
@@ -118,6 +134,7 @@ class LocalNode:
         self.stalled_s = 0
         self.epoch_ends_ms = 2**62
         self.settled = Settled()
+        self.vault = Vault()
         self.unsealing = Crowd(keys)
         self.ledger = Ledger(
             state,
@@ -187,18 +204,8 @@ class LocalNode:
     async def envelope(self, name: bytes) -> EnvelopeStatus | None:
         return await envelope_status(self.index, self.mempool, self.settled, name)
 
-    async def withdrawals(self, address: bytes) -> Claims:
-        found = []
-        for query in (self.index.withdrawals, self.index.given_withdrawals):
-            rows = await trio.to_thread.run_sync(query, address, 100)
-            found.append([await trio.to_thread.run_sync(self._claim, row) for row in rows])
-        return Claims(*found)
-
-    def _claim(self, row: Any) -> ClaimView:
-        leaves = [withdrawal_leaf(*item) for item in self.index.rollup_withdrawals(row.rollup, 100)]
-        proof = ["0x" + item.hex() for item in keccak_proof(leaves, row.leaf)]
-        account = "0x" + row.account.hex()
-        return ClaimView(row.rollup, row.leaf, account, *row[3:], proof, "payable")
+    async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
+        return await claims_of(self.index, self.vault, self.genesis.exchange.tokens, address, page)
 
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The founders have always signed the present state already."""

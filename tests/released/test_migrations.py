@@ -141,8 +141,13 @@ def test_all_is_there_that_was(
     opener.owner = stored.consensus_key(node)
     before = rows(old)
     opener(old)
-    assert rows(old) == before
+    after = rows(old)
+    own = after.pop("own_withdrawals", [])
+    assert after == before
     assert sum(map(len, before.values())) > 1_000
+    given = {row[1:] for row in before.get("given", [])}
+    withdrawals = [row for row in before.get("withdrawals", []) if row[1:3] not in given]
+    assert set(own) == {(row[3], *row[1:3]) for row in withdrawals}
 
 
 def test_progress_is_told_once(opener: Opener, old: Path) -> None:

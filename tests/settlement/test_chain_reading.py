@@ -6,10 +6,19 @@ import re
 import threading
 
 import pytest
+import trio
 
 from outcry.primitives import anchors, log_spans
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import Chain, Deployment, _endpoints, _inbox, _reading, dev_key
+from outcry.settlement import (
+    Chain,
+    Deployment,
+    PublishedWithdrawal,
+    _endpoints,
+    _inbox,
+    _reading,
+    dev_key,
+)
 from outcry.settlement.faults import (
     ChainBehind,
     ChainContradiction,
@@ -17,6 +26,7 @@ from outcry.settlement.faults import (
     ChainMismatch,
     ChainUnreachable,
 )
+from tests.settlement.books import Books
 
 ACCOUNT = b"\x11" * 20
 OWNER = checksum_address(ACCOUNT)
@@ -137,6 +147,52 @@ async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypat
         everything += view.entries
     assert [(d.index, d.units) for d in everything] == [(i, 5 + i) for i in range(12)]
     assert chain._ledger._cached_from > 0
+
+
+async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatch):
+    monkeypatch.setattr(_inbox, "ENTRIES_CACHED_MAX", 1)
+    monkeypatch.setattr(_inbox, "ENTRIES_VIEW_MAX", 1)
+    bench.send("deposit", 0, 5, OWNER)
+    mine(bench, _inbox.SPANS_PER_CALL_MAX)
+    for _ in range(4):
+        bench.send("deposit", 0, 6, OWNER)
+    await chain.entries_view(0, 0)
+    monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 1)
+    chain._ledger._logs._spans = log_spans.LogSpans(1)
+    assert [entry.units for entry in (await chain.entries_view(1, 1)).entries] == [6]
+
+
+@pytest.mark.parametrize(("runs_creations", "count", "calls"), [(True, 300, 2), (False, 3, 4)])
+async def test_the_payments_of_many_rollup_blocks_are_read_in_few_calls(
+    bench, make_relay, open_chain, runs_creations, count, calls
+):
+    books, relay = Books(bench), make_relay()
+    bench.send("deposit", 0, 9, OWNER)
+    for left in (6, 3):
+        books.commit({0: (ACCOUNT, (left, 0))}, [PublishedWithdrawal(ACCOUNT, 0, 1)] * 3)
+    bench.send("claim_all", 2, [(OWNER, 0, 1, 0)] * 3, 0b110)
+
+    def twist(call, forward):
+        if runs_creations or call["method"] != "eth_call" or "to" in call["params"][0]:
+            return forward(json.dumps(call).encode())
+        error = {"code": -32602, "message": "missing to"}
+        return json.dumps({"jsonrpc": "2.0", "id": call["id"], "error": error}).encode()
+
+    relay.twist = twist
+    found = await open_chain([relay.url], bench.deployment).claimed_of(range(count))
+    assert found == dict.fromkeys(range(count), 0) | {2: 0b110}
+    assert relay.asked.count("eth_call") == calls
+
+
+async def test_questions_about_payments_do_not_delay_the_inbox(chain, monkeypatch):
+    answered = threading.Event()
+    monkeypatch.setattr("outcry.settlement.chain.read_claimed", lambda *_: answered.wait(60))
+    async with trio.open_nursery() as nursery:
+        for _ in range(20):
+            nursery.start_soon(chain.claimed_of, [1])
+        await trio.testing.wait_all_tasks_blocked()
+        assert (await chain.entries_view(0, 1)).count == 0
+        answered.set()
 
 
 async def test_an_endpoint_that_leaves_logs_out_is_not_believed(bench, make_relay, open_chain):

@@ -106,6 +106,14 @@ def test_withdrawals_are_paid_while_the_exchange_goes_on(books):
         assert owned(books, ALICE)[0] == 30
 
 
+def test_many_units_of_one_token_keep_no_withdrawal_of_another_waiting(books):
+    deposit(books, ALICE, 100, 1)
+    paid = [PublishedWithdrawal(ALICE, 0, units) for units in (7, 9, 8)]
+    books.commit({0: (ALICE, (76, 0))}, [*paid, PublishedWithdrawal(ALICE, 1, 1)])
+    with read(books, ALICE) as alice:
+        assert [item.units for item in alice.payments() if item.way == "claim"] == [9, 1, 8, 7]
+
+
 def test_a_request_that_is_left_out_ends_the_exchange(books):
     deposit(books, ALICE, 100, 0)
     books.commit({0: (ALICE, (100, 0))})

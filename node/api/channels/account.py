@@ -32,16 +32,15 @@ class AccountChannel(Quiet):
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
         node, address = self._node, _address(topic)
         account = node.exchange.account(address)
+        offered = offers(node, address).offers
         if account is None:
-            return Snapshot(
-                node.exchange.height, AccountSnapshot(None, [], [], [], offers(node, address))
-            )
+            return Snapshot(node.exchange.height, AccountSnapshot(None, [], [], [], offered))
         data = AccountSnapshot(
             account_view(node, account),
             open_orders(node, address),
             waiting_orders(node, account),
             parent_orders(node, account),
-            offers(node, address),
+            offered,
         )
         return Snapshot(node.exchange.height, data)
 

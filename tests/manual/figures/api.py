@@ -1,5 +1,6 @@
 """Limits and defaults of docs/api.md."""
 
+from outcry.chat._retention import LANE
 from outcry.client._http import BUSY_S
 from outcry.client.book import CHECKSUM_LEVELS
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SIZE_LOTS_MAX
@@ -18,6 +19,7 @@ from outcry.node.api.channels.trades import SNAPSHOT_TRADES
 from outcry.node.api.channels.watched import LOOK_INTERVAL_S
 from outcry.node.api.chat import POSTS_ITEMS_MAX
 from outcry.node.api.envelopes import ENVELOPES_ITEMS_MAX
+from outcry.node.api.hub import PART_BYTES_MAX
 from outcry.node.api.markets import BOOK_LEVELS, BOOK_LEVELS_MAX, ROWS_MAX
 from outcry.node.api.perpetuals import ROWS
 from outcry.node.api.pool import PAGE_ITEMS_MAX
@@ -34,6 +36,8 @@ from outcry.node.api.topics import ID_CHARS_MAX, SUBMIT_ITEMS_MAX
 from outcry.node.config import ApiSection
 from outcry.node.orders.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
 from outcry.node.pool.carrier import HEIGHTS_LEFT_MIN
+from outcry.node.settlement.claims import NEWEST_OWN_ITEMS, WITHDRAWALS_ITEMS_MAX
+from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 
 DEFAULTS = ApiSection(listen="127.0.0.1:1")
 _OFTEN = {1.0: "once a second"}
@@ -41,6 +45,11 @@ _POWERS = {2**40: "2⁴⁰"}
 
 EXPLAINED = {"(by default 1m)": "`topics.topic_of` sets it for a subscription without one"}
 FIGURES = [
+    f"Set `limit` above {LANE.per_minute}, as so many",
+    f"that takes `limit={PROOFS_KEPT_ITEMS_MAX}`",
+    f"up to {WITHDRAWALS_ITEMS_MAX} in each list. It prefers your own newest {NEWEST_OWN_ITEMS},",
+    f"(at most {WITHDRAWALS_ITEMS_MAX}, for both lists together)",
+    f"of one update exceed {PART_BYTES_MAX >> 10} KiB",
     f"`limit` sets the length of a list, {ROWS_MAX:,} rows at most.",
     f"on each side, {BOOK_LEVELS} by default and at most {BOOK_LEVELS_MAX:,}.",
     f"merges the best {MERGED_LEVELS_MAX:,} prices",

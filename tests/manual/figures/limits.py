@@ -6,7 +6,17 @@ from outcry.exchange.loans.deals import RELIEFS_SECOND_ITEMS_MAX, SPARE_ENTRIES
 from outcry.exchange.loans.rounds import VALIDATOR_SECOND_ITEMS_MAX
 from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.exchange.notes.publishing import BACKLOG_ITEMS_MAX
-from outcry.node.api import allowance, connection, door, recent, sending, server, stream
+from outcry.node.api import (
+    allowance,
+    connection,
+    door,
+    hub,
+    outbox,
+    recent,
+    sending,
+    server,
+    stream,
+)
 from outcry.node.api.channels import watched
 from outcry.node.chat.service import CHECK_PAUSES
 from outcry.node.config import P2pSection
@@ -18,6 +28,7 @@ from outcry.p2p import _budget, _conduct, _door, _gossip, _guard, _host, _ping
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import WARNING_PAUSE_S
 from outcry.p2p.peers import FAULTS_MAX
+from outcry.settlement._claimed import CLAIMED_THREADS_MAX, NUMBERS_PER_CALL_MAX
 
 _KIB, _MIB = 1 << 10, 1 << 20
 _PARTS = {5: "a fifth", 6: "a sixth", 10: "a tenth"}
@@ -42,6 +53,10 @@ def _room_mib(what: str, most: int) -> str:
 
 
 FIGURES = [
+    f"if more than {_mib(outbox.OUTGOING_BYTES_MAX)} of messages wait",
+    f"An update above {hub.COPIED_BYTES_MAX // _KIB} KiB",
+    f"holds {_mib(outbox.LARGE_BYTES_MAX)} of such updates",
+    f"each {NUMBERS_PER_CALL_MAX} rollup blocks, in {CLAIMED_THREADS_MAX} threads",
     # Connections
     f"| {_host.ARRIVAL_S_MAX:.0f} s each | {_door.HANDSHAKES_MAX} |",
     f"| {_door.ARRIVALS_PER_SECOND_OWN:.0f} | {_door.ARRIVALS_PER_SECOND:.0f} more |",

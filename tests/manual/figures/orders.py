@@ -24,7 +24,6 @@ from outcry.exchange.orders.places import (
 from outcry.exchange.orders.switches import CANCELLED_PER_BLOCK_ITEMS_MAX, SWITCH_MS_MIN
 from outcry.exchange.orders.triggers import TRIGGERED_ORDERS_PER_BLOCK_MAX
 from outcry.exchange.perpetuals.desk import ORDERS_PER_MARKET_MAX
-from outcry.exchange.queries import OFFERS_SHOWN_ITEMS_MAX
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     CLIENT_ID_CHARS_MAX,
@@ -86,7 +85,6 @@ FIGURES = [
     f"at most {RATE_PPM_MAX // 10_000}%, of what others have traded",
     f"It ends after {days(SPAN_MS_MAX)}",
     f"with {FOK_MAKERS_MAX} other orders at most",
-    f"the newest {OFFERS_SHOWN_ITEMS_MAX} offers",
     f"A block ends at most {ENDS_PER_BLOCK_ITEMS_MAX:,} orders",
     f"from {SWITCH_MS_MIN // 1_000} seconds to {days(SWITCH_MS_MAX)}",
     f"repeats it {NUMBERS[SIGNS_OF_LIFE]} times in that span",

@@ -7,6 +7,7 @@ from outcry.client._rpc import ATTEMPT_S_MAX, CALL_S_MAX
 from outcry.client._under_way import KEPT_MS
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
+from outcry.node.settlement.claims import DUST_TOKEN_PARTS, DUST_VOID_BONDS
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX
 from outcry.settlement.pool import GRACE_S
 from outcry.settlement.preparation import DEADLINE_S, SILENCE_S
@@ -16,6 +17,8 @@ assert SILENCE_S == DEADLINE_S == 86_400
 _INSISTING = [f"`{name}`" for name in sorted(main._THROUGH_VAULT)]
 
 FIGURES = [
+    f"{DUST_VOID_BONDS} times its `void_bond`",
+    f"has neither, than 1/{DUST_TOKEN_PARTS:,}",
     "If they leave that out for a day",
     "After a day without a rollup block",
     f"at least one every {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours",

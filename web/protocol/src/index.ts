@@ -5,6 +5,7 @@ export { formatUnits, Grid, parseUnits, type Reading, STEPS_MAX, type Units } fr
 export { Api } from "./api.ts";
 export { authorization, authorizeMessage, type Permission, SCOPE } from "./authorization.ts";
 export { DISCOUNT_PPM_MAX } from "./checks.ts";
+export { allClaims } from "./claims.ts";
 export { bigEndian, concat, decode, encode, hex, unhex, type Value } from "./codec.ts";
 export { nodeAddress, type Query } from "./endpoint.ts";
 export {

@@ -1,6 +1,7 @@
 // A withdrawal from the owner's signature until the tokens are on the chain.
 
 import {
+  allClaims,
   type Claims,
   type ClaimView,
   type EnvelopeView,
@@ -23,7 +24,7 @@ import { advance, begin, forget, type Transfer, transfers } from "./transfers.ts
 const EXECUTION_MS = 2_000;
 const SIGNING_MS = 3_000; // for validators to sign a rollup block, and to send it
 const ROLLUP_MS_MAX = 6 * 3_600_000; // there is a rollup block at least so often
-const ADOPTED_MAX = 8; // anybody can send you tiny withdrawals: only the largest are shown
+const ADOPTED_MAX = 8; // anybody can send you withdrawals: only the largest are shown
 const UNKNOWN = "E404";
 const EXECUTED = ["executed", "committed", "final"];
 
@@ -115,7 +116,9 @@ export async function followWithdrawal(transfer: Transfer, vault: Vault): Promis
 export async function claim(transfer: Transfer): Promise<void> {
   const owner = presentOwner();
   await enterChain(owner);
-  const found = (await claimsOf(owner.account)).find((one) => isOf(one, transfer));
+  const found = (await allClaims(api, owner.account)).withdrawals.find((one) =>
+    isOf(one, transfer),
+  );
   if (!found) throw new Error(t("account.withdrawal.noProof"));
   if (await owner.vault.isClaimed(found.rollup, found.index)) return;
   advance(transfer, { transaction: await owner.vault.claim(found) });
@@ -166,9 +169,12 @@ function isOf(claim: ClaimView, transfer: Transfer): boolean {
   );
 }
 
+/** The overview, without dust: it has the newest own withdrawals, and unpaid ones before others. */
 async function claimsOf(account: string): Promise<ClaimView[]> {
   const { withdrawals } = await api.get<Claims>(`/v1/accounts/${account}/withdrawals`);
-  return withdrawals.filter(({ token }) => network.tokens.some(({ id }) => id === token));
+  return withdrawals.filter(
+    (one) => !one.is_dust && network.tokens.some(({ id }) => id === one.token),
+  );
 }
 
 function askedFee(token: number): bigint | null {

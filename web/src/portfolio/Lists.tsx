@@ -148,14 +148,16 @@ function Withdrawals({ owner }: { owner: string }) {
   ];
   return (
     <Loaded from={useLoaded(read, [owner], { everyMs: WITHDRAWALS_MS })}>
-      {({ withdrawals, given = [] }) => (
+      {({ withdrawals, given = [], next = null }) => (
         <Paged
           label={t("portfolio.withdrawals")}
           columns={columns}
-          rows={[...withdrawals, ...given].sort((a, b) => b.rollup - a.rollup || b.index - a.index)}
+          rows={[...withdrawals, ...given]
+            .filter(({ is_dust }) => !is_dust)
+            .sort((a, b) => b.rollup - a.rollup || b.index - a.index)}
           keyOf={({ rollup, index }) => `${rollup} ${index}`}
           empty={t("portfolio.withdrawals.none")}
-          isWhole
+          isWhole={next === null}
         />
       )}
     </Loaded>

@@ -1,6 +1,6 @@
 // The whole history of an owner as one file: all pages of a node, and the logs of the EVM chain.
 
-import type { Blocks, Claims } from "@outcry/protocol";
+import { allClaims, type Blocks } from "@outcry/protocol";
 import { Chain, moves, readOnly } from "@outcry/protocol/vault";
 import { wallet } from "../account/session.ts";
 import { api, directory, network } from "../app/connection.ts";
@@ -67,7 +67,7 @@ export async function gather(
 
 async function* chainList(chain: Chain, estate: Estate, goOn: (part: number) => void): Happenings {
   const numbers = new Map(estate.accounts.map(({ address, subaccount }) => [address, subaccount]));
-  const { given = [] } = await api.get<Claims>(`/v1/accounts/${estate.owner}/withdrawals`);
+  const { given } = await allClaims(api, estate.owner);
   for await (const move of moves(chain, network, { accounts: [...numbers.keys()], given }, goOn)) {
     yield { kind: "move", timeMs: move.timeMs, account: numbers.get(move.account) ?? null, move };
   }

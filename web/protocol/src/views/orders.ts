@@ -137,9 +137,10 @@ export interface OfferView {
   until_ms: number;
 }
 
-/** Private offers, oldest first. */
+/** Private offers: those that an account makes, then those made to it, each oldest first. */
 export interface OfferList {
   offers: OfferView[];
+  next: number | null;
 }
 
 /**

@@ -59,10 +59,12 @@ export interface ClaimView {
   fee: Units;
   proof: string[];
   state: "committed" | "paid" | "payable" | "signed";
+  is_dust: boolean;
 }
 
 /** Withdrawals, newest first, and what is needed to claim them on the chain. */
 export interface Claims {
   withdrawals: ClaimView[];
   given: ClaimView[];
+  next: number | null;
 }
