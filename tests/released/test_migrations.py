@@ -228,7 +228,8 @@ def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all
     def check() -> None:
         versions.add(version(old))
         found = rows(old)
-        assert found.pop("ballast", []) == [] or version(old) == longer.version
+        for added in ("ballast", "own_withdrawals"):
+            assert found.pop(added, []) == [] or version(old) == longer.version
         assert found == before
 
     assert every_crash(lambda: opener(old), STRIDES[opener.file], check) > 20
