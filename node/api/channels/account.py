@@ -32,16 +32,15 @@ class AccountChannel(Quiet):
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
         node, address = self._node, _address(topic)
         account = node.exchange.account(address)
+        offered = offers(node, address).offers
         if account is None:
-            return Snapshot(
-                node.exchange.height, AccountSnapshot(None, [], [], [], offers(node, address))
-            )
+            return Snapshot(node.exchange.height, AccountSnapshot(None, [], [], [], offered))
         data = AccountSnapshot(
             account_view(node, account),
             open_orders(node, address),
             waiting_orders(node, account),
             parent_orders(node, account),
-            offers(node, address),
+            offered,
         )
         return Snapshot(node.exchange.height, data)
 
@@ -58,7 +57,8 @@ class AccountChannel(Quiet):
             account = self._node.exchange.account(address) if views else None
             if account is not None:
                 data = AccountUpdate(balances(self._node, account), views)
-                yield Change(Topic("account", account=hexed(address)), update.height, data)
+                topic = Topic("account", account=hexed(address))
+                yield Change(topic, update.height, data, listed="events")
 
 
 def _address(topic: Topic) -> bytes:
