@@ -65,6 +65,10 @@ from outcry.consensus.light import LightChain as LightChain
 from outcry.consensus.marks import MARKS_BYTES_MAX as MARKS_BYTES_MAX
 from outcry.consensus.marks import Marks as Marks
 from outcry.consensus.report import LinksWanted as LinksWanted
+from outcry.consensus.restart import RESTART_DOMAIN as RESTART_DOMAIN
+from outcry.consensus.restart import Restart as Restart
+from outcry.consensus.restart import restart_in as restart_in
+from outcry.consensus.restart_plan import RestartPlan as RestartPlan
 from outcry.consensus.sequencer import SEQUENCED_HEIGHTS_MAX as SEQUENCED_HEIGHTS_MAX
 from outcry.consensus.sequencer import Circle as Circle
 from outcry.consensus.sequencer import final_order as final_order

@@ -41,6 +41,12 @@ class Epochs:
             del self._committees[self._began.pop(0)[1]]
         return committee
 
+    def skip_to(self, epoch: int) -> None:
+        """The current epoch, which has no block yet, gives way to `epoch`, with the same set."""
+        del self._committees[self.current.epoch]
+        self.current = self._committees[epoch] = self.current.staying(epoch)
+        self._began[-1] = self._began[-1][0], epoch
+
     def resume(
         self,
         epoch: int,
@@ -54,16 +60,16 @@ class Epochs:
         """
         if sets is not None:
             self.current = self.current.next(sets[0])
-        while self.current.epoch < epoch - 1:
-            self.current = self.current.next()
+        self.current = self.current.staying(epoch - 1)
         self._committees = {self.current.epoch: self.current}
         self._began = [(before, self.current.epoch)]
         self.begin(height, None if sets is None else sets[1])
 
     @property
     def previous(self) -> Committee | None:
-        """The committee of the epoch before the current one."""
-        return self._committees.get(self.current.epoch - 1)
+        """The committee of the epoch before the current one, unless a restart has skipped that:
+        then of the last one with blocks."""
+        return self._committees[self._began[-2][1]] if len(self._began) > 1 else None
 
     @property
     def before(self) -> int:

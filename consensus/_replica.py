@@ -8,6 +8,7 @@ agreement: order reports, checkpoints, the set of the next epoch, evidence.
 from collections import Counter, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from itertools import zip_longest
 from typing import TypeVar
 
 from outcry.consensus._clocks import Clocks
@@ -20,12 +21,12 @@ from outcry.consensus._proposer import Proposer
 from outcry.consensus._safety import slot_key
 from outcry.consensus._state import (
     BLOCK_KIND,
-    HANDOVER_KIND,
     PROPOSAL_KIND,
     Genesis,
     Journal,
     ReplicaState,
 )
+from outcry.consensus._tail import tail_of
 from outcry.consensus._tree import Node
 from outcry.consensus._watch import Watch
 from outcry.consensus.block import Block, decode_block
@@ -80,6 +81,8 @@ from outcry.consensus.effects import (
     Tick,
     WatchBegan,
     WatchEnded,
+    certified_entry,
+    handover_entry,
 )
 from outcry.consensus.epoch_start import EpochStart, decode_epoch_start
 from outcry.consensus.evidence import Evidence, Slot
@@ -95,6 +98,7 @@ from outcry.consensus.handover import check_handover, decode_handover, make_hand
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.marks import Marks
 from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, decode_link
+from outcry.consensus.restart import check_certified, check_restart, restart_in
 from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote, sign_set
 from outcry.consensus.states import Learned, Voice
 from outcry.consensus.timing import Timing
@@ -475,7 +479,12 @@ class Replica:
         that are final but not executed, and those above the committed tip. Right after an epoch's
         end they are the blocks that prove it.
         """
-        return self._state.tail(above)
+        return tail_of(self._state, above)
+
+    def restart_point(self) -> tuple[bytes, int, tuple[Committee, Committee]]:
+        """The committed tip's CID and time, and the two sets that would sign a restart on it."""
+        tip = self._state.tree.tip
+        return tip.cid, tip.time_ms, self._state.restart_sets(tip)
 
     # What this validator has signed before it was started
 
@@ -991,6 +1000,8 @@ class Replica:
         self._marking.certified(qc)
         before = state.safety.round
         state.safety.high_qc = qc
+        if state.identity is None:  # no vote makes it durable, and a joint restart needs it
+            self._pending.append(Persist((certified_entry(qc),)))
         self._meter.certified(qc, now_ms)
         if state.safety.round > before:
             self._pacemaker.succeeded()
@@ -1055,13 +1066,12 @@ class Replica:
         """
         state, high_qc = self._state, arrived.high_qc
         newest = None
-        for block in _certified_chain(arrived.blocks, high_qc, state.committee.network):
+        chain = _certified_chain(arrived.blocks, high_qc, state.committee.network)
+        for block, child in zip_longest(chain, chain[1:]):
             if block.height <= state.tree.tip.height or state.tree.get(block.cid) is not None:
                 continue
-            if block.epoch == state.committee.epoch + 1 and block.handover is not None:
-                end = state.tree.get(block.parent)
-                if end is not None:
-                    self._take_handover(block.handover, end, now_ms)
+            if block.epoch > state.committee.epoch:
+                self._follow_into(block, child or high_qc, now_ms)
             if block.epoch < state.committee.epoch:
                 continue  # what followed the end block of an epoch that is over
             self._check(block)
@@ -1084,6 +1094,25 @@ class Replica:
         if not arrived.more:
             self._hear_clocks(newest, now_ms)
         return effects + self._consider(newest, now_ms)
+
+    def _follow_into(self, block: Block, above: Block | QuorumCertificate, now_ms: int) -> None:
+        """Begin the epoch of `block` if it is the first one there; `above` certifies it.
+
+        A restart counts only once a quorum has voted in its epoch: its signers may have replaced it
+        by a later one.
+        Errors: those of `_take_handover`, `check_restart` and `check_certified`.
+        """
+        state, proof = self._state, block.handover
+        end, restart = state.tree.get(block.parent), restart_in(proof)
+        if end is None or proof is None:
+            return
+        if restart is not None:
+            sets = state.restart_sets(end)
+            check_restart(restart, end.cid, block.epoch, sets)
+            check_certified(block, above, sets[1].staying(block.epoch))
+            self._begin_epoch(proof, end, now_ms)
+        elif block.epoch == state.committee.epoch + 1:
+            self._take_handover(proof, end, now_ms)
 
     def _hear_clocks(self, block: Block, now_ms: int) -> None:
         """Compare clocks by a block that is new: who is no validator hears no links of its own."""
@@ -1138,8 +1167,8 @@ class Replica:
             self._watch = None
             state.learn(Learned.FRESH)
             self._pending.append(WatchEnded())
-        self._pending.append(Persist(self._begun(over, handover)))
-        self._pending.append(EpochStarted(over + 1, end.height, state.committee.set))
+        self._pending.append(Persist(self._begun(handover)))
+        self._pending.append(EpochStarted(state.committee.epoch, end.height, state.committee.set))
         self._orphans = {c: b for c, b in self._orphans.items() if b.epoch > over}
         self._held = None
         self._links_wanted.clear()
@@ -1149,10 +1178,10 @@ class Replica:
         self._pacemaker.start(now_ms)
         self._pending += self._repeat_timeout(now_ms)
 
-    def _begun(self, over: int, handover: bytes) -> tuple[Entry, ...]:
+    def _begun(self, handover: bytes) -> tuple[Entry, ...]:
         """What must be durable before anything is signed in the epoch that has begun."""
         state = self._state
-        entries = [Entry(HANDOVER_KIND, over.to_bytes(_EPOCH_BYTES, "big"), handover)]
+        entries = [handover_entry(state.committee.epoch, handover)]
         start = state.epoch_start()
         if start is not None:
             key = start.epoch.to_bytes(_EPOCH_BYTES, "big")
@@ -1169,7 +1198,9 @@ class Replica:
         if epoch > self._state.committee.epoch:
             return [FetchChain(sender, self._state.tree.tip.height)]
         handover = self._state.beginning.handover
-        return [] if handover is None else [Send(sender, Kind.HANDOVER, handover)]
+        if handover is None or restart_in(handover) is not None:  # see `_follow_into`
+            return []
+        return [Send(sender, Kind.HANDOVER, handover)]
 
     # Reports
 

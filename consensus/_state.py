@@ -13,10 +13,15 @@ from outcry.consensus._safety import SAFETY_BYTES_MAX, SAFETY_KEY, SAFETY_KIND, 
 from outcry.consensus._tree import BlockTree, Node
 from outcry.consensus._validity import Validity
 from outcry.consensus.block import Block, decode_block
-from outcry.consensus.certificate import QuorumCertificate, TimeoutCertificate, genesis_certificate
+from outcry.consensus.certificate import (
+    CERTIFICATE_BYTES_MAX,
+    QuorumCertificate,
+    TimeoutCertificate,
+    genesis_certificate,
+)
 from outcry.consensus.checkpoint import CheckpointCollector
 from outcry.consensus.committee import Committee, Signer
-from outcry.consensus.effects import Finalized
+from outcry.consensus.effects import CERTIFIED_KIND, HANDOVER_KIND, Finalized
 from outcry.consensus.epoch_start import Accused, EpochStart, Turns
 from outcry.consensus.faults import BadBlock, BadReport, JournalContradiction
 from outcry.consensus.frontier import Frontier, extend, first_frontier
@@ -24,6 +29,7 @@ from outcry.consensus.handover import decode_handover
 from outcry.consensus.late import next_window
 from outcry.consensus.leaders import Standing, carried_over
 from outcry.consensus.report import ReportLink, decode_link, link_hash
+from outcry.consensus.restart import Restart, restart_in
 from outcry.consensus.sequencer import Sequencer
 from outcry.consensus.set_agreement import SetCollector
 from outcry.consensus.states import VOICES, Learned, Voice
@@ -34,7 +40,6 @@ ENDLESS_MS = 2**62  # the end of an epoch that lasts for ever
 RECENT_BLOCKS_MAX = 1_024  # committed blocks kept for peers until storage has surely got them
 BLOCK_KIND = "block"
 PROPOSAL_KIND = "proposal"
-HANDOVER_KIND = "handover"
 Journal = Mapping[str, Mapping[bytes, bytes]]
 
 
@@ -89,7 +94,7 @@ class ReplicaState:
             self.reporter = Reporter(key, committee.network, committee.epoch)
         self.own_proposals: dict[tuple[int, int], bytes] = {}
         self.reports: list[bytes] = []  # own links of the journal
-        self._recent: deque[Block] = deque(maxlen=RECENT_BLOCKS_MAX)
+        self.recent: deque[Block] = deque(maxlen=RECENT_BLOCKS_MAX)
         standing = committee.leaders.first()
         beginning = Beginning(genesis.cid, genesis.time_ms, None)
         self._begin(beginning, 0, 0, frozenset(), standing)
@@ -158,7 +163,7 @@ class ReplicaState:
         committee = self.committee
         self._identity = self._seat(committee)
         self.beginning = beginning
-        self._after_end: tuple[tuple[Block, ...], QuorumCertificate] | None = None
+        self.after_end: tuple[tuple[Block, ...], QuorumCertificate] | None = None
         self.start = genesis_certificate(committee.epoch, beginning.cid)
         self.safety = Safety(SafetyState(committee.epoch, 0, 0, None, None, self.start, None))
         frontier = first_frontier(committee, beginning.time_ms)
@@ -191,28 +196,47 @@ class ReplicaState:
         self.validity = Validity(self.epochs, beginning, self.votes.knows, self.links)
 
     def hand_over(self, handover: bytes, end: Node) -> list[Finalized]:
-        """End the epoch with the block `end`, by a proof that was checked; begin the next."""
-        proof = decode_handover(handover)
-        last = self.tree.get(decode_block(proof.block, self.committee.network).cid)
-        path = [] if last is None else [step.block for step in self.tree.branch(last)]
-        following = [block for block in reversed(path) if block is not None]
-        following = [block for block in following if block.height > end.height]
+        """End the epoch with the block `end`, by a handover or restart that was checked; begin the
+        next."""
+        restart = restart_in(handover)
+        after_end = self._after(handover, end) if restart is None else None
         finalized = [] if end.height <= self.tree.tip.height else self.commit(end)
         before = self.committee
-        over = before.epoch
-        committee = self.epochs.begin(end.height, end.following)
+        over = before.epoch if restart is None else restart.epoch
+        if over == before.epoch:  # else an epoch without a block has begun on `end` already
+            self.epochs.begin(end.height, end.following)
+        if restart is not None:
+            self.epochs.skip_to(restart.begins)
+        committee = self.committee
         beginning = Beginning(end.cid, end.time_ms, handover)
         accused = frozenset(item for item in end.accused if item[0] == over)
         standing = carried_over(end.standing, end.round, before.holders, committee.holders)
         self._begin(beginning, end.height, end.checkpoint_height, accused, standing)
-        self._after_end = (tuple(following), proof.qc) if following else None
+        self.after_end = after_end
         self.sequencer.start_epoch(committee)
         self._start_report()
-        if self._ahead is not None and self._ahead.epoch == committee.epoch:
-            self.safety, self._ahead = Safety(self._ahead), None
+        if self._ahead is not None and self._ahead.epoch <= committee.epoch:
+            ahead, self._ahead = self._ahead, None
+            self._restore_safety(ahead)
             self.learn(Learned.OF_JOURNAL)
         self._resume_report()
         return finalized
+
+    def _after(self, wire: bytes, end: Node) -> tuple[tuple[Block, ...], QuorumCertificate] | None:
+        """The blocks above `end` by which a handover makes it final, and the last certificate."""
+        proof = decode_handover(wire)
+        last = self.tree.get(decode_block(proof.block, self.committee.network).cid)
+        path = [] if last is None else [step.block for step in self.tree.branch(last)]
+        following = [block for block in reversed(path) if block is not None]
+        following = [block for block in following if block.height > end.height]
+        return (tuple(following), proof.qc) if following else None
+
+    def restart_sets(self, end: Node) -> tuple[Committee, Committee]:
+        """The validators that sign a restart on `end`: those of its epoch, and the next ones."""
+        before = self.epochs.previous
+        if end.block is None and before is not None:
+            return before, self.committee
+        return self.committee, self.committee.next(end.following)
 
     def _start_report(self) -> None:
         if self.reporter is not None:
@@ -238,7 +262,10 @@ class ReplicaState:
 
     def begin_at(self, start: EpochStart, sequenced: Iterable[tuple[int, bytes]]) -> None:
         """Begin with an epoch's start instead of the genesis."""
-        self.epochs.resume(start.epoch, start.height, start.before, start.validator_sets())
+        restart = restart_in(start.handover)
+        over = start.epoch - 1 if restart is None else restart.epoch
+        self.epochs.resume(over + 1, start.height, start.before, start.validator_sets())
+        self.epochs.skip_to(start.epoch)
         beginning = Beginning(start.block, start.time_ms, start.handover)
         accused = frozenset((item.epoch, item.signer) for item in start.accused)
         standing = start.leaders_standing()
@@ -301,7 +328,7 @@ class ReplicaState:
             if step.block is not None:
                 final = Finalized(step.block, self.sequencer.commit(step.block))
                 finalized.append(final)
-                self._recent.append(step.block)
+                self.recent.append(step.block)
                 if self.reporter is not None:
                     self.reporter.sequenced(final.batch)
         self.tree.commit(node)
@@ -312,47 +339,8 @@ class ReplicaState:
 
     def blocks_above(self, height: int) -> Iterator[Block]:
         """The blocks at hand above `height`: committed ones, newest first, and all others."""
-        yield from takewhile(lambda block: block.height > height, reversed(self._recent))
+        yield from takewhile(lambda block: block.height > height, reversed(self.recent))
         yield from (node.block for node in self.tree if node.block is not None)
-
-    # For peers that catch up
-
-    def tail(self, above: int) -> tuple[list[bytes], QuorumCertificate]:
-        """Certified blocks above height `above`, ascending, and a certificate for the last."""
-        high, node = self._certified_tip()
-        recent = [block for block in self._recent if block.height > above]
-        if node.round == 0 or high.block != node.cid:
-            return self._tail_without_certificate(recent)
-        path = [step.block for step in self.tree.branch(node) if step.block is not None]
-        blocks = recent + [block for block in reversed(path) if block.height > above]
-        return [block.wire for block in blocks], high
-
-    def _certified_tip(self) -> tuple[QuorumCertificate, Node]:
-        """The highest certificate whose block is here, and the block.
-
-        That of the highest round may be known without its block.
-        """
-        high = self.safety.high_qc
-        node = self.tree.get(high.block)
-        if node is not None:
-            return high, node
-        certificates = [step.block.qc for step in self.tree if step.block is not None]
-        known = [qc for qc in certificates if self.tree.get(qc.block) is not None]
-        best = max(known, key=lambda qc: qc.round, default=self.start)
-        return best, self.tree.get(best.block) or self.tree.tip
-
-    def _tail_without_certificate(
-        self, recent: list[Block]
-    ) -> tuple[list[bytes], QuorumCertificate]:
-        """The certified blocks when no certificate of the tip is at hand: it is the start of an
-        epoch, or the journal is empty."""
-        if self._after_end:
-            following, qc = self._after_end
-            return [block.wire for block in (*recent, *following)], qc
-        if not recent:
-            return [], self.safety.high_qc
-        # What the tip certifies is what can be shown.
-        return [block.wire for block in recent[:-1]], recent[-1].qc
 
     # Starting
 
@@ -370,7 +358,7 @@ class ReplicaState:
                 "move index.db with its -wal and -shm files away, but never journal.db or the "
                 "keystore, then start the node again"
             )
-        if block.handover is not None and block.epoch == self.committee.epoch + 1:
+        if block.handover is not None and block.epoch > self.committee.epoch:
             self.hand_over(block.handover, tip)
             tip = self.tree.tip
         node = self._trusted_node(block, tip)
@@ -396,10 +384,16 @@ class ReplicaState:
         finalized = []
         wires = [wire for _, wire in sorted(journal.get(BLOCK_KIND, {}).items())]
         handovers = [wire for _, wire in sorted(journal.get(HANDOVER_KIND, {}).items())]
+        raw = journal.get(CERTIFIED_KIND, {}).get(b"")
+        certified = None
+        if raw is not None:
+            certified = codec.decode(QuorumCertificate, raw, bytes_max=CERTIFICATE_BYTES_MAX)
         epoch = 0
         while epoch != self.committee.epoch:
             epoch = self.committee.epoch
             self._restore_blocks(wires)
+            if certified is not None and certified.epoch == epoch:
+                self.raise_certificates(certified, None)
             finalized += self._restore_handover(handovers)
         self._resume_report()
         return finalized
@@ -413,6 +407,8 @@ class ReplicaState:
         elif state.epoch == self.committee.epoch:
             replayed = self.safety
             self.safety = Safety(state)
+            if state.high_qc.round == 0:  # it may be that of a restart that never began
+                self.safety.high_qc = self.start
             self.raise_certificates(replayed.high_qc, replayed.high_tc)
 
     def _restore_blocks(self, wires: list[bytes]) -> None:
@@ -426,12 +422,17 @@ class ReplicaState:
                 self.raise_certificates(block.qc, block.tc)
 
     def _restore_handover(self, wires: list[bytes]) -> list[Finalized]:
-        """Begin the next epoch if the journal holds the proof, and the end block is at hand."""
-        for wire in wires:
-            handover = decode_handover(wire)
-            if handover.epoch == self.committee.epoch:
-                end = self.tree.get(handover.end)
-                return [] if end is None else self.hand_over(wire, end)
+        """Begin the next epoch if the journal holds the proof, and the end block is at hand.
+
+        The newest proof comes first, so a restart overrides the handovers of the epochs it skips.
+        """
+        epoch = self.committee.epoch
+        for wire in reversed(wires):
+            proof = restart_in(wire) or decode_handover(wire)
+            is_next = proof.begins > epoch if isinstance(proof, Restart) else proof.epoch == epoch
+            end = self.tree.get(proof.end)
+            if is_next and end is not None:
+                return self.hand_over(wire, end)
         return []
 
     def _resume_report(self) -> None:

@@ -18,6 +18,7 @@ from outcry.consensus.frontier import Frontier, block_time, extend
 from outcry.consensus.handover import check_handover, decode_handover
 from outcry.consensus.late import open_slots
 from outcry.consensus.report import check_link
+from outcry.consensus.restart import check_restart, restart_in
 from outcry.consensus.set_agreement import check_set_certificate
 
 
@@ -37,7 +38,7 @@ class Validity:
         """What can be checked without the parent: signature, certificates, links, proofs.
 
         Errors: `WrongEpoch`, `UnknownValidator`, `BadVoteSignature`, `BadBlock`,
-        `BadCertificate`, `BadEvidence`, `BadHandover`.
+        `BadCertificate`, `BadEvidence`, `BadHandover`, those of `check_restart`.
         """
         committee = self._committee
         if block.epoch != committee.epoch or block.qc.epoch != committee.epoch:
@@ -77,10 +78,14 @@ class Validity:
             return
         if block.handover is None:
             raise BadBlock("the proof that the last epoch is over is missing")
-        if block.handover != beginning.handover:
+        if block.handover == beginning.handover:
+            return
+        restart, before = restart_in(block.handover), self._epochs.previous
+        if restart is not None and before is not None:
+            check_restart(restart, beginning.cid, block.epoch, (before, self._committee))
+        else:
             before = self._epochs.committee(block.epoch - 1)
-            handover = decode_handover(block.handover)
-            check_handover(handover, beginning.cid, before, _unknown)
+            check_handover(decode_handover(block.handover), beginning.cid, before, _unknown)
 
     @staticmethod
     def _check_rounds(block: Block) -> None:

@@ -166,11 +166,17 @@ class Committee:
 
     def next(self, set_: ValidatorSet | None = None) -> "Committee":
         """The committee of the next epoch: that of `set_`, or the same validators."""
-        epoch, verify, schedule = self.epoch + 1, self.verify, self._schedule
-        if set_ is None and self.set is not None:
-            set_ = self.set.succeeded(epoch)
-        if set_ is not None:
-            return Committee.of(self.network, set_, verify=verify, schedule=schedule)
+        if set_ is None:
+            return self.staying(self.epoch + 1)
+        return Committee.of(self.network, set_, verify=self.verify, schedule=self._schedule)
+
+    def staying(self, epoch: int) -> "Committee":
+        """The same validators in `epoch`, which is theirs or a later one."""
+        if epoch == self.epoch:
+            return self
+        if self.set is not None:
+            return self.next(self.set.succeeded(epoch))
+        verify, schedule = self.verify, self._schedule
         return Committee(self.network, epoch, self.validators, verify=verify, schedule=schedule)
 
     def check(self, index: int, domain: str, body: bytes, signature: bytes) -> None:

@@ -13,6 +13,7 @@ from outcry.consensus.checkpoint import CheckpointCertificate
 from outcry.consensus.evidence import Evidence
 from outcry.consensus.marks import Mark, Marks
 from outcry.consensus.sequencer import Circle
+from outcry.primitives import codec
 from outcry.primitives.validator_set import ValidatorSet
 
 
@@ -42,8 +43,20 @@ class Entry:
 
 ONCE_KINDS = frozenset({"vote", "timeout", "proposal", "report", "checkpoint", "set"})
 EPOCH_KIND = "epoch"
-RESUME_KINDS = ("safety", "block", "proposal", "report", "handover", EPOCH_KIND)
+HANDOVER_KIND = "handover"
+CERTIFIED_KIND = "certified"
+RESUME_KINDS = ("safety", "block", "proposal", "report", HANDOVER_KIND, EPOCH_KIND, CERTIFIED_KIND)
 """Kinds of journal entries that `Replica.resume` wants to see."""
+
+
+def certified_entry(qc: QuorumCertificate) -> Entry:
+    """The journal's entry for the highest certificate, if no vote or timeout makes it durable."""
+    return Entry(CERTIFIED_KIND, b"", codec.encode(qc))
+
+
+def handover_entry(begins: int, proof: bytes) -> Entry:
+    """The journal's entry for the handover or restart with which epoch `begins` starts."""
+    return Entry(HANDOVER_KIND, (begins - 1).to_bytes(8, "big"), proof)
 
 
 @dataclass(frozen=True, slots=True)

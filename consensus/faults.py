@@ -18,11 +18,18 @@ RemoteFault
     BadChain                E310
     BadEvidence             E311
     BadHandover             E312
+    BadRestart              E354
+    RestartLacksQuorum      E355
 LocalFault
   RootMismatch              E350
   JournalContradiction      E351
   DoppelgangerSeen          E352
   ForbiddenStep             E353
+  RestartBlockUnknown       E356
+  RestartBelowOwnBlock      E357
+  RestartBelowRollup        E358
+  RestartEpochUnsafe        E359
+  RestartKeyUnknown         E360
 """
 
 from typing import TYPE_CHECKING
@@ -133,6 +140,20 @@ class BadHandover(ConsensusFault):
     advice = "no action is needed"
 
 
+class BadRestart(ConsensusFault):
+    """The signatures for a joint restart are invalid, or differ in block or epoch."""
+
+    code = "E354"
+    advice = "leave out the wrong file, and ask its operator to repeat outcry restart sign"
+
+
+class RestartLacksQuorum(ConsensusFault):
+    """The signers of a joint restart have no more than two thirds of the power."""
+
+    code = "E355"
+    advice = "collect the files of more validators, then repeat the command with all of them"
+
+
 class RootMismatch(LocalFault):
     """Two thirds of the power computed another state than this validator."""
 
@@ -165,3 +186,44 @@ class ForbiddenStep(LocalFault):
 
     code = "E353"
     advice = "leave the node stopped, keep its data directory, and report this with its log"
+
+
+class RestartBlockUnknown(LocalFault):
+    """This node lacks the block on which a joint restart would begin."""
+
+    code = "E356"
+    advice = "run the node beside one that has the block, stop it, and repeat the command"
+
+
+class RestartBelowOwnBlock(LocalFault):
+    """This node has a higher certified block than that of the joint restart."""
+
+    code = "E357"
+    advice = (
+        "send the others the output of outcry restart plan. If they have restarted already, see "
+        "docs/backup.md, Nodes that did not sign"
+    )
+
+
+class RestartBelowRollup(LocalFault):
+    """The block of a joint restart is below the vault's last rollup block."""
+
+    code = "E358"
+    advice = (
+        "start a gateway or a newer copy that has the missing blocks, and let the validators fetch "
+        "them. If there is none, traders leave with outcry exit"
+    )
+
+
+class RestartEpochUnsafe(LocalFault):
+    """The epoch of a joint restart may have been used, or is too far ahead."""
+
+    code = "E359"
+    advice = "check the clock, then agree on the epoch that outcry restart plan shows now"
+
+
+class RestartKeyUnknown(LocalFault):
+    """This node's key has no power in a joint restart."""
+
+    code = "E360"
+    advice = "do not sign here, and start the node when the validators have restarted"

@@ -17,6 +17,7 @@ from outcry.consensus.committee import Committee
 from outcry.consensus.effects import Finalized
 from outcry.consensus.faults import BadChain
 from outcry.consensus.handover import check_handover, decode_handover
+from outcry.consensus.restart import check_restart, restart_in
 from outcry.consensus.sequencer import Sequencer
 from outcry.primitives.validator_set import ValidatorSet
 
@@ -40,8 +41,8 @@ class LightChain:
         From: anybody, not trusted.
         Checks: each names the one before it; the certificates that make the newest final.
         Effects: what is final by them, oldest first; the rest waits for the next blocks.
-        Errors: `BadChain`, those of a handover, a certificate and a set. The chain is of no use
-            after one.
+        Errors: `BadChain`, those of a handover, a restart, a certificate and a set. The chain is
+            of no use after one.
         """
         finalized: list[Finalized] = []
         for block in blocks:
@@ -55,11 +56,17 @@ class LightChain:
 
     def _begin_epoch(self, block: Block) -> list[Finalized]:
         """The first block of an epoch proves that its parent ended the one before."""
-        if block.epoch != self.committee.epoch + 1 or block.handover is None:
-            raise BadChain(f"block {block.height} does not prove that an epoch is over")
-        check_handover(decode_handover(block.handover), block.parent, self.committee, _is_known)
+        before, restart = self.committee, restart_in(block.handover)
+        if restart is None:
+            if block.epoch != before.epoch + 1 or block.handover is None:
+                raise BadChain(f"block {block.height} does not prove that an epoch is over")
+            check_handover(decode_handover(block.handover), block.parent, before, _is_known)
+        else:  # the old set vouches for the blocks that name the next one
+            check_restart(restart, block.parent, block.epoch, [before])
         finalized = self._commit(len(self._pending))
-        self.committee, self._following = self.committee.next(self._following), None
+        self.committee, self._following = before.next(self._following).staying(block.epoch), None
+        if restart is not None:
+            check_restart(restart, block.parent, block.epoch, [before, self.committee])
         self._sequencer.start_epoch(self.committee)
         return finalized
 

@@ -165,7 +165,7 @@ class Witness:
     def _go_on(self, block: Block) -> None:
         """The epoch of `block` begins."""
         before = self._committee
-        committee = before.next(self._following)
+        committee = before.next(self._following).staying(block.epoch)
         standing = carried_over(self._standing, self._round, before.holders, committee.holders)
         self._begin(Opening(block.height - 1, before.set, committee, standing))
 

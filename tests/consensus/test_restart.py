@@ -1,0 +1,492 @@
+"""A joint restart: validators that were restored go on, contradict nothing, and fork nothing."""
+
+import random
+from dataclasses import replace as changed
+
+import pytest
+from msgspec.structs import replace
+
+from outcry.consensus import (
+    RESTART_DOMAIN,
+    ChainArrived,
+    FetchChain,
+    Kind,
+    LightChain,
+    Received,
+    Replica,
+    Restart,
+    RestartPlan,
+    Voice,
+    decode_block,
+)
+from outcry.consensus.block import make_block
+from outcry.consensus.certificate import (
+    QuorumCertificate,
+    Vote,
+    VoteSignature,
+    genesis_certificate,
+    sign_vote,
+)
+from outcry.consensus.evidence import Slot, contradiction
+from outcry.consensus.faults import (
+    BadCertificate,
+    BadRestart,
+    BadVoteSignature,
+    RestartBelowOwnBlock,
+    RestartBelowRollup,
+    RestartBlockUnknown,
+    RestartEpochUnsafe,
+    RestartKeyUnknown,
+    RestartLacksQuorum,
+    WrongEpoch,
+)
+from outcry.consensus.participation import Witness
+from outcry.consensus.report import decode_link
+from outcry.consensus.restart import RestartSignature
+from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
+from outcry.primitives import codec
+from outcry.primitives.cid import cid_of
+from outcry.primitives.ed25519 import SigningKey
+from tests.consensus.sets import SetWorld, member_of
+from tests.consensus.test_restored import back_up, contradictions, restore
+from tests.consensus.world import NETWORK, World
+
+EPOCH_MS = 3_000
+ORDER_MS = 400
+ALL = range(4)
+
+
+def stop_all(world):
+    world._queue.clear()
+    for member in world.members:
+        member.replica = member.wake = None
+
+
+def fetch(world):
+    """Nodes ask each other for blocks when none has come for a while."""
+    for _ in range(2):
+        for member in world.alive():
+            others = [other.index for other in world.alive() if other is not member]
+            world._carry_out(member, [FetchChain(peer, member.replica.height) for peer in others])
+        world.run_for(100)
+    world.run_for(2_000)
+
+
+def trade(world, ms):
+    for passed_ms in range(0, ms, ORDER_MS):
+        world.submit(b"order %d" % world.now)
+        world.run_for(min(ORDER_MS, ms - passed_ms))
+
+
+def restored(world, pauses_ms=(700,) * 4, lost_ms=3 * EPOCH_MS):
+    """Copy each validator at another moment, go on, put all copies back, and let them fetch."""
+    copies = []
+    for index, pause_ms in enumerate(pauses_ms):
+        trade(world, pause_ms)
+        copies.append(back_up(world, index))
+    trade(world, ORDER_MS)
+    world.run_for(lost_ms)
+    stop_all(world)
+    world.run_for(10_000)  # the operators restore
+    for index, copied in enumerate(copies):
+        restore(world, index, copied)
+    for index in range(len(copies)):
+        world.start(index, Voice.ASKING)
+    world.run_for(100)
+    fetch(world)
+    return world
+
+
+def plan_of(world, index, rollup_height=0):
+    member = world.members[index]
+
+    def recovered():
+        copy = changed(member, replica=Replica(world.genesis, None, member.envelopes.__contains__))
+        for wire in member.stored[world._begin(copy) :]:
+            copy.replica.replay(wire)
+        return copy.replica
+
+    at_hand = member.envelopes.__contains__
+    return RestartPlan(recovered, member.journal, at_hand, world.genesis.epoch_ms, rollup_height)
+
+
+def keep(world, index, result):
+    restart, entries = result
+    for entry in entries:
+        world.members[index].journal.setdefault(entry.kind, {})[entry.key] = entry.value
+    return restart
+
+
+def proposal(world, indexes=ALL):
+    """The CID and height of the highest block in the plans of these validators, and an epoch."""
+    plans = [plan_of(world, index) for index in indexes]
+    best = max((plan.best for plan in plans), key=lambda point: point.height)
+    return best.cid, best.height, max(plan.first_epoch(best, world.now) for plan in plans)
+
+
+def sign(world, index, proposed):
+    return keep(world, index, plan_of(world, index).sign(world.keys[index], *proposed, world.now))
+
+
+def restart_jointly(world, signers=ALL, proposed=None):
+    """Stop all, sign and begin on `signers`, and start these; the certificate."""
+    stop_all(world)
+    proposed = proposed or proposal(world, signers)
+    signed = [sign(world, index, proposed) for index in signers]
+    for index in signers:
+        found = keep(world, index, plan_of(world, index).begin(signed))
+    for index in signers:
+        world.start(index, Voice.ASKING)
+    return found
+
+
+def goes_on(world, restart, epochs=2):
+    name = world.submit(b"after the restart")
+    world.run_until(lambda: all(name in sequence for sequence in world.sequences()))
+    world.run_until(lambda: min(epochs_of(world)) >= restart.begins + epochs)
+    world.assert_agreement()
+    assert decode_block(world.alive()[0].stored[restart.height], NETWORK).parent == restart.end
+
+
+def epochs_of(world):
+    return [member.replica.committee.epoch for member in world.alive()]
+
+
+def blocks_of(world, index=0):
+    return [decode_block(wire, NETWORK) for wire in world.members[index].stored]
+
+
+def slots_signed_twice(world):
+    """(epoch, kind, signer, number) with two contents, among all that was ever sent."""
+    said, twice = {}, set()
+    for sender, kind, payload in set(world.signed):
+        if kind == Kind.VOTE:
+            vote = codec.decode(Vote, payload, bytes_max=512)
+            slot, content = (vote.epoch, kind, sender, vote.round), vote.block
+        elif kind == Kind.LINK:
+            link = decode_link(payload)
+            slot, content = (link.epoch, kind, sender, link.sequence), payload
+        else:
+            continue
+        if said.setdefault(slot, content) != content:
+            twice.add(slot)
+    return twice
+
+
+def forged(world, restart, signers):
+    """The restart with the signatures of these validators, whatever their journals say."""
+    keys = sorted((world.keys[index] for index in signers), key=lambda key: key.public)
+    signed = [
+        RestartSignature(key.public, key.sign_as(RESTART_DOMAIN, NETWORK, restart.body()))
+        for key in keys
+    ]
+    return replace(restart, signatures=signed)
+
+
+def first_block(world, restart, voters=ALL, **contents):
+    """The chain's answer with a first block after the restart, for which `voters` have voted."""
+    start = genesis_certificate(restart.begins, restart.end)
+    fields = {"round_": 1, "height": restart.height + 1, "author": 0, "time_ms": 0, "tc": None}
+    fields |= {"link_wires": [], "checkpoint": None, "handover": codec.encode(restart)}
+    block = make_block(world.keys[0], NETWORK, qc=start, **fields, **contents)
+    votes = [sign_vote(world.keys[i], NETWORK, restart.begins, 1, block.cid, i) for i in voters]
+    signatures = [VoteSignature(vote.voter, vote.signature) for vote in votes]
+    return ChainArrived((block.wire,), QuorumCertificate(restart.begins, 1, block.cid, signatures))
+
+
+@pytest.fixture
+def world():
+    """Four restored validators that have fetched each other's blocks, and are stopped."""
+    world = restored(World(4, seed=1, epoch_ms=EPOCH_MS), (500,) * 4, lost_ms=500)
+    stop_all(world)
+    return world
+
+
+@pytest.fixture
+def healthy():
+    world = World(4, seed=2, epoch_ms=60_000)
+    trade(world, 1_000)
+    return world
+
+
+def on_tip(world, index=0):
+    """An unsigned restart on a validator's newest final block."""
+    tip = blocks_of(world, index)[-1]
+    return Restart(tip.epoch, tip.cid, None, tip.height, tip.epoch + 5, [])
+
+
+# ---- going on ---------------------------------------------------------------------------------
+
+
+def test_copies_of_different_moments_stand_still_until_a_joint_restart():
+    world = restored(World(4, seed=3, epoch_ms=EPOCH_MS))
+    height = max(len(member.stored) for member in world.members)
+    world.run_for(20 * EPOCH_MS)
+    assert max(len(member.stored) for member in world.members) == height
+    goes_on(world, restart_jointly(world))
+
+
+def changing(keys, epoch):
+    """Powers change with every epoch; validator 4 enters with the second."""
+    members = range(4 if epoch == 1 else 5)
+    return [member_of(keys, index, 100 + (epoch + index) % 7) for index in members]
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_nothing_signed_in_lost_epochs_is_contradicted_where_it_could_be_slashed(seed):
+    chance = random.Random(seed)
+    world = SetWorld(5, changing, seed=seed, epoch_ms=EPOCH_MS)
+    pauses_ms = [chance.choice([100, 300]) for _ in range(4)]
+    restored(world, [chance.choice([1_000, 2_200, 2_600, 4_000]), *pauses_ms], 2 * EPOCH_MS)
+    votes = (payload for _, kind, payload in world.signed if kind == Kind.VOTE)
+    lost = max(codec.decode(Vote, vote, bytes_max=512).epoch for vote in votes)
+    restart = restart_jointly(world, range(5))
+    assert restart.epoch < lost < restart.begins
+    goes_on(world, restart)
+    assert {slot for slot in slots_signed_twice(world) if slot[0] >= restart.begins} == set()
+    assert contradictions(world) == []
+    assert not any(block.evidence for block in blocks_of(world))
+
+
+def test_evidence_of_the_epochs_before_a_restart_gets_into_no_block(world):
+    restart = restart_jointly(world)
+    for epoch in (restart.epoch, restart.begins - 1):
+        votes = [sign_vote(world.keys[1], NETWORK, epoch, 9, cid_of(x), 1) for x in (b"a", b"b")]
+        proof = contradiction(Slot.VOTE, epoch, 9, 1, *(vote.said() for vote in votes)).evidence
+        with pytest.raises(WrongEpoch):
+            world.members[2].replica.handle(
+                first_block(world, restart, evidence=[proof]), world.now
+            )
+
+
+def test_validators_that_all_lost_their_journals_go_on_from_their_blocks(healthy):
+    stop_all(healthy)
+    for member in healthy.members:
+        member.journal.clear()
+        healthy.start(member.index, Voice.WATCHING)
+    highest = max(healthy.members, key=lambda member: len(member.stored))
+    for member in healthy.members:
+        member.stored, member.batches = list(highest.stored), list(highest.batches)
+    goes_on(healthy, restart_jointly(healthy), epochs=0)
+
+
+def test_a_restart_on_the_last_block_of_an_epoch_reaches_nodes_in_either_epoch():
+    world = SetWorld(5, changing, seed=4, epoch_ms=EPOCH_MS)
+    world.drop = lambda sender, _to, kind: kind == Kind.PROPOSAL and epochs_of(world)[sender] > 1
+    world.run_until(lambda: epochs_of(world) == [2] * 5)
+    world.drop = lambda *_: False
+    end, late = world.members[0].replica.height, world.members[3]
+    del late.journal["handover"], late.journal["epoch"], late.stored[-1], late.batches[-1]
+    restart = restart_jointly(world)
+    assert (restart.epoch, restart.height) == (1, end)
+    world.start(4, Voice.ASKING)
+    goes_on(world, restart)
+
+
+def test_a_validator_that_did_not_sign_follows_and_signs_in_a_later_epoch(world):
+    restart = restart_jointly(world, signers=[1, 2, 3])
+    world.start(0, Voice.WATCHING)
+    goes_on(world, restart, epochs=4)
+    assert not world.members[0].replica.statistics().silent
+    assert contradictions(world) == []
+
+
+@pytest.mark.parametrize("from_epoch", [True, False])
+@pytest.mark.parametrize("after_ms", [0, 30, 600])
+def test_all_may_be_killed_right_after_the_restart(world, after_ms, from_epoch):
+    restart = restart_jointly(world)
+    world.run_for(after_ms)
+    stop_all(world)
+    for index in ALL:
+        world.start(index, Voice.ASKING, from_epoch)
+    goes_on(world, restart, epochs=1)
+    assert contradictions(world) == []
+
+
+def test_operators_may_begin_with_different_signatures(world):
+    proposed = proposal(world)
+    signed = [sign(world, index, proposed) for index in ALL]
+    for index in ALL:
+        restart = keep(
+            world, index, plan_of(world, index).begin(signed[:index] + signed[index + 1 :])
+        )
+        world.start(index, Voice.ASKING)
+    goes_on(world, restart)
+    assert [member.faults for member in world.members] == [[]] * 4
+
+
+def test_a_node_follows_a_second_restart_on_the_first_block_of_the_first(world):
+    first = restart_jointly(world, signers=[1, 2, 3])
+    world.run_until(lambda: world.height() > first.height)
+    second = restart_jointly(world, signers=[1, 2, 3])
+    assert (second.epoch, second.height) == (first.begins, first.height + 1)
+    world.start(0, Voice.WATCHING)
+    goes_on(world, second)
+
+
+def test_a_reader_and_a_new_node_follow_the_restart_from_the_genesis():
+    world = restored(SetWorld(5, changing, seed=5, epoch_ms=EPOCH_MS), (900,) * 5, lost_ms=500)
+    restart = restart_jointly(world, range(5))
+    goes_on(world, restart)
+    blocks = blocks_of(world)
+    light = LightChain(world.genesis.committee, world.genesis.cid)
+    final = light.take(blocks)
+    assert len(final) > restart.height
+    assert [item.batch for item in final] == world.members[0].batches[: len(final)]
+    witness = Witness.first(world.genesis.committee)
+    for block in blocks:
+        witness.see(block)
+    assert witness.in_force == light.committee.set
+    new = Replica(world.genesis, None, lambda _: True)
+    new.resume({}, world.now)
+    new.handle(ChainArrived(tuple(block.wire for block in blocks[:-1]), blocks[-1].qc), world.now)
+    assert new.height > restart.height
+    few = codec.encode(replace(restart, signatures=restart.signatures[:3]))
+    with pytest.raises(RestartLacksQuorum):
+        LightChain(world.genesis.committee, world.genesis.cid).take(
+            [*blocks[: restart.height], changed(blocks[restart.height], handover=few)]
+        )
+
+
+# ---- a healthy network ------------------------------------------------------------------------
+
+
+def test_no_node_follows_a_restart_without_a_quorum_that_signed_and_voted(healthy):
+    replica, restart = healthy.members[0].replica, on_tip(healthy)
+    whole = forged(healthy, restart, ALL)
+    twice = replace(whole, signatures=[whole.signatures[0]] * 3)
+    for fault, chain in (
+        (RestartLacksQuorum, first_block(healthy, forged(healthy, restart, [0, 1]))),
+        (BadRestart, first_block(healthy, twice)),
+        (BadRestart, first_block(healthy, forged(healthy, replace(restart, begins=2), ALL))),
+        (BadRestart, first_block(healthy, forged(healthy, replace(restart, epoch=0), ALL))),
+        (BadVoteSignature, first_block(healthy, replace(whole, begins=whole.begins + 1))),
+        (BadCertificate, first_block(healthy, whole, voters=[0, 1])),
+        (codec.Malformed, Received(Kind.HANDOVER, codec.encode(whole), 1)),
+    ):
+        with pytest.raises(fault):
+            replica.handle(chain, healthy.now)
+        assert replica.committee.epoch == 1
+
+
+def test_the_next_set_has_to_sign_too():
+    def moving(keys, epoch):
+        return [member_of(keys, i, 100 if epoch == 1 or i < 3 else 200) for i in ALL]
+
+    world = SetWorld(4, moving, seed=6, epoch_ms=EPOCH_MS)
+    trade(world, 1_500)
+    fetch(world)
+    stop_all(world)
+    proposed = proposal(world)
+    signed = [sign(world, index, proposed) for index in range(3)]
+    with pytest.raises(RestartLacksQuorum, match="300 of the 500 units of power in epoch 2"):
+        plan_of(world, 0).begin(signed)
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_no_quorum_signs_below_a_block_that_is_final_anywhere(seed):
+    world = World(4, seed=seed, epoch_ms=60_000)
+    trade(world, 600)
+    world.submit(b"the last order")
+    world.run_for(random.Random(seed).randint(20, 120))
+    stop_all(world)
+    final = max(len(member.stored) for member in world.members)
+    willing = [index for index in ALL if plan_of(world, index).best.height < final]
+    assert len(willing) <= 1, "with one liar they would be a quorum"
+    refusing = next(index for index in ALL if index not in willing)
+    below = blocks_of(world, refusing)[final - 2]
+    with pytest.raises(RestartBelowOwnBlock):
+        sign(world, refusing, (below.cid, below.height, 9))
+
+
+def test_a_signer_is_silent_until_its_epoch_even_if_no_restart_follows():
+    world = World(4, seed=7, epoch_ms=EPOCH_MS)
+    trade(world, 500)
+    world.crash(3)
+    *_, epoch = proposed = proposal(world, [3])
+    sign(world, 3, proposed)
+    before = len(world.signed)
+    world.start(3, Voice.ASKING)
+    world.run_until(lambda: min(epochs_of(world)) > epoch)
+    votes = [wire for who, kind, wire in world.signed[before:] if (who, kind) == (3, Kind.VOTE)]
+    assert min(codec.decode(Vote, wire, bytes_max=512).epoch for wire in votes) == epoch
+    assert [member.faults for member in world.members if member.index < 3] == [[]] * 3
+    world.assert_agreement()
+
+
+def test_a_restart_is_of_no_use_once_it_was_replaced_or_has_begun(world):
+    cid, height, epoch = proposal(world)
+    first = [sign(world, index, (cid, height, epoch)) for index in ALL]
+    with pytest.raises(RestartEpochUnsafe):
+        sign(world, 0, (cid, height, epoch - 1))
+    restart = restart_jointly(world, proposed=(cid, height, epoch + 1))
+    with pytest.raises(RestartEpochUnsafe):
+        plan_of(world, 0).begin(first)
+    goes_on(world, restart, epochs=1)
+    replica = world.members[0].replica
+    before = replica.height, replica.committee.epoch
+    replica.handle(first_block(world, restart), world.now)
+    assert (replica.height, replica.committee.epoch) == before
+
+
+# ---- what a validator signs -------------------------------------------------------------------
+
+
+def test_a_block_below_the_last_rollup_block_is_refused(world):
+    cid, height, epoch = proposal(world)
+    signed = [sign(world, index, (cid, height, epoch)) for index in ALL]
+    assert plan_of(world, 0, rollup_height=height).begin(signed)
+    with pytest.raises(RestartBelowRollup):
+        plan_of(world, 0, height + 1).sign(world.keys[0], cid, height, epoch, world.now)
+    with pytest.raises(RestartBelowRollup):
+        plan_of(world, 0, height + 1).begin(signed)
+
+
+def test_a_validator_signs_only_its_own_block_and_an_unused_epoch(world):
+    cid, height, epoch = proposal(world)
+    far = epoch + SKIPPED_AHEAD_MS_MAX // EPOCH_MS + 1
+    for fault, proposed in (
+        (RestartBlockUnknown, (cid_of(b"another"), height, epoch)),
+        (RestartBlockUnknown, (cid, height + 1, epoch)),
+        (RestartEpochUnsafe, (cid, height, epoch - 1)),
+        (RestartEpochUnsafe, (cid, height, far)),
+    ):
+        with pytest.raises(fault):
+            sign(world, 0, proposed)
+    with pytest.raises(RestartKeyUnknown):
+        plan_of(world, 0).sign(SigningKey(b"s" * 32), cid, height, epoch, world.now)
+
+
+def test_signing_again_gives_the_same_and_changes_no_journal_entry(world):
+    proposed = proposal(world)
+    first = sign(world, 0, proposed)
+    world.run_for(10 * EPOCH_MS)
+    assert plan_of(world, 0).sign(world.keys[0], *proposed, world.now) == (first, [])
+
+
+def test_wrong_signatures_of_other_operators_are_refused(world):
+    proposed = proposal(world)
+    good = [sign(world, index, proposed) for index in range(3)]
+    plan, stranger = plan_of(world, 0), SigningKey(b"s" * 32).public
+    (item,) = good[2].signatures
+    for fault, last in (
+        (RestartLacksQuorum, good[1]),
+        (BadRestart, replace(good[2], begins=good[2].begins + 1)),
+        (BadRestart, replace(good[2], signatures=[replace(item, signature=bytes(64))])),
+        (BadRestart, replace(good[2], signatures=[replace(item, key=stranger)])),
+    ):
+        with pytest.raises(fault):
+            plan.begin([*good[:2], last])
+
+
+def test_blocks_whose_envelopes_nobody_has_are_given_up(healthy):
+    """As if each index was copied before its journal, which has dropped what was executed since."""
+    stop_all(healthy)
+    batches = enumerate(healthy.members[0].batches)
+    height = next(number for number, batch in batches if batch and number > 1)
+    lost = healthy.members[0].batches[height][0]
+    for member in healthy.members:
+        del member.stored[1:], member.batches[1:], member.envelopes[lost]
+    plan = plan_of(healthy, 0)
+    assert plan.best.height == height < plan.certified_height
+    goes_on(healthy, restart_jointly(healthy), epochs=0)
