@@ -217,7 +217,9 @@ class Chain:
     def _begin_epoch(self, epoch: int) -> None:
         """Forget the one before, unless something in it was asked for."""
         if self._epoch in self._sets:
-            self._sets.setdefault(epoch, self._sets[self._epoch].succeeded(epoch))
+            # A joint restart skips epochs: they have no set, and the next one decides after them.
+            found = self._sets.pop(self._epoch + 1, self._sets[self._epoch])
+            self._sets[epoch] = found if found.epoch == epoch else found.succeeded(epoch)
         wanted = {*self._heights, *self._places.values()}
         over = [item for item, commit in self._commits.items() if commit.block.epoch == self._epoch]
         if wanted.isdisjoint(over):

@@ -271,10 +271,11 @@ class Leases(Feature):
     # ---- epochs -------------------------------------------------------------------------------
 
     def begin_epoch(self, given: EpochInput) -> None:
-        """What was leased up to the epoch before ends."""
+        """What was leased up to the epoch before ends; a joint restart skips epochs."""
         self.epoch = given.epoch
-        for lease in self._ending.pop(given.epoch - 1, {}).values():
-            self._end(lease)
+        for last in sorted(last for last in self._ending if last < given.epoch):
+            for lease in self._ending.pop(last).values():
+                self._end(lease)
 
     def give_keys(self, beacon: bytes) -> None:
         """Say who keeps what was leased since the last time.

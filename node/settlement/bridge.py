@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import trio
 
 from outcry.exchange import Accusation
+from outcry.exchange.staking.convictions import Convictions
 from outcry.node.keys import NodeKeys
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.purse import Purse
@@ -36,6 +37,7 @@ async def open_bridge(node: "Node", keys: NodeKeys) -> Bridge:
     module = await trio.to_thread.run_sync(import_module, "outcry.node.settlement.anchor")
     votes, evm = node.role == "validator", node.config.evm
     chain = module.open_chain(evm, node.genesis, keys.evm if votes else None)
+    node.rollups.recalled.is_reused = partial(_is_reused, node)
     observer = Observer(
         chain,
         poll_ms=evm.fixed_poll_ms,
@@ -53,6 +55,12 @@ async def open_bridge(node: "Node", keys: NodeKeys) -> Bridge:
         may_send=votes,
     )
     return Bridge(anchor, observer, Purse(chain, chain.address) if votes else None)
+
+
+def _is_reused(node: "Node", number: int) -> bool:
+    """Whether a rollup block with this number may have been signed before a joint restart."""
+    convictions = node.exchange.floor.get(Convictions)
+    return convictions is not None and convictions.is_reused(number)
 
 
 def _accusation(node: "Node") -> Accusation | None:

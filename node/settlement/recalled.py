@@ -6,7 +6,7 @@
 Their numbers do not begin anew with an epoch: what a lost journal knew of them only others know.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 from outcry.node.sync.wire import RollupSignature
 
@@ -16,12 +16,14 @@ class Recalled:
 
     def __init__(self) -> None:
         self._told: dict[str, list[RollupSignature]] = {}
+        self.is_reused: Callable[[int], bool] = lambda _number: False
+        """Whether a joint restart has given up what was signed under a number."""
 
     def told(self, peer: str, signed: Iterable[RollupSignature]) -> None:
         """The answer of a validator, in place of its last one."""
         self._told[peer] = list(signed)
 
     def of(self, number: int, signer: int) -> Iterator[RollupSignature]:
-        """All that is said to be signed from this place under this number."""
-        for signed in self._told.values():
+        """All that is said to be signed from this place under this number, and counts."""
+        for signed in () if self.is_reused(number) else self._told.values():
             yield from (item for item in signed if (item.number, item.signer) == (number, signer))

@@ -342,7 +342,8 @@ class Rollups:
         signature = await trio.to_thread.run_sync(key.sign, item.digest)
         wire = codec.encode(RollupSignature(number, item.content, place, signature))
         slot = number.to_bytes(_NUMBER_BYTES, "big")
-        await trio.to_thread.run_sync(journal.write, [(ROLLUP_KIND, slot, wire)])
+        if not self.recalled.is_reused(number):  # else the slot may hold one of a lost block
+            await trio.to_thread.run_sync(journal.write, [(ROLLUP_KIND, slot, wire)])
         self._counts["signed"] += 1
         self._network.broadcast(NodeKind.ROLLUP_SIGNATURE, wire)
         item.put(place, signature)
@@ -364,7 +365,7 @@ class Rollups:
             if is_same:
                 item.put(place, signed.signature)
                 await self._complete(item)
-            else:
+            elif not self.recalled.is_reused(item.row.number):
                 item.others[place] = SignedRollup(signed.content, signed.signature)
             self._compare_signatures(item, place)
             if is_same:

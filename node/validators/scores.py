@@ -131,7 +131,7 @@ class Scores:
             epoch = self._newest(operator)
         if epoch == kept.epoch:
             return await self._running(operator)
-        report, last = self._report(epoch), self._opening(epoch + 1).height
+        report, last = self._report(epoch), self._opening(self._after(epoch)).height
         _check_member(operator, report.members)
         look: _Look | None = None
         if last - report.opening.height <= BLOCKS_MAX:
@@ -178,6 +178,12 @@ class Scores:
         reports = self._participation.reports
         return reports[0].measured.epoch if reports else self._participation.epoch
 
+    def _after(self, epoch: int) -> int:
+        """The next epoch with blocks after a closed one: a joint restart skips some."""
+        kept = self._participation
+        closed = (report.measured.epoch for report in kept.reports)
+        return next((other for other in closed if other > epoch), kept.epoch)
+
     def _opening(self, epoch: int) -> Opening:
         """Errors: `EpochNotKept`."""
         found = self._participation.opening(epoch)
@@ -201,7 +207,7 @@ class Scores:
     def _before(self, epoch: int) -> Mapping[bytes, Standing] | None:
         """The standings that the epoch before left, if it is known; the first had none."""
         for report in self._participation.reports:
-            if report.measured.epoch == epoch - 1:
+            if self._after(report.measured.epoch) == epoch:
                 return report.judgement.standings
             if report.measured.epoch == epoch:
                 return {} if report.opening.height == 0 else None

@@ -4,8 +4,10 @@ import pytest
 from msgspec import structs
 
 from outcry.exchange import Accusation, BlockInput, Observation, SignedRollup
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
+from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Join, Leave, RotateKeys
-from outcry.primitives import bls
+from outcry.primitives import bls, codec, sections
 from outcry.primitives.anchors import rollup_digest
 from tests.exchange.staking_world import (
     FUNDS,
@@ -16,7 +18,7 @@ from tests.exchange.staking_world import (
     node_record,
     proved,
 )
-from tests.exchange.world import BASE
+from tests.exchange.world import BASE, restored
 
 CHAIN_ID = 31_337
 
@@ -78,6 +80,25 @@ def test_a_wrong_accusation_costs_its_author_the_ear_for_an_epoch(world, wrong):
     assert names(report(world, accuse(2), validator=3)) == ["Slashed", "LeaveAnnounced"]
     world.begin()
     assert names(report(world, accuse(1))) == ["Slashed", "LeaveAnnounced"]
+
+
+def test_numbers_that_lost_blocks_may_have_used_convict_nobody_after_a_joint_restart(world):
+    world.begin()
+    kept, skipped = world.exchange.rollups.number, 3
+    last = kept + UNSETTLED_ITEMS_MAX + 1 + skipped
+    world.epoch += skipped
+    world.begin()
+    world.begin()
+    world.exchange = restored(world.exchange)
+    for number in (kept + 1, last):
+        assert names(report(world, accuse(2, number=number))) == []
+    assert "Slashed" in names(report(world, accuse(2, number=kept)))
+    assert "Slashed" in names(report(world, accuse(3, number=last + 1)))
+
+
+def test_without_a_joint_restart_a_snapshot_has_the_bytes_of_earlier_releases(world):
+    world.begin()
+    assert sections.read(take(world.exchange))["convictions"].data == codec.encode([[]])
 
 
 def test_an_unknown_key_costs_nobody_anything(world):

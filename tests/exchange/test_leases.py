@@ -43,6 +43,15 @@ def test_a_lease_runs_for_so_many_epochs_after_the_one_in_which_it_was_asked_for
     assert len(world.leases) == 0
 
 
+def test_a_lease_ends_if_a_joint_restart_skips_its_last_epoch(world, alice):
+    for number, epochs in enumerate((1, 3, 20)):
+        world.run(world.lease(alice, file(number), MIB, epochs=epochs))
+    world.epoch += 10
+    ended = [event.cid for event in world.begin().events if isinstance(event, LeaseEnded)]
+    assert ended == [file(0), file(1)]
+    assert len(world.leases) == 1
+
+
 def test_what_is_beyond_the_free_room_is_paid_in_advance_and_not_given_back(world, alice):
     had = world.balance(alice, BASE)[0]
     assert codes(world.run(world.lease(alice, file(1), 8 * MIB, epochs=1))) == []

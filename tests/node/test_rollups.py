@@ -201,6 +201,28 @@ async def test_another_rollup_of_a_signed_number_stops_the_node(open_house):
         await again.rollups.step()
 
 
+async def test_after_a_joint_restart_a_reused_number_is_signed_and_nobody_is_accused(open_house):
+    house = open_house()
+    await house.start()
+    house.record(5, rollup(1, 5)._replace(balance_root=b"?" * 32))
+    house.checkpoint(5)
+    await house.rollups.step()
+    (lost,) = house.sent
+    house.index.close()
+    for path in house.folder.glob("0.index.db*"):
+        path.unlink()
+    again = open_house()
+    again.rollups.recalled.is_reused = lambda number: number == 1
+    again.rollups.recalled.told("witness", [codec.decode(RollupSignature, lost, bytes_max=500)])
+    await again.start()
+    again.record(5, rollup(1, 5))
+    again.checkpoint(5)
+    again.rollups.on_signature(lost, 1)
+    await again.rollups.step()
+    assert again.signed == [1]
+    assert again.rollups.accusations == []
+
+
 async def test_a_complete_one_stays_complete_when_all_who_signed_are_gone(open_house):
     house = open_house()
     await house.start()
