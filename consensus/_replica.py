@@ -137,11 +137,15 @@ def _certified_chain(
 ) -> list[Block]:
     """Decode blocks of which each is certified by the next one, and the last by `high_qc`.
 
+    A node that starts without a journal has no certificate of its newest block. It sends the one
+    in that block, which then counts as a proposal.
     Errors: `BadChain`, those of `decode_block`.
     """
     chain = [decode_block(wire, network) for wire in wires]
-    certificates = [*(block.qc for block in chain), high_qc][1:]
-    if any(block.cid != qc.block for block, qc in zip(chain, certificates, strict=bool(chain))):
+    certificates = [block.qc for block in chain[1:]]
+    if chain and high_qc != chain[-1].qc:
+        certificates.append(high_qc)
+    if any(block.cid != qc.block for block, qc in zip(chain, certificates, strict=False)):
         raise BadChain("the blocks do not certify each other")
     return chain
 

@@ -95,15 +95,14 @@ def check_restart(restart: Restart, end: bytes, begins: int, sets: Sequence[Comm
 
 
 def check_certified(block: Block, above: Block | QuorumCertificate, committee: Committee) -> None:
-    """Check that a quorum of `committee` has voted for `block`, whose CID `above` names.
+    """Check that a quorum of `committee` has voted for `block`, by its child or a certificate.
 
     If the block ends its epoch, its child proves that by a handover or a further restart.
     Errors: those of `check_quorum`, `check_handover` and `check_restart`.
     """
-    if isinstance(above, QuorumCertificate):
-        check_quorum(above, committee, b"", _is_known)
-    elif above.handover is None:
-        check_quorum(above.qc, committee, b"", _is_known)
+    if isinstance(above, QuorumCertificate) or above.handover is None:
+        qc = above if isinstance(above, QuorumCertificate) else above.qc
+        check_quorum(qc, committee, b"", _is_known)  # that of round 0 names another block
     elif (restart := restart_in(above.handover)) is not None:
         check_restart(restart, block.cid, above.epoch, [committee])
     else:

@@ -22,7 +22,7 @@ from msgspec.structs import replace
 from outcry.consensus._replica import Replica
 from outcry.consensus._safety import SAFETY_BYTES_MAX, SAFETY_KEY, SAFETY_KIND, Safety, SafetyState
 from outcry.consensus._state import BLOCK_KIND, Journal
-from outcry.consensus.block import decode_block
+from outcry.consensus.block import Block, decode_block
 from outcry.consensus.certificate import QuorumCertificate, genesis_certificate
 from outcry.consensus.committee import Committee, Signer
 from outcry.consensus.effects import Entry, Finalized, certified_entry, handover_entry
@@ -98,9 +98,10 @@ class RestartPlan:
         complete = takewhile(lambda point: all(map(at_hand, point.batch)), self.points[1:])
         self.best = [self.points[0], *complete][-1]
         network = self.best.sets[0].network
-        blocks = (decode_block(wire, network) for wire in journal.get(BLOCK_KIND, {}).values())
-        parents = (block.height - 1 for block in blocks if block.end is None)
-        self.certified_height = max([self.points[-1].height, *parents])
+        blocks = [decode_block(wire, network) for wire in journal.get(BLOCK_KIND, {}).values()]
+        blocks, top = [block for block in blocks if block.end is None], self.points[-1]
+        self.certified_height = max([top.height, *(block.height - 1 for block in blocks)])
+        self._children = [_child(top, block) for block in blocks if block.parent == top.cid]
         kept = journal.get(SAFETY_KIND, {}).get(SAFETY_KEY)
         self._safety = (
             None if kept is None else codec.decode(SafetyState, kept, bytes_max=SAFETY_BYTES_MAX)
@@ -139,9 +140,11 @@ class RestartPlan:
     def point(self, height: int, cid: bytes | None = None) -> RestartPoint:
         """The block of this height, which must have `cid` if that is given.
 
+        With a CID it may be a valid child of the highest certified block: the node that has
+        executed it may have lost its certificate with its journal.
         Errors: `RestartBlockUnknown`.
         """
-        for point in self.points:
+        for point in self.points if cid is None else (*self.points, *self._children):
             if point.height == height and cid in (None, point.cid):
                 return point
         raise RestartBlockUnknown(
@@ -171,7 +174,7 @@ class RestartPlan:
         Errors: those of `check_signing` and of `Signer.sign_as`.
         """
         self.check_signing(key.public, cid, height, begins, now_ms)
-        committee = self.point(height).sets[0]
+        committee = self.point(height, cid).sets[0]
         restart = Restart(committee.epoch, cid, None, height, begins, [])
         signature = key.sign_as(RESTART_DOMAIN, committee.network, restart.body())
         restart = replace(restart, signatures=[RestartSignature(key.public, signature)])
@@ -238,6 +241,17 @@ class RestartPlan:
                 f"this validator's journal is in epoch {self._journal_epoch}, after {found.begins}"
             )
         return found, [handover_entry(found.begins, codec.encode(found))]
+
+
+def _child(parent: RestartPoint, block: Block) -> RestartPoint:
+    """The point of a valid block on `parent`, without its batch."""
+    own, following = parent.sets
+    if block.epoch > own.epoch:
+        own = following.staying(block.epoch)
+        following = own.next()
+    if block.change is not None:
+        following = own.next(block.change.following())
+    return RestartPoint(block.cid, block.height, block.time_ms, (), (own, following))
 
 
 def _points(

@@ -273,6 +273,7 @@ class Node:
         nursery.start_soon(driver.run, effects)
         nursery.start_soon(asking.run, driver)
         nursery.start_soon(self.sync.run)
+        nursery.start_soon(self.sync.ask_strangers)
         nursery.start_soon(self.intake.push)
         nursery.start_soon(self._frames.run, driver)
         nursery.start_soon(self._watch_links)

@@ -5,6 +5,7 @@ prove them; batches of anybody, since their envelopes hash to ids that are alrea
 in sealed envelopes of anybody, since the envelopes commit to them.
 """
 
+import itertools
 import random
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
@@ -167,14 +168,27 @@ class Sync:
             moved_at = now
             await self._catch_up(wanted.peer if wanted is not None else None)
 
-    async def _catch_up(self, peer: int | None) -> None:
+    async def ask_strangers(self) -> None:
+        """While nothing becomes final, fetch blocks from nodes that are no validators, in turn.
+
+        If validators were restored from backups, a gateway may have blocks that they all lack.
+        """
+        for turn in itertools.count():
+            height = self._replica.height
+            await trio.sleep(QUIET_MS_MAX / 1_000)
+            peers = self._network.peers()
+            found = [peer.peer_id for peer in peers if peer.connected and peer.validator is None]
+            if found and self._members.is_member and self._replica.height == height:
+                await self._catch_up(None, only=found[turn % len(found)])
+
+    async def _catch_up(self, peer: int | None, only: str = "") -> None:
         """Fetch until no peer has more. A silent peer is passed over, and so is one whose answer
-        brought nothing although there must be something."""
-        misses_max = 1 if peer is None else CHAIN_MISSES_MAX
+        brought nothing although there must be something. With `only` no other peer is asked."""
+        misses_max = 1 if peer is None and not only else CHAIN_MISSES_MAX
         misses = 0
         while misses < misses_max and self.driver is not None:
             height = self._replica.height
-            answer = await self._ask_chain(peer, height)
+            answer = await self._ask_chain(peer, height, only)
             if answer is None:
                 return
             self._counts["blocks"] += len(answer.blocks)
@@ -188,10 +202,10 @@ class Sync:
                 misses += 1
                 peer = None
 
-    async def _ask_chain(self, peer: int | None, height: int) -> ChainAnswer | None:
+    async def _ask_chain(self, peer: int | None, height: int, only: str) -> ChainAnswer | None:
         self._counts["chain_requests"] += 1
         wire = codec.encode(ChainWanted(height))
-        for target in self._targets([] if peer is None else [peer]):
+        for target in [only] if only else self._targets([] if peer is None else [peer]):
             answer: ChainAnswer | None = await self._ask(target, PROTOCOL_CHAIN, wire, ChainAnswer)
             if answer is not None:
                 return answer
