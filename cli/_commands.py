@@ -48,6 +48,7 @@ _MODULES = {
     "file": "outcry.cli.file",
     "node": "outcry.cli.node",
     "journal": "outcry.cli.journal",
+    "restart": "outcry.cli.restart",
     "storage": "outcry.cli.storage",
     "validator": "outcry.cli.validator",
     "vote": "outcry.cli.vote",

@@ -68,6 +68,9 @@ def _stalled(told: "Status") -> Iterator[Finding]:
         what += f": connected to {linked} other validators, and agreement needs {needed}"
         advice = "check this machine's firewall, and ask the operators of the other validators"
         yield fail("blocks", what, advice)
+    elif told.role == "validator" and not (told.signing or told.signer_trouble):
+        advice = "if a third of the power signs nothing, see docs/backup.md, Joint restart"
+        yield fail("blocks", f"{what}, and this validator signs nothing", advice)
     else:
         advice = "see whether all nodes stand still: outcry status --node URL-OF-ANOTHER-NODE"
         yield fail("blocks", what, advice)

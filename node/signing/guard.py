@@ -7,8 +7,8 @@
 A vote, timeout, proposal, report link, checkpoint or set is signed under the domain of its kind as
 [epoch, number, content]. The first content for a slot is the only one, and slots that were pruned
 stay closed. A round that was given up gets no vote any more: the node may not have got the timeout
-yet, and it claims that nothing higher was known. Receipts, signatures under snapshots and
-registrations may be signed again; nothing else is signed at all.
+yet, and it claims that nothing higher was known. Receipts, signatures under snapshots,
+registrations and joint restarts may be signed again; nothing else is signed at all.
 
 A journal that was restored from a copy does not know what was signed since. Whoever was heard to
 say it can prove it, by this key's own signature: then all slots up to that epoch are closed. The
@@ -21,7 +21,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from outcry.consensus import Slot
+from outcry.consensus import RESTART_DOMAIN, Slot
 from outcry.exchange.types.receipt import RECEIPT_DOMAIN
 from outcry.exchange.types.registration import REGISTRATION_DOMAIN
 from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS
@@ -35,7 +35,7 @@ from outcry.primitives.statement import statement
 from outcry.storage import Journal
 from outcry.storage.faults import SlotTaken
 
-FREE_DOMAINS = frozenset({RECEIPT_DOMAIN, REGISTRATION_DOMAIN, SNAPSHOT_DOMAIN})
+FREE_DOMAINS = frozenset({RECEIPT_DOMAIN, REGISTRATION_DOMAIN, RESTART_DOMAIN, SNAPSHOT_DOMAIN})
 PRUNE_WRITES = 1_000  # slots beyond `KEPT_SLOTS_ITEMS` are closed once in so many signatures
 _WHOLE_KIND = "whole"  # by kind: the newest slot, and what was signed for it
 _OPEN_KIND, _OPEN_KEY = "open", b""  # the journal's entry with the first epoch that is open

@@ -105,6 +105,12 @@ def test_while_no_block_comes_it_says_whether_the_node_is_cut_off(linked: int, s
     assert said in finding.what
 
 
+def test_a_silent_validator_of_a_network_that_stands_still_is_told_of_the_joint_restart() -> None:
+    peers = [PeerView(f"p{place}", place, True, "") for place in range(3)]
+    ((_, advice),) = advised(stalled_s=60, ready=False, signing=False, peers=peers)
+    assert advice.endswith("Joint restart")
+
+
 @pytest.mark.parametrize(("rollups", "state"), [(0, "fail"), (9, "warn")])
 def test_who_runs_out_of_gas_is_told_which_account_needs_it(rollups: int, state: str) -> None:
     (finding,) = diagnose(structs.replace(WELL, gas=GasView("0x0e", 0.1, rollups)))

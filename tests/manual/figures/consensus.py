@@ -13,8 +13,11 @@ from outcry.consensus.leaders import (
     PENALTY_ROUNDS_MAX,
     SKIPPED_ROUNDS_MAX,
 )
+from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.node.agreement.pace import BUSY_PERCENT_MAX, BUSY_PERCENT_MIN, PAUSE_MS_MAX
+from outcry.node.sync.requests import QUIET_MS_MAX
 from outcry.primitives import codec
 from outcry.primitives.cid import CID_BYTES
 
@@ -28,6 +31,9 @@ _SAID = Said(bytes(CID_BYTES), bytes(64))
 _LARGEST = len(codec.encode(Evidence(Slot.VOTE, 2**63 - 1, 2**63 - 1, 31, _SAID, _SAID)))
 
 FIGURES = [
+    f"another gateway every {QUIET_MS_MAX // 1_000} s",
+    f"more than {SKIPPED_AHEAD_MS_MAX // 3_600_000} hours beyond",
+    f"at most the next {UNSETTLED_ITEMS_MAX + 1}, and one more",
     f"{EVERY[USUAL.resend_ms]} while the round lasts",
     f"at least every {Pacemaker(USUAL).idle_ride_due_ms} ms to tell the time",
     f"does not come within {RIDE_MS_MAX} ms",

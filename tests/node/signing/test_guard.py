@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.consensus import Slot
+from outcry.consensus import RESTART_DOMAIN, Slot
 from outcry.exchange.types.receipt import check_receipt, sign_receipt
 from outcry.node.signing import guard as module
 from outcry.node.signing.faults import SigningRefused
@@ -39,6 +39,12 @@ def test_a_second_content_for_a_slot_is_refused_and_the_first_is_signed_again(va
         assert caught.value.code == "E322"
         assert guard.sign(domain, statement(1, 7, b"one")) == first
         assert guard.statistics().closed == 1
+
+
+def test_a_joint_restart_is_signed(vault):
+    with vault.guard() as guard:
+        said = RESTART_DOMAIN, b"a restart"
+        assert ed25519.verify(KEY.public, message(*said), guard.sign(*said))
 
 
 def test_kinds_have_slots_of_their_own(vault):
