@@ -88,7 +88,7 @@ def _duty(told: "Status") -> Iterator[Finding]:
         yield found
     elif told.asking:
         yield warn("signing", _ASKS, "connect it to other validators, and leave it running")
-    elif not (told.signing or told.signer_trouble):
+    elif not (told.signing or told.signer_trouble or told.stalled_s):
         yield warn("signing", _WATCHES, _RUNS_ON)
 
 

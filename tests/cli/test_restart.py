@@ -24,7 +24,7 @@ def test_a_file_reads_back_also_with_the_line_ends_of_another_system(tmp_path):
 @pytest.mark.parametrize(
     "make",
     [
-        lambda path: None,
+        lambda _path: None,
         Path.mkdir,
         Path.touch,
         os.mkfifo,

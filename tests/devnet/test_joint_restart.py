@@ -20,7 +20,6 @@ from tests.devnet.test_settlement import get, wait_settled
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
 VALIDATORS = ("v0", "v1", "v2", "v3")
-SIGNERS = VALIDATORS[1:]
 GATEWAY = "g0"
 blocking = trio.to_thread.run_sync
 
@@ -41,16 +40,16 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
     lost = await lose_history(cluster)
     assert "E358" in (await restart("v3", "plan")).err, "the vault is ahead of all copies"
     await fetch_and_stop(cluster)
-    plans = [json.loads((await restart(name, "plan", "--json")).out) for name in SIGNERS]
+    plans = [json.loads((await restart(name, "plan", "--json")).out) for name in VALIDATORS]
     best = max(plans, key=lambda told: told["height"])
     assert best["vault_height"] <= best["height"] < lost["height"]
     agreed = "--height", best["height"], "--block", best["block"], "--epoch", best["epoch"]
-    files = [f"{name}.restart" for name in SIGNERS]
-    for name, file in zip(SIGNERS, files, strict=True):
+    files = [f"{name}.restart" for name in VALIDATORS]
+    for name, file in zip(VALIDATORS, files, strict=True):
         done = await restart(name, "sign", *agreed, "--to", file, "--yes")
         assert done.code == 0, done.err
-    assert "E355" in (await restart("v1", "begin", *files[1:])).err
-    for name in SIGNERS:
+    assert "E355" in (await restart("v1", "begin", *files[2:])).err
+    for name in VALIDATORS[1:]:  # the first one learns of it from the chain
         assert (await restart(name, "begin", *files)).code == 0
     ahead = await restart(GATEWAY, "plan", "--height", best["height"], "--json")
     assert "E357" in ahead.err, "it was restarted, and had no certificate of its newest block"
