@@ -271,10 +271,10 @@ class Leases(Feature):
     # ---- epochs -------------------------------------------------------------------------------
 
     def begin_epoch(self, given: EpochInput) -> None:
-        """What was leased up to the epoch before ends."""
-        over, self.epoch = range(self.epoch, given.epoch), given.epoch  # several after a pause
-        for epoch in over:
-            for lease in self._ending.pop(epoch, {}).values():
+        """What was leased up to the epoch before ends; a joint restart or a pause skips some."""
+        self.epoch = given.epoch
+        for last in sorted(last for last in self._ending if last < given.epoch):
+            for lease in self._ending.pop(last).values():
                 self._end(lease)
 
     def give_keys(self, beacon: bytes) -> None:
