@@ -32,7 +32,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from outcry.exchange.loops import endless, steps
+from outcry.exchange.loops import endless
 from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import ANY_PRICE_KEY, Book, BookSide, Order
 from outcry.exchange.matching.fillability import RESTING, check_lifetime
@@ -217,7 +217,6 @@ class Engine(Tape):
         left, trade, reason = action.size, book.trades, ""
         carry = self.first_carry
         paid = got = maker_fees = taker_fees = 0
-        spare = account.open_count + 1  # steps that trade nothing: each ends an own order
         while left and keys:
             key = keys[-1]
             if key < limit_key:
@@ -226,13 +225,10 @@ class Engine(Tape):
             maker = level.head
             owner, hidden = maker.account, maker.hidden
             lots = maker.remaining if hidden is None else offered(maker, hidden, number)
-            if not lots or not spare:
-                raise endless(account.open_count, f"matching order {number}")
             if owner is account or (main is not None and owner.owner is main):
                 reason = self._prevent_self_trade(maker, action.self_trade)
                 if reason:
                     break
-                spare -= 1
                 continue
             if lots > left:
                 lots = left
@@ -305,20 +301,20 @@ class Engine(Tape):
 
         Why the order closes, or empty.
         """
-        reason = ""
-        for _ in steps(account.open_count + 2, "preventing self-trades"):
-            best = against.best
-            if reason or best is None or best.key < limit_key:
-                break
+        reason, best = "", against.best
+        while not reason and best is not None and best.key >= limit_key:
             if not _is_own(best.head.account, account, action.self_trade):
                 break
             reason = self._prevent_self_trade(best.head, action.self_trade)
+            best = against.best
         return reason
 
     def _prevent_self_trade(self, resting: Order, mode: SelfTrade) -> str:
         """Keep an order from meeting its own account's: why the incoming one closes, or empty."""
         if mode is _CANCEL_RESTING or mode is _CANCEL_BOTH:
             self.remove(resting, "self")
+            if resting.number in resting.account.orders[resting.market]:  # its callers loop
+                raise endless(1, f"cancelling order {resting.number}")
         return "" if mode is _CANCEL_RESTING else "self"
 
     def part_from_own(
@@ -333,9 +329,7 @@ class Engine(Tape):
             tops = [against.owned_by(other) for other in (main, *main.subaccounts.values())]
             return "self" if any(own and own[-1][0] >= limit_key for own in tops) else ""
         own = against.owned_by(account)
-        for _ in steps(len(own) + 1, "preventing self-trades"):
-            if not own or own[-1][0] < limit_key:
-                break
+        while own and own[-1][0] >= limit_key:
             order = account.orders[action.market][-own[-1][1]]
             reason = self._prevent_self_trade(order, action.self_trade)
             if reason:

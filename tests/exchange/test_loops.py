@@ -22,6 +22,8 @@ WHY_IT_ENDS = {
     "matching/book.py orders": "walks a queue, to which nobody adds meanwhile",
     "matching/book.py best_keys": "counts down",
     "matching/engine.py _match": "each step trades lots or ends an own order, or raises",
+    "matching/engine.py _step_over_own": "each step ends an own order, or raises",
+    "matching/engine.py part_from_own": "each step ends an own order, or raises",
     "matching/engine.py _trade_all": "each step fills an order whole",
     "matching/listings.py owners_in": "raises if a step leaves the first order there",
     "money/inbox.py agreed": "each step consumes a reported entry",
