@@ -7,6 +7,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.staking.convictions import Convictions
 from outcry.exchange.staking.stakes import Staking
 
 SCHEDULED: Final = (
@@ -20,6 +21,8 @@ SCHEDULED: Final = (
 )
 """The hooks that a feature's pause leaves out."""
 
+# Even while paused: prices are weighed by the inbox's powers, and a gap looks like a joint restart.
+_IN_EVERY_EPOCH: Final = (Inbox, Convictions)
 _COUNTED_FIRST: Final = (Inbox, Rollups, Fees, Staking)  # in the counters; then come later features
 
 
@@ -28,8 +31,7 @@ class Hooks:
 
     def __init__(self, features: Sequence[Feature], paused: Collection[Feature]) -> None:
         running = [feature for feature in features if feature not in paused]
-        # Prices and resolutions are weighed by the inbox's powers, which must never be old ones.
-        current = [one for one in features if one not in paused or isinstance(one, Inbox)]
+        current = [one for one in features if one not in paused or isinstance(one, _IN_EVERY_EPOCH)]
         first = [one for kind in _COUNTED_FIRST for one in features if type(one) is kind]
         self.begin_epoch = _methods("begin_epoch", current)
         self.observe = _methods("observe", running)

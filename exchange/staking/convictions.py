@@ -27,12 +27,14 @@ from outcry.primitives.sections import Form, Section
 
 class ConvictionsRecord(Record):
     """`wrong` has by place the last epoch in which a validator accused somebody wrongly. `reused`
-    has for each joint restart the first and last rollup number that may have been signed before."""
+    has for each joint restart the first and last rollup number that may have been signed before.
+    While stakes are paused, their epoch is `behind` by so many."""
 
-    later = 1
+    later = 2
 
     wrong: list[tuple[Unsigned, Unsigned]]
     reused: list[tuple[Unsigned, Unsigned]] = field(default_factory=list)
+    behind: Unsigned = 0
 
 
 class _ConvictionsForm(Form[ConvictionsRecord]):
@@ -94,8 +96,9 @@ class Convictions(Feature):
             self._wrong[validator] = staking.epoch
 
     def record(self) -> ConvictionsRecord:
-        return ConvictionsRecord(sorted(self._wrong.items()), list(self._reused))
+        behind = self._epoch - self.floor.the(Staking).epoch
+        return ConvictionsRecord(sorted(self._wrong.items()), list(self._reused), behind)
 
     def restore(self, record: ConvictionsRecord) -> None:
         self._wrong, self._reused = dict(record.wrong), list(record.reused)
-        self._epoch = self.floor.the(Staking).epoch
+        self._epoch = self.floor.the(Staking).epoch + record.behind

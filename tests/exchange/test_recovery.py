@@ -16,6 +16,8 @@ from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.people.owners import Owners
 from outcry.exchange.recovery import OWNER_PAUSES_MAX
 from outcry.exchange.snapshots import take
+from outcry.exchange.staking.convictions import Convictions
+from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import (
     Cancel,
     Conditional,
@@ -263,6 +265,19 @@ def test_a_resolution_ends_a_pause_with_the_next_epoch(monkeypatch):
     assert network.paused == ["feature expiries"]
     assert of(network.begin(), Resumed)
     assert network.paused == []
+
+
+@pytest.mark.parametrize("kind", [Staking, Convictions])
+def test_epochs_that_a_paused_feature_misses_excuse_no_double_signature(monkeypatch, kind):
+    network = Governed()
+    with monkeypatch.context() as patch:
+        plant(patch, kind, "end_block")
+        height = network.run().height
+    network.begin()
+    for operator in network.operators:
+        network.ask(operator, Resume(height))
+    assert of(network.begin(), Resumed)
+    assert network.exchange.floor.the(Convictions).record().reused == []
 
 
 # ---- what no pause mends ------------------------------------------------------------------------
