@@ -140,6 +140,8 @@ class BidView(msgspec.Struct, frozen=True):
 
 
 class BidsView(msgspec.Struct, frozen=True):
-    """All bids for seized pledges; for each token in the order in which they are filled."""
+    """Bids for seized pledges; for each token in the order in which they are filled. If there are
+    more, `next` is the `after` of the following page."""
 
     bids: list[BidView]
+    next: Number | None = None

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.network import NetworkGenesis
 
 ROUNDS_DEFAULT: Final = 50
+BID_PAGES_MAX: Final = 20  # more than all size classes fill; a longer list: E443
 _NUMBERS: Final = range(1 << 63)
 _TIMES_MS: Final = range(1 << 47)  # a later one has no date
 
@@ -53,10 +54,16 @@ class Loans:
     async def loan_bids(self) -> list[BidView]:
         """Everybody's bids for seized pledges, in the order in which they are filled."""
         terms = terms_or_refusal(self.genesis)
-        told = await self._nodes.get("/v1/loans/bids", BidsView)
-        if not all(one.token in terms.pledged and _has_numbers(one) for one in told.bids):
+        page = await self._nodes.get("/v1/loans/bids", BidsView)
+        bids = list(page.bids)
+        for _ in range(BID_PAGES_MAX):
+            if page.next is not None:
+                page = await self._nodes.get("/v1/loans/bids", BidsView, after=page.next)
+                bids += page.bids
+        is_possible = all(one.token in terms.pledged and _has_numbers(one) for one in bids)
+        if page.next is not None or not is_possible:
             raise NodeMisbehaved(self._nodes.endpoints[0], "bids that this network cannot have")
-        return told.bids
+        return sorted(bids, key=lambda one: terms.pledged.index(one.token))
 
 
 def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:

@@ -27,11 +27,18 @@ from outcry.primitives.notes.entries import Round, Sold, decode_entry
 
 ROUNDS_ITEMS_MAX: Final = 200  # in one answer; more: refused with E401
 ROUNDS_USUAL_ITEMS: Final = 50
+BIDS_PER_TOKEN_ITEMS_MAX: Final = 1_000  # in one answer; more are on the next page
 
 
 class RoundsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     limit: Annotated[int, msgspec.Meta(ge=1, le=ROUNDS_ITEMS_MAX)] = ROUNDS_USUAL_ITEMS
     before: GivenNumber | None = None
+
+
+class BidsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The page begins `after` so many bids of each token."""
+
+    after: GivenNumber = 0
 
 
 def _loans_of(exchange: Exchange) -> Loans:
@@ -117,15 +124,18 @@ def _sale_view(place: int, wire: bytes) -> SaleView:
     return SaleView(place, sold.time_ms, *money, *losses)
 
 
-async def list_bids(call: Call[Nothing, Nothing]) -> BidsView:
+async def list_bids(call: Call[BidsQuery, Nothing]) -> BidsView:
     exchange = call.node.exchange
     loans, tokens = _loans_of(exchange), exchange.genesis.tokens
+    queues = [loans.sale.queue(slot) for slot in range(len(loans.terms.pledged))]
+    start, end = call.parameters.after, call.parameters.after + BIDS_PER_TOKEN_ITEMS_MAX
     return BidsView(
         [
             BidView(hexed(who.address), token, tokens[token].symbol, bid.discount_ppm, bid.units)
-            for slot, token in enumerate(loans.terms.pledged)
-            for who, bid in loans.sale.queue(slot)
-        ]
+            for token, queue in zip(loans.terms.pledged, queues, strict=True)
+            for who, bid in queue[start:end]
+        ],
+        end if any(len(queue) > end for queue in queues) else None,
     )
 
 
@@ -139,5 +149,5 @@ LOAN_ROUTES = [
         RoundsView,
         RoundsQuery,
     ),
-    Route("GET", "/v1/loans/bids", "The bids for seized pledges", list_bids, BidsView),
+    Route("GET", "/v1/loans/bids", "The bids for seized pledges", list_bids, BidsView, BidsQuery),
 ]

@@ -8,6 +8,9 @@ from msgspec.structs import replace
 
 from outcry.answers.loans import BidsView, BidView, RoundsView, RoundView, SaleView, SeizedView
 from outcry.client import NodeMisbehaved, _loans
+from outcry.node.api import loans as routes
+from tests.exchange.loan_world import lent
+from tests.exchange.perpetual_world import ETH_TOKEN
 
 ACCOUNT = "0x" + "11" * 20
 SEIZED = SeizedView(2, "ETH", 10**9, 1 << 32)
@@ -57,3 +60,24 @@ async def test_a_round_that_cannot_be_is_the_nodes_fault(told, wrong):
 async def test_a_bid_that_cannot_be_is_the_nodes_fault(told, wrong):
     with pytest.raises(NodeMisbehaved):
         await told(BidsView([replace(BID, **wrong)])).loan_bids()
+
+
+async def test_all_bids_are_read_page_by_page(monkeypatch):
+    monkeypatch.setattr(routes, "BIDS_PER_TOKEN_ITEMS_MAX", 2)
+    world = lent(version=6)
+    for percent in (5, 1, 4, 2, 3):
+        world.bidder(ETH_TOKEN, 100, percent)
+
+    async def get(_path, _shape, **query):
+        call = SimpleNamespace(node=world, parameters=routes.BidsQuery(**query))
+        return await routes.list_bids(call)
+
+    viewer = _loans.Loans()
+    viewer.genesis = SimpleNamespace(exchange=world.exchange.genesis)
+    viewer._nodes = SimpleNamespace(get=get)
+    assert [bid.discount_ppm // 10_000 for bid in await viewer.loan_bids()] == [1, 2, 3, 4, 5]
+
+
+async def test_a_list_of_bids_that_never_ends_is_refused(told):
+    with pytest.raises(NodeMisbehaved):
+        await told(BidsView([BID], next=1)).loan_bids()

@@ -15,7 +15,7 @@ from outcry.chat.rooms import ROOMS_ITEMS_MAX
 from outcry.client import Viewer, _pages
 from outcry.client.faults import NodeMisbehaved
 from outcry.exchange import queries
-from outcry.exchange.loans.sale import BIDS_ITEMS_MAX
+from outcry.exchange.admission import SINCE
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
 from outcry.exchange.people.leases import LEASES_PER_OWNER_ITEMS_MAX
@@ -53,7 +53,7 @@ CURSORS = {
     "before": """Trades.trades Orders.orders OfferList.offers PrivateTrades.trades OwnTrades.trades
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages""",
-    "after": "BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
+    "after": "BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
     "from": "Candles.candles Blocks.blocks",
     "since_ms": "SealedMessages.messages",
 }
@@ -87,7 +87,7 @@ BOUNDS = [
     (ENVELOPES_ITEMS_MAX, "Results.results"),
     (POSTS_ITEMS_MAX, "AllSaid.results"),
     (NAMES_ITEMS_MAX, "Names.names"),
-    (TOKENS_ITEMS_MAX * BIDS_ITEMS_MAX, "BidsView.bids"),
+    (MARKETS_EVER_ITEMS_MAX + 2 * len(SINCE), "Status.paused"),  # markets, actions and features
     (ROOMS_ITEMS_MAX, "Rooms.rooms"),
     (MODERATORS_ITEMS_MAX, "RoomView.moderators"),
     (HEADS_ITEMS_MAX, "Messages.heads"),

@@ -96,7 +96,8 @@ export interface BidView {
   units: Units;
 }
 
-/** All bids for seized pledges; for each token in the order in which they are filled. */
+/** Bids for seized pledges; for each token in the order in which they are filled. */
 export interface BidsView {
   bids: BidView[];
+  next: number | null;
 }
