@@ -200,7 +200,7 @@ LAYOUT: Final = Layout(
         Migration("0.2.0", _note_askers),
         Migration("0.2.0", _note_details),
         Migration("0.2.0", _note_margin),
-        Migration("0.2.0", _index_claims),
+        Migration("0.3.0", _index_claims),
     ),
     readable=11,
 )
