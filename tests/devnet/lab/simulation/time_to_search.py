@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from itertools import count
 
 LONG_MINUTES = 18.0
-SEARCHES = 6  # seeds of two kinds of node, Twins of three sizes, crash points
+SEARCHES = 7  # seeds of two kinds of node, Twins of three sizes, crash points, all features
 
 
 def seconds_of_a_search() -> float:

@@ -1,0 +1,48 @@
+"""What a check raises, and what a history reports."""
+
+from collections import Counter
+from dataclasses import dataclass, field
+
+
+class Violation(Exception):
+    """An invariant does not hold."""
+
+
+def require(condition: object, sentence: str) -> None:
+    """Errors: `Violation` with this `sentence`, unless the `condition` holds."""
+    if not condition:
+        raise Violation(sentence)
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """The first failed `check` of a history. `details` are the traceback and the block."""
+
+    seed: int
+    height: int
+    version: int
+    check: str
+    sentence: str
+    details: str
+
+    @property
+    def line(self) -> str:
+        """The command that replays it, with what was found as a comment."""
+        where = f"block {self.height}, version {self.version}, {self.check}"
+        return f"python -m tests.all_features --seeds {self.seed}  # {where}: {self.sentence}"
+
+
+@dataclass(slots=True)
+class Outcome:
+    """The result of one history, which ends at a `finding`, at a `known` fault, or by itself.
+
+    `seen` counts by name what succeeded (actions, transactions, entries) and what happened
+    (events, upgrades, restores). `root` is the last state root.
+    """
+
+    seed: int
+    blocks: int = 0
+    root: bytes = b""
+    finding: Finding | None = None
+    known: str = ""
+    seen: Counter[str] = field(default_factory=Counter)

@@ -1,0 +1,165 @@
+"""One history: the blocks of a seed, executed and checked one by one.
+
+outcome = run_history(seed)
+assert outcome.finding is None, outcome.finding.line
+"""
+
+import traceback
+from collections.abc import Callable
+from contextlib import AbstractContextManager, nullcontext
+from random import Random
+
+from outcry.exchange import Admitted, BlockInput, BlockResult, EntryKind, Exchange
+from outcry.exchange.snapshots import take
+from outcry.exchange.types.events import ActionRejected, Deposited, Rejected
+from outcry.primitives import codec
+from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features.blocks import Blocks
+from tests.all_features.conservation import check_conservation, check_reservations
+from tests.all_features.findings import Finding, Outcome, Violation, require
+from tests.all_features.ledger import Ledger
+from tests.all_features.readers import Recorder, RollupReader, Streams, recording
+from tests.all_features.released_faults import known_fault, negative_sizes
+from tests.all_features.scenario import HISTORY_BLOCKS, Scenario, scenario_of
+from tests.all_features.values import Draw
+from tests.all_features.work import Endless, Proportion, counting_steps, measured
+from tests.exchange.world import NETWORK, restored
+
+SNAPSHOT_BLOCKS = 40  # on average between two snapshots, from each of which a twin is restored
+TWIN_BLOCKS = 8  # that a twin executes, too, before the snapshots of both are compared
+SENTENCE_CHARS_MAX = 300
+
+Plant = Callable[[], AbstractContextManager[object]]
+
+
+def execute(exchange: Exchange, block: BlockInput) -> tuple[BlockResult, int]:
+    """The result of a block and its steps. The driver executes blocks nowhere else."""
+    return measured(exchange.apply, block)
+
+
+def run_history(seed: int, plant: Plant = nullcontext) -> Outcome:
+    """Run the history of a seed up to its first finding; `plant` may put a mistake in the code."""
+    scenario = scenario_of(seed)
+    with (
+        counting_steps(),
+        scenario.limits(),
+        plant(),
+        negative_sizes() as negative,
+        recording(NETWORK) as recorder,
+    ):
+        history = History(scenario, recorder)
+        outcome = history.outcome
+        while outcome.blocks < HISTORY_BLOCKS and not outcome.finding and not outcome.known:
+            negative.clear()
+            finding = history.step()
+            failed = "" if finding is None else finding.check
+            outcome.known = known_fault(history.block.version, failed, negative)
+            outcome.finding = None if outcome.known else finding
+    return outcome
+
+
+class History:
+    """An exchange, the source of its blocks, and all that checks them."""
+
+    def __init__(self, scenario: Scenario, recorder: Recorder) -> None:
+        self.outcome = Outcome(scenario.seed)
+        self.block = BlockInput(0, 0, ())
+        self._exchange = exchange = scenario.first_state()
+        self._blocks = Blocks(Draw(scenario, exchange))
+        self._ledger, self._proportion = Ledger(exchange), Proportion()
+        self._recorder, self._streams = recorder, Streams(exchange)
+        self._rollups = RollupReader(self._ledger)
+        self._rng = Random(f"snapshots {scenario.seed}")
+        self._twin: Exchange | None = None
+        self._twin_until = 0
+        self._check = ""
+
+    def step(self) -> Finding | None:
+        """Draw, execute and check the next block. Every exception is a finding."""
+        try:
+            self._step()
+        except (Exception, Endless) as error:  # noqa: BLE001  # guard: it becomes the finding
+            block, details = self.block, f"{traceback.format_exc()}\n{self.block}"
+            where = self.outcome.seed, block.height, block.version, self._check
+            return Finding(*where, _sentence(error), details)
+        return None
+
+    def _step(self) -> None:
+        exchange, self._check = self._exchange, "generator"
+        self.block = block = self._blocks.next()
+        version, consumed, self._check = exchange.version, exchange.inbox.next_index, "execution"
+        result, steps = execute(exchange, block)
+        self._check = "ledger"
+        self._ledger.check(block, result)
+        self._check = "conservation"
+        check_conservation(exchange, self._ledger.supply)
+        self._check = "reservations"
+        check_reservations(exchange)
+        self._check = "events"
+        for event in result.events:
+            codec.decode(type(event), codec.encode(event), bytes_max=AMOUNT_MAX)
+        self._check = "proportion"
+        self._proportion.check(steps, block, result)
+        self._check = "rollup"
+        self._rollups.check(result)
+        self._check = "recorder"
+        record = self._recorder.record(block, result)
+        if block.height == HISTORY_BLOCKS:
+            self._recorder.flush()
+        self._check = "streams"
+        self._streams.publish(block, result, record)
+        self._follow_with_twin(block, result)
+        self.outcome.blocks, self.outcome.root = block.height, result.root
+        self.outcome.seen["upgrade"] += block.height > 1 and block.version > version
+        self._count(block, result, consumed)
+
+    def _follow_with_twin(self, block: BlockInput, result: BlockResult) -> None:
+        """Let a twin do the same; now and then audit everything, and restore another twin."""
+        exchange, is_last = self._exchange, block.height == HISTORY_BLOCKS
+        if self._twin is not None:
+            self._check = "twin"
+            require(execute(self._twin, block)[0] == result, "the twin has another result")
+            if is_last or block.height == self._twin_until:
+                require(take(self._twin) == take(exchange), "the twin has another snapshot")
+                self._twin = None
+        elif is_last or not self._rng.randrange(SNAPSHOT_BLOCKS - TWIN_BLOCKS):
+            self._check = "audit"
+            exchange.audit()
+            self._check = "streams"
+            self._streams.publish_states()
+            self._check = "snapshot"
+            self._twin, self._twin_until = restored(exchange), block.height + TWIN_BLOCKS
+            self.outcome.seen["restore"] += 1
+
+    def _count(self, block: BlockInput, result: BlockResult, consumed: int) -> None:
+        """Count the events, and the actions, transactions and entries that have succeeded."""
+        seen, events = self.outcome.seen, result.events
+        seen.update(f"event {type(event).__name__}" for event in events)
+        failed = {(one.source, one.position) for one in events if type(one) is ActionRejected}
+        undone = {one.source for one in events if type(one) is Rejected} | result.waiting
+        for item in block.transactions:
+            if not isinstance(item, Admitted):
+                seen[type(item).__name__] += 1
+            elif item.id not in undone:
+                seen[type(item.transaction).__name__] += 1
+                actions = enumerate(item.actions)
+                seen.update(
+                    type(one).__name__ for at, one in actions if (item.id, at) not in failed
+                )
+        for entry in self._blocks.traffic.inbox.entries[consumed : self._exchange.inbox.next_index]:
+            done = (one for one in events if type(one) not in (Rejected, ActionRejected))
+            if entry.kind is EntryKind.DEPOSIT:
+                effects = (one.index == entry.index for one in done if type(one) is Deposited)
+            else:
+                effects = (getattr(one, "source", None) == entry.accumulator for one in done)
+            seen[f"entry {entry.kind.name}"] += any(effects)
+
+
+def _sentence(error: BaseException) -> str:
+    """One line: what was raised, and for an error of the product in which functions."""
+    said = " ".join(str(error).split())[:SENTENCE_CHARS_MAX]
+    if isinstance(error, Violation):
+        return said
+    frames = traceback.extract_tb(error.__traceback__)
+    names = [frame.name for frame in frames if "all_features" not in frame.filename]
+    return f"{type(error).__name__}: {said} (in {' > '.join(names[-6:])})"

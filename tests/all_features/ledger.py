@@ -1,0 +1,446 @@
+"""An independent accounting: no balance changes but by its owner's order or by a stated rule.
+
+    ledger = Ledger(exchange)                  # before the first block
+    ledger.check(block, result)                # after each block
+
+It books each event by its row in `RULES`. A row that takes from an account first finds the
+owner's mandate, or checks the conditions of the rule. Afterwards every wallet, stake, margin and
+position of the exchange has to be what the ledger says. So a change without an event is found, too.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange
+from outcry.exchange.floor import till_address
+from outcry.exchange.perpetuals.margin import SCALE
+from outcry.exchange.perpetuals.terms import insurance_address, margin_token
+from outcry.exchange.staking.rewards import pool_address, reserve_address
+from outcry.exchange.types import events, loans
+from outcry.exchange.types.actions import Place, Side
+from outcry.exchange.types.genesis import PPM
+from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features.findings import Violation, require
+from tests.all_features.mandates import ANY, Mandates
+
+NOBODY_ASKED = bytes(32)
+WALLET, STAKE, MARGIN, POSITION = "wallet", "stake", "margin", "position"
+DISCOUNT_PERCENT_MAX = 5  # below the mark, if collateral is sold
+
+Key = tuple[bytes, str, int]
+"""An account, the kind of its balance, and the token; for a position the market."""
+
+
+@dataclass(slots=True)
+class Order:
+    """An order that may trade `left` more lots. A liquidation has no `source`."""
+
+    source: bytes | None
+    account: bytes
+    market: int
+    side: Side
+    price: int
+    left: int
+
+
+class Ledger:
+    """The `balances` of all accounts. A margin in dollars is its cash less the cost of positions.
+
+    `supply` are deposits less withdrawals by token. `funding` is what positions owe, in parts of a
+    unit. In one block, `unbooked` counts trades that have not changed positions yet, and `losses`
+    the debts that nobody has paid yet.
+    """
+
+    def __init__(self, exchange: Exchange) -> None:
+        genesis, network = exchange.genesis, exchange.network
+        self.exchange, self.mandates = exchange, Mandates(genesis, network)
+        self.dollars = margin_token(genesis)
+        self.stake_token = 0 if genesis.staking is None else genesis.staking.token
+        self.till, self.insurance = till_address(network), insurance_address(network)
+        self.pool, self.reserve = pool_address(network), reserve_address(network)
+        self.collectors = {genesis.fee_account, genesis.fees.fund, self.pool, self.insurance}
+        """These also get shares of fees, which no event tells; the till pays them."""
+        self.balances = held_in(exchange)
+        self.supply = [0] * len(genesis.tokens)
+        self.orders: dict[int, Order] = {}
+        self.bids: Counter[tuple[bytes, int]] = Counter()
+        self.funding: Counter[tuple[bytes, int]] = Counter()
+        self.isolated: set[bytes] = set()
+        self.unbooked: Counter[tuple[object, ...]] = Counter()
+        self.losses = 0
+        self.block = BlockInput(0, 0, ())
+
+    def check(self, block: BlockInput, result: BlockResult) -> None:
+        """Book a block, and compare with the exchange. Errors: `Violation`."""
+        self.block, self.losses = block, 0
+        self.mandates.read(block, result)
+        for event in result.events:
+            if (rule := RULES.get(type(event))) is not None:
+                try:
+                    rule(self, event)
+                except Violation as violation:
+                    raise Violation(f"{type(event).__name__}: {violation}") from None
+        require(not any(self.unbooked.values()), "positions have changed otherwise than by trades")
+        self.unbooked.clear()
+        booked, self.balances = self.balances, held_in(self.exchange)
+        for key, _ in sorted(booked.items() ^ self.balances.items()):
+            (account, kind, token), more = key, self.balances.get(key, 0) - booked.get(key, 0)
+            collects = kind == WALLET and more > 0 and account in self.collectors
+            if more and not collects and account != self.till:
+                raise Violation(f"{kind} {token} of {account.hex()} has {more:+} without a reason")
+
+    def add(self, account: bytes, kind: str, token: int, units: int) -> None:
+        """Book a change of a balance."""
+        self.balances[account, kind, token] += units
+
+    def move(self, payer: bytes, recipient: bytes, token: int, units: int) -> None:
+        """Book a payment between wallets."""
+        self.add(payer, WALLET, token, -units)
+        self.add(recipient, WALLET, token, units)
+
+    def lot_worth(self, market: int) -> int:
+        """The value of one lot of a perpetual market at its mark."""
+        book = self.exchange.engine.books[market]
+        return book.desk.mark * book.tick_units
+
+    def positions(self, account: bytes) -> list[tuple[int, int]]:
+        """The market and size of each position of an account."""
+        markets = (book.market for book in self.exchange.engine.books if book.desk is not None)
+        sizes = ((market, self.balances.get((account, POSITION, market))) for market in markets)
+        return [(market, size) for market, size in sizes if size]
+
+    def margin_value(self, account: bytes) -> int:
+        """The dollars that a margin would have if its positions ended at their marks."""
+        return self.balances.get((account, MARGIN, self.dollars), 0) + sum(
+            size * self.lot_worth(market) + -self.funding[account, market] // SCALE
+            for market, size in self.positions(account)
+        )
+
+    def owned(self, account: bytes, token: int) -> int:
+        """All that an account has of a token."""
+        wallet, stake, margin = (
+            self.balances.get((account, kind, token), 0) for kind in (WALLET, STAKE, MARGIN)
+        )
+        return wallet + stake + (self.margin_value(account) if token == self.dollars else margin)
+
+
+def held_in(exchange: Exchange) -> defaultdict[Key, int]:
+    """All balances of an exchange but those that are 0."""
+    found: defaultdict[Key, int] = defaultdict(int)
+    for account in exchange.accounts.by_index:
+        for token, wallet in enumerate(account.wallets):
+            if units := wallet.free + wallet.reserved:
+                found[account.address, WALLET, token] = units
+        if units := account.bonded + account.unbonding:
+            found[account.address, STAKE, exchange.staking.token] = units
+    house = None if exchange.perpetuals is None else exchange.perpetuals.house
+    for account, margin in () if house is None else house.margins.items():
+        found[account.address, MARGIN, house.token] = margin.cash
+        for contract, position in margin.positions.items():
+            found[account.address, MARGIN, house.token] -= position.cost
+            found[account.address, POSITION, contract.number] = position.size
+        for contract, lots in margin.posted.items():
+            token, lot_units, _ = contract.terms.collateral
+            found[account.address, MARGIN, token] = lots * lot_units
+    return found
+
+
+Rule = Callable[[Ledger, Any], None]
+RULES: dict[type, Rule] = {}
+"""How each kind of event is booked. One that is not in here changes no balance."""
+
+
+def rule(*kinds: type) -> Callable[[Rule], Rule]:
+    """Enter a function into `RULES`."""
+
+    def enter(book: Rule) -> Rule:
+        RULES.update(dict.fromkeys(kinds, book))
+        return book
+
+    return enter
+
+
+# ---- trades: within an order of the owner, for no more than the market's fee ------------------
+
+
+@rule(events.Placed)
+def _placed(ledger: Ledger, event: events.Placed) -> None:
+    if event.order not in ledger.orders:  # else it is that of a liquidation
+        terms = event.market, event.side, event.price, event.size
+        ledger.orders[event.order] = Order(event.source, event.account, *terms)
+
+
+@rule(events.Offered, events.BackstopPlaced)
+def _offered(ledger: Ledger, event: events.Offered | events.BackstopPlaced) -> None:
+    order: Place = event.action.order
+    number = event.offer if isinstance(event, events.Offered) else event.order
+    terms = order.market, order.side, order.price, order.size
+    ledger.orders[number] = Order(event.source, event.account, *terms)
+
+
+@rule(events.Closed, events.Disarmed, events.OfferEnded)
+def _ended(ledger: Ledger, event: events.Closed | events.Disarmed | events.OfferEnded) -> None:
+    ledger.orders.pop(event.offer if isinstance(event, events.OfferEnded) else event.order, None)
+
+
+@rule(events.Filled)
+def _filled(ledger: Ledger, event: events.Filled) -> None:
+    for number, account, side, fee in (
+        (event.maker, event.maker_account, event.side.opposite, event.maker_fee),
+        (event.taker, event.taker_account, event.side, event.taker_fee),
+    ):
+        _use_order(ledger, number, account, side, event)
+        _settle(ledger, account, side, fee, event)
+
+
+@rule(events.OfferTaken)
+def _offer_taken(ledger: Ledger, event: events.OfferTaken) -> None:
+    _use_order(ledger, event.offer, event.account, event.side, event)
+    ledger.mandates.use(event.source, event.taker_account, event.size, ("accept", event.offer))
+    _settle(ledger, event.account, event.side, event.fee, event)
+    _settle(ledger, event.taker_account, event.side.opposite, event.taker_fee, event)
+
+
+Trade = events.Filled | events.OfferTaken
+
+
+def _use_order(ledger: Ledger, number: int, account: bytes, side: Side, trade: Trade) -> None:
+    order, market = ledger.orders.get(number), trade.market
+    if order is None or (order.account, order.market, order.side) != (account, market, side):
+        raise Violation(f"account {account.hex()} has no order {number} on this side")
+    require(0 < trade.size <= order.left, f"order {number} cannot trade {trade.size} lots")
+    worse = trade.price - order.price if side is Side.BUY else order.price - trade.price
+    require(not order.price or worse <= 0, f"order {number} has traded beyond its limit")
+    order.left -= trade.size
+    if order.source is None:
+        return
+    terms = (side, order.price), (ANY, order.price), (side, ANY)
+    purposes = [("trade", market, *one) for one in terms]
+    held = ledger.balances.get((account, POSITION, market), 0)
+    if trade.size <= (-held if side is Side.BUY else held):
+        purposes.append(("close positions",))
+    ledger.mandates.use(order.source, account, trade.size, *purposes)
+
+
+def _settle(ledger: Ledger, account: bytes, side: Side, fee: int, trade: Trade) -> None:
+    market = ledger.exchange.markets[trade.market]
+    base = market.base, trade.size * market.lot_units
+    quote = market.quote, trade.size * trade.price * market.tick_units
+    gets, pays = (base, quote) if side is Side.BUY and not market.is_perpetual else (quote, base)
+    most = -(-gets[1] * max(market.maker_ppm, market.taker_ppm) // PPM)
+    require(0 <= fee <= most, f"a fee of {fee} is beyond the market's rate")
+    if market.is_perpetual:
+        lots = trade.size if side is Side.BUY else -trade.size
+        ledger.unbooked[account, trade.market, trade.price] += lots
+        ledger.unbooked[account] += fee
+    else:
+        ledger.add(account, WALLET, pays[0], -pays[1])
+        ledger.add(account, WALLET, gets[0], gets[1] - fee)
+
+
+# ---- payments: as far as the owner has asked for them -----------------------------------------
+
+
+@rule(events.Deposited)
+def _deposited(ledger: Ledger, event: events.Deposited) -> None:
+    entry = ledger.mandates.entries[event.index]
+    paid = entry.kind, entry.account, entry.token, entry.units
+    require(paid == (EntryKind.DEPOSIT, event.account, event.token, event.units), "nobody paid it")
+    ledger.add(event.account, WALLET, event.token, event.units)
+    ledger.supply[event.token] += event.units
+
+
+@rule(events.Withdrawn)
+def _withdrawn(ledger: Ledger, event: events.Withdrawn) -> None:
+    purpose = "withdraw", event.token, event.recipient
+    ledger.mandates.use(event.source, event.account, event.units, purpose)
+    ledger.add(event.account, WALLET, event.token, -event.units)
+    ledger.supply[event.token] -= event.units
+
+
+@rule(events.Transferred)
+def _transferred(ledger: Ledger, event: events.Transferred) -> None:
+    """Rule: an isolated subaccount returns its margin to the main account."""
+    owner_of = ledger.mandates.owner_of
+    purposes = [("pay", event.token, event.recipient)]
+    if owner_of(event.recipient) == owner_of(event.account):
+        purposes.append(("transfer", event.token))
+    returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
+    if event.source != NOBODY_ASKED or not returns:
+        ledger.mandates.use(event.source, event.account, event.units, *purposes)
+    ledger.move(event.account, event.recipient, event.token, event.units)
+
+
+rule(events.Isolated)(lambda ledger, event: ledger.isolated.add(event.subaccount))
+
+
+@rule(events.Leased)
+def _leased(ledger: Ledger, event: events.Leased) -> None:
+    ledger.mandates.use(event.source, event.account, event.units, ("lease", event.cid))
+    ledger.move(event.account, ledger.pool, ledger.stake_token, event.units)
+
+
+@rule(events.Shielded)
+def _shielded(ledger: Ledger, event: events.Shielded) -> None:
+    """Rule: the pool's fee comes on top."""
+    ledger.mandates.use(event.source, event.account, event.units, ("shield", event.token))
+    require(event.fee == ledger.exchange.notes.terms.fee_units[event.token], "it is not the fee")
+    ledger.add(event.account, WALLET, event.token, -event.units - event.fee)
+
+
+@rule(loans.BidSet)
+def _bid_set(ledger: Ledger, event: loans.BidSet) -> None:
+    if event.units:
+        purpose = "bid", event.token, event.discount_ppm
+        ledger.mandates.use(event.source, event.account, event.units, purpose)
+    ledger.bids[event.account, event.token] = event.units
+
+
+@rule(loans.PledgesBought)
+def _collateral_bought(ledger: Ledger, event: loans.PledgesBought) -> None:
+    ledger.bids[event.account, event.token] -= event.paid
+    require(ledger.bids[event.account, event.token] >= 0, "it costs more than was bid")
+    ledger.add(event.account, WALLET, event.paid_in, -event.paid)
+    ledger.add(event.account, WALLET, event.token, event.units)
+
+
+@rule(events.FeeShared, events.Carried, events.Unshielded, loans.FinderRewarded)
+def _received(ledger: Ledger, event: events.FeeShared) -> None:
+    require(event.units >= 0, "it is negative")
+    ledger.add(event.account, WALLET, event.token, event.units)
+
+
+# ---- bonds and stakes -------------------------------------------------------------------------
+
+
+@rule(events.Forfeited)
+def _forfeited(ledger: Ledger, event: events.Forfeited) -> None:
+    """Rule: a void envelope, a wrong proof and a commitment without its order cost their bond."""
+    bond = "commitment" if event.reason in ("hidden", "refused") else event.reason
+    ledger.mandates.use(event.source, event.account, event.units, (bond, event.token))
+    ledger.move(event.account, ledger.exchange.genesis.fee_account, event.token, event.units)
+
+
+@rule(events.StakeChanged)
+def _stake_changed(ledger: Ledger, event: events.StakeChanged) -> None:
+    """Rule: deposits of the genesis' operators are staked."""
+    units = event.units * {"bonded": 1, "unbonding": 0, "released": -1}[event.change]
+    if units > 0 and event.reason != "genesis":
+        ledger.mandates.stakes[event.operator] -= units
+        require(ledger.mandates.stakes[event.operator] >= 0, "the operator has not asked for it")
+    ledger.add(event.operator, WALLET, ledger.stake_token, -units)
+    ledger.add(event.operator, STAKE, ledger.stake_token, units)
+
+
+@rule(events.Slashed)
+def _slashed(ledger: Ledger, event: events.Slashed) -> None:
+    """Rule: a verdict costs its part of a stake, and a true accusation all of it."""
+    block, stake = ledger.block, ledger.balances[event.operator, STAKE, ledger.stake_token]
+    verdicts = [] if block.epoch is None else block.epoch.verdicts
+    parts = [one.slash_ppm for one in verdicts if one.operator == event.operator]
+    vault = ledger.exchange.genesis.chain_id, ledger.exchange.floor.vault
+    if any(
+        seen.accusation and seen.accusation.is_true(*vault) for _, seen in block.observations[:1]
+    ):
+        parts.append(PPM)
+    require(any(event.units == stake * ppm // PPM for ppm in parts), "no verdict says so")
+    ledger.add(event.operator, STAKE, ledger.stake_token, -event.units)
+    ledger.add(ledger.reserve, WALLET, ledger.stake_token, event.units)
+
+
+@rule(events.Rewarded)
+def _rewarded(ledger: Ledger, event: events.Rewarded) -> None:
+    """Rule: the reserve and the pool of fees pay validators when an epoch begins."""
+    require(ledger.block.epoch, "no epoch begins")
+    payer = ledger.reserve if event.source == "emission" else ledger.pool
+    ledger.move(payer, event.operator, event.token, event.units)
+
+
+# ---- margin -----------------------------------------------------------------------------------
+
+
+@rule(events.MarginMoved)
+def _margin_moved(ledger: Ledger, event: events.MarginMoved) -> None:
+    """Rule: margin may return to the wallet of its own account at any time."""
+    if event.units > 0:
+        ledger.mandates.use(event.source, event.account, event.units, ("margin", event.token))
+    ledger.add(event.account, WALLET, event.token, -event.units)
+    ledger.add(event.account, MARGIN, event.token, event.units)
+
+
+@rule(events.Liquidating)
+def _liquidating(ledger: Ledger, event: events.Liquidating) -> None:
+    """Rule: the exchange gives an order for an account that lacks its maintenance margin."""
+    value = min(ledger.margin_value(event.account), AMOUNT_MAX)
+    require(value <= event.equity < event.maintenance, f"a margin of {value} is enough")
+    terms = event.market, event.side, event.price, event.size
+    ledger.orders[event.order] = Order(None, event.account, *terms)
+
+
+@rule(events.PositionChanged)
+def _position_changed(ledger: Ledger, event: events.PositionChanged) -> None:
+    """Rule: without a trade a position only shrinks, at the mark or for the account's gain; or,
+    if the account is deleveraged, within the discount of a liquidation."""
+    account, market, lots = event.account, event.market, event.lots
+    held = ledger.balances[account, POSITION, market]
+    cost = lots * event.price * ledger.exchange.markets[market].tick_units
+    if event.cause != "trade":
+        require(held * lots < 0 and abs(lots) <= abs(held), f"{event.cause} opens a position")
+    if event.cause in ("trade", "liquidation"):
+        ledger.unbooked[account, market, event.price] -= lots
+    else:
+        loss = cost - lots * ledger.lot_worth(market)
+        percent = DISCOUNT_PERCENT_MAX if event.cause == "deleveraging" else 0
+        most = abs(lots) * ledger.lot_worth(market) * percent // 100
+        require(loss <= most, f"{event.cause} costs {loss} units beyond the mark")
+    ledger.unbooked[account] -= event.fee
+    ledger.add(account, MARGIN, ledger.dollars, -cost - event.fee)
+    ledger.add(account, POSITION, market, lots)
+    if not held + lots:
+        del ledger.funding[account, market]
+
+
+@rule(events.Funded)
+def _funded(ledger: Ledger, event: events.Funded) -> None:
+    """Rule: positions owe funding on their value at the mark."""
+    per_lot = event.rate_ppm * ledger.lot_worth(event.market)
+    for (account, kind, market), size in ledger.balances.items():
+        if kind == POSITION and market == event.market:
+            ledger.funding[account, market] += size * per_lot
+
+
+@rule(events.FundingSettled)
+def _funding_settled(ledger: Ledger, event: events.FundingSettled) -> None:
+    owed = ledger.funding[event.account, event.market]
+    require(event.units == -owed // SCALE, f"the position owes {-(-owed // SCALE)} units")
+    ledger.funding[event.account, event.market] += event.units * SCALE
+    ledger.add(event.account, MARGIN, ledger.dollars, event.units)
+
+
+@rule(events.CollateralSold)
+def _collateral_sold(ledger: Ledger, event: events.CollateralSold) -> None:
+    """Rule: the insurance buys the collateral of a margin that is worth less than nothing."""
+    require(ledger.margin_value(event.account) < 0, "the margin has no debt")
+    ledger.add(event.account, MARGIN, event.token, -event.units)
+    ledger.add(event.account, MARGIN, ledger.dollars, event.proceeds)
+    ledger.add(ledger.insurance, WALLET, event.token, event.units)
+    ledger.add(ledger.insurance, WALLET, ledger.dollars, -event.proceeds)
+    ledger.losses += event.proceeds
+
+
+@rule(events.DebtCancelled)
+def _debt_cancelled(ledger: Ledger, event: events.DebtCancelled) -> None:
+    require(ledger.margin_value(event.account) == -event.units, "that is not the margin's debt")
+    ledger.add(event.account, MARGIN, ledger.dollars, event.units)
+    ledger.losses += event.units
+
+
+@rule(events.InsurancePaid, events.LossShared)
+def _loss_paid(ledger: Ledger, event: events.InsurancePaid | events.LossShared) -> None:
+    """Rule: the insurance and then margins, never wallets, pay the debts of this block."""
+    ledger.losses -= event.units
+    require(event.units >= 0 and ledger.losses >= 0, "it is more than was lost")
+    kind = WALLET if isinstance(event, events.InsurancePaid) else MARGIN
+    ledger.add(event.account, kind, ledger.dollars, -event.units)

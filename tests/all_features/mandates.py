@@ -1,0 +1,193 @@
+"""What owners have allowed, read from the input of blocks alone.
+
+    mandates.read(block, result)
+    mandates.use(event.source, event.account, event.units, ("withdraw", token, recipient))
+
+A *mandate* is what one transaction or inbox entry allows: so many units or lots for each purpose.
+It lasts, because orders trade later, and each use reduces it.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+
+from outcry.exchange import Admitted, BlockInput, BlockResult, Entry, EntryKind, Void
+from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
+from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope
+from outcry.exchange.perpetuals.terms import margin_token
+from outcry.exchange.types import actions as core
+from outcry.exchange.types import loans, notes, perpetuals
+from outcry.exchange.types.events import Authorized, Rejected
+from outcry.exchange.types.faults import SealedWrongly
+from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
+from outcry.primitives.faults import RemoteFault
+from tests.all_features.findings import Violation, require
+
+ANY = None  # in place of the side or the price of a trade
+ALL = 1 << 128  # in place of an amount
+
+Purpose = tuple[object, ...]
+Allowances = Iterable[tuple[Purpose, int]]
+
+
+@dataclass(slots=True)
+class Mandate:
+    """What is `left` for each purpose, out of these `accounts`."""
+
+    accounts: Sequence[bytes]
+    left: Counter[Purpose]
+
+
+class Mandates:
+    """All mandates of a history, by the id of their transaction or entry."""
+
+    def __init__(self, genesis: ExchangeGenesis, network: bytes) -> None:
+        self._genesis, self._network = genesis, network
+        self._all: dict[bytes, Mandate] = {}
+        self._owners: dict[bytes, bytes] = {}
+        self._keys: dict[tuple[bytes, bytes], Authorization] = {}
+        self.entries: dict[int, Entry] = {}
+        self.stakes: Counter[bytes] = Counter()  # by operator, because their events name no source
+
+    def owner_of(self, address: bytes) -> bytes:
+        """The main account of an account."""
+        return self._owners.get(address, address)
+
+    def use(self, source: bytes, account: bytes, amount: int, *purposes: Purpose) -> None:
+        """Take an amount from what `source` allows for these purposes. Errors: `Violation`."""
+        require(amount >= 0, f"the amount {amount} is negative")
+        mandate = self._all.get(source)
+        if mandate is None or account not in mandate.accounts:
+            raise Violation(f"account {account.hex()} has not sent {source.hex()[:16]}")
+        for purpose in purposes:
+            part = min(amount, mandate.left[purpose])
+            mandate.left[purpose] -= part
+            amount -= part
+        if amount:
+            raise Violation(f"account {account.hex()} has allowed {amount} less for {purposes[0]}")
+
+    def read(self, block: BlockInput, result: BlockResult) -> None:
+        """Note what the inbox entries and the transactions of a block allow."""
+        for _, seen in block.observations[:1]:
+            for entry in seen.entries:
+                if entry.index not in self.entries:
+                    self._read_entry(entry)
+        refused = {event.source for event in result.events if type(event) is Rejected}
+        for given in block.transactions:
+            item = by_rules_of(block.version, given)
+            if isinstance(item, Void) and item.code == SealedWrongly.code:
+                self._grant(item.id, [item.admitted.transaction.account], self._bond("void"))
+            elif isinstance(item, Admitted) and item.id not in refused:
+                self._read_transaction(item, block.time_ms)
+        for event in result.events:
+            if type(event) is Authorized and event.scope:
+                self.use(event.source, event.account, 1, ("key", event.key, event.scope))
+
+    def _read_transaction(self, item: Admitted, time_ms: int) -> None:
+        """Errors: `Violation` if a key has signed it that its owner has not authorized for that."""
+        match signed := item.transaction:
+            case Authorization():
+                self._know(signed.account)
+                self._keys[signed.account, signed.key] = signed
+                self._grant(item.id, [signed.account], [(("key", signed.key, signed.scope), 1)])
+            case Envelope() | SealedEnvelope():
+                key = self._keys.get((self.owner_of(signed.account), signed.key))
+                require(
+                    key is not None
+                    and not scope_needed(item.actions) & ~key.scope
+                    and time_ms <= key.expires_ms,
+                    f"{item.id.hex()[:16]} was executed, and its key is not authorized for it",
+                )
+                self._read_actions(item.id, signed.account, item.actions)
+
+    def _read_entry(self, entry: Entry) -> None:
+        self.entries[entry.index] = entry
+        source, owner = entry.accumulator, entry.account
+        if entry.kind is EntryKind.WITHDRAW:
+            self._grant(source, [owner], [(("withdraw", entry.token, owner), entry.units or ALL)])
+        elif entry.kind is EntryKind.CLOSE:
+            self._read_actions(source, owner, [core.CloseAccount()])
+        elif entry.kind is EntryKind.ACT:
+            with suppress(RemoteFault):
+                item = unsigned(source, self._network, owner, entry.actions)
+                self._read_actions(source, owner, item.actions)
+
+    def _read_actions(self, source: bytes, sender: bytes, actions: Sequence[core.Action]) -> None:
+        """Only closing and isolating reach from a main account into its subaccounts."""
+        reaches = any(isinstance(one, core.CloseAccount | perpetuals.Isolate) for one in actions)
+        accounts = self._know(sender) if reaches and self.owner_of(sender) == sender else [sender]
+        allowed = [item for action in actions for item in self._allowed_by(action, sender)]
+        self._grant(source, accounts, allowed)
+        self.stakes[sender] += self._all[source].left["stake",]
+
+    def _grant(self, source: bytes, accounts: Sequence[bytes], allowed: Allowances) -> None:
+        mandate = self._all[source] = Mandate(accounts, Counter())
+        for purpose, amount in allowed:
+            mandate.left[purpose] += amount
+
+    def _know(self, owner: bytes) -> Sequence[bytes]:
+        accounts = _accounts_of(self._network, owner)
+        self._owners.update(dict.fromkeys(accounts, owner))
+        return accounts
+
+    def _bond(self, reason: str) -> Allowances:
+        tokens = enumerate(self._genesis.tokens)
+        return [((reason, number), token.void_bond_units) for number, token in tokens]
+
+    def _allowed_by(self, action: core.Action, sender: bytes) -> Iterator[tuple[Purpose, int]]:
+        """The table of what actions allow. One that is not in it can lower no balance."""
+        genesis = self._genesis
+        match action:
+            case core.Place():
+                yield ("trade", action.market, action.side, action.price), action.size
+            case core.Conditional(order=order) if action.trail:
+                yield ("trade", order.market, order.side, ANY), order.size
+            case core.Replace():
+                yield ("trade", action.market, ANY, action.price), action.size
+            case core.Bracket():
+                for part in (action.entry, *action.exits):
+                    yield from self._allowed_by(part, sender)
+            case perpetuals.Isolate():
+                yield ("transfer", margin_token(genesis)), action.units
+                yield ("margin", margin_token(genesis)), action.units
+                yield from self._allowed_by(action.order, sender)
+            case core.Action(order=core.Action() as order):
+                yield from self._allowed_by(order, sender)
+            case core.Accept():
+                yield ("accept", action.offer), action.size
+            case core.Commit() if action.market < len(genesis.markets):
+                yield ("commitment", genesis.markets[action.market].quote), action.bonds[0]
+                yield ("commitment", genesis.markets[action.market].base), action.bonds[1]
+            case core.Withdraw():
+                yield ("withdraw", action.token, action.recipient), action.units
+            case core.Transfer():
+                yield ("transfer", action.token), action.units
+            case core.Pay():
+                yield ("pay", action.token, action.to), action.units
+            case core.CloseAccount():
+                yield ("close positions",), ALL
+                for token in range(len(genesis.tokens)):
+                    yield ("transfer", token), ALL
+                    yield ("withdraw", token, self.owner_of(sender)), ALL
+            case core.Join(stake=units) | core.TopUp(units=units):
+                yield ("stake",), units
+            case core.Lease():
+                rent = action.size * action.epochs * genesis.storage.units_per_gib
+                yield ("lease", action.cid), -(-rent // 2**30)
+            case perpetuals.AddMargin():
+                yield ("margin", action.token), action.units
+            case notes.Shield():
+                yield ("shield", action.token), action.units
+            case notes.Spend() | loans.Liquidate():
+                yield from self._bond("proof")
+            case loans.Bid():
+                yield ("bid", action.token, action.discount_ppm), action.units
+
+
+@cache
+def _accounts_of(network: bytes, owner: bytes) -> tuple[bytes, ...]:
+    numbers = range(SUBACCOUNTS_PER_OWNER_MAX + 1)
+    return tuple(subaccount_address(network, owner, number) for number in numbers)

@@ -1,0 +1,64 @@
+"""Faults of earlier releases, planted again, which the driver has to find by itself."""
+
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
+from unittest.mock import patch
+
+from outcry.exchange.money.money import Money
+from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.parents import Parents
+from outcry.exchange.orders.percentage_of_volume import Participants
+from outcry.exchange.orders.reduction import cut_to_free
+from outcry.exchange.perpetuals.feature import Perpetuals
+from outcry.exchange.perpetuals.markets import PerpetualMarket
+from outcry.exchange.types.actions import CancelAll, Place
+
+
+@contextmanager
+def negative_child() -> Iterator[None]:
+    """Percentage-of-volume orders use an old volume, and the engine takes negative sizes."""
+    never = property(lambda _: False, lambda *_: None)
+    with (
+        patch.object(Participants, "uses_newest_volume", never, create=True),
+        patch.object(Money, "checks_minimums", never, create=True),
+    ):
+        yield
+
+
+def exit_in_closed_market() -> AbstractContextManager[object]:
+    """A triggered order is cut to the free balance where nothing catches its refusal."""
+    trade = Parents.trade
+
+    def cutting_first(parents: Parents, asked: Asked) -> bool:
+        order = asked.action
+        if isinstance(order, Place) and parents._at_markets.takes(asked.account, order):
+            cut_to_free(parents.floor.engine, asked.account, order)
+        return trade(parents, asked)
+
+    return patch.object(Parents, "trade", cutting_first)
+
+
+def endless_market_end() -> AbstractContextManager[object]:
+    """A market that ends cancels until its book is empty, but a liquidation is not cancellable."""
+    end = PerpetualMarket.end
+
+    def cancelling_first(market: PerpetualMarket) -> None:
+        floor, book = market.house.floor, market.contract.book
+        while (level := book.bids.best or book.asks.best) is not None:
+            floor.touched.add(level.head.account)
+            floor.engine.cancel_all(level.head.account, CancelAll(book.market))
+        end(market)
+
+    return patch.object(PerpetualMarket, "end", cancelling_first)
+
+
+def idle_orders_counted() -> AbstractContextManager[object]:
+    """Each block counts the open orders of every margin ten times."""
+    begin_block = Perpetuals.begin_block
+
+    def counting_first(perpetuals: Perpetuals) -> None:
+        for account in [*perpetuals.house.margins] * 10:
+            account.open_orders()
+        begin_block(perpetuals)
+
+    return patch.object(Perpetuals, "begin_block", counting_first)

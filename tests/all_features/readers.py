@@ -1,0 +1,163 @@
+"""The readers of executed blocks: the node's recorder, its streams, and the rollup blocks."""
+
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import fields
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from types import SimpleNamespace
+
+import msgspec
+
+from outcry.consensus import Block
+from outcry.exchange import BlockInput, BlockResult, Exchange, Rollup
+from outcry.exchange.types.events import Withdrawn
+from outcry.node.api.channels import make_channels
+from outcry.node.api.texts import hexed
+from outcry.node.api.topics import Topic
+from outcry.node.execution.batch import Batch
+from outcry.node.execution.fee_shares import fee_shares, fee_totals
+from outcry.node.execution.feed import BlockUpdate
+from outcry.node.execution.recording import chain_record, refused_whole
+from outcry.primitives import codec
+from outcry.primitives.balances import Balances
+from outcry.primitives.cid import cid_of
+from outcry.storage import ChainRecord, Index
+from tests.all_features.findings import require
+from tests.all_features.ledger import Ledger
+from tests.all_features.scenario import XOM
+
+MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
+RECORDS_ITEMS_MAX = 10  # in one transaction, as when a node's execution is behind
+
+_EMPTY_BLOCK = dict.fromkeys(field.name for field in fields(Block))
+
+
+class Recorder:
+    """Makes the rows of each block as a node does, and writes them to an index."""
+
+    def __init__(self, index: Index, network: bytes) -> None:
+        self._index, self._network = index, network
+        self._waiting: list[ChainRecord] = []
+        self._previous: bytes | None = None
+
+    def record(self, block: BlockInput, result: BlockResult) -> ChainRecord:
+        """The rows of a block. Its bytes and those of its envelopes are placeholders."""
+        wire = codec.encode([block.height, block.time_ms])
+        known = {
+            "cid": cid_of(wire),
+            "wire": wire,
+            "height": block.height,
+            "time_ms": block.time_ms,
+        }
+        agreed, wires = Block(**_EMPTY_BLOCK | known), tuple(one.id for one in block.transactions)
+        batch = Batch(block.height, agreed.cid, self._previous, result.root, wires, wires)
+        record = chain_record(agreed, batch, self._network, block.transactions, result, XOM, None)
+        self._previous = record.block.batch
+        self._waiting.append(record)
+        if len(self._waiting) == RECORDS_ITEMS_MAX:
+            self.flush()
+        return record
+
+    def flush(self) -> None:
+        """Write the rows that wait."""
+        waiting, self._waiting = self._waiting, []
+        if waiting:
+            self._index.record_executed(waiting)
+            require(self._index.newest() == waiting[-1].block, "the index lacks the newest block")
+
+
+@contextmanager
+def recording(network: bytes) -> Iterator[Recorder]:
+    """A recorder with a new index, which is deleted afterwards."""
+    with (
+        TemporaryDirectory(dir=MEMORY if MEMORY.is_dir() else None) as folder,
+        closing(Index.open(Path(folder, "index.db"), network)) as index,
+    ):
+        yield Recorder(index, network)
+
+
+class Streams:
+    """The API's channels with a subscriber to every account and market, who decodes all updates."""
+
+    def __init__(self, exchange: Exchange) -> None:
+        genesis = SimpleNamespace(exchange=exchange.genesis)
+        node = SimpleNamespace(exchange=exchange, genesis=genesis, settled=(0, 0))
+        self._exchange, self._channels = exchange, make_channels(SimpleNamespace(node=node))
+        self._fees = fee_totals(exchange)
+        self._topics: dict[str, set[Topic]] = {}
+        self._subscribed = 0
+
+    def publish(self, block: BlockInput, result: BlockResult, record: ChainRecord) -> None:
+        """Make the updates of the channels that tell events."""
+        before, self._fees = self._fees, fee_totals(self._exchange)
+        fees = fee_shares(before, self._fees, self._exchange, result.events)
+        names = tuple(row.source for row in record.transactions)
+        told = block.height, record.block.block, block.time_ms, result, names, fees
+        update = BlockUpdate(*told, refused_whole(block.transactions, record))
+        self._subscribe()
+        for name in ("account", "trades", "liquidations", "blocks"):
+            for change in self._channels[name].changes(update, self._topics[name]):
+                _decode(change.data)
+
+    def publish_states(self) -> None:
+        """Make the updates of the channels that tell a state whole."""
+        for name in ("margin", "perpetual"):
+            for topic in self._topics[name]:
+                _decode(self._channels[name].state(topic))
+
+    def _subscribe(self) -> None:
+        accounts, markets = self._exchange.accounts.by_index, self._exchange.markets
+        if self._subscribed == len(accounts) + len(markets):
+            return
+        self._subscribed, self._topics = len(accounts) + len(markets), {"blocks": set()}
+        for name in ("account", "margin"):
+            self._topics[name] = {Topic(name, account=hexed(one.address)) for one in accounts}
+        for name in ("trades", "liquidations", "perpetual"):
+            shown = (one for one in markets if one.is_perpetual or name == "trades")
+            self._topics[name] = {Topic(name, market=one.symbol) for one in shown}
+
+
+def _decode(data: msgspec.Struct) -> None:
+    msgspec.json.decode(msgspec.json.encode(data), type=type(data))
+
+
+class RollupReader:
+    """Knows balances from rollup blocks alone, and compares them with those of the ledger."""
+
+    def __init__(self, ledger: Ledger) -> None:
+        self._ledger, self._tokens = ledger, range(len(ledger.supply))
+        self._balances = Balances(len(ledger.supply))
+        self._waiting: Counter[tuple[bytes, bytes, int, int]] = Counter()
+
+    def check(self, result: BlockResult) -> None:
+        """Errors: `Violation`."""
+        owner_of = self._ledger.mandates.owner_of
+        for event in result.events:
+            if type(event) is Withdrawn:
+                self._waiting[
+                    owner_of(event.account), event.recipient, event.token, event.units
+                ] += 1
+        if result.rollup is not None:
+            for owner, one in zip(result.askers, result.rollup.withdrawals, strict=True):
+                self._waiting[owner, one.account, one.token, one.units] -= 1
+            require(min(self._waiting.values(), default=0) >= 0, "it pays what nobody withdrew")
+            self._waiting = +self._waiting
+            self._compare(result.rollup)
+
+    def _compare(self, rollup: Rollup) -> None:
+        """Each owner has in the vault what the ledger says, and the withdrawals that still wait."""
+        ledger, missing = self._ledger, Counter[tuple[bytes, int]]()
+        require(self._balances.apply(rollup.changes) == rollup.balance_root, "its root is wrong")
+        for (owner, _, token, units), count in self._waiting.items():
+            missing[owner, token] += units * count
+        for account in ledger.exchange.accounts.by_index:
+            address, (payee, units) = account.address, self._balances.leaf(account.index)
+            owner = ledger.mandates.owner_of(address)
+            if address not in (ledger.till, ledger.pool, ledger.reserve, ledger.insurance):
+                require(payee in (address, owner), f"another one can take {address.hex()}")
+                for token in self._tokens:
+                    missing[owner, token] += ledger.owned(address, token) - units[token]
+        for (owner, token), units in missing.items():
+            require(not units, f"it gives {owner.hex()} {-units:+} units of token {token}")

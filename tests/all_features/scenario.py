@@ -1,0 +1,186 @@
+"""What a seed fixes before the first block: genesis, versions, limits, and what traders prefer.
+
+Each history prefers a few topics and markets: if everything is equally likely, few things meet.
+"""
+
+import re
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+from random import Random
+from unittest.mock import patch
+
+from outcry.exchange import Exchange
+from outcry.exchange.protocol import NEWEST
+from outcry.exchange.types.genesis import (
+    ExchangeGenesis,
+    FeeRules,
+    FeeTier,
+    Market,
+    MarketRules,
+    OperatorGenesis,
+    PoolTerms,
+    StorageRules,
+    Token,
+)
+from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features.work import exchange_modules
+from tests.exchange.pool_world import KEYS
+from tests.exchange.staking_world import VALIDATORS, VAULT, make_staking
+from tests.exchange.world import FEES, NETWORK, make_genesis
+
+HISTORY_BLOCKS = 250
+XOM, USD, ETH, BTC = TOKENS = range(4)
+AUCTION_MARKET = 1
+OWNERS = (*(validator.evm for validator in VALIDATORS), b"\x01" * 20, b"\x02" * 20)
+"""Everybody trades. The first four also are the operators and the nodes of the first validators."""
+
+TOPICS = (
+    "orders", "triggers", "parents", "auctions", "offers", "margin", "listings",
+    "money", "staking", "people", "notes", "loans", "resolutions",
+)  # fmt: skip
+"""The groups of actions. Consecutive seeds take turns in having each as their main topic."""
+
+COMPANIONS = dict.fromkeys(("parents", "listings", "margin"), ("triggers",))
+"""The topics that come with a main one: orders that wait are still there when something ends."""
+
+LIMITS = re.compile(
+    r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED|WAITING)_ITEMS_MAX"
+    r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|PLACES_PER_MARKET_MAX"
+)
+"""The constants of the exchange that some seeds make small, so that small histories reach them."""
+
+
+@dataclass(frozen=True)
+class Scenario:
+    """The settings of one history.
+
+    versions  the version of the protocol from each of these heights on
+    traders   the owners who send most transactions
+    wealth    by token, the units of a usual deposit
+    focus     the markets that get most orders: spot, auction, listed, perpetual, one or all
+    moves     by how many thousandths a price may move at once
+    rates     how often the rare things happen, each a probability
+    """
+
+    seed: int
+    genesis: ExchangeGenesis
+    versions: dict[int, int]
+    first_ms: int
+    traders: tuple[bytes, ...]
+    wealth: tuple[int, ...]
+    topics: tuple[str, ...]
+    focus: str
+    moves: tuple[int, ...]
+    rates: "Rates"
+    has_small_limits: bool
+
+    @property
+    def dollar(self) -> int:
+        """The units of one dollar."""
+        return 10 ** self.genesis.tokens[USD].decimals
+
+    def first_state(self) -> Exchange:
+        """The exchange before the first block."""
+        return Exchange(self.genesis, NETWORK, VALIDATORS, VAULT)
+
+    @contextmanager
+    def limits(self) -> Iterator[None]:
+        """In every third history or so, make most `LIMITS` small, and restore them afterwards."""
+        with ExitStack() as stack:
+            for module in exchange_modules() if self.has_small_limits else ():
+                for name in filter(LIMITS.fullmatch, list(vars(module))):
+                    value = Random(f"{name} {self.seed}").choice([1, 2, 3, getattr(module, name)])
+                    stack.enter_context(patch.object(module, name, value))
+            yield
+
+
+@dataclass(frozen=True)
+class Rates:
+    """The probabilities of an `extreme` value in an action, and of the others in a block."""
+
+    extreme: float
+    epoch: float
+    trade: float
+    flood: float
+    crash: float
+
+
+def scenario_of(seed: int) -> Scenario:
+    """The same scenario for the same seed, on every machine."""
+    rng, main = Random(f"scenario {seed}"), TOPICS[seed % len(TOPICS)]
+    others = rng.sample(TOPICS, rng.choice([0, 1, 3, len(TOPICS)]))
+    topics = (main, main, *COMPANIONS.get(main, ()), *others)
+    genesis = _genesis(rng, main)
+    usual = tuple(10 ** (token.decimals + 6) for token in genesis.tokens)
+    focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
+    return Scenario(
+        seed=seed,
+        genesis=genesis,
+        versions=_versions(rng),
+        first_ms=rng.choice([0, 1_800_000_000_000, 1_800_000_000_000, 2**53]),
+        traders=tuple(rng.sample(OWNERS, rng.choice([2, 3, 5]))),
+        wealth=rng.choice([usual, usual, usual, (AMOUNT_MAX // 7,) * len(TOKENS)]),
+        topics=topics,
+        focus=focus.get(main, rng.choice(["spot", "listed", "perpetual", "one", "one", "all"])),
+        moves=rng.choice([(1, 3, 6), (3, 8, 8, 30), (5, 30, 95, 300)]),
+        rates=Rates(
+            extreme=rng.choice([0, 0.02, 0.2]),
+            epoch=0.2 if main in ("listings", "staking") else rng.choice([0.01, 0.03]),
+            trade=rng.choice([0.1, 0.2, 0.35]),
+            flood=rng.choice([0, 0, 0.005]),
+            crash=rng.choice([0, 0.01, 0.05]),
+        ),
+        has_small_limits=rng.random() < 0.3,
+    )
+
+
+def _versions(rng: Random) -> dict[int, int]:
+    """Half of the histories begin with the newest version, and the others reach it."""
+    version = rng.choice([1, rng.randint(1, NEWEST), NEWEST - 1, NEWEST, NEWEST, NEWEST])
+    versions = {1: version}
+    for height in sorted(rng.sample(range(10, HISTORY_BLOCKS * 2 // 3), NEWEST - version)):
+        versions[height] = version = min(NEWEST, version + rng.choice([1, 1, 2]))
+    return versions
+
+
+def _genesis(rng: Random, topic: str) -> ExchangeGenesis:
+    decimals = rng.choice([6, 6, 6, 6, 2, 9])
+    dollar = 10**decimals
+    bonds = Token("XOM", 8, 1_000), Token("USD", decimals, dollar // 100, rng.choice([None, 5]))
+    continuous = rng.choice(
+        [
+            MarketRules(),
+            MarketRules(cancels_first=True),
+            MarketRules(band_ppm=200_000, halt_ms=500),
+            MarketRules(band_ppm=50_000, halt_ms=2_000),
+            MarketRules(band_ppm=30_000, halt_ms=1_000, opening_ms=500, cancels_first=True),
+        ]
+    )
+    auctions = MarketRules(5_000, rng.random() < 0.5, reveal_ms=2_000, bond_units=5)
+    tiers = [
+        FeeTier(100 * dollar, 200_000, 100_000),
+        FeeTier(10**5 * dollar, 10**6, 500_000, 300_000),
+    ]
+    generous = FeeRules(USD, tiers, 100_000, 100_000, b"f" * 20, 100_000)
+    operators = [OperatorGenesis(owner, 10_000) for owner in OWNERS[: len(VALIDATORS)]]
+    is_bare = topic in ("orders", "triggers", "parents") and rng.random() < 0.2
+    return make_genesis(
+        tokens=[*bonds, Token("ETH", 8, 100), Token("BTC", 8)],
+        markets=[
+            Market("XOM-USD", XOM, USD, 10**6, 1, 1_000, 2_000, continuous),
+            Market("ETH-USD", ETH, USD, 10**5, rng.choice([1, 100]), 0, 2_000, auctions),
+        ],
+        fee_account=rng.choice([FEES, FEES, FEES, OWNERS[-1]]),
+        staking=None if is_bare else make_staking(operators=operators, unbonding_epochs=1),
+        fees=generous if topic == "money" else rng.choice([FeeRules(), generous, generous]),
+        storage=StorageRules(free_bytes=2**20, units_per_gib=rng.choice([0, 10**6])),
+        funding_ms=rng.choice([1_000, 60_000]),
+        vault_version=1 if is_bare else 2,
+        pool=None if is_bare or topic == "resolutions" else pool_terms(rng),
+    )
+
+
+def pool_terms(rng: Random) -> PoolTerms:
+    """Terms with a fee of 10 units, and a narrow or a wide daily limit."""
+    return PoolTerms(KEYS, [10] * len(TOKENS), [rng.choice([1_000, AMOUNT_MAX])] * len(TOKENS))

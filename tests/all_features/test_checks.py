@@ -1,0 +1,150 @@
+"""Each check of the driver fails on what it forbids."""
+
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+from msgspec import structs
+
+from outcry.exchange import BlockInput, Exchange
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.money import Money
+from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.money.transfers import Transfers
+from outcry.exchange.orders.expiry import Expiries
+from outcry.exchange.perpetuals.house import House
+from outcry.exchange.staking.stakes import Staking
+from outcry.exchange.types.actions import (
+    Conditional,
+    Lifetime,
+    Participate,
+    Pay,
+    Place,
+    Trigger,
+)
+from outcry.exchange.types.genesis import Market
+from outcry.node.api.channels import telling
+from outcry.node.execution import recording
+from tests.all_features.findings import Violation
+from tests.all_features.history import run_history
+from tests.all_features.ledger import Ledger
+from tests.all_features.scenario import TOPICS, scenario_of
+from tests.all_features.values import Draw
+from tests.all_features.work import counting_steps, measured
+from tests.exchange.world import BASE, FEES, QUOTE, World, buy, sell
+
+IOC = Lifetime.IOC
+
+
+class Accounted(World):
+    """A world on version 5 in which only the ledger looks at blocks."""
+
+    def make_exchange(self, **changes):
+        exchange = super().make_exchange(**changes)
+        self.ledger = Ledger(exchange)
+        return exchange
+
+    def carry_out(self, block):
+        block = replace(block, version=5)
+        result = self.exchange.apply(block)
+        self.ledger.check(block, result)
+        return result
+
+
+def test_the_ledger_finds_the_theft_by_a_negative_child_order():
+    world = Accounted(markets=[Market("BASE-QUOTE", 0, 1, 10, 2, 1_000, 2_000)])
+    thief, victim, friend = world.alice, world.bob, world.newcomer()
+    world.run(report=[world.chain.add(FEES, token, 10_000) for token in (BASE, QUOTE)])
+    world.run(victim.envelope(sell(2_000, 1)), friend.envelope(buy(100, 1), buy(99, 480)))
+    world.run(
+        thief.envelope(
+            Participate(sell(100, 1, lifetime=IOC), 500_000, 60_000),
+            Participate(buy(2_000, 1, lifetime=IOC), 500_000, 60_000),
+            Conditional(sell(99, 480, lifetime=IOC), Trigger.FALLS, 100, 0, ""),
+        )
+    )
+    world.run(friend.envelope(buy(101, 2)))
+    with pytest.raises(Violation, match=r"Filled: order \d+ cannot trade -\d+ lots"):
+        world.run(victim.envelope(sell(101, 2, lifetime=IOC)))
+    assert sum(world.balance(victim, QUOTE)) < 100_000
+
+
+def changed(owner, name, change):
+    """A plant that calls `change(original, ...)` in place of a function."""
+    original = getattr(owner, name)
+    return lambda: patch.object(owner, name, lambda *given: change(original, *given))
+
+
+def pays_without_event(pay, money, payer, recipient, token, units):
+    pay(money, payer, recipient, token, units + bool(payer.wallets[token].free > units))
+
+
+def pays_another_account(act, transfers, asked):
+    if isinstance(asked.action, Pay):
+        asked = replace(
+            asked, action=structs.replace(asked.action, to=transfers.floor.till.address)
+        )
+    act(transfers, asked)
+
+
+def trades_more(place, expiries, asked):
+    order = structs.replace(asked.action.order, size=min(2**40, 2 * asked.action.order.size))
+    place(expiries, replace(asked, action=structs.replace(asked.action, order=order)))
+
+
+def charges_more(fill, house, margin, contract, lots, price, fee, cause):
+    fill(house, margin, contract, lots, price, fee + bool(fee), cause)
+
+
+def publishes_for_nobody(leaf, rollups, account: Account, waiting):
+    return FEES, leaf(rollups, account, waiting)[1]
+
+
+def fails(*_):
+    raise OverflowError
+
+
+MISTAKES = [  # the topic of the histories, the mistake, and the beginning of its finding
+    ("money", changed(Money, "pay", pays_without_event), "ledger: wallet"),
+    ("money", changed(Transfers, "act", pays_another_account), "ledger: Transferred"),
+    ("orders", changed(Expiries, "act", trades_more), "ledger: Filled"),
+    ("margin", changed(House, "fill", charges_more), "ledger: positions"),
+    ("staking", changed(Staking, "_slash", lambda do, *a: do(*a[:2], 7**7)), "ledger: Slashed"),
+    ("offers", changed(Money, "release", lambda *_: None), "reservations"),
+    ("money", changed(Rollups, "_leaf", publishes_for_nobody), "rollup"),
+    ("orders", changed(Expiries, "restore", lambda *_: None), "twin"),
+    ("orders", changed(recording, "_trade", fails), "recorder"),
+    ("orders", changed(telling, "tell", fails), "streams"),
+]
+
+
+@pytest.mark.parametrize(("topic", "plant", "expected"), MISTAKES, ids=[m[2] for m in MISTAKES])
+def test_a_mistake_is_found_by_its_check(topic, plant, expected):
+    seeds = range(TOPICS.index(topic), 10 * len(TOPICS), len(TOPICS))
+    finding = next(filter(None, (run_history(seed, plant).finding for seed in seeds)))
+    assert f"{finding.check}: {finding.sentence}".startswith(expected), finding.line
+
+
+def test_each_turn_of_a_loop_is_a_step_and_the_code_is_restored():
+    def steps(count):
+        world = World()
+        block = BlockInput(2, 20, (world.alice.envelope(*[buy(1, 1)] * count),))
+        return measured(world.exchange.apply, block)[1]
+
+    code = Exchange.apply.__code__
+    with counting_steps():
+        few, more, most = steps(1), steps(11), steps(21)
+    assert most - more == more - few >= 10
+    assert Exchange.apply.__code__ is code
+    assert steps(21) == 0
+
+
+def test_extreme_values_reach_both_ends_of_what_the_wire_allows():
+    scenario = scenario_of(0)
+    draw = Draw(scenario, scenario.first_state())
+    orders: list[Place] = [
+        draw.stretched(Participate(buy(5, 5), 5, 5_000)).order for _ in range(999)
+    ]
+    for field, ends in (("market", (0, 4_095)), ("price", (0, 2**40)), ("size", (1, 2**40))):
+        values = [getattr(order, field) for order in orders]
+        assert (min(values), max(values)) == ends

@@ -1,0 +1,72 @@
+"""Seeded histories mix all features; each block is checked, and nothing is found."""
+
+import os
+from collections import Counter
+from typing import get_args
+
+import pytest
+
+from outcry.exchange import EntryKind, Refused, Void
+from outcry.exchange.admission import SINCE
+from outcry.exchange.envelope import Transaction
+from outcry.exchange.protocol import NEWEST
+from tests.all_features.actions import ACTIONS
+from tests.all_features.scenario import LIMITS, TOPICS, scenario_of
+from tests.all_features.search import run_seed, search
+from tests.all_features.traffic import ENTRIES, TRANSACTIONS
+from tests.all_features.work import exchange_modules
+from tests.devnet.lab.simulation.time_to_search import seconds_of_a_search
+
+HISTORIES_MAX = 6 * len(TOPICS)  # the normal run has one for each topic, more if it lacks something
+LONG_FIRST_SEED = 1_000
+KINDS_OF_TRANSACTIONS = {*get_args(Transaction), Refused, Void}
+WANTED = {
+    *(kind.__name__ for kind in (*SINCE, *KINDS_OF_TRANSACTIONS)),
+    *(f"entry {kind.name}" for kind in EntryKind),
+    *(f"event {name}" for name in ("Slashed", "Jailed", "Released", "Liquidating", "RollupCut")),
+    "upgrade",
+    "restore",
+}
+
+
+def test_the_tables_have_every_action_transaction_and_entry():
+    assert ACTIONS.keys() == SINCE.keys()
+    assert TRANSACTIONS.keys() == KINDS_OF_TRANSACTIONS
+    assert ENTRIES.keys() == set(EntryKind)
+    assert {row.topic for row in ACTIONS.values()} == set(TOPICS)
+
+
+def test_everything_succeeds_in_some_history_and_no_check_fails():
+    seen = Counter()
+    for seed in range(HISTORIES_MAX):
+        outcome = run_seed(seed)
+        assert outcome.finding is None, outcome.finding.line
+        seen += outcome.seen
+        if seed + 1 >= len(TOPICS) and seen.keys() >= WANTED:
+            break
+    assert WANTED - seen.keys() == set()
+
+
+@pytest.mark.long
+def test_as_many_histories_pass_as_there_is_time_for():
+    first = int(os.environ.get("OUTCRY_LONG_FIRST_SEED", LONG_FIRST_SEED))
+    report = search(range(first, first + 10**8), seconds=seconds_of_a_search())
+    assert not report.findings, "\n".join(finding.line for finding in report.findings)
+    assert report.blocks > 0
+
+
+def test_histories_begin_with_every_version_and_end_with_the_newest():
+    versions = [list(scenario_of(seed).versions.values()) for seed in range(300)]
+    assert {one[0] for one in versions} == set(range(1, NEWEST + 1))
+    assert {one[-1] for one in versions} == {NEWEST}
+
+
+def test_small_limits_are_restored():
+    def limits():
+        found = (vars(module).items() for module in exchange_modules())
+        return [value for items in found for name, value in items if LIMITS.fullmatch(name)]
+
+    before = limits()
+    with next(one for one in map(scenario_of, range(100)) if one.has_small_limits).limits():
+        assert sum(value <= 3 for value in limits()) > len(before) // 2
+    assert limits() == before
