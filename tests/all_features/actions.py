@@ -351,7 +351,8 @@ def _deal(draw: Draw) -> Action:
         opening = Opening(leaf, feature.watch.public or bytes(32), SEALED, bytes(16))
         return loans.Deal(*_spending(draw, USD, 0), opening)
     token = USD if deed == "borrow" else draw.choice(feature.terms.pledged)
-    debt = draw.one(1, 20, 500, 2_000, -1, -200) * dollar if token == USD else 0
+    size = draw.one(dollar, 500 * dollar, lenders.cash, lenders.cash // 3, lenders.owed)
+    debt = cover.largest_standard(size, dollar) * draw.one(1, 1, -1) if token == USD else 0
     lent = max(-AMOUNT_MAX, min(cover.debt_units(debt, lenders.index), AMOUNT_MAX))
     terms = lent, debt, cover.borrowing_limit(lenders.index), NO_PLEDGES
     change = Change(feature.terms.slot_of(token), draw.chance(0.8), *terms)

@@ -25,7 +25,7 @@ from tests.all_features.values import Draw
 from tests.all_features.work import Endless, Proportion, counting_steps, measured
 from tests.exchange.world import NETWORK, restored
 
-SNAPSHOT_BLOCKS = 40  # on average between two snapshots, from each of which a twin is restored
+SNAPSHOT_BLOCKS = 60  # on average between two snapshots, from each of which a twin is restored
 TWIN_BLOCKS = 8  # that a twin executes, too, before the snapshots of both are compared
 SENTENCE_CHARS_MAX = 300
 

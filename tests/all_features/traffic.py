@@ -106,7 +106,8 @@ class Traffic:
             wealth = draw.scenario.wealth
             return [self.envelope([Transfer(token, wealth[token] // 9, 1) for token in TOKENS])]
         if draw.mark and (draw.equity(account) < draw.scenario.dollar or draw.chance(0.05)):
-            dollars = AddMargin(USD, draw.one(3, 40, 400, 40_000) * draw.scenario.dollar)
+            usual = draw.one(3, 40, 400, 40_000) * draw.scenario.dollar
+            dollars = AddMargin(USD, usual if draw.chance(0.9) else draw.scenario.wealth[USD] // 9)
             margin = draw.one(dollars, dollars, AddMargin(draw.one(ETH, BTC), 10**7))
             leverage = exchange.perpetuals.house.contracts[draw.market].terms.leverage_max
             return [self.envelope([margin, SetLeverage(draw.market, leverage)])]

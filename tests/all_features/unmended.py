@@ -12,7 +12,7 @@ from tests.all_features.findings import Outcome
 
 UNMENDED = {
     "an exit falls due in a closed market": r"UnknownMarket.* > trade > cut_to_free",
-    "a market ends while a liquidation rests": r"Endless.* > end > ",
+    "a market ends while a liquidation rests": r"Endless.* > _end > end",
 }
 
 

@@ -53,7 +53,7 @@ class Draw(Random):
         self.account: Account = exchange.accounts.fees
         self.market = 0
         self.prices = {"BTC-PERP": 600_000, "ETH-PERP": 300_000, "XOM-PERP": 10_100}
-        self.spot = self.one(1_000, 1_000, 5, 10**9)
+        self.spot = self.one(1_000, 1_000, 5, 10**7, 10**11)
         self.commitments: list[tuple[Account, Place, bytes]] = []
 
     def one(self, *choices: T) -> T:
@@ -154,7 +154,7 @@ class Draw(Random):
     def lots(self, *others: Account) -> int:
         """A size; in a perpetual market up to what the margins of all these accounts allow."""
         if not self.mark:
-            return self.one(1, 2, 5, 20, 100, 100, self.scenario.wealth[0] // 10**8 or 1)
+            return self.one(1, 2, 5, 20, 100, 100, self._affordable_lots() // self.one(2, 100)) or 1
         house = self.exchange.perpetuals.house
         contract, margin = house.contracts[self.market], house.margins.get(self.account)
         size = 0 if margin is None else abs(margin.size(contract))
@@ -162,6 +162,12 @@ class Draw(Random):
         most = equity * contract.terms.leverage_max * self.one(1, 20, 60, 75) // 100
         most //= contract.lot_worth
         return within(self.one(1, size, size // 3, 2 * size, most, most, most), SIZE_LOTS_MAX)
+
+    def _affordable_lots(self) -> int:
+        """The lots of a spot market that a usual deposit can both buy and sell."""
+        market, wealth = self.exchange.markets[self.market], self.scenario.wealth
+        bought = wealth[market.quote] // (self.spot * market.tick_units)
+        return min(bought, wealth[market.base] // market.lot_units, SIZE_LOTS_MAX)
 
     def order(self, kind: type[Place] = Place, **fields: Any) -> Place:
         """An order with a limit, or without one if its lifetime is not given and allows that."""
