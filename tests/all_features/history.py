@@ -66,7 +66,8 @@ class History:
         self.block = BlockInput(0, 0, ())
         self._exchange = exchange = scenario.first_state()
         self._blocks = Blocks(Draw(scenario, exchange))
-        self._ledger, self._proportion = Ledger(exchange), Proportion()
+        self._ledger = Ledger(exchange)
+        self._proportion = Proportion(exchange) if scenario.has_small_limits else None
         self._recorder, self._streams = recorder, Streams(exchange)
         self._rollups = RollupReader(self._ledger)
         self._rng = Random(f"snapshots {scenario.seed}")
@@ -98,8 +99,9 @@ class History:
         self._check = "events"
         for event in result.events:
             codec.decode(type(event), codec.encode(event), bytes_max=AMOUNT_MAX)
-        self._check = "proportion"
-        self._proportion.check(steps, block, result)
+        if self._proportion is not None:
+            self._check = "proportion"
+            self._proportion.check(steps, block, result)
         self._check = "rollup"
         self._rollups.check(result)
         self._check = "recorder"

@@ -53,11 +53,11 @@ def endless_market_end() -> AbstractContextManager[object]:
 
 
 def idle_orders_counted() -> AbstractContextManager[object]:
-    """Each block counts the open orders of every margin ten times."""
+    """Each block counts the open orders of every margin five times."""
     begin_block = Perpetuals.begin_block
 
     def counting_first(perpetuals: Perpetuals) -> None:
-        for account in [*perpetuals.house.margins] * 10:
+        for account in [*perpetuals.house.margins] * 5:
             account.open_orders()
         begin_block(perpetuals)
 

@@ -45,8 +45,8 @@ COMPANIONS = dict.fromkeys(("parents", "listings", "margin"), ("triggers",))
 """The topics that come with a main one: orders that wait are still there when something ends."""
 
 LIMITS = re.compile(
-    r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED|WAITING)_ITEMS_MAX"
-    r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|PLACES_PER_MARKET_MAX"
+    r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED)_ITEMS_MAX"
+    r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|IMPACT_ORDERS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -86,11 +86,11 @@ class Scenario:
 
     @contextmanager
     def limits(self) -> Iterator[None]:
-        """In every third history or so, make most `LIMITS` small, and restore them afterwards."""
+        """If the scenario says so, make all `LIMITS` small, and restore them afterwards."""
         with ExitStack() as stack:
             for module in exchange_modules() if self.has_small_limits else ():
                 for name in filter(LIMITS.fullmatch, list(vars(module))):
-                    value = Random(f"{name} {self.seed}").choice([1, 2, 3, getattr(module, name)])
+                    value = Random(f"{name} {self.seed}").choice([1, 2, 3])
                     stack.enter_context(patch.object(module, name, value))
             yield
 
@@ -114,6 +114,7 @@ def scenario_of(seed: int) -> Scenario:
     genesis = _genesis(rng, main)
     usual = tuple(10 ** (token.decimals + 6) for token in genesis.tokens)
     focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
+    has_small_limits = rng.random() < 0.3
     return Scenario(
         seed=seed,
         genesis=genesis,
@@ -128,10 +129,10 @@ def scenario_of(seed: int) -> Scenario:
             extreme=rng.choice([0, 0.02, 0.2]),
             epoch=0.2 if main in ("listings", "staking") else rng.choice([0.01, 0.03]),
             trade=rng.choice([0.1, 0.2, 0.35]),
-            flood=rng.choice([0, 0, 0, 0.004]),
+            flood=rng.choice([0, 0.004]) if has_small_limits else 0.0002,
             crash=rng.choice([0, 0.01, 0.05]),
         ),
-        has_small_limits=rng.random() < 0.3,
+        has_small_limits=has_small_limits,
     )
 
 

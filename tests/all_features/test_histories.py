@@ -68,5 +68,5 @@ def test_small_limits_are_restored():
 
     before = limits()
     with next(one for one in map(scenario_of, range(100)) if one.has_small_limits).limits():
-        assert sum(value <= 3 for value in limits()) > len(before) // 2
+        assert max(limits()) <= 3 < min(before)
     assert limits() == before

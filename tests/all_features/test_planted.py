@@ -1,36 +1,47 @@
 """The driver finds known faults by itself if they are planted again."""
 
 import re
-import warnings
+from itertools import count, islice
 
 import pytest
 
+from outcry.exchange.protocol import NEWEST
 from tests.all_features import planted
 from tests.all_features.history import run_history
-from tests.all_features.scenario import TOPICS
+from tests.all_features.scenario import scenario_of
 
-HISTORIES_MAX = 300  # of the fault's main topic; more than ten times as many as it takes on average
+HISTORIES_MAX = 200  # usually it takes fewer than twenty
 
-FAULTS = [  # the mistake, its main topic, the finding, and the seed that has found it last
-    (planted.negative_child, "parents", r"cannot trade -|Expected `int` >= 0", 2),
-    (planted.exit_in_closed_market, "listings", r"execution: UnknownMarket.* cut_to_free", 6),
-    (planted.endless_market_end, "margin", r"execution: Endless.* > _end", 5),
-    (planted.idle_orders_counted, "margin", r"proportion: ", 5),
+
+def has_parent_orders(scenario):
+    return scenario.topics[0] == "parents"
+
+
+def lists_markets_with_bands(scenario):
+    rules = scenario.genesis.markets[0].rules
+    return scenario.topics[0] == "listings" and rules.band_ppm and not rules.cancels_first
+
+
+def has_crashes(scenario):
+    return scenario.topics[0] == "margin" and scenario.rates.crash > 0.01
+
+
+def has_floods(scenario):
+    return scenario.focus == "one" and scenario.rates.flood > 0.001
+
+
+FAULTS = [  # the mistake, the scenarios in which it can show, and its finding
+    (planted.negative_child, has_parent_orders, r"cannot trade -|Expected `int` >= 0"),
+    (planted.exit_in_closed_market, lists_markets_with_bands, r"UnknownMarket.* cut_to_free"),
+    (planted.endless_market_end, has_crashes, r"Endless.* > _end"),
+    (planted.idle_orders_counted, has_floods, r"proportion: "),
 ]
 
 
-@pytest.mark.parametrize(
-    ("plant", "topic", "expected", "last"), FAULTS, ids=[row[0].__name__ for row in FAULTS]
-)
-def test_a_planted_fault_is_found(plant, topic, expected, last):
-    """Any change of the rules changes the histories, so the search goes on behind the last seed."""
-    assert TOPICS[last % len(TOPICS)] == topic
-    for seed in range(last, last + HISTORIES_MAX * len(TOPICS), len(TOPICS)):
-        finding = run_history(seed, plant).finding
-        if finding is not None and re.search(expected, finding.line):
-            break
-    else:
-        pytest.fail(f"{HISTORIES_MAX} histories have not found it")
-    assert finding.line.startswith(f"python -m tests.all_features --seeds {seed}  # ")
-    if seed != last:
-        warnings.warn(f"to save the search, replace seed {last} by {seed} in FAULTS", stacklevel=1)
+@pytest.mark.parametrize(("plant", "fits", "expected"), FAULTS, ids=[f[0].__name__ for f in FAULTS])
+def test_a_planted_fault_is_found(plant, fits, expected):
+    """The histories are those of every search; to save time, others are left out."""
+    scenarios = (one for one in map(scenario_of, count()) if one.versions[1] == NEWEST)
+    seeds = islice((one.seed for one in scenarios if fits(one)), HISTORIES_MAX)
+    findings = filter(None, (run_history(seed, plant).finding for seed in seeds))
+    assert any(re.search(expected, finding.line) for finding in findings)

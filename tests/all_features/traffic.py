@@ -1,13 +1,14 @@
 """What owners send: the tables of all kinds of transactions and inbox entries, and their mix."""
 
 from collections.abc import Callable
-from itertools import accumulate
+from itertools import accumulate, product
 
 from msgspec.structs import replace
 
 from outcry.exchange import Admitted, EntryKind, Refused, Void, claimed, unsealed
 from outcry.exchange.admission import SINCE
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope
+from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.staking.rewards import reserve_address
 from outcry.exchange.types.actions import (
@@ -23,6 +24,7 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.faults import BadSignature, MalformedEnvelope
 from outcry.exchange.types.perpetuals import AddMargin, RemoveMargin, SetLeverage
 from outcry.exchange.types.scopes import NOBODY, SCOPE_ALL, Scope
+from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.primitives import codec
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.codec import AMOUNT_MAX
@@ -33,6 +35,7 @@ from tests.all_features.values import SUBACCOUNTS, Draw
 from tests.exchange.world import DOMAIN, NETWORK, InboxChain
 
 FLOOD_BYTES_MAX = 8_000  # of one envelope's actions
+FLOOD_SUBACCOUNTS = (2, 3)
 RARE_WEIGHT = 0.02  # of an action whose topic the scenario lacks, or whose version has not begun
 SEALED = Sealed(bytes(32), b"", b"", b"")
 
@@ -78,16 +81,19 @@ class Traffic:
         return batch
 
     def flood(self) -> list[Transaction]:
-        """Traders repeat one action in full envelopes, then take back all margin that may leave."""
+        """Subaccounts of all owners repeat one action, then take back their spare margin."""
         draw, batch = self.draw, []
         draw.market = draw.any_market()
         far = draw.order(side=Side.BUY, price=1, size=1, lifetime=Lifetime.GTC, client_id="")
-        action = draw.one(far, self._action(self._row()))
+        action = draw.one(far, far, self._action(self._row()))
         count = min(ACTIONS_ITEMS_MAX, FLOOD_BYTES_MAX // len(codec.encode(action)))
-        for owner in draw.scenario.traders[:2]:
-            draw.account = draw.exchange.accounts.known(owner)
+        for owner, number in product(OWNERS, FLOOD_SUBACCOUNTS):
+            main = draw.account = draw.exchange.accounts.known(owner)
+            batch.append(self._fill_subaccount(number))
+            draw.account = Account(0, subaccount_address(NETWORK, owner, number), 0)
+            draw.account.owner = main  # it stands for the one that this block opens
             batch.append(self.envelope([AddMargin(USD, 1_000 * draw.scenario.dollar)]))
-            batch += [self.envelope([action] * count) for _ in range(3)]
+            batch.append(self.envelope([action] * count))
             batch.append(self.envelope([RemoveMargin(USD, 0)]))
         return batch
 
@@ -103,8 +109,7 @@ class Traffic:
             self._fund(owner.address)
             return [self._main_key(owner.address, min(owner.sequence + 1, AMOUNT_MAX))]
         if not owner.subaccounts and draw.chance(0.1):
-            wealth = draw.scenario.wealth
-            return [self.envelope([Transfer(token, wealth[token] // 9, 1) for token in TOKENS])]
+            return [self._fill_subaccount(1)]
         if draw.mark and (draw.equity(account) < draw.scenario.dollar or draw.chance(0.05)):
             usual = draw.one(3, 40, 400, 40_000) * draw.scenario.dollar
             dollars = AddMargin(USD, usual if draw.chance(0.9) else draw.scenario.wealth[USD] // 9)
@@ -112,6 +117,10 @@ class Traffic:
             leverage = exchange.perpetuals.house.contracts[draw.market].terms.leverage_max
             return [self.envelope([margin, SetLeverage(draw.market, leverage)])]
         return []
+
+    def _fill_subaccount(self, number: int) -> Transaction:
+        wealth = self.draw.scenario.wealth
+        return self.envelope([Transfer(token, wealth[token] // 9, number) for token in TOKENS])
 
     def _fund(self, owner: bytes) -> None:
         for token, units in enumerate(self.draw.scenario.wealth):

@@ -5,7 +5,7 @@
         proportion.check(steps, block, result)
 
 While it counts, each function of the exchange runs a copy of its code in which every loop and
-comprehension calls `_step`. That costs a tenth more time; `sys.settrace` would triple it.
+comprehension calls `_step`. `sys.settrace` would triple the time of a block.
 """
 
 import ast
@@ -18,13 +18,14 @@ from functools import cache
 from math import inf
 from types import CodeType, FunctionType, ModuleType
 
-from outcry.exchange import BlockInput, BlockResult
+from outcry.exchange import BlockInput, BlockResult, Exchange
 from tests.all_features.findings import require
 
 BLOCK_STEPS_MAX = 1_000_000  # a block that takes more counts as endless
 FREE_STEPS = 1_000  # a block is costly if it takes more than these,
 INPUT_STEPS = 1_000  # and these for each action, transaction and inbox entry,
-EVENT_STEPS = 100  # and these for each event
+EVENT_STEPS = 100  # and these for each event,
+ORDER_STEPS = 8  # and these for each order of one account, which limited work takes as a whole
 COSTLY_BLOCKS_MAX = 6  # more among the last `RECENT_BLOCKS` are a finding: one may clean up
 RECENT_BLOCKS = 30
 
@@ -57,9 +58,13 @@ def measured(
 
 
 class Proportion:
-    """Finds work that blocks do again and again although nobody asks for it."""
+    """Finds work that blocks repeat although nobody asks for it, and that no limit bounds.
 
-    def __init__(self) -> None:
+    It needs a history whose limits per block are small: otherwise bounded work looks the same.
+    """
+
+    def __init__(self, exchange: Exchange) -> None:
+        self._accounts = exchange.accounts.by_index
         self._costly: deque[bool] = deque(maxlen=RECENT_BLOCKS)
 
     def check(self, steps: int, block: BlockInput, result: BlockResult) -> None:
@@ -67,6 +72,7 @@ class Proportion:
         inputs = sum(1 + len(getattr(item, "actions", ())) for item in block.transactions)
         inputs += max((len(seen.entries) for _, seen in block.observations), default=0)
         allowed = FREE_STEPS + INPUT_STEPS * inputs + EVENT_STEPS * len(result.events)
+        allowed += ORDER_STEPS * max(account.open_count for account in self._accounts)
         self._costly.append(steps > allowed)
         require(
             sum(self._costly) <= COSTLY_BLOCKS_MAX,
