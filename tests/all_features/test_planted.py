@@ -1,0 +1,47 @@
+"""The driver finds known faults by itself if they are planted again."""
+
+import re
+from itertools import count, islice
+
+import pytest
+
+from outcry.exchange.protocol import NEWEST
+from tests.all_features import planted
+from tests.all_features.history import run_history
+from tests.all_features.scenario import scenario_of
+
+HISTORIES_MAX = 200  # usually it takes fewer than twenty
+
+
+def has_parent_orders(scenario):
+    return scenario.topics[0] == "parents"
+
+
+def lists_markets_with_bands(scenario):
+    rules = scenario.genesis.markets[0].rules
+    return scenario.topics[0] == "listings" and rules.band_ppm and not rules.cancels_first
+
+
+def has_crashes(scenario):
+    return scenario.topics[0] == "margin" and scenario.rates.crash > 0.01
+
+
+def has_floods(scenario):
+    return scenario.focus == "one" and scenario.rates.flood > 0.001
+
+
+FAULTS = [  # the mistake, the scenarios in which it can show, and its finding
+    (planted.negative_child, has_parent_orders, r"cannot trade -|Expected `int` >= 0"),
+    (planted.exit_in_closed_market, lists_markets_with_bands, r"UnknownMarket.* cut_to_free"),
+    (planted.endless_market_end, has_crashes, r"Endless.* > _end"),
+    (planted.idle_orders_counted, has_floods, r"proportion: "),
+]
+
+
+@pytest.mark.parametrize(("plant", "fits", "expected"), FAULTS, ids=[f[0].__name__ for f in FAULTS])
+def test_a_planted_fault_is_found(plant, fits, expected):
+    """The histories are those of every search; to save time, others are left out."""
+    scenarios = (one for one in map(scenario_of, count()) if one.versions[1] == NEWEST)
+    seeds = islice((one.seed for one in scenarios if fits(one)), HISTORIES_MAX)
+    findings = filter(None, (run_history(seed, plant).finding for seed in seeds))
+    assert any(re.search(expected, finding.line) for finding in findings)
