@@ -308,6 +308,11 @@ def _move(draw: Draw) -> Action:
     return resolutions.Move(network, b"w" * 20, "https://next.example", draw.one(0, 30))
 
 
+@generates(resolutions.Resume, "resolutions", 0.3, "validators")
+def _resume(draw: Draw) -> Action:
+    return resolutions.Resume(draw.one(0, *(one.height for one in draw.exchange.pauses.in_force)))
+
+
 # ---- private notes and loans ------------------------------------------------------------------
 
 

@@ -11,11 +11,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from fractions import Fraction
 from functools import cache
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Entry, EntryKind, Void
 from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
-from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope
+from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.perpetuals.terms import margin_token
 from outcry.exchange.types import actions as core
 from outcry.exchange.types import loans, notes, perpetuals
@@ -93,6 +94,11 @@ class Mandates:
                 self._know(signed.account)
                 self._keys[signed.account, signed.key] = signed
                 self._grant(item.id, [signed.account], [(("key", signed.key, signed.scope), 1)])
+            case SignedWithdrawal():
+                number = [token.symbol for token in self._genesis.tokens].index(signed.token)
+                units = int(Fraction(signed.amount) * 10 ** self._genesis.tokens[number].decimals)
+                purpose = "withdraw", number, signed.receiver
+                self._grant(item.id, [signed.account], [(purpose, units)])
             case Envelope() | SealedEnvelope():
                 key = self._keys.get((self.owner_of(signed.account), signed.key))
                 require(

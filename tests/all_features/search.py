@@ -20,7 +20,6 @@ from math import inf
 import tests.pure  # noqa: F401  # compiled modules count no steps, and keep their limits
 from tests.all_features.findings import Finding, Outcome
 from tests.all_features.history import run_history
-from tests.all_features.unmended import masked
 
 SEEDS_AHEAD_MAX = 2  # for each process; further ones are not handed out yet
 
@@ -53,7 +52,7 @@ class Report:
 def run_seed(seed: int) -> Outcome:
     """The outcome of one history; what other processes are given."""
     with _alone:
-        return masked(run_history, seed)
+        return run_history(seed)
 
 
 def search(

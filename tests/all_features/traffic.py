@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from outcry.exchange import Admitted, EntryKind, Refused, Void, claimed, unsealed
 from outcry.exchange.admission import SINCE
-from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope
+from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.staking.rewards import reserve_address
@@ -242,6 +242,17 @@ def _authorization(traffic: Traffic) -> Transaction:
     return admitted(draw.stretched(request) if draw.chance(0.1) else request)
 
 
+def _signed_withdrawal(traffic: Traffic) -> Transaction:
+    draw, account = traffic.draw, traffic.draw.account
+    token = draw.exchange.genesis.tokens[number := draw.token()]
+    whole, part = divmod(draw.units(number), 10**token.decimals)
+    amount, fee = f"{whole}.{part:0{token.decimals}}", draw.one("0", "0", "0.01", "9" * 19)
+    terms = account.owner.address, account.number, token.symbol, amount, draw.address(), fee
+    valid = traffic.number(), draw.later_ms(), draw.exchange.height + 5
+    request = SignedWithdrawal(NETWORK, *terms, *valid, draw.randbytes(65))
+    return admitted(draw.stretched(request) if draw.chance(0.2) else request)
+
+
 def _void(traffic: Traffic) -> Transaction:
     sealed = traffic.sealed()
     return traffic.draw.one(unsealed(sealed, None), Void(sealed.id, BadSeal.code, sealed))
@@ -261,6 +272,7 @@ TRANSACTIONS: dict[type, tuple[float, Callable[[Traffic], Transaction]]] = {
     Envelope: (0.02, lambda traffic: traffic.envelope(traffic.actions())),
     SealedEnvelope: (0.02, _sealed),
     Authorization: (0.02, _authorization),
+    SignedWithdrawal: (0.03, _signed_withdrawal),
     Void: (0.02, _void),
     Refused: (0.01, _refused),
 }
