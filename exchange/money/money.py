@@ -22,8 +22,9 @@ if TYPE_CHECKING:
 class Money:
     """Moves units. `touched` collects the accounts whose balances have changed in this block.
 
-    If it `checks_minimums` (`exchange.money.minimums`), a negative amount or balance is a
-    `StateCorrupt`: the caller may have changed something already, so the block fails.
+    If it `checks_minimums` (`exchange.money.minimums`), a negative amount is a `StateCorrupt`: the
+    caller may have changed something already, so the block fails. A balance may be negative for a
+    moment, as when an order is replaced; `exchange.money.conservation` checks it after the block.
     """
 
     def __init__(self, touched: set[Account]) -> None:
@@ -33,7 +34,7 @@ class Money:
     def check_amounts(self, *amounts: int) -> None:
         """Check that none of these is negative. Errors: `StateCorrupt`."""
         if self.checks_minimums and min(amounts) < 0:
-            raise StateCorrupt(f"an amount or a balance would be {min(amounts)} units")
+            raise StateCorrupt(f"{min(amounts)} units were to be moved")
 
     def check_free(self, account: Account, token: int, units: int, purpose: str = "this") -> None:
         """Whether an account has so many free units.
@@ -50,7 +51,6 @@ class Money:
     def change(self, account: Account, token: int, free: int, reserved: int) -> None:
         """Let an account have so many units more of both kinds, or fewer."""
         wallet = account.wallets[token]
-        self.check_amounts(wallet.free + free, wallet.reserved + reserved)
         wallet.free += free
         wallet.reserved += reserved
         self._touched.add(account)

@@ -4,6 +4,7 @@ import pytest
 
 from outcry.exchange import BlockInput
 from outcry.exchange.snapshots import take
+from outcry.exchange.types.actions import Replace, SelfTrade
 from outcry.exchange.types.events import Forfeited, Placed
 from outcry.exchange.types.faults import InvalidOrder, StateCorrupt
 from tests.exchange.negative_child import before_the_halt, before_the_theft
@@ -61,14 +62,19 @@ def test_the_engine_refuses_an_order_that_no_envelope_could_carry(order):
     assert take(exchange) == before
 
 
+def test_an_order_is_replaced_out_of_its_own_reservation():
+    world = Fixed()
+    world.run(world.alice.envelope(buy(100, 4_000, client_id="all")))
+    moved = Replace(0, "all", 101, 4_000, False, SelfTrade.CANCEL_RESTING)
+    assert codes(world.run(world.alice.envelope(moved))) == []
+
+
 MOVES = {
     "reserve": lambda engine, one, _: engine.money.reserve(one, QUOTE, -1),
     "release": lambda engine, one, _: engine.money.release(one, QUOTE, -1),
     "pay": lambda engine, one, two: engine.money.pay(one, two, QUOTE, -1),
     "take": lambda engine, one, _: engine.money.take(one, QUOTE, -1),
     "give": lambda engine, one, _: engine.money.give(one, QUOTE, -1),
-    "overdraw": lambda engine, one, two: engine.money.pay(one, two, QUOTE, 1_000_000),
-    "release more than is reserved": lambda engine, _, two: engine.money.release(two, QUOTE, 1),
     "negative fee": lambda engine, one, _: engine.pay(one, QUOTE, 5, -1),
     "fee above the amount": lambda engine, one, _: engine.pay(one, QUOTE, 5, 6),
     "forfeit": lambda engine, one, _: engine.forfeit(
