@@ -130,12 +130,12 @@ class AllOrNones:
             queue = self._queues[kept.market][kept.side]
             queue.tried, queue.rest = kept.tried, kept.rest
 
-    def work(self, markets: Sequence[int]) -> Iterator[None]:
+    def work(self, markets: Sequence[int], least: int) -> Iterator[None]:
         """Place those that can be filled now in these markets; pauses after each."""
         sides = (queue for market in markets for queue in self._queues[market].values())
         queues = [queue for queue in sides if queue.has_changed]
         for queue in queues:
-            yield from queue.work(TRIES_PER_BLOCK_MAX // len(queues))
+            yield from queue.work(max(least, TRIES_PER_BLOCK_MAX // len(queues)))
 
 
 def _is_fillable(parent: Parent) -> bool:

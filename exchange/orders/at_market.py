@@ -71,11 +71,11 @@ class AtMarkets:
         """Let an order wait no longer."""
         del self._queue(parent.order)[parent.number]
 
-    def work(self, markets: Sequence[int]) -> Iterator[None]:
+    def work(self, markets: Sequence[int], least: int) -> Iterator[None]:
         """Place those that find offers in these markets; pauses after each."""
         queues = [queue for market in markets for queue in self._queues[market].values() if queue]
         for queue in queues:
-            for _ in range(CHILD_ORDERS_PER_BLOCK_MAX // len(queues)):
+            for _ in range(max(least, CHILD_ORDERS_PER_BLOCK_MAX // len(queues))):
                 parent = next(iter(queue.values()), None)
                 if parent is None or not parent.finds_offers:
                     break  # nor do those behind it

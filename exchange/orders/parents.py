@@ -292,14 +292,15 @@ class Parents(Feature):
         pauses = self.floor.the(Pauses)
         if self in pauses.features:
             return
+        least = 0 if self.floor.get(TurnForEveryMarket) is None else 1  # for each market
         watched = [book.market for book in self.books if book.watched]
-        yield from self._at_markets.work(watched)
+        yield from self._at_markets.work(watched, least)
         if not pauses.of(Twap.__name__):
-            yield from self._twaps.work()
+            yield from self._twaps.work(least)
         if not pauses.of(Participate.__name__):
-            yield from self._participants.work(self.floor.time_ms)
+            yield from self._participants.work(self.floor.time_ms, least)
         if not pauses.of(AllOrNone.__name__):
-            yield from self._all_or_nones.work(watched)
+            yield from self._all_or_nones.work(watched, least)
 
     def hear(self, event: Event) -> None:
         """Count what children trade, and notice when they end."""
@@ -411,6 +412,13 @@ class FollowingOthers(Feature):
     def __init__(self, floor: Floor) -> None:
         super().__init__(floor)
         floor.the(Parents).ignore_owners()
+
+
+class TurnForEveryMarket(Feature):
+    """Markets share the children of a block, and each may place one, however many they are.
+
+    Without this, the share of each is none if parent orders wait in hundreds of markets.
+    """
 
 
 def _check(book: Book, action: ParentAction) -> None:

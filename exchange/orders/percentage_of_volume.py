@@ -115,7 +115,7 @@ class Participants:
                 for share in self._shares.get((market, owner), {}).values():
                     share.begin += size  # as if it had come that much later
 
-    def work(self, time_ms: int) -> Iterator[None]:
+    def work(self, time_ms: int, least: int) -> Iterator[None]:
         """End those whose time is over, and place the children of the others; pauses after each."""
         for account, number in self._ends.take(time_ms, CHILD_ORDERS_PER_BLOCK_MAX):
             parent_of(account, number).end("over")
@@ -125,7 +125,8 @@ class Participants:
             if turns.is_due(self._volumes[market])
         ]
         for turns, volume in due:
-            for account, number in turns.take(volume, CHILD_ORDERS_PER_BLOCK_MAX // len(due)):
+            children = max(least, CHILD_ORDERS_PER_BLOCK_MAX // len(due))
+            for account, number in turns.take(volume, children):
                 parent = parent_of(account, number)
                 if parent.until_ms <= time_ms or parent.share is None:
                     continue  # it ends with one of the next blocks

@@ -10,6 +10,7 @@ from outcry.exchange.matching.halts import NoBandsWhenClosed
 from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
+from outcry.exchange.orders.parents import TurnForEveryMarket
 from outcry.exchange.perpetuals.safeguards import PerpetualSafeguards
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.staking.resolutions import ResumeVotes
@@ -26,7 +27,8 @@ RULES: Final = Rules(
     "owners sign withdrawals directly; "
     "perpetual futures trade within a band, share debts by the gain since the previous marks, "
     "count only orders that could trade, and review open orders in turns; "
-    "a closed market has no band",
+    "a closed market has no band; "
+    "parent orders have a turn in every market",
     (
         Minimums,
         ResumeVotes,
@@ -38,6 +40,7 @@ RULES: Final = Rules(
         SignedWithdrawals,
         PerpetualSafeguards,
         NoBandsWhenClosed,
+        TurnForEveryMarket,
     ),
     is_fix=True,
 )

@@ -4,16 +4,21 @@ import ast
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 import outcry.exchange
 from outcry.exchange import BlockInput
 from outcry.exchange.matching.engine import Engine
+from outcry.exchange.orders import all_or_none, percentage_of_volume, twaps
+from outcry.exchange.types.actions import AllOrNone, Lifetime, Participate, Twap
+from outcry.exchange.types.events import ChildPlaced
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules
 from tests.exchange.test_bounds import steps
 from tests.exchange.world import World, buy, sell
 
 PACKAGE = Path(outcry.exchange.__file__).parent
+IOC = Lifetime.IOC
 BANDED = MarketRules(band_ppm=50_000, halt_ms=1_000)
 WHY_IT_ENDS = {
     "first_release.py _resting": "walks a list that was read from finite bytes",
@@ -70,3 +75,34 @@ def test_a_closed_market_costs_a_block_next_to_nothing():
         return steps(world, buy(5, 1))
 
     assert lines(200) - lines(100) <= 100 * 3
+
+
+@pytest.mark.parametrize(("version", "children"), [(5, 0), (6, 3)])
+@pytest.mark.parametrize(
+    ("module", "limit", "parent"),
+    [
+        (twaps, "SLICES_PER_BLOCK_MAX", lambda order: Twap(order, 2, 1_000)),
+        (
+            all_or_none,
+            "TRIES_PER_BLOCK_MAX",
+            lambda order: AllOrNone(replace(order, lifetime=Lifetime.FOK)),
+        ),
+        (
+            percentage_of_volume,
+            "CHILD_ORDERS_PER_BLOCK_MAX",
+            lambda order: Participate(order, 500_000, 1_000),
+        ),
+    ],
+)
+def test_more_markets_than_a_block_has_children_starve_none(
+    monkeypatch, module, limit, parent, version, children
+):
+    monkeypatch.setattr(module, limit, 2)
+    world = World(markets=[Market(f"BASE-QUOTE{n}", 0, 1, 1_000, 2, 0, 0) for n in range(3)])
+    world.version, carol = version, world.newcomer()
+    result = world.run(
+        world.bob.envelope(*(sell(100, 10, market=n) for n in range(3))),
+        world.alice.envelope(*(parent(buy(100, 2, market=n, lifetime=IOC)) for n in range(3))),
+        carol.envelope(*(buy(100, 2, market=n) for n in range(3))),
+    )
+    assert sum(type(event) is ChildPlaced for event in result.events) == children
