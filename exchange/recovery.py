@@ -71,7 +71,7 @@ def find_pauses(exchange: Exchange, block: BlockInput, executes: Executes) -> tu
     def is_enough(pauses: Sequence[Pause]) -> bool:
         return executes(replace(block, pauses=tuple(pauses)))
 
-    candidates = list(dict.fromkeys(_candidates(exchange, block)))
+    candidates = list(dict.fromkeys(possible_pauses(exchange, block)))
     room = OWNER_PAUSES_MAX - sum(item.pause.owner is not None for item in exchange.pauses.in_force)
     found: list[Pause] = []
     for pause in _needed(candidates, is_enough):
@@ -98,7 +98,7 @@ def _needed(
         yield needed[-1]
 
 
-def _candidates(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
+def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     """All that can be paused for this block, the least harmful first."""
     features = [
         kind

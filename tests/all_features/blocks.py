@@ -1,6 +1,7 @@
-"""The blocks of a history: time, prices, epochs, versions and observations around the traffic."""
+"""The blocks of a history: time, prices, epochs, versions, observations and pauses."""
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from functools import cache
 
 from outcry.exchange import (
@@ -16,9 +17,11 @@ from outcry.exchange import (
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.perpetuals.guards import ENDING_TICKS_MIN
 from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
+from outcry.exchange.recovery import possible_pauses
 from outcry.exchange.types.actions import PRICE_TICKS_MAX
 from outcry.exchange.types.block import ENTRIES_PER_OBSERVATION_ITEMS_MAX
 from outcry.exchange.types.genesis import PPM
+from outcry.exchange.types.pauses import Pause
 from outcry.primitives.anchors import rollup_digest
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
@@ -51,6 +54,7 @@ class Blocks:
         self._draw, self._exchange, self._scenario = draw, draw.exchange, draw.scenario
         self.traffic = Traffic(draw)
         self._quiet_until = 0
+        self._epochs = 1
         self._trouble: tuple[str, str] | None = None  # with the reports of a market, by its symbol
 
     def next(self) -> BlockInput:
@@ -68,7 +72,16 @@ class Blocks:
         if height == 1:
             places = list(range(len(powers)))
         reports = self._observations(places), epoch, version, self._prices(places, time_ms)
-        return BlockInput(height, time_ms, transactions, *reports, Verdicts())
+        block = BlockInput(height, time_ms, transactions, *reports, Verdicts())
+        if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
+            return replace(block, pauses=(self._any_pause(block),))
+        return block
+
+    def _any_pause(self, block: BlockInput) -> Pause:
+        """One that a recovery could choose; markets and features as often as actions."""
+        kind = self._draw.one("action", "market", "feature")
+        found = possible_pauses(self._exchange, block)
+        return self._draw.one(*(pause for pause in found if pause.kind == kind))
 
     def _pause_ms(self) -> int:
         draw = self._draw
@@ -107,7 +120,8 @@ class Blocks:
         scale = draw.one(1, 1, 2**32)
         powers = [draw.one(1, 1, 2, 5) * scale if holder else 0 for holder in holders]
         judged = verdicts, released, weights
-        return EpochInput(staking.epoch + 1, *judged, holders, powers, bytes(32))
+        self._epochs += 1
+        return EpochInput(self._epochs, *judged, holders, powers, bytes(32))
 
     def _observations(self, places: list[int]) -> tuple[tuple[int, Observation], ...]:
         """What validators see of the inbox and of rollup blocks, and now and then an accusation."""

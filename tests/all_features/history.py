@@ -27,6 +27,7 @@ from tests.exchange.world import NETWORK, restored
 
 SNAPSHOT_BLOCKS = 60  # on average between two snapshots, from each of which a twin is restored
 TWIN_BLOCKS = 8  # that a twin executes, too, before the snapshots of both are compared
+PAUSED_BLOCKS = 15  # then a pause ends with the next epoch
 SENTENCE_CHARS_MAX = 300
 
 Plant = Callable[[], AbstractContextManager[object]]
@@ -87,6 +88,7 @@ class History:
 
     def _step(self) -> None:
         exchange, self._check = self._exchange, "generator"
+        self._resolve_pauses()
         self.block = block = self._blocks.next()
         version, consumed, self._check = exchange.version, exchange.inbox.next_index, "execution"
         result, steps = execute(exchange, block)
@@ -114,6 +116,11 @@ class History:
         self.outcome.blocks, self.outcome.root = block.height, result.root
         self.outcome.seen["upgrade"] += block.height > 1 and block.version > version
         self._count(block, result, consumed)
+
+    def _resolve_pauses(self) -> None:
+        """End old pauses as a resolution does: random votes seldom reach four fifths."""
+        for exchange in filter(None, (self._exchange, self._twin)):
+            exchange.pauses.end_with_epoch(exchange.height - PAUSED_BLOCKS)
 
     def _follow_with_twin(self, block: BlockInput, result: BlockResult) -> None:
         """Let a twin do the same; now and then audit everything, and restore another twin."""

@@ -317,10 +317,15 @@ def _received(ledger: Ledger, event: events.FeeShared) -> None:
 
 @rule(events.Forfeited)
 def _forfeited(ledger: Ledger, event: events.Forfeited) -> None:
-    """Rule: a void envelope, a wrong proof and a commitment without its order cost their bond."""
+    """Rule: a void envelope, a wrong proof and a commitment without its order cost their bond.
+    It goes to the fee account, or waits in the till while fees are paused."""
     bond = "commitment" if event.reason in ("hidden", "refused") else event.reason
     ledger.mandates.use(event.source, event.account, event.units, (bond, event.token))
-    ledger.move(event.account, ledger.exchange.genesis.fee_account, event.token, event.units)
+    exchange = ledger.exchange
+    keeper = (
+        ledger.till if exchange.fees in exchange.pauses.features else exchange.genesis.fee_account
+    )
+    ledger.move(event.account, keeper, event.token, event.units)
 
 
 @rule(events.StakeChanged)

@@ -104,6 +104,7 @@ class Rates:
     trade: float
     flood: float
     crash: float
+    pause: float
 
 
 def scenario_of(seed: int) -> Scenario:
@@ -131,6 +132,7 @@ def scenario_of(seed: int) -> Scenario:
             trade=rng.choice([0.1, 0.2, 0.35]),
             flood=rng.choice([0, 0.004]) if has_small_limits else 0.0002,
             crash=rng.choice([0, 0.01, 0.05]),
+            pause=rng.choice([0, 0, 0, 0.04]),
         ),
         has_small_limits=has_small_limits,
     )

@@ -26,7 +26,9 @@ WANTED = {
     *(f"event {name}" for name in ("Slashed", "Jailed", "Released", "Liquidating", "RollupCut")),
     "upgrade",
     "restore",
-} - {"Resume"}  # it needs a pause, and no block fails here
+    "event Paused",
+    "event Resumed",
+}
 
 
 def test_the_tables_have_every_action_transaction_and_entry():
