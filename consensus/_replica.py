@@ -189,6 +189,8 @@ class Replica:
         # Own signatures that a validator gets again when it comes back: (epoch, message)
         self._own_checkpoints: dict[int, tuple[int, bytes]] = {}
         self._own_set: tuple[int, bytes] | None = None
+        # The roots that it signed before this start, by slot
+        self._signed_roots: Mapping[bytes, bytes] = {}
         # What it computed while it could not sign: it is to sign that, too
         self._computed: deque[Executed | SetComputed] = deque(maxlen=OWN_CHECKPOINTS_ITEMS_MAX)
         # When others were asked or answered last
@@ -240,6 +242,7 @@ class Replica:
         if voice is not Voice.SPEAKING and self._state.reporter is not None:
             self._watch = Watch(now_ms, self._clocks)
             self._state.voice = voice
+        self._signed_roots = dict(journal.get(CHECKPOINT_KIND, {}))
         try:
             self._pending += self._state.restore(journal)
         except (ConsensusFault, codec.Malformed, codec.Oversized) as fault:
@@ -1328,6 +1331,8 @@ class Replica:
         identity = None if epoch is None else state.identity_in(epoch)
         if epoch is None or identity is None or not checkpoint:
             return
+        if self._signed_roots.get(slot_key(epoch, height), root) != root:
+            return  # an outdated release signed another root, and two would be evidence
         vote = sign_checkpoint(identity.key, network, epoch, height, root, identity.index)
         wire = codec.encode(vote)
         self._own_checkpoints[height] = epoch, wire

@@ -42,7 +42,7 @@ class Entry:
 
 ONCE_KINDS = frozenset({"vote", "timeout", "proposal", "report", "checkpoint", "set"})
 EPOCH_KIND = "epoch"
-RESUME_KINDS = ("safety", "block", "proposal", "report", "handover", EPOCH_KIND)
+RESUME_KINDS = ("safety", "block", "proposal", "report", "checkpoint", "handover", EPOCH_KIND)
 """Kinds of journal entries that `Replica.resume` wants to see."""
 
 

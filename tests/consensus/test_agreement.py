@@ -2,8 +2,17 @@
 
 import pytest
 
-from outcry.consensus import Broadcast, ChainArrived, EnvelopesSeen, Kind, Received, Replica
+from outcry.consensus import (
+    RESUME_KINDS,
+    Broadcast,
+    ChainArrived,
+    EnvelopesSeen,
+    Kind,
+    Received,
+    Replica,
+)
 from outcry.consensus.certificate import Timeout, Vote
+from outcry.consensus.checkpoint import CheckpointVote
 from outcry.primitives import codec
 from tests.consensus.world import World
 
@@ -219,6 +228,24 @@ def test_checkpoints_are_certified_and_carried_by_blocks():
     world.crash(1)
     world.start(1)
     assert world.members[1].replica.statistics().checkpoint_height > 0, "learnt from its blocks"
+
+
+def test_a_validator_that_signed_a_root_by_outdated_rules_joins_again_and_signs_no_second():
+    world = World(seed=11)
+    world.run_until(lambda: len(world.members[1].journal.get("checkpoint", {})) > 2)
+    world.crash(1)
+    late = world.members[1]
+    slot = max(late.journal["checkpoint"])
+    late.journal["checkpoint"][slot] = bytes(32)
+    late.journal = {kind: late.journal.get(kind, {}) for kind in RESUME_KINDS}  # what a node reads
+    late.stored.clear()
+    world.signed.clear()
+    world.start(1)
+    world.run_until(lambda: len(late.stored) > 10)
+    sent = [wire for sender, kind, wire in world.signed if (sender, kind) == (1, Kind.CHECKPOINT)]
+    heights = {codec.decode(CheckpointVote, wire, bytes_max=1_000).height for wire in sent}
+    wrong = int.from_bytes(slot[8:], "big")
+    assert heights & {wrong - 1, wrong, wrong + 1} == {wrong - 1, wrong + 1}
 
 
 def test_power_counts_not_heads():
