@@ -395,7 +395,10 @@ class ReplicaState:
             self._restore_safety(codec.decode(SafetyState, raw, bytes_max=SAFETY_BYTES_MAX))
         finalized = []
         wires = [wire for _, wire in sorted(journal.get(BLOCK_KIND, {}).items())]
-        handovers = [wire for _, wire in sorted(journal.get(HANDOVER_KIND, {}).items())]
+        # If execution is many epochs behind, their proofs are pruned; their first blocks have them.
+        carried = (decode_block(wire, self.committee.network).handover for wire in wires)
+        handovers = [wire for wire in carried if wire is not None]
+        handovers += [wire for _, wire in sorted(journal.get(HANDOVER_KIND, {}).items())]
         epoch = 0
         while epoch != self.committee.epoch:
             epoch = self.committee.epoch

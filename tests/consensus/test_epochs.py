@@ -107,6 +107,22 @@ def test_a_blackout_of_everybody_around_an_epochs_end_loses_nothing(seed):
     assert min(epochs(world)) >= 2
 
 
+def test_validators_that_agreed_on_more_epochs_than_their_journals_have_proofs_for_go_on():
+    world = World(4, seed=34, epoch_ms=EPOCH_MS)
+    world.run_until(lambda: min(epochs(world)) >= 4)
+    chain = blocks(world)
+    for member in world.members:
+        world.crash(member.index)
+        del member.stored[1:]  # the second block has failed to execute, at each restart again
+        for kind in ("handover", "epoch"):
+            member.journal[kind] = dict([max(member.journal[kind].items())])  # pruned
+    for member in world.members:
+        world.start(member.index)
+    world.run_until(lambda: world.height() > len(chain) + 2)
+    world.assert_agreement()
+    assert blocks(world)[: len(chain)] == chain
+
+
 def test_a_timeout_that_ends_the_epoch_does_not_bring_its_old_certificate_into_the_next():
     """The certificate of round 40 would be the highest there until round 41 was reached."""
     world = World(4, seed=35, epoch_ms=EPOCH_MS)
