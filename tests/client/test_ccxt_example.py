@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 
 from outcry import RefusedByNode, UnknownSymbol
-from tests.client.single_node import ROOT
 from tests.node.api_served import living
 from tests.node.api_world import FUNDS, World
 from tests.node.api_world import Trader as Owner
+from tests.released.examples import editions
 
 SYMBOL = "BTC/USD"
 # As ccxt's base/types.py names them, without those that only derivatives have.
@@ -33,9 +33,9 @@ TICKER = {
 }
 
 
-@pytest.fixture(scope="module")
-def example() -> ModuleType:
-    path = ROOT / "docs" / "examples" / "ccxt_shaped.py"
+@pytest.fixture(scope="module", params=editions("ccxt_shaped.py"))
+def example(request: pytest.FixtureRequest) -> ModuleType:
+    path = request.param / "ccxt_shaped.py"
     spec = importlib.util.spec_from_file_location("ccxt_shaped", path)
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)

@@ -16,6 +16,7 @@ from outcry import client
 from outcry.chat import Share
 from outcry.client import Trader, Wallet
 from tests.client.single_node import ROOT, SingleNode
+from tests.released.examples import each_edition
 
 EXAMPLES = sorted((ROOT / "docs" / "examples").glob("*.py"))
 OURS = {path.parent.name for path in ROOT.glob("*/__init__.py")}
@@ -40,9 +41,9 @@ def test_the_package_for_traders_shows_all_of_the_sdk() -> None:
     assert outcry.Trader is client.Trader
 
 
-def run(name: str, *words: str, **environment: str) -> str:
+def run(example: Path, *words: str, **environment: str) -> str:
     done = subprocess.run(
-        [sys.executable, str(ROOT / "docs" / "examples" / f"{name}.py"), *words],
+        [sys.executable, str(example), *words],
         cwd=ROOT,
         env={**os.environ, "PYTHONPATH": str(ROOT), **environment},
         stdin=subprocess.DEVNULL,
@@ -55,10 +56,10 @@ def run(name: str, *words: str, **environment: str) -> str:
     return done.stdout
 
 
-def begin(name: str, *words: str, **environment: str) -> subprocess.Popen[str]:
+def begin(example: Path, *words: str, **environment: str) -> subprocess.Popen[str]:
     """An example that goes on until it is stopped."""
     return subprocess.Popen(
-        [sys.executable, "-u", str(ROOT / "docs" / "examples" / f"{name}.py"), *words],
+        [sys.executable, "-u", str(example), *words],
         cwd=ROOT,
         env={**os.environ, "PYTHONPATH": str(ROOT), **environment},
         stdout=subprocess.PIPE,
@@ -75,26 +76,30 @@ def end(example: subprocess.Popen[str]) -> None:
 
 
 @pytest.mark.cluster
-def test_the_first_trade_is_made(network: SingleNode) -> None:
+@each_edition("first_trade.py")
+def test_the_first_trade_is_made(network: SingleNode, examples: Path) -> None:
     wallet = Wallet.from_hex(Wallet.create().evm.secret.hex())
     network.bank.fund(wallet, 10**9)
     secret = wallet.evm.secret.hex()
     order = ("BTC-USD", "0.01", "30000")
-    told = run("first_trade", network.url, network.bank.url, secret, *order)
+    told = run(examples / "first_trade.py", network.url, network.bank.url, secret, *order)
     trio.run(clear, network, wallet)
     assert "open, 0 lots filled" in told
     assert "USD: 700 free" in told
 
 
 @pytest.mark.cluster
+@each_edition("ccxt_shaped.py")
 def test_the_adapter_for_ccxt_shows_a_market_and_a_balance(
-    network: SingleNode, tmp_path: Path
+    network: SingleNode, tmp_path: Path, examples: Path
 ) -> None:
     wallet, path = Wallet.create(), tmp_path / "wallet.json"
     wallet.save(path, "secret", light=True)
     network.bank.fund(wallet, 10**10)
     trio.run(prepare, network, wallet)
-    told = run("ccxt_shaped", network.url, str(path), "BTC/USD", OUTCRY_PASSPHRASE="secret")
+    told = run(
+        examples / "ccxt_shaped.py", network.url, str(path), "BTC/USD", OUTCRY_PASSPHRASE="secret"
+    )
     assert "'USD': 100000.0" in told
 
 
@@ -125,29 +130,35 @@ def first_line(process: subprocess.Popen[str], wanted: str) -> str:
 
 
 @pytest.mark.cluster
-def test_the_market_is_made_and_watched(network: SingleNode, tmp_path: Path) -> None:
+@each_edition("watch.py", "market_maker.py")
+def test_the_market_is_made_and_watched(
+    network: SingleNode, tmp_path: Path, examples: Path
+) -> None:
     wallet, path = Wallet.create(), tmp_path / "maker.json"
     wallet.save(path, "secret", light=True)
     network.bank.fund(wallet, 10**10)
     trio.run(prepare, network, wallet)
-    watching = begin("watch", network.url, "BTC-USD")
+    watching = begin(examples / "watch.py", network.url, "BTC-USD")
     assert "quoting now" in first_line(watching, "quoting now")
     words = [network.url, str(path), "BTC-USD", "70000", "0.05"]
-    assert run("market_maker", *words, OUTCRY_PASSPHRASE="secret") == ""
+    assert run(examples / "market_maker.py", *words, OUTCRY_PASSPHRASE="secret") == ""
     seen = first_line(watching, "69990")
     end(watching)
     assert seen.startswith("BTC-USD: 69990 / 70010")
 
 
 @pytest.mark.cluster
-def test_a_bot_shows_its_orders_as_signals(network: SingleNode, tmp_path: Path) -> None:
+@each_edition("signals.py")
+def test_a_bot_shows_its_orders_as_signals(
+    network: SingleNode, tmp_path: Path, examples: Path
+) -> None:
     wallets = {name: Wallet.create() for name in ("bot", "seller", "buyer")}
     for name, wallet in wallets.items():
         wallet.save(tmp_path / name, "secret", light=True)
         network.bank.fund(wallet, 10**10)
         trio.run(prepare, network, wallet)
     words = [network.url, str(tmp_path / "bot"), "BTC-USD", "0.01"]
-    bot = begin("signals", *words, OUTCRY_PASSPHRASE="secret")
+    bot = begin(examples / "signals.py", *words, OUTCRY_PASSPHRASE="secret")
     try:
         trio.run(give_a_signal, network, wallets)
     finally:
@@ -165,9 +176,9 @@ async def give_a_signal(network: SingleNode, wallets: dict[str, Wallet]) -> None
             trio.open_nursery() as nursery,
         ):
             nursery.start_soon(raise_prices, seller, buyer)
-            signal = await anext(item async for item in messages if isinstance(item.body, Share))
+            own = (item async for item in messages if item.account == "0x" + bot.address.hex())
+            signal = await anext(item async for item in own if isinstance(item.body, Share))
             nursery.cancel_scope.cancel()
-            assert signal.account == "0x" + bot.address.hex()
             (order,) = await bot.placed_by(signal.body.transaction)
             assert (order.side, order.size) == ("buy", order.filled)
             with trio.CancelScope(shield=True):
@@ -183,8 +194,9 @@ async def raise_prices(seller: Trader, buyer: Trader) -> None:
 
 
 @pytest.mark.cluster
+@each_edition("answer.py", "notify.py")
 def test_bots_answer_in_a_room_and_tell_an_owner_of_his_trades(
-    network: SingleNode, tmp_path: Path
+    network: SingleNode, tmp_path: Path, examples: Path
 ) -> None:
     wallets = {name: Wallet.create() for name in ("bot", "owner", "other")}
     for name, wallet in wallets.items():
@@ -193,8 +205,8 @@ def test_bots_answer_in_a_room_and_tell_an_owner_of_his_trades(
         trio.run(prepare, network, wallet)
     words = [network.url, str(tmp_path / "bot")]
     bots = [
-        begin("answer", *words, "BTC-USD", OUTCRY_PASSPHRASE="secret"),
-        begin("notify", *words, wallets["owner"].address, OUTCRY_PASSPHRASE="secret"),
+        begin(examples / "answer.py", *words, "BTC-USD", OUTCRY_PASSPHRASE="secret"),
+        begin(examples / "notify.py", *words, wallets["owner"].address, OUTCRY_PASSPHRASE="secret"),
     ]
     try:
         trio.run(be_served, network, wallets, tmp_path)

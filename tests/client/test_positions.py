@@ -25,6 +25,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from tests.client.leveraged import DEADLINE_S, MARK, MARKET, POLL_S, move_mark, with_margin
 from tests.client.single_node import SingleNode
 from tests.client.test_examples import begin, end
+from tests.released.examples import each_edition
 
 
 @pytest.fixture
@@ -118,7 +119,10 @@ async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: Sing
 
 
 @pytest.mark.cluster
-async def test_a_bot_warns_once_in_each_episode(network: SingleNode, tmp_path: Path) -> None:
+@each_edition("margin_warning.py")
+async def test_a_bot_warns_once_in_each_episode(
+    network: SingleNode, tmp_path: Path, examples: Path
+) -> None:
     network.steer("BTC", MARK)
     wallet = Wallet.create()
     wallet.save(tmp_path / "bot", "secret", light=True)
@@ -128,7 +132,7 @@ async def test_a_bot_warns_once_in_each_episode(network: SingleNode, tmp_path: P
         owner.private(tmp_path / "owner.private") as private,
     ):
         words = network.url, str(tmp_path / "bot"), owner.wallet.address
-        bot = begin("margin_warning", *words, OUTCRY_PASSPHRASE="secret")
+        bot = begin(examples / "margin_warning.py", *words, OUTCRY_PASSPHRASE="secret")
         try:
             await move_mark(network, MARK)
             await maker.confirm(await maker.sell(MARKET, "0.1", MARK))

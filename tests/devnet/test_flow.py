@@ -26,6 +26,7 @@ from outcry.exchange.types.genesis import Market
 from outcry.primitives.tables import CELL_CHARS_MAX
 from tests.exchange.world import BASE, QUOTE, Trader, World
 from tests.genesis import make_market_genesis
+from tests.released.examples import each_edition
 
 DOCS = Path(__file__).parents[2] / "docs"
 GRID = Grid(make_market_genesis(), "XOM-USD")
@@ -289,5 +290,6 @@ def test_the_example_in_the_documentation_comes_to_the_trades_that_it_names(tmp_
     assert [event.reason for event in result.events if isinstance(event, Closed)] == ["cancelled"]
 
 
-def test_the_file_with_examples_makes_sense():
-    assert len(read_flow(DOCS / "examples" / "flow.csv", GRID)) > 30
+@each_edition("flow.csv")
+def test_the_file_with_examples_makes_sense(examples):
+    assert len(read_flow(examples / "flow.csv", GRID)) > 30

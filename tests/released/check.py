@@ -19,14 +19,22 @@ HEIGHTS = (1, 50, 100, 136, 149, 200, 300, 350)
 ANSWER_TIMEOUT_S = 20
 LIVING = {  # what a network changes by itself, outside of its blocks
     "balances", "bytes_free", "free", "height", "keepers", "now_ms", "reserved", "resting_names",
-    "state", "until_ms",
+    "state", "until_ms", "volume",
 }  # fmt: skip
 
 
 def facts(up: dict[str, Any]) -> dict[str, Any]:
     """What the first node of a network answers; `up` is what `outcry devnet up --json` wrote."""
     base = up["nodes"][0]["api"]
-    return {path: _settled(path, _ask(base + path)) for path in _paths(up)}
+    found = {path: _settled(path, ask(base + path)) for path in _paths(up)}
+    rooms = found["/v1/rooms"]["rooms"]  # version 3 puts those of its markets in between
+    rooms[:] = [room for room in rooms if not room["name"].endswith("-PERP")]
+    return found
+
+
+def stored_facts(file: Path) -> dict[str, Any]:
+    """Those that were written to a file, as far as they are compared."""
+    return {path: _settled(path, then) for path, then in json.loads(file.read_text()).items()}
 
 
 def lost(then: Any, now: Any, where: str = "") -> list[str]:
@@ -63,7 +71,8 @@ def _paths(up: dict[str, Any]) -> list[str]:
     ]
 
 
-def _ask(url: str) -> Any:
+def ask(url: str) -> Any:
+    """A node's answer, as JSON if it is that."""
     try:
         with urllib.request.urlopen(url, timeout=ANSWER_TIMEOUT_S) as answer:
             body = answer.read()
@@ -90,7 +99,7 @@ def main() -> int:
     if options == ["--write"]:
         Path(file).write_text(json.dumps(now, indent=1, sort_keys=True) + "\n")
         return 0
-    then = json.loads(Path(file).read_text())
+    then = stored_facts(Path(file))
     found = [line for path, value in then.items() for line in lost(value, now.get(path), path)]
     print("\n".join(found) or f"{len(then)} answers hold all that they held")
     return 1 if found else 0

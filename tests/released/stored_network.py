@@ -1,16 +1,20 @@
 """The networks that released versions of Outcry have stored, one folder for each version."""
 
+import json
 import shutil
 import tarfile
 from dataclasses import dataclass
 from pathlib import Path
 
+from outcry.client import Wallet
 from outcry.node.founding.genesis import load_genesis
 from outcry.node.keys import load_keys
 
 HERE = Path(__file__).parent
 RELEASES = sorted(path.parent.name for path in HERE.glob("*/network.tar.xz"))
+FIRST_RELEASE = "e021180"
 WALLET_PASSPHRASE = "stored"
+DEVNET_PASSPHRASE = "for-play-only"  # of the wallets that `outcry devnet env` writes
 
 
 @dataclass(frozen=True)
@@ -27,6 +31,13 @@ class StoredNetwork:
     def node(self, name: str) -> Path:
         return self.folder / "network" / "nodes" / name
 
+    def wallet(self, name: str) -> Wallet:
+        """That of alice or bob."""
+        if self.release == FIRST_RELEASE:
+            return Wallet.load(self.folder / f"{name}.json", WALLET_PASSPHRASE)
+        file = self.folder / "network" / "wallets" / f"{name}-wallet.json"
+        return Wallet.load(file, DEVNET_PASSPHRASE)
+
     def consensus_key(self, name: str) -> bytes:
         passphrase = (self.folder / "network" / "passphrase").read_text()
         return load_keys(self.node(name) / "keys.json", passphrase).signing().public
@@ -39,9 +50,16 @@ class StoredNetwork:
         return to / file
 
 
-def unpack(release: str, to: Path) -> StoredNetwork:
-    """The network of a release, in the folder `to`."""
-    with tarfile.open(HERE / release / "network.tar.xz") as archive:
+def newest_version(release: str) -> int:
+    """The highest version of the protocol that a release knows."""
+    if release == FIRST_RELEASE:
+        return 1
+    return max(map(int, json.loads((HERE / release / "protocol.json").read_text())["versions"]))
+
+
+def unpack(release: str, to: Path, name: str = "network") -> StoredNetwork:
+    """A network of a release, in the folder `to`."""
+    with tarfile.open(HERE / release / f"{name}.tar.xz") as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # not in Debian 12's
         archive.extractall(to)
     return StoredNetwork(release, to)

@@ -9,16 +9,28 @@ The second one prints what is gone, and exits with 1 if anything is. More than t
 import inspect
 import json
 import sys
+from importlib import import_module
 from importlib.metadata import entry_points
 from pathlib import Path
 from typing import Any
 
 Surface = dict[str, dict[str, list[str]]]
+MODULES = (  # from which the manual and its examples import, beside `outcry`
+    "outcry.answers.account_events",
+    "outcry.client",
+    "outcry.client.aio",
+    "outcry.client.synchronous",
+    "outcry.devnet.layout",
+    "outcry.devnet.steering",
+    "outcry.primitives.faults",
+    "outcry.talk",
+)
 
 
 def surface() -> Surface:
     """Everything that this version offers, by kind and name, with its parts."""
-    return {"sdk": _sdk(), "commands": _commands()}
+    modules = {name: _own_names(name) for name in MODULES}
+    return {"sdk": _sdk(), "modules": modules, "commands": _commands()}
 
 
 def gone(then: Surface, now: Surface) -> list[str]:
@@ -46,6 +58,15 @@ def _sdk() -> dict[str, list[str]]:
             if not member.startswith("_") and (callable(value) or isinstance(value, property)):
                 found[f"{name}.{member}"] = _parameters(value) if callable(value) else []
     return found
+
+
+def _own_names(name: str) -> list[str]:
+    """The public names that a module defines; if it defines none, those that it passes on."""
+    module = import_module(name)
+    public = {item: getattr(module, item) for item in dir(module) if not item.startswith("_")}
+    own = [item for item, thing in public.items() if getattr(thing, "__module__", "") == name]
+    passed_on = [item for item, thing in public.items() if not inspect.ismodule(thing)]
+    return sorted(getattr(module, "__all__", own or passed_on))
 
 
 def _parameters(thing: Any) -> list[str]:
@@ -83,7 +104,8 @@ def main() -> int:
     if options == ["--write"]:
         Path(file).write_text(json.dumps(surface(), indent=0, sort_keys=True) + "\n")
         return 0
-    found = gone(json.loads(Path(file).read_text()), surface())
+    importable = {name: dir(import_module(name)) for name in MODULES}  # a name may have moved
+    found = gone(json.loads(Path(file).read_text()), surface() | {"modules": importable})
     print("\n".join(found) or "nothing is gone")
     return 1 if found else 0
 

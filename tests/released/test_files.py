@@ -16,7 +16,6 @@ from outcry.chat.private import Device
 from outcry.cli._evidence import check, read_file
 from outcry.cli.deploy import _begun
 from outcry.cli.faults import EvidenceInvalid
-from outcry.client import Wallet
 from outcry.client.private._keeper import Notes
 from outcry.devnet.faults import FailureUnreadable, NoCluster, TwinsFileUnreadable
 from outcry.devnet.lab.simulation.failure import read_failure
@@ -67,8 +66,7 @@ def test_wallets_and_the_keys_of_nodes_open(stored: StoredNetwork) -> None:
     cluster = Layout(stored.folder / "network").load()
     addresses = {trader.name: trader.address for trader in cluster.traders}
     for name in ("alice", "bob"):
-        wallet = Wallet.load(stored.folder / f"{name}.json", WALLET_PASSPHRASE)
-        assert wallet.address == addresses[name]
+        assert stored.wallet(name).address == addresses[name]
     passphrase = (stored.folder / "network" / "passphrase").read_text()
     genesis = load_genesis(stored.folder / "network" / "genesis.json")
     for validator in genesis.validators:

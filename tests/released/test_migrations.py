@@ -38,7 +38,7 @@ from outcry.storage.faults import (
     SchemaUnreleased,
 )
 from outcry.storage.journal import entry_sum
-from tests.released.stored_network import HERE, StoredNetwork
+from tests.released.stored_network import FIRST_RELEASE, HERE, StoredNetwork
 from tests.storage.crashes import every_crash
 
 OWNER, NETWORK = b"o" * 32, b"n" * 32
@@ -46,6 +46,8 @@ LAYOUTS = {"index.db": index_module, "journal.db": journal_module}
 FILES = tuple(LAYOUTS)
 STRIDES = {"index.db": 17, "journal.db": 997}  # calls between two kills; a journal reads all it has
 Rows = dict[str, list[tuple[object, ...]]]
+# For tests that need a file with all migrations before it, or that take long with a larger one.
+of_first_release = pytest.mark.parametrize("stored", [FIRST_RELEASE], indirect=True)
 
 
 def schema(path: Path) -> set[str]:
@@ -145,6 +147,7 @@ def test_all_is_there_that_was(
     assert sum(map(len, before.values())) > 1_000
 
 
+@of_first_release
 def test_progress_is_told_once(opener: Opener, old: Path) -> None:
     opener(old)
     steps = len(LAYOUTS[opener.file].LAYOUT.migrations)
@@ -186,10 +189,10 @@ def test_a_file_from_before_the_first_release_is_left_alone(opener: Opener, old:
 
 
 def test_a_file_of_another_network_is_left_alone(opener: Opener, old: Path) -> None:
-    opener.network = bytes(32)
+    opener.network, before = bytes(32), version(old)
     with pytest.raises((IndexMismatch, JournalMismatch)):
         opener(old)
-    assert version(old) == LAYOUTS[opener.file].LAYOUT.first
+    assert version(old) == before
 
 
 # ---- what goes wrong on the way ----------------------------------------------------------------
@@ -214,6 +217,7 @@ def longer(opener: Opener, monkeypatch: pytest.MonkeyPatch) -> Layout:
     return made
 
 
+@of_first_release
 def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all(
     opener: Opener, old: Path, longer: Layout, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -233,10 +237,10 @@ def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all
 
 
 def test_without_enough_room_nothing_changes(opener: Opener, old: Path, longer: Layout) -> None:
-    before = rows(old)
+    before = rows(old), version(old)
     with pytest.raises(DiskFull, match="free disk space"):
         opener(old, bytes_max=old.stat().st_size + 1_000_000)
-    assert (rows(old), version(old)) == (before, longer.first)
+    assert (rows(old), version(old)) == before
     opener(old)
     assert version(old) == longer.version
 
@@ -250,6 +254,7 @@ def test_without_enough_room_nothing_changes(opener: Opener, old: Path, longer: 
         "DELETE FROM owner WHERE name = 'network'",
     ],
 )
+@of_first_release
 def test_a_journal_is_not_migrated_when_that_loses_anything(
     stored: StoredNetwork, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, loss: str
 ) -> None:
@@ -265,6 +270,7 @@ def test_a_journal_is_not_migrated_when_that_loses_anything(
     assert (rows(old), version(old)) == (before, 1)
 
 
+@of_first_release
 def test_a_damaged_journal_is_not_migrated(stored: StoredNetwork, tmp_path: Path) -> None:
     old = stored.copy("journal.db", "v1", tmp_path)
     change(old, "UPDATE entries SET value = x'00' WHERE kind = 'vote'")
@@ -314,6 +320,7 @@ def test_a_look_leaves_old_files_to_the_release_that_wrote_them(
     assert (version(index), version(journal)) == versions
 
 
+@of_first_release
 def test_what_cannot_be_read_as_it_is_waits_for_its_node(
     stored: StoredNetwork, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -334,6 +341,7 @@ ENTRIES = st.dictionaries(st.tuples(KINDS, KEYS), st.binary(max_size=200), max_s
 ONCE = st.dictionaries(KINDS, st.none() | KEYS)
 
 
+@of_first_release
 @settings(max_examples=30)  # each flushes a file
 @given(ENTRIES, ONCE, st.booleans())
 def test_a_journal_keeps_all_entries_and_all_closed_slots(

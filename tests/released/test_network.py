@@ -9,13 +9,29 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import trio
 
-from outcry.client import Trader, Wallet
-from tests.released.check import facts, lost
-from tests.released.stored_network import HERE, RELEASES, WALLET_PASSPHRASE, unpack
+from outcry.client import Trader, Viewer
+from outcry.devnet.layout import Layout
+from outcry.exchange.protocol import NEWEST
+from tests.devnet.drills import together, until
+from tests.devnet.test_recovery import take_out
+from tests.released.check import facts, lost, stored_facts
+from tests.released.people import belongings
+from tests.released.stored_network import (
+    FIRST_RELEASE,
+    HERE,
+    RELEASES,
+    StoredNetwork,
+    newest_version,
+    unpack,
+)
 
 ROOT = Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 180
+MARKET = "XOM-USD"
+# These networks need several epochs to reach the newest version, one for each.
+OLDER = [release for release in RELEASES if newest_version(release) < NEWEST - 1]
 
 
 def outcry(*words: str | Path) -> None:
@@ -38,21 +54,71 @@ def running(directory: Path) -> Iterator[dict[str, Any]]:
         outcry("devnet", "down", "--dir", directory)
 
 
+def holdings(stored: StoredNetwork, up: dict[str, Any]) -> tuple[Any, Any]:
+    """What a network's people had when it was stored, and what they have now."""
+    file = HERE / stored.release / "people.json"
+    if file.exists():
+        return json.loads(file.read_text()), belongings(stored.folder / "network")
+    return stored_facts(file.with_name("facts.json")), facts(up)
+
+
+def connected(stored: StoredNetwork, name: str, node: dict[str, Any]) -> Any:
+    evm = Layout(stored.folder / "network").load().evm
+    return Trader.connect(node["api"], stored.wallet(name), evm=evm)
+
+
+async def place_an_order(stored: StoredNetwork, node: dict[str, Any]) -> None:
+    async with connected(stored, "alice", node) as trader:
+        await trader.confirm(await trader.authorize())  # a stored key expires after 30 days
+        await trader.wait_executed((await trader.buy(MARKET, "1", "0.5")).id)
+
+
+async def reach_the_newest_version(node: dict[str, Any]) -> None:
+    async with Viewer.connect(node["api"]) as viewer:
+        for version in range(2, NEWEST + 1):
+            await until(viewer.status, lambda found, due=version: found.protocol.version >= due)
+
+
+async def trade_and_withdraw(stored: StoredNetwork, node: dict[str, Any]) -> None:
+    """Bob sells to Alice's order, which is better than all stored ones."""
+    async with connected(stored, "alice", node) as alice, connected(stored, "bob", node) as bob:
+        for trader in (alice, bob):
+            await trader.confirm(await trader.authorize())
+        await alice.confirm(await alice.buy(MARKET, "1", "1.01"))
+        await bob.confirm(await bob.sell(MARKET, "1", "1.01"))
+        (fill,) = await bob.fills(MARKET, limit=1)
+        assert (fill.price, fill.size) == (10_100, 100)
+        await together(take_out(alice), take_out(bob))
+
+
 @pytest.mark.cluster
-@pytest.mark.parametrize("release", RELEASES)
-async def test_a_stored_network_goes_on_and_its_people_trade(release: str, tmp_path: Path) -> None:
-    network = unpack(release, tmp_path).folder / "network"
-    wallet = Wallet.load(tmp_path / "alice.json", WALLET_PASSPHRASE)
-    then = json.loads((HERE / release / "facts.json").read_text())
+@pytest.mark.parametrize(
+    "release",
+    [pytest.param(one, marks=[pytest.mark.long] if one in OLDER else []) for one in RELEASES],
+)
+def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_withdraw(
+    release: str, tmp_path: Path
+) -> None:
+    stored = unpack(release, tmp_path)
+    with running(tmp_path / "network") as up:
+        assert lost(*holdings(stored, up)) == []
+        trio.run(reach_the_newest_version, up["nodes"][0])
+        assert lost(*holdings(stored, up)) == []
+        trio.run(trade_and_withdraw, stored, up["nodes"][0])
+
+
+@pytest.mark.cluster
+@pytest.mark.parametrize("release", OLDER)
+def test_an_older_network_goes_on_and_starts_again_with_its_converted_files(
+    release: str, tmp_path: Path
+) -> None:
+    stored, network = unpack(release, tmp_path), tmp_path / "network"
     with running(network) as up:
-        assert lost(then, facts(up)) == []
-        async with Trader.connect(up["nodes"][0]["api"], wallet) as trader:
-            order = await trader.buy("XOM-USD", "1", "0.5")
-            await trader.wait_executed(order.id)
-        then = facts(up)
+        assert lost(*holdings(stored, up)) == []
+        trio.run(place_an_order, stored, up["nodes"][0])
+        _, before = holdings(stored, up)
     with running(network) as up:
-        assert lost(then, facts(up)) == []
-        async with Trader.connect(up["nodes"][1]["api"], wallet) as trader:
-            order = await trader.buy("XOM-USD", "1", "0.5")
-            await trader.wait_executed(order.id)
-    assert '"file": "journal.db"' in (network / "nodes" / "v0" / "node.log").read_text()
+        assert lost(before, holdings(stored, up)[1]) == []
+        trio.run(place_an_order, stored, up["nodes"][1])
+    if release == FIRST_RELEASE:
+        assert '"file": "journal.db"' in (stored.node("v0") / "node.log").read_text()

@@ -11,7 +11,8 @@ import pytest
 
 from outcry.node.api.application import DOCUMENT
 from tests.released.openapi_changes import narrowed
-from tests.released.stored_network import HERE, RELEASES
+from tests.released.protocol import exports, protocol
+from tests.released.stored_network import FIRST_RELEASE, HERE, RELEASES
 from tests.released.surface import gone
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -22,6 +23,22 @@ def test_no_name_argument_command_or_option_is_gone(release: str) -> None:
     command = [sys.executable, HERE / "surface.py", HERE / release / "surface.json"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert (done.stdout, done.returncode) == ("nothing is gone\n", 0), done.stderr
+
+
+@pytest.mark.parametrize("release", sorted({*RELEASES} - {FIRST_RELEASE}))  # it had neither
+def test_no_digest_of_a_version_and_no_export_of_the_web_package_is_gone(release: str) -> None:
+    assert gone(json.loads((HERE / release / "protocol.json").read_text()), protocol(ROOT)) == []
+
+
+def test_exports_are_found_in_all_their_forms(tmp_path: Path) -> None:
+    (tmp_path / "a.ts").write_text("export async function* one() {}\nexport interface Two {}\n")
+    (tmp_path / "b.ts").write_text("export class Three {}\nconst hidden = 1;\n")
+    (tmp_path / "index.ts").write_text(
+        'export * from "./a.ts";\nexport type * from "./b.ts";\n'
+        'export {\n  x as four,\n  type Five,\n} from "c";\nexport type { Six } from "c";\n'
+    )
+    types = {f"type {name}" for name in ("Two", "Three", "Five", "Six")}
+    assert exports(tmp_path / "index.ts") == {"one", "four", *types}
 
 
 def test_what_is_gone_is_named() -> None:
