@@ -57,9 +57,9 @@ def read_back_what_comes() -> AbstractContextManager[None]:
         finally:
             del self._observation
 
-    def replay_one_unchecked(self, row, commit, data):
+    def replay_one_unchecked(self, row, *stored):
         try:
-            replay_one(self, row, commit, data)
+            replay_one(self, row, *stored)
         except StorageMismatch:
             self._previous = row.batch
 
