@@ -45,7 +45,16 @@ ONCE_KINDS = frozenset({"vote", "timeout", "proposal", "report", "checkpoint", "
 EPOCH_KIND = "epoch"
 HANDOVER_KIND = "handover"
 CERTIFIED_KIND = "certified"
-RESUME_KINDS = ("safety", "block", "proposal", "report", HANDOVER_KIND, EPOCH_KIND, CERTIFIED_KIND)
+RESUME_KINDS = (
+    "safety",
+    "block",
+    "proposal",
+    "report",
+    "checkpoint",
+    HANDOVER_KIND,
+    EPOCH_KIND,
+    CERTIFIED_KIND,
+)
 """Kinds of journal entries that `Replica.resume` wants to see."""
 
 
