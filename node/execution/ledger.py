@@ -182,7 +182,9 @@ class Ledger:
                     await self._record(executed)
                 executed.append(await self._execute(commit, wires, verdicts))
                 is_behind = ready.statistics().current_buffer_used > 0
-                if not is_behind or len(executed) >= TOGETHER_BLOCKS_MAX:
+                # If a later block fails too, this one has to come from storage, with its pauses.
+                was_rehearsed = block.height == self._execution.failed_height
+                if not is_behind or was_rehearsed or len(executed) >= TOGETHER_BLOCKS_MAX:
                     await self._record(executed)
 
     async def _gather(

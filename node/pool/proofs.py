@@ -15,6 +15,7 @@ import trio
 
 from outcry.exchange import Admitted, Exchange, Refused
 from outcry.node.crew import Crew, Job
+from outcry.node.execution.rehearsal import is_failure_of_block
 from outcry.privacy import checks
 
 TURN_ITEMS_MAX: Final = 8  # proofs for one worker at a time; more are shared with others, or wait
@@ -60,7 +61,12 @@ class Proofs:
         notes = exchange.notes
         if notes is None or notes.terms is None:
             return {}
-        claims = notes.claims(transactions, time_ms)
+        try:
+            claims = notes.claims(transactions, time_ms)
+        except Exception as error:  # guard: the block meets the same defect, and is recovered
+            if not is_failure_of_block(error):
+                raise
+            return {}
         if not claims:
             return {}
         questions = {one.name: checks.question_of(one.key, one.proof, one.inputs) for one in claims}

@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import msgspec
 import pytest
 import trio
+import trio.testing
 from nacl.bindings import crypto_scalarmult_base
 
 from outcry.consensus import Announced, Executed, Replica
@@ -18,6 +19,7 @@ from outcry.exchange import Exchange, Observation, admit, envelope_id
 from outcry.exchange.envelope import Scope, seal_envelope, sign_authorization
 from outcry.exchange.money.inbox import deposited
 from outcry.exchange.orders.expiry import Expiries
+from outcry.exchange.orders.switches import Switches
 from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.pauses import Pause
 from outcry.node.execution.batch import Batch, NotABatch, decode_batch
@@ -304,6 +306,23 @@ async def test_an_archive_is_not_believed_that_a_block_has_failed(
     for commit in commits:
         result = execution.repeat(commit.block, stored_batch(house, commit.block.height))
     assert (result.root == house.ledger.exchange.root) == has_the_defect
+
+
+async def test_a_rehearsed_block_is_stored_before_the_next_one_can_fail(house, monkeypatch):
+    fail_at_height_2(monkeypatch, KeyError("a defect"))
+    monkeypatch.setattr(Switches, "begin_block", lambda one: 1 // (one.floor.height - 4))
+    commits, house.ledger = house.commits(6, []), house.make_ledger()
+    house.ledger.rehearse_at(2)
+    house.ledger.proofs.of_block = slow_verdicts
+    with pytest.RaisesGroup(pytest.RaisesExc(BlockFailed, match="block 4")):
+        await house.run(commits)
+    assert stored_batch(house, 2).pauses
+
+
+async def slow_verdicts(*_):
+    """None, after so long that all later blocks are waiting."""
+    await trio.testing.wait_all_tasks_blocked()
+    return {}
 
 
 async def test_a_lack_of_memory_is_no_failure_of_the_block(house, monkeypatch):

@@ -7,14 +7,16 @@ import pytest
 import trio
 from msgspec.structs import replace
 
+from outcry.exchange.notes import Notes
 from outcry.exchange.types.faults import ProofWrong
 from outcry.node import crew
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
-from outcry.node.pool.proofs import PROOFS, TURN_ITEMS_MAX
+from outcry.node.pool.proofs import PROOFS, TURN_ITEMS_MAX, Proofs
 from outcry.primitives import groth16
 from outcry.primitives.worker import framed
-from tests.exchange.pool_world import WRONG
+from tests.exchange.pool_world import WRONG, PoolWorld
+from tests.exchange.recovering import plant
 from tests.node.pool_world import ASKED, BOND, FEE, open_pool_world
 from tests.node.test_driver import until
 
@@ -85,3 +87,11 @@ async def test_a_worker_ends_quietly_if_its_node_is_gone_or_of_another_release(l
         PROOFS.command, stdin=last_words, capture_stdout=True, capture_stderr=True
     )
     assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")
+
+
+async def test_a_defect_in_the_forecast_is_left_to_the_block(monkeypatch):
+    world = PoolWorld()
+    world.fill()
+    envelope = world.bob.envelope(world.spend())
+    plant(monkeypatch, Notes, "check_unspent")
+    assert await Proofs().of_block(world.exchange, [envelope], world.exchange.time_ms) == {}
