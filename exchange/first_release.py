@@ -81,13 +81,13 @@ def read_first_release(stored: Thing) -> list[Section]:
             stored.rollups.number, stored.rollups._last_ms, sorted(stored.rollups._changed)
         ),
     }
+    packed = []
     if stored.staking is not None:
         kept["stakes"] = _stakes(stored.staking)
-        kept["convictions"] = convictions.ConvictionsRecord(
-            sorted(stored._convictions._wrong.items())
-        )
         kept["leases"] = _leases(stored.leases)
-    return [Section(name, 1, codec.encode(record)) for name, record in kept.items()]
+        wrong = convictions.ConvictionsRecord(sorted(stored._convictions._wrong.items()))
+        packed.append(convictions.Convictions.form.pack(wrong))
+    return [*(Section(name, 1, codec.encode(record)) for name, record in kept.items()), *packed]
 
 
 def _record(shape: type[R], wire: bytes) -> R:
