@@ -3,6 +3,7 @@
 import re
 import sys
 from collections.abc import AsyncIterator, Iterator
+from dataclasses import replace
 from importlib import import_module
 from itertools import chain
 from pathlib import Path
@@ -17,7 +18,9 @@ from outcry.consensus.evidence import Slot
 from outcry.exchange.admission import SINCE
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.actions import Lifetime, SelfTrade, Side, Trigger
+from outcry.exchange.types.pauses import Pause
 from outcry.exchange.types.receipt import Receipt
+from outcry.node.execution.batch import decode_batch
 from outcry.node.founding.genesis import agreement
 from outcry.node.sync.snapshots.history import History
 from outcry.node.sync.snapshots.signing import SnapshotSignature
@@ -64,6 +67,8 @@ async def test_the_tables_have_a_row_for_every_field(world: World) -> None:
     key = SigningKey(bytes(32))
     wire = sign_message(key, world.network, "A", bytes(20), 1, [], Say("hello"))
     stored = [world.node.index.blocks.get(cid) for cid in (row.block, row.batch)]
+    paused = replace(decode_batch(stored[1], world.network), pauses=(Pause("action", "Transfer"),))
+    stored[1] = paused.encode(world.network)  # only then a batch has all its fields
     stored.append(admit_message(wire, world.network).block)
     stored.append(Manifest(1, None, 5, (cid_of(b"chunk", RAW),)).encode())
     for data in stored:
