@@ -87,7 +87,7 @@ from outcry.exchange.types.faults import (
 )
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
-from outcry.exchange.types.pauses import TransactionPaused
+from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused
 from outcry.primitives import codec, later_fields
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
@@ -141,7 +141,7 @@ class Exchange(Queries):
         self.version = version
         self.features = tuple(floor.features.values())
         self.pauses = floor.the(Pauses)
-        self._hooks = Hooks(self.features, self.pauses.features)
+        self._hooks = Hooks(self.features, self.pauses)
         self._dispatcher = Dispatcher(floor, version)
         floor.act = self._dispatcher.resume
         self.commitments = floor.the(Commitments)
@@ -195,7 +195,7 @@ class Exchange(Queries):
         for end in hooks.end_block:
             end()
         if self.triggers in self.pauses.features:
-            floor.look()  # orders that wait still learn what has traded or ended
+            self.triggers.follow()  # orders that wait still learn what has traded or ended
         balances = self._money.check(hooks.count_held)
         self.rollups.note()
         rollup = self.rollups.cut() if self.rollups.is_due() or block.epoch is not None else None
@@ -245,8 +245,11 @@ class Exchange(Queries):
         if is_new_version or epoch is not None or block.pauses:
             self.pauses.end_due(is_new_version=is_new_version, is_new_epoch=epoch is not None)
             self.pauses.begin(block.pauses)
-            self._hooks = Hooks(self.features, self.pauses.features)
-        if epoch is not None:
+            self._hooks = Hooks(self.features, self.pauses)
+            if FILLS in block.pauses:
+                self.triggers.cancel_all()
+        if epoch is not None and staking is not None:
+            epoch = self.pauses.defer_verdicts(epoch, staking)
             for begin in self._hooks.begin_epoch:
                 begin(epoch)
 
@@ -263,6 +266,8 @@ class Exchange(Queries):
     def _observe(self, observations: Iterable[tuple[int, Observation]]) -> None:
         """Take over what validators saw on the EVM chain, and whom they accuse."""
         for validator, observation in observations:
+            if self.inbox in self.pauses.features and EPOCHS not in self.pauses:
+                self.inbox.note_rollup(validator, observation.rollup)  # withdrawals depend on it
             try:
                 for observe in self._hooks.observe:
                     observe(validator, observation)
@@ -430,7 +435,7 @@ class Exchange(Queries):
         for account in self.accounts.by_index:
             account.waiting = dict(sorted(account.waiting.items()))  # the oldest first
         self.engine.drain()
-        self._hooks = Hooks(self.features, self.pauses.features)
+        self._hooks = Hooks(self.features, self.pauses)
         self._tree = MerkleTree()
         self._tree.update({item.index: self.accounts.leaf(item) for item in self.accounts.by_index})
         return self.root == digest(_STATE, self.network, *self.root_parts)

@@ -35,7 +35,7 @@ class Feature:
 
     actions  what it carries out; the class of each says what a key needs for it
     form     how its state is kept; None if all that it knows follows from other parts
-    needs    the features, by the names of their forms, whose pause is its own, too
+    needs    the names of the features, and of the last resorts, whose pause is its own, too
     """
 
     actions: ClassVar[tuple[type[Action], ...]] = ()

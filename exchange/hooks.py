@@ -1,14 +1,16 @@
 """The methods of the features that an exchange calls at each point of a block, in their order."""
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any, Final
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.staking.convictions import Convictions
 from outcry.exchange.staking.stakes import Staking
+from outcry.exchange.types.pauses import EPOCHS
 
 SCHEDULED: Final = (
     "begin_epoch",
@@ -29,9 +31,10 @@ _COUNTED_FIRST: Final = (Inbox, Rollups, Fees, Staking)  # in the counters; then
 class Hooks:
     """By hook, the methods of the features that have one: most have few."""
 
-    def __init__(self, features: Sequence[Feature], paused: Collection[Feature]) -> None:
+    def __init__(self, features: Sequence[Feature], pauses: Pauses) -> None:
+        paused, following = pauses.features, () if EPOCHS in pauses else _IN_EVERY_EPOCH
         running = [feature for feature in features if feature not in paused]
-        current = [one for one in features if one not in paused or isinstance(one, _IN_EVERY_EPOCH)]
+        current = [one for one in features if one not in paused or isinstance(one, following)]
         first = [one for kind in _COUNTED_FIRST for one in features if type(one) is kind]
         self.begin_epoch = _methods("begin_epoch", current)
         self.observe = _methods("observe", running)

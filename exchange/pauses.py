@@ -19,8 +19,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.actions import Action, Cancel, CancelAll, CancelClient, market_of
+from outcry.exchange.types.block import EpochInput, VerdictInput
 from outcry.exchange.types.pauses import ActionPaused, Pause, Paused, Resumed, TransactionPaused
 from outcry.exchange.types.scopes import NOBODY
 from outcry.primitives.codec import Record, Unsigned
@@ -43,9 +46,11 @@ class PauseRecord(Record):
 
 
 class PausesRecord(Record):
-    """The pauses in force, the oldest first. A state without any has no such record."""
+    """The pauses in force, the oldest first, and the verdicts on validators that wait for the end
+    of one. A state without any has no such record."""
 
     pauses: list[PauseRecord]
+    verdicts: list[VerdictInput]
 
 
 class Pauses(Feature):
@@ -59,8 +64,12 @@ class Pauses(Feature):
         self.markets: frozenset[int] = frozenset()
         self.features: frozenset[Feature] = frozenset()
         self._refused: dict[tuple[str, bytes | None], Pause] = {}  # by name and owner
+        self._verdicts: list[VerdictInput] = []
 
     # ---- what is paused -----------------------------------------------------------------------
+
+    def __contains__(self, pause: Pause) -> bool:
+        return any(item.pause == pause for item in self.in_force)
 
     def of(self, name: str, account: Account | None = None) -> Pause | None:
         """The pause of an action or a kind of transaction, for all or for an account's owner."""
@@ -104,6 +113,13 @@ class Pauses(Feature):
         self._announce(Resumed, [item.pause for item in ended])
         self._change([item for item in self.in_force if item not in ended])
 
+    def defer_verdicts(self, epoch: EpochInput, staking: Feature) -> EpochInput:
+        """The start of an epoch for the features. Its verdicts wait while `staking` is paused, and
+        come with the first epoch after that."""
+        verdicts = [*self._verdicts, *epoch.verdicts]
+        self._verdicts = verdicts if staking in self.features else []
+        return replace(epoch, verdicts=verdicts)
+
     def _announce(self, event: type[Paused], pauses: Iterable[Pause]) -> None:
         for pause in pauses:
             self.floor.engine.emit(event(bytes(32), pause.owner or NOBODY, pause.kind, pause.name))
@@ -111,7 +127,7 @@ class Pauses(Feature):
     def _change(self, in_force: list[PauseRecord]) -> None:
         """Let other pauses be in force, and tell the features which markets stop and go on."""
         before = self.markets
-        self.restore(PausesRecord(in_force))
+        self.restore(PausesRecord(in_force, self._verdicts))
         for number in sorted(self.markets ^ before):
             for feature in self.floor.features.values():
                 (feature.resume_market if number in before else feature.pause_market)(number)
@@ -119,10 +135,12 @@ class Pauses(Feature):
     # ---- what is kept -------------------------------------------------------------------------
 
     def record(self) -> PausesRecord | None:
-        return PausesRecord(self.in_force) if self.in_force else None
+        has_any = self.in_force or self._verdicts
+        return PausesRecord(self.in_force, self._verdicts) if has_any else None
 
     def restore(self, record: PausesRecord) -> None:
         self.in_force, pauses = record.pauses, [item.pause for item in record.pauses]
+        self._verdicts = record.verdicts
         self._refused = {(one.name, one.owner): one for one in pauses if one.kind == "action"}
         markets = {pause.market for pause in pauses if pause.market is not None}
         features = set[Feature]()

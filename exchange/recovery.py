@@ -28,6 +28,7 @@ from outcry.exchange.hooks import SCHEDULED, has_hook
 from outcry.exchange.loans import Loans
 from outcry.exchange.matching.halts import Halts
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.notes import Notes
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import feature_pause, market_pause
@@ -37,7 +38,7 @@ from outcry.exchange.protocol import VERSIONS
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import BlockInput
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.pauses import REQUEST, Pause
+from outcry.exchange.types.pauses import EPOCHS, FILLS, REQUEST, Pause
 from outcry.exchange.types.perpetuals import AddMargin
 
 OWNER_PAUSES_MAX: Final = 4  # in force at once; if more were needed, all owners are paused
@@ -54,7 +55,7 @@ _ESSENTIAL: Final = (
     actions.Withdraw,
 )
 # If one of these stopped while the rest of its feature went on, somebody would lose money by it.
-_COUPLED: Final = (AddMargin, actions.Reveal, *Loans.actions)
+_COUPLED: Final = (AddMargin, actions.Reveal, *Notes.actions, *Loans.actions)
 # Several markets depend on these: to pause one market does less harm.
 _SHARED: Final = (Halts, Commitments, Triggers, Perpetuals, Oracle, Inbox)
 
@@ -115,6 +116,7 @@ def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     yield from (market_pause(exchange.floor, book.market) for book in exchange.engine.books)
     yield from _of_owners(exchange, block)
     yield from (feature_pause(kind) for kind in _SHARED if kind in features)
+    yield from (FILLS, EPOCHS)
     yield from (Pause("action", kind.__name__) for kind in (*_ESSENTIAL, *get_args(Transaction)))
 
 

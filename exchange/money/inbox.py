@@ -70,6 +70,7 @@ class Inbox(Feature):
     hash before it.
     """
 
+    needs = ("epochs",)
     form = Form("inbox", 1, InboxRecord)
 
     def __init__(self, floor: Floor) -> None:
@@ -132,9 +133,9 @@ class Inbox(Feature):
         except EntryMismatch:
             self._refused += 1
             raise
-        self._note_rollup(validator, observation.rollup)
+        self.note_rollup(validator, observation.rollup)
 
-    def _note_rollup(self, validator: int, number: int) -> None:
+    def note_rollup(self, validator: int, number: int) -> None:
         """Take over which rollup block a validator saw last in the vault."""
         if validator >= len(self._rollups) or number <= self._rollups[validator]:
             return  # one that the chain takes back is sent again

@@ -155,7 +155,7 @@ class Brackets(Feature):
     """All exits that wait for their entry. `_last` are the last prices where any do."""
 
     actions = (Bracket,)
-    needs = ("triggers",)
+    needs = ("triggers", "fills")
     form = Form("brackets", 1, BracketsRecord)
 
     def __init__(self, floor: Floor) -> None:

@@ -282,6 +282,8 @@ class Commitments(Feature):
         if order is not None and self.carry_out(order) and self.floor.engine.placed in resting:
             self.floor.engine.emit(Revealed(*place, account.address, hidden.action.market))
             return
+        if order is not None and self.floor.the(Pauses).of(type(order.action).__name__):
+            return  # such orders are paused for everybody, which is not its owner's doing
         reason = "hidden" if order is None else "refused"
         for token, units in self._bonds(hidden.action):
             if units:

@@ -186,7 +186,7 @@ class Parents(Feature):
     """All parent orders of an exchange."""
 
     actions = (Twap, Participate, AllOrNone)
-    needs = ("triggers",)
+    needs = ("triggers", "fills")
     form = Form("parents", 1, ParentsRecord)
 
     def __init__(self, floor: Floor) -> None:

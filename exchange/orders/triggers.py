@@ -56,6 +56,7 @@ from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import Cancel, Conditional, Reduce, Trigger
 from outcry.exchange.types.events import Armed, Disarmed, Filled, PositionChanged, Triggered
 from outcry.exchange.types.faults import DuplicateClientId, StateCorrupt, UnknownOrder
+from outcry.exchange.types.pauses import FILLS
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
@@ -112,6 +113,7 @@ class Triggers(Feature):
     """
 
     actions = (Conditional,)
+    needs = ("fills",)
     form = Form("triggers", 1, TriggersRecord)
 
     def __init__(self, floor: Floor) -> None:
@@ -145,9 +147,10 @@ class Triggers(Feature):
 
     def follow(self) -> None:
         """Place the orders that were triggered since the last call, and by each other."""
-        self.look()
         if self in self._pauses.features:
+            (self.floor.engine.take_stirred if FILLS in self._pauses else self.look)()
             return
+        self.look()
         while self.due and self._placed < TRIGGERED_ORDERS_PER_BLOCK_MAX:
             account, number = self.due.take()
             waiting = account.waiting.get(number)
@@ -162,6 +165,13 @@ class Triggers(Feature):
                 elif isinstance(waiting, Exit):
                     waiting.go_on()
                 self.look()
+
+    def cancel_all(self) -> None:
+        """End all waiting orders, before they miss a trade and so get their sizes wrong."""
+        for account in self.floor.accounts.by_index:
+            for waiting in account.waiting_orders(None):
+                self.floor.touched.add(account)
+                waiting.cancel()
 
     def _reopen(self) -> None:
         """Let the orders be due that were triggered before a market halted which trades again."""

@@ -145,6 +145,8 @@ class Perpetuals(PerpetualQueries, Custodian):
         for market in markets:
             market.read(oracle.read(market.contract.number), self._opening_updates)
             market.draw_band()
+        for number in paused.intersection(self._markets):
+            self._markets[number].read_index(oracle.read(number))
         good = [market.contract for market in markets if market.contract.is_good]
         for market in markets:
             market.funding.update(self.house, market.contract, floor.before_ms, floor.time_ms)

@@ -50,6 +50,11 @@ class PerpetualMarket:
             self.follow_guard()
             self._tell()
 
+    def read_index(self, reading: Reading) -> None:
+        """Follow the index during a pause: it shows the losses that are coming."""
+        self.guard.index = reading.index or self.guard.index
+        self.follow_guard()
+
     def follow_guard(self) -> None:
         """Let margins be valued at the guard's mark."""
         contract, guard = self.contract, self.guard

@@ -60,6 +60,7 @@ class OracleRecord(Record):
 class Oracle(Feature):
     """The newest report of each validator for each perpetual market."""
 
+    needs = ("epochs",)
     form = Form("oracle", 1, OracleRecord)
 
     def __init__(self, floor: Floor) -> None:
@@ -69,6 +70,9 @@ class Oracle(Feature):
         self._reports: dict[int, dict[int, Report]] = {}  # by market and place
         is_development = floor.genesis.chain_id in DEVELOPMENT_CHAINS
         self._sources_min = 1 if is_development else SOURCES_MIN
+
+    def own_markets(self) -> list[int]:
+        return [number for number, market in enumerate(self.floor.markets) if market.is_perpetual]
 
     def begin_epoch(self, epoch: EpochInput) -> None:
         """Forget what was reported from places that have changed hands."""

@@ -28,13 +28,14 @@ from outcry.primitives.sections import Form, Section
 class ConvictionsRecord(Record):
     """`wrong` has by place the last epoch in which a validator accused somebody wrongly. `reused`
     has for each joint restart the first and last rollup number that may have been signed before.
-    While stakes are paused, their epoch is `behind` by so many."""
+    While stakes are paused, their epoch is `behind` by so many; negative if this feature has
+    missed epochs itself."""
 
     later = 2
 
     wrong: list[tuple[Unsigned, Unsigned]]
     reused: list[tuple[Unsigned, Unsigned]] = field(default_factory=list)
-    behind: Unsigned = 0
+    behind: int = 0
 
 
 class _ConvictionsForm(Form[ConvictionsRecord]):
@@ -47,6 +48,7 @@ class _ConvictionsForm(Form[ConvictionsRecord]):
 class Convictions(Feature):
     """What validators say of others' rollup blocks for the vault."""
 
+    needs = ("epochs",)
     form = _ConvictionsForm("convictions", 1, ConvictionsRecord)
 
     def __init__(self, floor: Floor) -> None:

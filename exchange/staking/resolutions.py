@@ -66,6 +66,7 @@ class Resolutions(Feature):
     """The votes of operators: one of each kind at most."""
 
     actions = (OpenPool, Move, Abstain)
+    needs = ("epochs",)
     form = Form("resolutions", 1, ResolutionsRecord)
 
     def __init__(self, floor: Floor) -> None:
@@ -176,7 +177,7 @@ class ResumeVotes(Feature):
     """From this feature on operators can also resolve to end a pause."""
 
     actions = (Resume,)
-    needs = ("resolutions",)
+    needs = ("resolutions", "epochs")
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:

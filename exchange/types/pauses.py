@@ -28,6 +28,12 @@ class Pause(Record):
         return f"{self.kind} {self.name}{whose}"
 
 
+EPOCHS: Final = Pause("feature", "epochs")
+"""The last resort for what even a paused inbox and paused convictions do: follow the validators."""
+FILLS: Final = Pause("feature", "fills")
+"""The last resort for what even paused triggers do: tell waiting orders what has traded."""
+
+
 class Paused(Told, tag=140):
     """A pause has begun with this block. `account` is its owner, or zeros if it has none."""
 

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange
+from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, VerdictInput
 from outcry.exchange.floor import till_address
 from outcry.exchange.perpetuals.margin import SCALE
 from outcry.exchange.perpetuals.terms import insurance_address, margin_token
@@ -70,11 +70,13 @@ class Ledger:
         self.isolated: set[bytes] = set()
         self.unbooked: Counter[tuple[object, ...]] = Counter()
         self.losses = 0
+        self.verdicts: list[VerdictInput] = []
         self.block = BlockInput(0, 0, ())
 
     def check(self, block: BlockInput, result: BlockResult) -> None:
         """Book a block, and compare with the exchange. Errors: `Violation`."""
         self.block, self.losses = block, 0
+        self.verdicts += [] if block.epoch is None else block.epoch.verdicts
         self.mandates.read(block, result)
         for event in result.events:
             if (rule := RULES.get(type(event))) is not None:
@@ -84,6 +86,8 @@ class Ledger:
                     raise Violation(f"{type(event).__name__}: {violation}") from None
         require(not any(self.unbooked.values()), "positions have changed otherwise than by trades")
         self.unbooked.clear()
+        if self.exchange.staking not in self.exchange.pauses.features:  # else they wait
+            self.verdicts = []
         booked, self.balances = self.balances, held_in(self.exchange)
         for key, _ in sorted(booked.items() ^ self.balances.items()):
             (account, kind, token), more = key, self.balances.get(key, 0) - booked.get(key, 0)
@@ -343,8 +347,7 @@ def _stake_changed(ledger: Ledger, event: events.StakeChanged) -> None:
 def _slashed(ledger: Ledger, event: events.Slashed) -> None:
     """Rule: a verdict costs its part of a stake, and a true accusation all of it."""
     block, stake = ledger.block, ledger.balances[event.operator, STAKE, ledger.stake_token]
-    verdicts = [] if block.epoch is None else block.epoch.verdicts
-    parts = [one.slash_ppm for one in verdicts if one.operator == event.operator]
+    parts = [one.slash_ppm for one in ledger.verdicts if one.operator == event.operator]
     vault = ledger.exchange.genesis.chain_id, ledger.exchange.floor.vault
     if any(
         seen.accusation and seen.accusation.is_true(*vault) for _, seen in block.observations[:1]

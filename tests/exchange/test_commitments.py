@@ -2,6 +2,7 @@
 
 import pytest
 
+from outcry.exchange import BlockInput
 from outcry.exchange.orders.commitments import (
     BLOCK_MS_MAX,
     BOND_RATIO,
@@ -30,6 +31,7 @@ from outcry.exchange.types.events import (
 )
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import REVEAL_MS_MIN, Market, MarketRules
+from outcry.exchange.types.pauses import Pause
 from tests.exchange.world import (
     BASE,
     FEES,
@@ -343,3 +345,16 @@ def test_so_many_orders_are_hidden_in_one_auction_and_no_more(world, monkeypatch
 def test_a_market_takes_commitments_only_before_auctions_and_for_a_bond(rules):
     with pytest.raises(InvalidGenesis, match="takes committed orders only"):
         World(markets=[Market("BASE-QUOTE", 0, 1, 10, 2, 0, 0, rules)])
+
+
+@pytest.mark.parametrize("is_for_all", [True, False])
+def test_a_paused_order_costs_its_bond_only_if_the_pause_is_its_owners(world, is_for_all):
+    order, alice = buy(5, 1), world.alice
+    world.run(alice.envelope(commit(alice, order)))
+    close(world)
+    pause = Pause("action", "Place", owner=None if is_for_all else alice.address)
+    reveal = alice.envelope(Reveal(order=order, salt=SALT))
+    height, time_ms = world.exchange.height + 1, world.exchange.time_ms
+    result = world.carry_out(BlockInput(height, time_ms, (reveal,), pauses=(pause,)))
+    lost = [one.units for one in (*result.events, *run_out(world)) if isinstance(one, Forfeited)]
+    assert lost == ([] if is_for_all else list(BONDS))

@@ -2,24 +2,30 @@
 
 import os
 import signal
+from dataclasses import replace
 
 import pytest
 
-from outcry.exchange import BlockInput, EntryKind
+from outcry.exchange import BlockInput, EntryKind, Observation
+from outcry.exchange.hooks import SCHEDULED, has_hook
 from outcry.exchange.loops import steps
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.expiry import Expiries
+from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.people.owners import Owners
+from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.exchange.recovery import OWNER_PAUSES_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.staking.convictions import Convictions
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import (
     Cancel,
+    CancelAll,
     Conditional,
     Lifetime,
     PlaceUntil,
@@ -28,13 +34,14 @@ from outcry.exchange.types.actions import (
     Trigger,
     Withdraw,
 )
-from outcry.exchange.types.events import Closed, Filled, Withdrawn
+from outcry.exchange.types.events import Closed, Disarmed, Filled, Slashed, Withdrawn
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.exchange.types.pauses import Paused, Resumed
 from outcry.exchange.types.resolutions import Resume
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.faults import TrialLost
+from tests.exchange.loan_world import LoanWorld
 from tests.exchange.negative_child import before_the_halt
 from tests.exchange.perpetual_world import of
 from tests.exchange.recovering import Planted, Recovering, plant
@@ -122,6 +129,16 @@ def test_a_triggered_order_that_raises_pauses_its_market_and_not_all_stops():
     network.run(network.bob.envelope(Conditional(buy(FATAL_PRICE, 1), Trigger.RISES, 100, 0, "")))
     assert network.trade() == 0
     assert network.paused == ["market BASE-QUOTE"]
+
+
+def test_waiting_orders_are_cancelled_if_they_cannot_follow_trades(monkeypatch):
+    network = Network()
+    network.run(network.bob.envelope(Conditional(buy(200, 1), Trigger.RISES, 150, 0, "")))
+    plant(monkeypatch, Triggers, "look")
+    assert [event.reason for event in of(network.run(), Disarmed)] == ["cancelled"]
+    assert network.paused == ["feature fills"]
+    assert network.trade() == 1
+    network.exchange.audit()
 
 
 @pytest.mark.usefixtures("fatal_price")
@@ -251,6 +268,10 @@ class Governed(StakingWorld, Recovering):
     version = 6
 
 
+class Complete(LoanWorld, Recovering):
+    """A network with every feature."""
+
+
 def test_a_resolution_ends_a_pause_with_the_next_epoch(monkeypatch):
     network = Governed()
     with monkeypatch.context() as patch:
@@ -278,6 +299,52 @@ def test_epochs_that_a_paused_feature_misses_excuse_no_double_signature(monkeypa
         network.ask(operator, Resume(height))
     assert of(network.begin(), Resumed)
     assert network.exchange.floor.the(Convictions).record().reused == []
+
+
+def test_a_verdict_waits_for_the_end_of_a_pause_of_stakes(monkeypatch):
+    network = Governed()
+    guilty = network.operators[0].address
+    with monkeypatch.context() as patch:
+        plant(patch, Staking, "begin_epoch")
+        paused = network.begin(slashes={guilty: 500_000}, jailed=(guilty,))
+    assert (network.paused, of(paused, Slashed)) == (["feature stakes"], [])
+    for operator in network.operators:
+        network.ask(operator, Resume(paused.height))
+    assert [event.operator for event in of(network.begin(), Slashed)] == [guilty]
+    assert network.registration(network.operators[0]).jailed
+    assert not of(network.begin(), Slashed)
+
+
+def test_withdrawals_reach_the_vault_while_the_inbox_is_paused(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Deposits, "credit")
+    network.run(report=[network.chain.add(network.bob.address, QUOTE, 7)])
+    for number in range(1, 2 * UNSETTLED_ITEMS_MAX):
+        seen = Observation(7, bytes(32), 0, bytes(32), [], network.exchange.rollups.number)
+        withdrawal = network.bob.envelope(Withdraw(QUOTE, 1, network.bob.address))
+        block = replace(next_block(network), time_ms=number * 10**7, transactions=(withdrawal,))
+        result = network.carry_out(replace(block, observations=tuple(enumerate([seen] * 3))))
+        assert len(result.rollup.withdrawals) == 1
+
+
+SCHEDULED_WORK = [
+    (kind, hook)
+    for rules in VERSIONS
+    for kind in rules.features
+    for hook in SCHEDULED
+    if has_hook(kind, hook)
+]
+
+
+@pytest.mark.parametrize(("kind", "hook"), [*SCHEDULED_WORK, (Triggers, "look")])
+def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind, hook):
+    network = Complete(version=NEWEST)
+    plant(monkeypatch, kind, hook)
+    network.begin_epoch(0, 1, 2, 3)
+    network.tick()
+    owner = network.carrier
+    assert of(network.act(owner, CancelAll(None), Withdraw(1, 5, owner.address)), Withdrawn)
+    assert network.recoveries == 1
 
 
 # ---- what no pause mends ------------------------------------------------------------------------

@@ -4,9 +4,10 @@ import pytest
 
 from outcry.exchange.loans import Loans
 from outcry.exchange.notes import Notes
+from outcry.exchange.types.notes import Shield
 from tests.exchange import loan_world
 from tests.exchange.loan_world import LoanWorld, lent
-from tests.exchange.perpetual_world import ETH
+from tests.exchange.perpetual_world import ETH, USD, USD_TOKEN
 from tests.exchange.recovering import Recovering, plant
 from tests.exchange.world import codes
 
@@ -31,3 +32,10 @@ def test_collateral_stays_and_nobody_is_liquidated(monkeypatch, kind, method, pa
     assert codes(network.act(network.carrier, repayment)) == ["E277"]
     assert network.paused == [f"feature {paused}"]
     network.set_price(250_000, ETH)
+
+
+def test_nobody_is_liquidated_while_nobody_can_shield_money_to_repay(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Notes, "act")
+    network.act(network.carrier, Shield(USD_TOKEN, 10 * USD, (1).to_bytes(32, "big"), bytes(64)))
+    assert network.loans in network.exchange.pauses.features

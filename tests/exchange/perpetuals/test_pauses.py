@@ -82,3 +82,17 @@ def test_nobody_is_liquidated_while_nobody_can_add_margin(monkeypatch):
     plant(monkeypatch, Funds, "add")
     network.run(*(network.envelope(one, AddMargin(USD_TOKEN, USD)) for one in traders))
     assert network.paused == ["feature perpetuals"]
+
+
+def test_margin_is_not_traded_away_in_another_market_while_the_index_falls(monkeypatch):
+    monkeypatch.setattr(Network, "version", 6)  # earlier ones allow this in any halt
+    network = Network()
+    owner, friend, other = (network.trader(units * USD) for units in (12_000, 40_000, 100_000))
+    network.trade(owner, other, 1_000, MARK)
+    network.trade(owner, friend, 60_000, 300_000, ETH)
+    fail_in_btc(monkeypatch)
+    network.tick()
+    network.prices[BTC] = 500_000
+    network.tick()
+    network.tick()
+    assert not of(network.trade(friend, owner, 60_000, 285_000, ETH, taker=owner), Filled)
