@@ -113,6 +113,39 @@ def test_a_newcomer_gets_tokens_deposits_and_withdraws(cluster, visit):
     assert [key["scope"] for key in keys_of(cluster, wallet)] == [scope]
 
 
+def test_a_repeated_withdrawal_says_that_it_has_found_the_first(cluster, sign_in):
+    def execute_and_refuse(route):
+        route.fetch()
+        route.fulfill(status=400, json={"error": REFUSAL})
+
+    def repeat():
+        button(dialog, "Make another withdrawal").click()
+        dialog.get_by_label("Amount").fill("2")
+        button(dialog, "Withdraw USD").click()
+
+    page = sign_in(wallet=funded(cluster.layout, {"USD": 7}))
+    dialog = page.get_by_role("dialog")
+    expect_free(page, "USD", "7")
+    page.wallet.asked()
+    page.route(SUBMIT, execute_and_refuse)
+    button(page, "Withdraw USD").click()
+    dialog.get_by_label("Amount").fill("2")
+    button(dialog, "Withdraw USD").click()
+    expect(dialog).to_contain_text("Not now")
+    expect(page.locator("[data-title=Free]")).to_have_text(["5"])
+    repeat()
+    expect(dialog).to_contain_text("was executed after all, so no second one was made")
+    assert page.wallet.asked() == [SIGN]
+
+    page.unroute(SUBMIT)
+    page.route(SUBMIT, lambda route: route.fulfill(json={}))  # no receipt: its outcome is unknown
+    with page.expect_request(SUBMIT):
+        button(dialog, "Withdraw USD").click()
+    repeat()
+    expect(dialog).to_contain_text("is still under way, so no second one was made")
+    assert page.wallet.asked() == [SIGN]
+
+
 def test_before_version_6_the_page_says_that_it_withdraws_with_a_key(cluster, sign_in):
     def older(route):
         status = route.fetch().json()

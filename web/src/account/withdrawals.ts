@@ -77,21 +77,34 @@ export async function withdraw(token: Token, units: bigint, onBegun: (id: string
   ]);
   const from = 1 + Math.max(status.rollup, ...claims.map((claim) => claim.rollup));
   const what = { owner: account, token: token.id, units: `${units}`, from, expectedMs };
-  const usesKey = !hasSignedWithdrawals(status);
+  const earlier = await unfinished(token.id, `${units}`);
+  const usesKey = !earlier && !hasSignedWithdrawals(status);
   const draft = begin({ kind: "withdrawal", ...what, usesKey });
   onBegun(draft.id);
-  await (usesKey ? sendByKey : sendSigned)(draft, owner, terms.fee);
+  if (usesKey) await sendByKey(draft, owner, terms.fee);
+  else await sendSigned(draft, owner, terms.fee, earlier);
 }
 
-/** If the same withdrawal was signed before and has no outcome, at most one of the two is executed:
- * that one while it still can be, or else this one, which takes its nonce. */
-async function sendSigned(draft: Transfer, { account, provider }: Owner, fee: bigint) {
-  const { id, token, units } = draft;
+/** The same withdrawal, if it was refused or has expired, and its nonce may be unused. Throws if it
+ * is still under way, or was executed after all: the owner has to know that before signing. */
+async function unfinished(token: number, units: string): Promise<Transfer | undefined> {
   const isSame = (one: Transfer) => one.token === token && one.units === units;
   const earlier = transfers
     .peek()
     .find((one) => one.signed && one.stage === "executing" && isSame(one));
-  if (earlier && !earlier.failure && isValid(earlier)) return forget(id);
+  if (!earlier) return undefined;
+  if (!earlier.failure && isValid(earlier)) throw new Error(t("account.withdrawal.isUnderWay"));
+  const found = await envelopeOf(earlier);
+  if (!found || !EXECUTED.includes(found.state)) return earlier;
+  if (found.rejections.length > 0) return void forget(earlier.id);
+  advance(earlier, { stage: "rolling", failure: "" });
+  throw new Error(t("account.withdrawal.wasExecuted"));
+}
+
+/** It takes the nonce of an `earlier` one, so at most one of the two is executed. */
+async function sendSigned(draft: Transfer, owner: Owner, fee: bigint, earlier?: Transfer) {
+  const { id, token, units } = draft;
+  const { account, provider } = owner;
   const request = {
     owner: account,
     token,
@@ -117,7 +130,8 @@ function isValid({ signed }: Transfer): boolean {
 
 /** Unless its nonce is used, the signature is kept: the node that refused it may have the bytes. */
 function fail(transfer: Pick<Transfer, "id" | "stage">, why: Refused, isNonceUsed: boolean): void {
-  advance(transfer, { failure: explain(why), ...(isNonceUsed ? { signed: null } : {}) });
+  const failure = why.code === REPEATED ? t("account.withdrawal.repeated") : explain(why);
+  advance(transfer, { failure, ...(isNonceUsed ? { signed: null } : {}) });
 }
 
 /** Give several nodes a withdrawal that is late: the first may have lost it, or hold it back. */
@@ -195,9 +209,7 @@ export async function adoptUnpaid(owner: string, vault: Vault): Promise<void> {
 
 /** Whether the envelope's state is all that there is to know for now. */
 async function followEnvelope(transfer: Transfer): Promise<boolean> {
-  const found = await api.get<EnvelopeView>(`/v1/envelopes/${transfer.envelope}`).catch((error) => {
-    if (!isRefused(error, UNKNOWN)) throw error;
-  });
+  const found = await envelopeOf(transfer);
   if (!found || found.state === "accepted") await spread(transfer);
   if (!found) return false; // a node that has forgotten it still knows its claim
   const code = found.code || found.rejections[0]?.[1];
@@ -206,6 +218,14 @@ async function followEnvelope(transfer: Transfer): Promise<boolean> {
     fail(transfer, why, !found.code || code === REPEATED);
   } else if (EXECUTED.includes(found.state)) advance(transfer, { stage: "rolling" });
   return true;
+}
+
+/** Null if the node does not know it. */
+function envelopeOf({ envelope }: Transfer): Promise<EnvelopeView | null> {
+  return api.get<EnvelopeView>(`/v1/envelopes/${envelope}`).catch((error) => {
+    if (!isRefused(error, UNKNOWN)) throw error;
+    return null;
+  });
 }
 
 /** Claims do not name their envelope: it is the first free one with these figures. */
