@@ -258,7 +258,8 @@ async def finish(trader: "Trader", sent: "Submission", *, wait: bool) -> dict[st
     if sent.receipt is not None:
         told["receipt"] = document.render(sent.receipt)
     if sent.begun_ms is not None:
-        say(f"this request was started at {instant(sent.begun_ms)}; it was not sent again")
+        now = "was not sent again" if sent.receipt is None else "is executed only once"
+        say(f"this request was started at {instant(sent.begun_ms)}; it {now}")
     if not wait:
         return told | {"state": "accepted"}
     with progress("waiting for execution"):

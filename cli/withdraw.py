@@ -28,7 +28,7 @@ from outcry.cli._options import (
     WaitOption,
     WalletOption,
 )
-from outcry.cli._output import print_json, progress
+from outcry.cli._output import instant, print_json, progress
 from outcry.cli._who import check_who, receiver_of
 
 if TYPE_CHECKING:
@@ -83,12 +83,8 @@ def withdraw(
 
     if recipient is not None:
         check_who(recipient)
-    if receive and not evm:
-        raise typer.BadParameter(
-            "--receive needs an endpoint of the chain; add --evm URL, or set OUTCRY_EVM"
-        )
-    if receive and not wait:
-        raise typer.BadParameter("--receive and --no-wait exclude each other; leave one out")
+    if receive:
+        _check_receiving(evm, wait=wait)
     opened = open_wallet(wallet)
 
     async def work() -> dict[str, Any]:
@@ -104,7 +100,8 @@ def withdraw(
             async with trader.withdrawing(asked, another=another) as sent:
                 told = await finish(trader, sent, wait=wait)
                 told |= {"amount": units, "sent_by_validators": trader.is_sent(asked)}
-                if sent.begun_ms is not None:
+                told["begun_ms"] = sent.begun_ms
+                if sent.begun_ms is not None and sent.receipt is None:  # it was executed earlier
                     before = _without_claim(before, asked, told["state"])
                 if receive:
                     told |= await _receive(trader, before)
@@ -116,6 +113,16 @@ def withdraw(
         print_json(told)
     else:
         _say_withdrawn(told, token)
+
+
+def _check_receiving(evm: str, *, wait: bool) -> None:
+    """Errors: BadParameter if other options rule out `--receive`."""
+    if not evm:
+        raise typer.BadParameter(
+            "--receive needs an endpoint of the chain; add --evm URL, or set OUTCRY_EVM"
+        )
+    if not wait:
+        raise typer.BadParameter("--receive and --no-wait exclude each other; leave one out")
 
 
 def _without_claim(claims: "list[ClaimView]", asked: "Withdraw", state: str) -> "list[ClaimView]":
@@ -143,6 +150,9 @@ async def _receive(trader: "Trader", before: "list[ClaimView]") -> dict[str, Any
 def _say_withdrawn(told: dict[str, Any], token: str) -> None:
     """Print what was withdrawn, and how the tokens reach their address."""
     say_done(told, f"{told['amount']} {token.upper()} withdrawn from the account")
+    if told["begun_ms"] is not None:
+        typer.echo(f"this is the withdrawal that was started at {instant(told['begun_ms'])}")
+        typer.echo("no second withdrawal was made; to make one, repeat the command")
     if told.get("paid"):
         typer.echo("paid in " + ", ".join(told["paid"]))
     elif told.get("received"):

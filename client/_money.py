@@ -20,7 +20,7 @@ from outcry.client.faults import (
     Unmined,
 )
 from outcry.client.genesis import check_receiver, check_receivers, find_token
-from outcry.client.views import AccountView
+from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions
 from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
 from outcry.exchange.types.actions import Action, Withdraw
@@ -125,7 +125,6 @@ class Money(Withdrawing):
         recipient: bytes | None = None,
         *,
         fee: Amount | None = None,
-        another: bool = False,
     ) -> Submission:
         """Withdraw tokens to the wallet's address on the chain, or to `recipient`. `withdrawal`
         only makes the action.
@@ -134,32 +133,46 @@ class Money(Withdrawing):
         which validators ask for, you have to `claim` the tokens.
 
         From version 6 of the protocol on, the wallet's EVM key signs these terms, and no trading
-        key is needed. Then a call that has not returned is safe to repeat: it withdraws once,
-        unless you want `another`. Before that, and for another owner's account, the trading key
-        signs, and needs the scope `withdraw`.
+        key is needed. Before that, and for another owner's account, the trading key signs, and
+        needs the scope `withdraw`.
+
+        Each call is a withdrawal of its own. Only `withdrawing` is safe to repeat.
 
         Errors: `PaidToNobody`.
         """
         action = self.withdrawal(token, amount, recipient, fee=fee)
-        async with self.withdrawing(action, another=another) as sent:
-            return sent
+        status = await self._status_for_signing(action)
+        if status is None or not _has_signed_withdrawals(status):
+            return await self.batch([action])
+        return await self._send_withdrawal(self._sign_new_withdrawal(action, status), action)
 
     @asynccontextmanager
     async def withdrawing(
         self, action: Withdraw, *, another: bool = False
     ) -> AsyncIterator[Submission]:
-        """`withdraw` for an action that `withdrawal` made. It stays safe to repeat until the body
-        has ended without an exception, so `confirm` it there.
+        """Send an action that `withdrawal` made, and yield its `Submission` to `confirm`.
+
+        If the wallet's EVM key signs, the `with` statement is safe to repeat. After an exception or
+        a crash, the next call with the same terms continues that withdrawal, and sets `begun_ms`.
+        It makes a new one if the earlier body has ended without an exception or still runs, or if
+        you want `another`.
+
+        Errors: `RefusedByNode` with E114 if the earlier one was probably executed, but no node
+        shows it.
         """
+        status = await self._status_for_signing(action)
+        is_begun = self.wallet.withdrawals.has(self._purpose(action))  # whatever a node says now
+        if status is None or not (is_begun or _has_signed_withdrawals(status)):
+            yield await self.batch([action])
+            return
+        async with self._withdrawing_signed(action, status, another=another) as sent:
+            yield sent
+
+    async def _status_for_signing(self, action: Withdraw) -> Status | None:
+        """Check a withdrawal, and get the network's status; None if this trader signs none."""
         check_actions([action])
         check_receivers(self.genesis, [action])
-        if not self._is_insisting and not self.acts_for_others:
-            status = await self.status()
-            if status.protocol and status.protocol.version >= SIGNED_WITHDRAWALS_VERSION:
-                async with self._withdrawing_signed(action, status, another=another) as sent:
-                    yield sent
-                return
-        yield await self.batch([action])
+        return None if self._is_insisting or self.acts_for_others else await self.status()
 
     def withdrawal(
         self,
@@ -312,3 +325,7 @@ class Money(Withdrawing):
             raise OversizedEnvelope(len(said), ACTIONS_BYTES_MAX)
         mined = await self.chain.act(said)
         return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
+
+
+def _has_signed_withdrawals(status: Status) -> bool:
+    return status.protocol is not None and status.protocol.version >= SIGNED_WITHDRAWALS_VERSION

@@ -22,13 +22,16 @@ SENT_ITEMS_MAX = 4_096  # of a program; an older envelope is not signed again
 
 @dataclass(eq=False, slots=True)
 class Sent:
-    """An envelope that may have arrived, and the one that was signed in its place, if any."""
+    """An envelope that may have arrived, and the one that was signed in its place, if any.
+
+    `nonce` is the trading key's; None for a signed withdrawal, which that key never signs again.
+    """
 
     by: "Submitter"
     wire: bytes
     actions: Sequence[Action]
     lifetime_blocks: int
-    nonce: int
+    nonce: int | None
     successor: bytes = b""
     signing_again: trio.Lock = field(default_factory=trio.Lock)
 

@@ -82,8 +82,8 @@ class Submission:
     Its turn comes at height `last_valid` at the latest, or never; what went through the vault has 0
     there, and always has its turn. Actions for a market that waits
     for a committed order are carried out later. `actions` says how many there are, 0 if it was not
-    made here. `begun_ms` is None unless an earlier call for the same had sent it, through the vault
-    or as a signed withdrawal, and not heard of it: nothing was sent by this one.
+    made here. `begun_ms` is None unless an earlier call for the same had begun it, through the
+    vault or in `withdrawing`: then this call has made no second one.
     """
 
     id: bytes
@@ -217,12 +217,12 @@ class Submitter:
     async def sign_again(self, identity: bytes) -> bytes | None:
         """The envelope in place of one that was refused for its nonce when its turn came.
 
-        None if there is to be none: it was not sent here, or a fence has overtaken it. Nor is one
-        signed on the word of a single node, if another one knows that it was executed.
+        None if there is to be none: no trading key signed it here, or a fence has overtaken it. Nor
+        is one signed on the word of a single node, if another one knows that it was executed.
         Errors: those of `submit`.
         """
         sent = self.lately.find(identity)
-        if sent is None:
+        if sent is None or sent.nonce is None:
             return None
         async with sent.signing_again:
             if sent.successor:

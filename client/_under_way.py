@@ -8,8 +8,11 @@ Each is a file of its own in a folder beside the wallet's, so programs that use 
 are not in each other's way. A wallet without a file remembers as long as it lives.
 """
 
+import fcntl
+import os
 import time
 from collections.abc import Iterator
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import msgspec
@@ -17,12 +20,13 @@ import msgspec
 from outcry.client._logs import get_logger
 from outcry.primitives.anchors import keccak
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.durable import replace_file
+from outcry.primitives.durable import replace_file, replacing
 
 log = get_logger(__name__)
 
 NOTES_ITEMS_MAX = 256  # more in a folder are not looked at
 NOTE_BYTES_MAX = 1 << 20  # a larger file is none of ours
+SIGNATURES_KEPT_ITEMS_MAX = 4  # in a locked note: the first, and the newest
 KEPT_MS = 30 * 86_400_000  # what nobody has asked for since is forgotten
 _FORMAT = "outcry/under-way/1"
 _FOLDER = ".under-way"
@@ -64,7 +68,7 @@ class Notes:
     def keep_beside(self, wallet: Path) -> None:
         """The wallet has a file now, or another one."""
         self._folder = wallet.with_name(wallet.name + _FOLDER)
-        for note in self._kept.values():
+        for note in list(self._kept.values()):
             self._write(note)
 
     @property
@@ -79,13 +83,12 @@ class Notes:
     def left(self, wanted: str) -> Note | None:
         """The oldest that an earlier call has left behind; it is held from now on."""
         found = [note for note in self._all() if note.wanted == wanted]
-        found = [note for note in found if note.name not in self._held]
-        if not found:
-            return None
-        note = min(found, key=lambda one: one.since_ms)
-        self._kept[note.name] = note
-        self._held.add(note.name)
-        return note
+        for note in sorted(found, key=lambda one: one.since_ms):
+            if self._is_left(note):
+                self._kept[note.name] = note
+                self._held.add(note.name)
+                return note
+        return None
 
     def begin(self, wanted: str, raw: bytes) -> Note:
         """Remember a signed transaction before it is sent."""
@@ -134,6 +137,9 @@ class Notes:
             if tx in note.hashes:
                 self.end(note)
 
+    def _is_left(self, note: Note) -> bool:
+        return note.name not in self._held
+
     def _all(self) -> Iterator[Note]:
         yield from list(self._kept.values())
         if self._folder is None or not self._folder.is_dir():
@@ -153,11 +159,88 @@ class Notes:
         for is_last in (False, True):
             try:
                 self._folder.mkdir(mode=0o700, exist_ok=True)
-                replace_file(self._folder / note.name, msgspec.json.encode(note), mode=0o600)
+                self._store(note, self._folder / note.name)
                 return
             except OSError as error:  # another process may have removed the empty folder just now
                 if is_last:
                     log.warning("transaction_not_noted", folder=self._folder, fault=str(error))
+
+    def _store(self, note: Note, path: Path) -> None:
+        replace_file(path, msgspec.json.encode(note), mode=0o600)
+
+
+class LockedNotes(Notes):
+    """Notes that one call at a time holds, among all processes.
+
+    A call locks its note's file until it ends, or until its process does. A note that has a file
+    and no call is not kept in memory, because another program may end it.
+    """
+
+    def __init__(self, wallet: Path | None = None) -> None:
+        self._locks: dict[str, int] = {}  # descriptors, by the note's name
+        super().__init__(wallet)
+
+    def add(self, note: Note, raw: bytes) -> None:
+        """Remember another signature with the same nonce, before it is sent."""
+        note.signed[1:] = [*note.signed[1:], raw][1 - SIGNATURES_KEPT_ITEMS_MAX :]
+        self._write(note)
+
+    def release(self, note: Note) -> None:
+        """The call ends: if the note has not ended, the next call for the same finds it."""
+        super().release(note)
+        if note.name in self._locks:
+            self._kept.pop(note.name, None)
+            _unlock(self._locks.pop(note.name))
+
+    def end(self, note: Note) -> None:
+        """Its outcome is known."""
+        super().end(note)
+        self.release(note)
+
+    def _is_left(self, note: Note) -> bool:
+        """Whether no call holds it; then its file is locked from now on."""
+        if self._folder is None or note.name in self._kept:
+            return super()._is_left(note)
+        try:
+            descriptor = os.open(self._folder / note.name, os.O_RDONLY)
+        except FileNotFoundError:
+            return False
+        if not _lock(descriptor) or not os.fstat(descriptor).st_nlink:  # ended or replaced since
+            os.close(descriptor)
+            return False
+        self._locks[note.name] = descriptor
+        self.catch_up(note)
+        return True
+
+    def _store(self, note: Note, path: Path) -> None:
+        """The new file is locked before it gets its name."""
+        with ExitStack() as unless_stored:
+            with replacing(path, mode=0o600) as file:
+                file.write(msgspec.json.encode(note))
+                descriptor = os.dup(file.fileno())
+                unless_stored.callback(os.close, descriptor)
+                _lock(descriptor)
+            unless_stored.pop_all()
+        if note.name in self._locks:
+            _unlock(self._locks[note.name])
+        self._locks[note.name] = descriptor
+        if note.name not in self._held:
+            self.release(note)
+
+
+def _lock(descriptor: int) -> bool:
+    """Lock a file; false if somebody else has. Without locks in its file system nobody has."""
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError as error:
+        return not isinstance(error, BlockingIOError)
+    return True
+
+
+def _unlock(descriptor: int) -> None:
+    with suppress(OSError):
+        fcntl.flock(descriptor, fcntl.LOCK_UN)  # closing is not enough if the process has forked
+    os.close(descriptor)
 
 
 def _read(path: Path) -> Note | None:

@@ -1,14 +1,16 @@
-"""Withdrawals that the wallet's EVM key signs, executed once however often a call is repeated.
+"""Withdrawals that the wallet's EVM key signs.
 
-The signed bytes are noted beside the wallet's file before they are sent. A later call for the same
-withdrawal finds them, and signs only with their nonce. A refusal leaves the note, too: the node may
-have kept the bytes.
+A plain one has a new nonce, and no note. One that is safe to repeat is noted beside the wallet's
+file before it is sent. If its call ends with an exception, the next call for the same withdrawal
+finds the note, and signs only with its nonce. A refusal leaves the note, too: the node may have
+kept the bytes.
 """
 
-import secrets
 import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from dataclasses import replace
+from secrets import randbelow
 
 from outcry.client import amounts
 from outcry.client._owner import Owner
@@ -31,7 +33,12 @@ from outcry.primitives import codec
 
 WITHDRAWAL_LIFETIME_MS = 600_000  # block time; later a signature is refused with E115
 BLOCK_TIME_AHEAD_MS_MAX = 3_600_000  # of this machine's clock; a node's later time is not believed
-ATTEMPTS_ASKED_ITEMS_MAX = 4  # the newest signatures of one withdrawal, whose outcome is looked up
+
+_NOT_SHOWN = "the same withdrawal was interrupted and probably executed, but no node shows it"
+_CHECK_FIRST = (
+    "check your balance, or repeat this through another node; to make a new withdrawal, add "
+    "--another, or another=True in a program"
+)
 
 
 class Withdrawing(Owner, Renewing):
@@ -39,51 +46,73 @@ class Withdrawing(Owner, Renewing):
 
     _number: int
 
+    def _purpose(self, action: Withdraw) -> str:
+        """What tells the notes of this withdrawal from all others."""
+        return f"withdraw {self.network.hex()} {self.address.hex()} {codec.encode(action).hex()}"
+
     @asynccontextmanager
     async def _withdrawing_signed(
         self, action: Withdraw, status: Status, *, another: bool
     ) -> AsyncIterator[Submission]:
-        """Have a withdrawal accepted; its note stays if the body ends without an outcome."""
-        notes = self.wallet.withdrawals
-        wanted = f"withdraw {self.network.hex()} {self.address.hex()} {codec.encode(action).hex()}"
+        """Have a withdrawal accepted. If the body raises, its note stays, unless nodes show that it
+        has used its nonce and moved no money."""
+        notes, wanted = self.wallet.withdrawals, self._purpose(action)
         left = None if another else notes.left(wanted)
-        note = left or notes.begin(wanted, self._sign_withdrawal(action, status))
+        note = left or notes.begin(wanted, self._sign_new_withdrawal(action, status))
         try:
-            found = await self._resume_withdrawal(left, action, status) if left else None
-            yield found or await self._send_withdrawal(note.signed[-1], action)
-        except RefusedByNode as fault:
-            if isinstance(fault, OrderRejected) or fault.code == WithdrawalRepeated.code:
-                notes.end(note)  # its nonce is used
-            raise
-        else:
+            if left:
+                sent = await self._resume_withdrawal(note, action, status)
+            else:
+                sent = await self._send_withdrawal(note.signed[0], action)
+            try:
+                yield sent
+            except OrderRejected:  # perhaps of another envelope
+                executed = [one for one in await self._views(sent.id) if one.state in EXECUTED]
+                if executed and all(one.rejections for one in executed):
+                    notes.end(note)
+                raise
             notes.end(note)
         finally:
             notes.release(note)
 
-    async def _resume_withdrawal(
-        self, note: Note, action: Withdraw, status: Status
-    ) -> Submission | None:
-        """The signature of an earlier call that was executed. If no node knows of one, see to it
-        that the note's newest signature still can be."""
+    async def _resume_withdrawal(self, note: Note, action: Withdraw, status: Status) -> Submission:
+        """The signature of an earlier call that was executed, or else one with its nonce that is
+        accepted now."""
         states: set[str] = set()
-        for wire in note.signed[-ATTEMPTS_ASKED_ITEMS_MAX:]:
+        for wire in note.signed:
             identity = envelope_id(wire, self.network)
-            told = await self._nodes.get_each(f"/v1/envelopes/0x{identity.hex()}", EnvelopeView)
-            states = {found.state for found in told.values()}
+            states = {found.state for found in await self._views(identity)}
             if states & EXECUTED:
                 return Submission(identity, _decoded(wire).last_valid, None, 1, note.since_ms)
         newest = _decoded(note.signed[-1])
         is_over = newest.expires_ms <= status.time_ms or newest.last_valid <= status.height
         if is_over or "rejected" in states:
             self.wallet.withdrawals.add(note, self._sign_withdrawal(action, status, newest.nonce))
-        return None
+        try:
+            sent = await self._send_withdrawal(note.signed[-1], action)
+        except RefusedByNode as fault:
+            if fault.code != WithdrawalRepeated.code:
+                raise
+            raise RefusedByNode(fault.code, _NOT_SHOWN, _CHECK_FIRST, fault.status) from fault
+        return replace(sent, begun_ms=note.since_ms)
+
+    async def _views(self, identity: bytes) -> list[EnvelopeView]:
+        """An envelope, as each node that knows it shows it."""
+        told = await self._nodes.get_each(f"/v1/envelopes/0x{identity.hex()}", EnvelopeView)
+        return list(told.values())
 
     async def _send_withdrawal(self, wire: bytes, action: Withdraw) -> Submission:
-        request, submitter = _decoded(wire), self._submitter
-        sent = Sent(submitter, wire, (action,), LIFETIME_BLOCKS, request.nonce)
+        submitter = self._submitter
+        sent = Sent(submitter, wire, (action,), LIFETIME_BLOCKS, nonce=None)
         submitter.lately.note(envelope_id(wire, self.network), sent, None)
-        taken = await submitter.deliver(wire, request.last_valid)
-        return Submission(taken.id, taken.last_valid, taken.receipt, 1)
+        return replace(await submitter.deliver(wire, _decoded(wire).last_valid), actions=1)
+
+    def _sign_new_withdrawal(self, action: Withdraw, status: Status) -> bytes:
+        """The wire bytes with a new nonce, never those that an earlier call has sent here."""
+        while True:
+            wire = self._sign_withdrawal(action, status)
+            if self._submitter.lately.find(envelope_id(wire, self.network)) is None:
+                return wire
 
     def _sign_withdrawal(self, action: Withdraw, status: Status, nonce: int | None = None) -> bytes:
         """The wire bytes, with a new nonce unless one is given."""
@@ -96,7 +125,7 @@ class Withdrawing(Owner, Renewing):
             amounts.text(action.units, token),
             action.recipient,
             amounts.text(action.fee, token),
-            nonce=time_ms * NS_PER_MS + secrets.randbelow(NS_PER_MS) if nonce is None else nonce,
+            nonce=time_ms * NS_PER_MS + randbelow(NS_PER_MS) if nonce is None else nonce,
             expires_ms=time_ms + WITHDRAWAL_LIFETIME_MS,
             last_valid=status.height + LIFETIME_BLOCKS,
             subaccount=self._number,

@@ -459,7 +459,6 @@ class Trader(Viewer):
         recipient: bytes | None = None,
         *,
         fee: Amount | None = None,
-        another: bool = False,
     ) -> Submission: ...
     def withdrawing(
         self, action: Withdraw, *, another: bool = False

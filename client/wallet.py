@@ -12,7 +12,7 @@ import secrets
 from pathlib import Path
 from typing import Any, Self
 
-from outcry.client._under_way import Notes
+from outcry.client._under_way import LockedNotes, Notes
 from outcry.client.faults import InvalidKey, WalletExists, WalletInvalid
 from outcry.primitives import keystore
 from outcry.primitives.ed25519 import SigningKey
@@ -29,7 +29,7 @@ class Wallet:
     """The keys of one account. `evm` owns it, `trading` signs for it.
 
     `notes` are of what it sent to the EVM chain and has not heard of yet, `payments` likewise of
-    private payments, and `withdrawals` of signed withdrawals; they lie beside its file.
+    private payments, and `withdrawals` of `withdrawing`; they lie beside its file.
     """
 
     __slots__ = ("evm", "notes", "payments", "trading", "trading_seed", "withdrawals")
@@ -42,7 +42,7 @@ class Wallet:
         except ValueError as error:
             raise InvalidKey(f"not a private key ({error}); give 32 bytes") from None
         self.trading_seed = trading_seed
-        self.notes, self.payments, self.withdrawals = Notes(), Notes(), Notes()
+        self.notes, self.payments, self.withdrawals = Notes(), Notes(), LockedNotes()
 
     @classmethod
     def create(cls) -> Self:

@@ -1,13 +1,18 @@
-"""From version 6 on the wallet signs a withdrawal itself, and one that is repeated is made once."""
+"""From version 6 on the wallet signs withdrawals: one for each call that is no repetition."""
 
 import json
 from contextlib import suppress
+from itertools import count
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from outcry.client import RefusedByNode, Wallet, _withdrawing
+from outcry.client import OrderRejected, RefusedByNode, Viewer, Wallet, _withdrawing
+from outcry.client._http import Nodes
 from outcry.client._submission import Submitter
+from outcry.client._under_way import SIGNATURES_KEPT_ITEMS_MAX
+from outcry.client.faults import OutcomeUnknown
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.primitives.codec import AMOUNT_MAX
@@ -38,6 +43,22 @@ def dollars(trader):
     return trader.balances()[0].free // 10**4
 
 
+def withdrawing(trader):
+    return trader.withdrawing(trader.withdrawal("USD", "20"))
+
+
+def interrupt(trader):
+    """Leave a withdrawal that was executed, and whose call has not ended."""
+    with suppress(InterruptedError), withdrawing(trader) as sent:
+        trader.confirm(sent)
+        raise InterruptedError
+    return sent
+
+
+async def no_answers(*_):
+    return {}
+
+
 def test_it_needs_no_trading_key_and_its_place_can_be_verified(owner, trade):
     told = trade(*WITHDRAW, "--receive", "--json")
     assert (told["received"], dollars(owner)) == (1, 80)
@@ -47,17 +68,116 @@ def test_it_needs_no_trading_key_and_its_place_can_be_verified(owner, trade):
     shown = trade("verify-order", str(told["height"]), "--json")["sequence"]
     assert [one["account"] for one in shown] == [owner.wallet.address.lower()]
     assert "E105" in trade("withdraw", "USD", "81", code=1).err
-    assert "started at" not in trade("withdraw", "USD", "81", code=1).err
+    assert not list(Path().glob("*.under-way/*"))
+
+
+def test_a_withdrawal_after_a_lost_answer_is_another_one(owner, monkeypatch):
+    deliver = Submitter.deliver
+
+    async def lose_answer(*given):
+        raise OutcomeUnknown((await deliver(*given)).id, "no answer")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Submitter, "deliver", lose_answer)
+        with pytest.raises(OutcomeUnknown) as unknown:
+            owner.withdraw("USD", "20")
+    owner.confirm(unknown.value.envelope)
+    owner.confirm(owner.withdraw("USD", "20"))
+    assert dollars(owner) == 60
+
+
+def test_equal_withdrawals_that_draw_the_same_nonce_are_two(owner, monkeypatch):
+    status, drawn = owner.status(), iter([7, 7, 8])
+
+    async def same_block(_):
+        return status
+
+    monkeypatch.setattr(Viewer, "status", same_block)
+    monkeypatch.setattr(_withdrawing, "randbelow", lambda _: next(drawn))
+    for sent in [owner.withdraw("USD", "20"), owner.withdraw("USD", "20")]:
+        owner.confirm(sent)
+    assert dollars(owner) == 60
+
+
+def test_a_call_that_still_runs_is_not_taken_for_an_interrupted_one(owner, trade):
+    with withdrawing(owner) as sent:
+        owner.confirm(sent)
+        told = trade(*WITHDRAW, "--json")
+    assert dollars(owner) == 60
+    assert told["begun_ms"] is None
+
+
+def test_a_call_that_another_program_has_finished_is_over(owner, trade):
+    first = interrupt(owner)
+    told = trade(*WITHDRAW, "--json")
+    assert told["envelope"] == "0x" + first.id.hex()
+    with withdrawing(owner) as sent:
+        owner.confirm(sent)
+    assert dollars(owner) == 60
+    assert told["begun_ms"] > 0
+
+
+def test_a_used_nonce_does_not_make_the_next_repetition_withdraw(owner, trade, monkeypatch):
+    """The first signature was executed and has expired, and no node shows it."""
+    first, status = interrupt(owner), Viewer.status
+    heights = count(first.last_valid, 1_000)
+
+    async def later(viewer):
+        return replace(await status(viewer), height=next(heights))
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Nodes, "get_each", no_answers)
+        patch.setattr(Viewer, "status", later)
+        for _ in range(SIGNATURES_KEPT_ITEMS_MAX):
+            with pytest.raises(RefusedByNode, match="--another") as refused, withdrawing(owner):
+                pass
+            assert refused.value.code == "E114"
+    assert trade(*WITHDRAW, "--json")["envelope"] == "0x" + first.id.hex()
+    assert dollars(owner) == 80
+
+
+def test_the_rejection_of_another_action_leaves_it_safe_to_repeat(owner):
+    owner.confirm(owner.authorize(Scope.TRANSFER))
+    with pytest.raises(OrderRejected), withdrawing(owner):
+        owner.confirm(owner.transfer("USD", "5000", 2))
+    with withdrawing(owner) as sent:
+        owner.confirm(sent)
+    assert dollars(owner) == 80
+    assert sent.begun_ms is not None
+
+
+def test_a_trading_key_never_signs_it_again(owner, monkeypatch):
+    """A node says that its nonce was taken, or that the network has an older version."""
+    owner.confirm(owner.authorize(Scope.WITHDRAW))
+    first, envelope, status = interrupt(owner), Viewer.envelope, owner.status()
+
+    async def nonce_taken(viewer, identity):
+        found = await envelope(viewer, identity)
+        return replace(found, state="rejected", code="E104") if identity == first.id else found
+
+    async def older(_):
+        return replace(status, protocol=replace(status.protocol, version=5))
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Nodes, "get_each", no_answers)
+        patch.setattr(Viewer, "envelope", nonce_taken)
+        with pytest.raises(RefusedByNode, match="refused when its turn came"):
+            owner.confirm(first)
+    monkeypatch.setattr(Viewer, "status", older)
+    with withdrawing(owner) as sent:
+        owner.confirm(sent)
+    assert dollars(owner) == 80
 
 
 def test_a_command_that_was_interrupted_withdraws_once(owner, trade):
-    with suppress(InterruptedError), owner.withdrawing(owner.withdrawal("USD", "20")) as sent:
+    with suppress(InterruptedError), withdrawing(owner) as sent:
         owner.confirm(sent)
         owner.receive()
         raise InterruptedError
     trade(*WITHDRAW, "--another", "--receive")
     repeated = trade(*WITHDRAW, "--receive")
     assert "it was not sent again" in repeated.err
+    assert "no second withdrawal was made" in repeated.out
     assert "paid in 0x" in repeated.out
     assert dollars(owner) == 60
     trade(*WITHDRAW)
@@ -76,9 +196,10 @@ def test_a_node_that_refuses_and_keeps_the_bytes_gains_nothing(owner, monkeypatc
     with monkeypatch.context() as patch, suppress(RefusedByNode):
         patch.setattr(Submitter, "deliver", refuse)
         patch.setattr(_withdrawing, "LIFETIME_BLOCKS", lifetime_blocks)
-        owner.withdraw("USD", "20")
-    sent = owner.withdraw("USD", "20")
-    owner.confirm(sent)
+        interrupt(owner)
+    with withdrawing(owner) as sent:
+        owner.confirm(sent)
+    assert sent.begun_ms is not None
     (late,) = owner.send_many(kept)
     if lifetime_blocks:
         assert late.id == sent.id

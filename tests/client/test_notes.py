@@ -1,10 +1,22 @@
 """What a wallet has sent is remembered until somebody has heard what became of it."""
 
+import subprocess
+import sys
+
 import msgspec
 import pytest
 
 from outcry.client import Wallet
-from outcry.client._under_way import KEPT_MS, Notes
+from outcry.client._under_way import KEPT_MS, SIGNATURES_KEPT_ITEMS_MAX, LockedNotes, Notes
+
+HOLDER = """
+import pathlib, sys
+from outcry.client._under_way import LockedNotes
+notes = LockedNotes(pathlib.Path(sys.argv[1]))
+notes.add(notes.begin("withdraw 5", b"raw"), b"again")
+print(flush=True)
+input()
+"""
 
 
 @pytest.fixture
@@ -46,6 +58,31 @@ def test_programs_that_wait_for_the_same_know_what_each_has_signed(path):
     assert found.signed == note.signed == [b"raw", b"dearer", b"dearest"]
 
 
+def test_a_locked_note_is_left_only_when_its_process_has_ended(path):
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen([sys.executable, "-c", HOLDER, path], **pipes) as holder:
+        assert holder.stdout.readline()
+        assert LockedNotes(path).left("withdraw 5") is None
+        holder.kill()
+    notes = LockedNotes(path)
+    found = notes.left("withdraw 5")
+    assert found.signed == [b"raw", b"again"]
+    assert LockedNotes(path).left("withdraw 5") is None
+    notes.end(found)
+    assert list(path.parent.iterdir()) == []
+
+
+def test_a_locked_note_keeps_its_first_signature_and_the_newest(path):
+    notes, signed = LockedNotes(), [bytes([number]) for number in range(9)]
+    note = notes.begin("withdraw 5", signed[0])
+    for raw in signed[1:]:
+        notes.add(note, raw)
+    notes.release(note)
+    notes.keep_beside(path)
+    newest = signed[1 - SIGNATURES_KEPT_ITEMS_MAX :]
+    assert LockedNotes(path).left("withdraw 5").signed == [signed[0], *newest]
+
+
 def test_what_nobody_asked_for_in_a_month_is_forgotten(path):
     notes = Notes(path)
     note = notes.begin("deposit 5", b"raw")
@@ -72,9 +109,10 @@ def test_a_wallet_that_gets_a_file_takes_its_notes_there(path):
     assert Wallet.load(path, "secret").notes.has("deposit 5")
 
 
-def test_a_folder_that_cannot_be_written_stops_nothing(path, caplog):
+@pytest.mark.parametrize("kind", [Notes, LockedNotes])
+def test_a_folder_that_cannot_be_written_stops_nothing(path, caplog, kind):
     (path.parent / "wallet.json.under-way").write_text("a file")
-    notes = Notes(path)
+    notes = kind(path)
     notes.release(notes.begin("deposit 5", b"raw"))
     assert notes.has("deposit 5")
     assert "transaction_not_noted" in caplog.text
