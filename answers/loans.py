@@ -38,7 +38,8 @@ class PledgeView(msgspec.Struct, frozen=True):
     If it is not, rounds count the token at its `ceiling`; that is null otherwise, and before
     version 6 of the protocol. If it `backs_loans`, it counts for a loan now.
     `on_sale` units were seized, and the next auction sells down to `discount_ppm` below the price.
-    All `bids` for them have set so much money aside.
+    All `bids` for them have set so much money aside. In a full tree of notes, the fee for adding
+    the token or taking it out is higher by `add_surcharge` or `take_out_surcharge` of its units.
     """
 
     token: Number
@@ -50,6 +51,8 @@ class PledgeView(msgspec.Struct, frozen=True):
     bids: Number
     ceiling: Number | None = None
     backs_loans: bool = False
+    add_surcharge: Number = 0
+    take_out_surcharge: Number = 0
 
 
 class LoansView(msgspec.Struct, frozen=True):
@@ -58,8 +61,7 @@ class LoansView(msgspec.Struct, frozen=True):
     `token` is lent, and notes of the token `shares` are the lenders'. `pledges` are in the order of
     a position's slots. New positions are sealed to the `watch_key`; it is null until somebody has
     lent, and while validators replace it. There have been so many `rounds`. Lenders wait during a
-    sale, while debts may lack a good price, and for some seconds after either. If the tree of
-    notes is full, from version 6 of the protocol on, a change of pledges `needs_amounts` in public.
+    sale, while debts may lack a good price, and for some seconds after either.
     """
 
     height: Number
@@ -73,7 +75,6 @@ class LoansView(msgspec.Struct, frozen=True):
     is_selling: bool
     are_lenders_waiting: bool
     rounds: Number
-    needs_amounts: bool = False
 
 
 class SeizedView(msgspec.Struct, frozen=True):

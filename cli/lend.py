@@ -142,6 +142,8 @@ def _status(viewer: "Viewer", loans: "LoansView") -> dict[str, Any]:
             "on_sale": amount_of(viewer, one.token, one.on_sale),
             "discount_percent": ppm_percent(one.discount_ppm) if one.on_sale else None,
             "bids": amount_of(viewer, loans.token, one.bids),
+            "add_surcharge": amount_of(viewer, one.token, one.add_surcharge),
+            "take_out_surcharge": amount_of(viewer, one.token, one.take_out_surcharge),
         }
         for one in loans.pledges
     ]
@@ -179,6 +181,11 @@ def _print_status(told: dict[str, Any]) -> None:
     columns |= {"discount_percent": "down to, % off>", "bids": "bids>"}
     rows = [one | {"state": "good" if one["is_good"] else "waits"} for one in told["pledges"]]
     print_rows(f"pledges, in {told['token']}", columns, rows)
+    for one in told["pledges"]:
+        for verb, name in ("add", "add_surcharge"), ("take out", "take_out_surcharge"):
+            if one[name] != "0":
+                extra = f"{one[name]} {one['token']} more in fees"
+                say(f"the tree of notes is full: to {verb} {one['token']} costs {extra}")
     if told["is_selling"]:
         say("lenders wait until the sale ends; to buy: outcry loan bid")
     elif told["are_lenders_waiting"]:

@@ -42,6 +42,7 @@ EXCEPTIONS = {
     ("CollectedView", "validators"),
     *(("LendersView", name) for name in ("debts", "claim", "reserve", "owed", "index")),
     *(("PledgeView", name) for name in ("price", "on_sale", "bids", "ceiling")),
+    *(("PledgeView", name) for name in ("add_surcharge", "take_out_surcharge")),
     *(("SaleView", name) for name in ("claim", "rewards", "surplus")),
     *(("SaleView", name) for name in ("reserve_loss", "lenders_loss")),
     ("SeizedView", "price"),

@@ -107,13 +107,13 @@ class OwnCarrier:
         await self.trader.confirm(sent)
 
 
-async def offering(nodes: Nodes, token: int, tokens: int) -> list[Carrier]:
+async def offering(nodes: Nodes, token: int, tokens: int) -> list[NodeCarrier]:
     """The nodes that carry proofs in one of so many tokens now, the cheapest first."""
     told = await nodes.get_each("/v1/pool", PoolView)
     if not told:  # all are slow, or gone
         view = await nodes.get("/v1/pool", PoolView)
         told = {nodes.endpoints[0]: view}
-    found: list[Carrier] = [
+    found = [
         NodeCarrier(endpoint, bytes.fromhex(offer.account.removeprefix("0x")), offer.fees[token])
         for endpoint in nodes.endpoints
         if endpoint in told and makes_sense(told[endpoint], tokens)

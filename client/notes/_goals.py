@@ -20,13 +20,15 @@ from outcry.client.notes._carriers import Carrier
 from outcry.client.notes._spender import Carriers, Spender
 from outcry.client.notes._spending import RECENT_S, Stepping
 from outcry.client.notes.faults import Overtaken
-from outcry.exchange.types.faults import PricesMoved
+from outcry.exchange.types.faults import PoolFeeWrong, PricesMoved
 from outcry.primitives.codec import Record
 from outcry.privacy.wallet.planning import Plan
 from outcry.privacy.wallet.records import Kind, Movement
 from outcry.privacy.wallet.wallet import Wallet
 
-PRICE_TRIES_ITEMS_MAX: Final = 3  # proofs that prices may overtake in one call; then it ends: E135
+PRICE_TRIES_ITEMS_MAX: Final = 3  # proofs that prices or fees may overtake in a call; then it ends
+
+_OUTDATED: Final = frozenset({PricesMoved.code, PoolFeeWrong.code, "E162"})
 
 
 @dataclass(frozen=True)
@@ -153,7 +155,7 @@ class Pursuer(Spender):
                 await stepping.take(step.planned, step.carriers)
             except RefusedByNode as fault:
                 refusals += 1
-                if fault.code != PricesMoved.code or refusals >= PRICE_TRIES_ITEMS_MAX:
+                if fault.code not in _OUTDATED or refusals >= PRICE_TRIES_ITEMS_MAX:
                     raise
 
     async def _resumed(self, aim: Aim, left: _Goal | None) -> _Goal | None:

@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Final
@@ -36,6 +37,7 @@ _ALL: Final = "all"
 _KEYS_MISSING: Final = "get their file from a validator: no note leaves the vault without it"
 
 Carriers = Callable[[], Awaitable[list[Carrier]]]
+Surcharge = Callable[[], Awaitable[int]]
 
 
 class Spender:
@@ -80,25 +82,36 @@ class Spender:
         key = SpendingKey.of(self._owner().evm.secret)
         return self._viewer.network, key, self._holdings, self._prover, self._progress
 
-    def _carriers_for(self, token: int, fee_max: Amount | None) -> Carriers:
-        """What finds the carriers for a fee in this token. Errors: `AmountOffGrid`."""
+    def _carriers_for(
+        self, token: int, fee_max: Amount | None, surcharge: Surcharge | None = None
+    ) -> Carriers:
+        """What finds the carriers for a fee in this token. Errors: `AmountOffGrid`.
+
+        A `surcharge` is a node's word: it adds to their fees, and never to what is allowed.
+        """
         parameters = self._viewer.genesis.exchange.tokens[token]
         allowed = None if fee_max is None else amounts.units(fee_max, parameters)
-        return partial(self._carriers, token, allowed)
+        return partial(self._carriers, token, allowed, surcharge)
 
-    async def _carriers(self, token: int, allowed: int | None) -> list[Carrier]:
+    async def _carriers(
+        self, token: int, allowed: int | None, surcharge: Surcharge | None
+    ) -> list[Carrier]:
         """Errors: `NoCarrier`, `CarrierTooDear`."""
         exchange = self._viewer.genesis.exchange
         if allowed is None:
             allowed = fee_allowed(exchange.tokens[token], await self._pool.network_fee(token))
+        extra = await surcharge() if surcharge else 0
+        found: list[Carrier]
         if self._carrying is None:
-            found = await offering(self._nodes, token, len(exchange.tokens))
+            offers = await offering(self._nodes, token, len(exchange.tokens))
+            found = [replace(offer, fee=offer.fee + extra) for offer in offers]
         else:  # what the network does not take of its fee comes back, but in public
-            found = [OwnCarrier(self._carrying, self._holdings.told.tokens[token].fee)]
+            found = [OwnCarrier(self._carrying, self._holdings.told.tokens[token].fee + extra)]
         if not found:
             raise NoCarrier
         if found[0].fee > allowed:
-            raise CarrierTooDear(self._text(token, found[0].fee), self._text(token, allowed))
+            asked, most_allowed = self._text(token, found[0].fee), self._text(token, allowed)
+            raise CarrierTooDear(asked, most_allowed, self._text(token, extra) if extra else "")
         return [carrier for carrier in found if carrier.fee <= allowed]
 
     async def _covered(self, token: int, units: int | None, fee: int) -> int:

@@ -21,10 +21,9 @@ from outcry.client.notes.faults import (
 )
 from outcry.client.notes.progress import VOUCHING, WATCH_KEY
 from outcry.exchange.loans.watch import VOUCHING_MS_MAX
-from outcry.exchange.types.faults import LendersShort, TreeFull
+from outcry.exchange.types.faults import LendersShort
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import POSITION_SALT_BYTES
-from outcry.primitives.notes.entries import DEAL_LEAVES_MAX, KEPT_LEAVES_MAX
 from outcry.privacy.loans.positions import health_percent
 from outcry.privacy.statements import Position
 from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares, standard_parts
@@ -59,7 +58,8 @@ class Borrower(Pursuer):
     """What a `Purse` does with positions. If `position` is left out, the wallet must have one only.
 
     All changes are safe to repeat. They raise the errors of `pay`, and `NoLoans`, `NoSuchPosition`,
-    `AmountUnfit`, `NotCovered`, `TreeFull` and `Overtaken`.
+    `AmountUnfit`, `NotCovered` and `Overtaken`. If the tree of notes is full, the fee for `pledge`
+    and `take_out` includes the surcharge that `Viewer.loans` names; `fee_max` bounds the sum.
     """
 
     async def positions(self) -> list[LoanPosition]:
@@ -180,7 +180,12 @@ class Borrower(Pursuer):
     ) -> Dealt:
         token = find_pledge(self._viewer.genesis, symbol)
         slot = terms_or_refusal(self._viewer.genesis).pledged.index(token)
-        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
+
+        async def surcharge() -> int:
+            pledge = (await self._viewer.loans()).pledges[slot]
+            return pledge.add_surcharge if sign > 0 else pledge.take_out_surcharge
+
+        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max, surcharge)
         number = await self._number(number)
 
         def size(sight: Sight) -> int:
@@ -204,10 +209,7 @@ class Borrower(Pursuer):
             if basis.spare(replace(before, pledges=pledges), is_relief=sign > 0) < 0:
                 free = self._text(token, basis.removable(before, slot))
                 raise _not_covered(basis, is_relief=sign > 0, most=f"take out at most {free}")
-            pledging = basis.shown_pledge if _needs_amounts(sight) else basis.pledge
-            if (intent := pledging(before, token, slot, change)) is None:
-                raise _no_room(is_relief=sign > 0)
-            return plan(sight.wallet.notes(), intent, sight.fee)
+            return plan(sight.wallet.notes(), basis.pledge(before, token, slot, change), sight.fee)
 
         aim = Aim(Kind.PLEDGED if sign > 0 else Kind.TAKEN_OUT, token, number, units)
         return await self._pursue(Pursuit(aim, carriers, self._viewer.loans, size, step))
@@ -309,21 +311,6 @@ class Borrower(Pursuer):
 def _basis(loans: LoansView) -> Basis:
     is_good = all(pledge.is_good for pledge in loans.pledges)
     return Basis.of(quote_in(loans), is_good, [pledge.backs_loans for pledge in loans.pledges])
-
-
-def _needs_amounts(sight: Sight) -> bool:
-    """A node's word alone makes no amount public: the signed log must show a full tree."""
-    return sight.loans.needs_amounts and sight.wallet.leaves + DEAL_LEAVES_MAX > KEPT_LEAVES_MAX
-
-
-def _no_room(*, is_relief: bool) -> TreeFull:
-    if is_relief:
-        percent = cover.BORROWING_PERCENT / cover.RESCUE_TIMES
-        rule = f"to rescue a debt, until that is {percent:g}% of the pledges; add less, or repay"
-        return TreeFull(f"the tree of notes is full, and takes a pledge only {rule}")
-    percent = cover.BORROWING_PERCENT / cover.EXIT_TIMES
-    rule = f"if the debt is then at most {percent:g}% of the rest; take out less, or repay first"
-    return TreeFull(f"the tree of notes is full, and lets a pledge out only {rule}")
 
 
 def _standing(sight: Sight, number: int) -> tuple[Position, Basis]:

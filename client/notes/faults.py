@@ -72,10 +72,11 @@ class CarrierTooDear(ClientFault):
 
     code = "E185"
 
-    def __init__(self, asked: str, allowed: str) -> None:
+    def __init__(self, asked: str, allowed: str, surcharge: str = "") -> None:
+        part = surcharge and f", with the network's surcharge of {surcharge} for a full tree"
         super().__init__(
-            f"the cheapest carrier asks {asked} for a proof, and {allowed} are allowed; name more "
-            "nodes in --node, or allow more with --fee-max"
+            f"the cheapest carrier asks {asked} for a proof{part}, and {allowed} are allowed; name "
+            "more nodes in --node, or allow more with --fee-max"
         )
 
 

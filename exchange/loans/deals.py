@@ -19,7 +19,7 @@ from msgspec.structs import asdict
 from outcry.exchange.loans.lenders import BoundedDebts, Lenders
 from outcry.exchange.loans.quotes import Quotes
 from outcry.exchange.loans.sale import Sale
-from outcry.exchange.loans.spare import SPARE_LEAVES, SpareForExits, moved_dollars
+from outcry.exchange.loans.spare import DEAL_LEAVES_MAX, SPARE_LEAVES, SpareForExits
 from outcry.exchange.loans.terms import LoanTerms
 from outcry.exchange.loans.watch import Watch
 from outcry.exchange.notes.feature import Notes, check_form, check_scalars
@@ -37,8 +37,8 @@ from outcry.exchange.types.faults import (
 from outcry.exchange.types.loans import Deal
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import Change, Conversion, Opening, Quote, masked
-from outcry.primitives.notes.entries import DEAL_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Dealing
+from outcry.primitives.notes.deeds import Change, Conversion, Opening, masked
+from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
 
 SLACK_PARTS: Final = 10_000  # an owner may give up one of so many of a loan's money; more: E135
 SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130
@@ -100,17 +100,37 @@ class Deals:
         """
         notes, carrier, token = self._notes, asked.account.address, self.fee_token(deal)
         notes.verifier.verify(asked, notes.check(deal, carrier, notes.floor.height))
+        surcharge = self.surcharge(deal)
         if spare := self.spare:
-            spare.use(self._exit_dollars(deal))
+            self._count(deal, spare)
         proceeds = self._do(deal)
         spending = asdict(deal.entry(notes.floor.time_ms, carrier))
         dealing = Dealing(**spending, deed=deal.deed, fee_token=token, proceeds=proceeds)
         entry = notes.log.append(dealing)
-        notes.pay_fee(asked, token, deal.fee, entry)
+        notes.pay_fee(asked, token, deal.fee, entry, surcharge)
 
     def fee_token(self, deal: Deal) -> int:
         """The token in which network and carrier are paid: never the lenders' shares."""
         return self._terms.token if deal.token == self._terms.shares else deal.token
+
+    def surcharge(self, deal: Deal) -> int:
+        """The units that the network takes for a deal beyond its usual fee."""
+        change = _pledge_change(deal)
+        return 0 if change is None else self.pledge_surcharge(deal.token, change.gains)
+
+    def pledge_surcharge(self, token: int, gains: bool) -> int:
+        """The `surcharge` for adding a token to a position, or else for taking it out."""
+        spare, slot = self.spare, self._terms.slot_of(token)
+        if spare is None or slot is None:
+            return 0
+        usual = self._notes.network_fee(token)
+        return (usual << spare.doublings(slot, gains)) - usual
+
+    def _count(self, deal: Deal, spare: SpareForExits) -> None:
+        if change := _pledge_change(deal):
+            spare.count_change(self._terms.pledged.index(deal.token), change.gains)
+        else:
+            spare.count_deal(self._exit_dollars(deal))
 
     def _do(self, deal: Deal) -> int:
         """The units of the note that the lenders give, if any."""
@@ -138,7 +158,7 @@ class Deals:
     def _check(self, deal: Deal, carrier: bytes, height: int) -> Case:
         """Errors: those of `Notes.check`, and of the deed's own check."""
         notes, deed, token = self._notes, deal.deed, self.fee_token(deal)
-        network_fee = notes.network_fee(token)
+        network_fee = notes.network_fee(token) + self.surcharge(deal)
         check_form(deal, height)
         if deal.fee < network_fee:
             raise PoolFeeWrong(
@@ -159,15 +179,20 @@ class Deals:
             self._watch.check_key(deed.key)
             notes.check_hidden(token, deal.fee)
         notes.check_leaving(token, deal.fee, deal.fee)
-        if self._is_way_out(deal) and (spare := self.spare):
-            spare.check(self._exit_dollars(deal))
-        else:
-            notes.check_room(DEAL_LEAVES_MAX - SPARE_LEAVES * self._is_way_out(deal))
+        self._check_room(deal)
         case = notes.case_of(deal, carrier)
         if not (isinstance(deed, Change) and deed.is_relief):
             return case
         rate = case.rate if case.rate.room(notes.floor.time_ms) > 0 else self.reliefs
         return case._replace(rate=rate, spare_entries=SPARE_ENTRIES)
+
+    def _check_room(self, deal: Deal) -> None:
+        """Errors: `TreeFull`."""
+        spare, is_way_out = self.spare, self._is_way_out(deal)
+        if spare is None or not is_way_out:
+            self._notes.check_room(DEAL_LEAVES_MAX - SPARE_LEAVES * is_way_out)
+        elif _pledge_change(deal) is None:
+            spare.check_class(self._exit_dollars(deal))
 
     def _is_way_out(self, deal: Deal) -> bool:
         if isinstance(deal.deed, Change):
@@ -175,13 +200,10 @@ class Deals:
         return deal.token == self._terms.shares
 
     def _exit_dollars(self, deal: Deal) -> int:
-        """The size of a redemption, a repayment or a change of pledges. Errors: `TreeFull`."""
-        deed, dollar = deal.deed, self._terms.dollar
-        if not isinstance(deed, Change):
-            return self._lenders.units_for(deal.out) // dollar
-        if deed.debt:
-            return -deed.lent // dollar
-        return moved_dollars(deed, Quote(self._quotes.prices, self._lenders.index), dollar)
+        """The size of a repayment or a redemption."""
+        deed = deal.deed
+        units = -deed.lent if isinstance(deed, Change) else self._lenders.units_for(deal.out)
+        return units // self._terms.dollar
 
     def _check_conversion(self, deal: Deal, deed: Conversion) -> None:
         """Errors: `DeedMalformed`, `LendersWait`, `PoolShort`, `LendersShort`."""
@@ -229,8 +251,7 @@ class Deals:
         index, quotes = self._lenders.index, self._quotes
         limit = (cover.liquidation_limit if change.is_relief else cover.borrowing_limit)(index)
         prices = quotes.prices if change.is_relief else masked(quotes.prices, quotes.backing)
-        counted = change.counted if self._notes.floor.get(SpareForExits) else change.prices
-        is_too_dear = any(told > true for told, true in zip(counted, prices, strict=True))
+        is_too_dear = any(told > true for told, true in zip(change.prices, prices, strict=True))
         if change.limit < limit or is_too_dear:
             raise PricesMoved(f"the proof counts on better prices; {PricesMoved.advice}")
 
@@ -240,6 +261,11 @@ class Deals:
                 f"this needs {units} units, and the lenders have {self._lenders.cash} that are not "
                 f"lent out; {LendersShort.advice}"
             )
+
+
+def _pledge_change(deal: Deal) -> Change | None:
+    deed = deal.deed
+    return deed if isinstance(deed, Change) and deed.slot is not None else None
 
 
 def _malformed(why: str) -> DeedMalformed:

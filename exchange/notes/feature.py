@@ -217,12 +217,16 @@ class Notes(Feature):
             paid = spend.recipient, spend.token, rest
             floor.engine.emit(Unshielded(asked.source, asked.position, *paid, entry))
 
-    def pay_fee(self, asked: Asked, token: int, fee: int, entry: int) -> None:
-        """Divide a fee that has left the pool between network and carrier. Effects: `Carried`."""
+    def pay_fee(self, asked: Asked, token: int, fee: int, entry: int, surcharge: int = 0) -> None:
+        """Divide a fee that has left the pool between network and carrier. Effects: `Carried`.
+
+        A `surcharge` is the network's. It counts for the daily limit, which a forger could else
+        get around by raising it.
+        """
         floor, carrier, network_fee = self.floor, asked.account, self.network_fee(token)
         self._day = self._day.after(token, self._held()[token], exempt(fee, network_fee))
-        floor.the(Fees).collect(token, network_fee)
-        earned = fee - network_fee
+        floor.the(Fees).collect(token, network_fee + surcharge)
+        earned = fee - network_fee - surcharge
         floor.money.give(carrier, token, earned)
         told = carrier.address, token, earned, entry
         floor.engine.emit(Carried(asked.source, asked.position, *told))

@@ -53,8 +53,8 @@ class Deal(Spend, tag=65):
         claim = payment._replace(context=deed_context(payment.context, deed))
         if not isinstance(deed, Change):
             return claim
-        gains, limit, prices = deed.claimed()
-        terms = gains, deed.lent % ORDER, deed.debt % ORDER, limit, *deed.slots, *prices
+        loan = int(deed.gains), deed.lent % ORDER, deed.debt % ORDER, deed.limit
+        terms = *loan, *deed.slots, *deed.prices
         return TransactionClaim._make((*claim[: -len(terms)], *terms))
 
 

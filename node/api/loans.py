@@ -66,6 +66,8 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
             sum(bid.units for bid in sale.bids[slot].values()),
             ceilings.get(slot),
             backing[slot],
+            loans.deals.pledge_surcharge(token, gains=True),
+            loans.deals.pledge_surcharge(token, gains=False),
         )
         for slot, token in enumerate(terms.pledged)
     ]
@@ -81,7 +83,6 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
         is_selling=sale.is_on,
         are_lenders_waiting=loans.deals.are_lenders_waiting,
         rounds=len(loans.rounds.entries),
-        needs_amounts=loans.deals.spare is not None,
     )
 
 

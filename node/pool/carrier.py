@@ -165,6 +165,13 @@ class Carrier:
         networks = terms.fee_units[token]
         return min(networks + self._fees.get(token, networks), AMOUNT_MAX)
 
+    def _asked(self, terms: PoolTerms, spend: Spend) -> int:
+        """The fee for one spend, with the network's surcharge."""
+        loans = self._exchange.loans
+        if loans is None or not isinstance(spend, Deal):
+            return self._fee(terms, spend.token)
+        return self._fee(terms, loans.deals.fee_token(spend)) + loans.deals.surcharge(spend)
+
     def _under_way(self, spend: Spend) -> _Parcel | None:
         """The same spend, if it was taken before. Errors: `SpendUnderWay`."""
         self._forget()
@@ -194,9 +201,7 @@ class Carrier:
         if isinstance(spend, Deal) and self._exchange.loans is None:
             raise NoLoans
         notes.check(spend, self._account.address, height + 1)
-        loans = self._exchange.loans
-        token = loans.deals.fee_token(spend) if loans and isinstance(spend, Deal) else spend.token
-        if spend.fee < (asked := self._fee(terms, token)):
+        if spend.fee < (asked := self._asked(terms, spend)):
             raise CarrierFeeTooLow(spend.fee, asked)
         if spend.last_valid < height + HEIGHTS_LEFT_MIN:
             raise SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)

@@ -44,7 +44,7 @@ class CarrierFeeTooLow(RequestFault):
     def __init__(self, offered: int, asked: int) -> None:
         super().__init__(
             f"the spend offers a fee of {offered} units, and this node asks for {asked}; prove it "
-            "again with the fee that /v1/pool names"
+            "again with the fee that /v1/pool names, plus any surcharge in /v1/loans"
         )
 
 

@@ -9,15 +9,12 @@ A debt is counted in shares. The index says how many units of the lent token one
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.deeds import Quote
 
 ONE: Final = 1 << 32
 BORROWING_PERCENT: Final = 70  # of its pledges, that a debt may be after a loan
 LIQUIDATION_PERCENT: Final = 80  # with more, it is liquidated
 PENALTY_PERCENT: Final = 5  # of the debt, that a liquidation takes on top
-RESCUE_TIMES: Final = 2  # in a full tree a pledge lifts a position to so many borrowing limits,
-EXIT_TIMES: Final = 4  # at most, and one that is taken out leaves it at so many, at least
 STANDARD_DIGITS: Final = (5, 2, 1)
 
 
@@ -44,16 +41,6 @@ def borrowing_limit(index: int) -> int:
 def liquidation_limit(index: int) -> int:
     """What they must be worth for each share to stay; rounded down."""
     return index * 100 // LIQUIDATION_PERCENT
-
-
-def rescue_limit(index: int) -> int:
-    """The highest limit to which a pledge lifts a position in a full tree."""
-    return min(RESCUE_TIMES * borrowing_limit(index), AMOUNT_MAX)
-
-
-def exit_limit(index: int) -> int:
-    """What pledges must be worth for each share after one was taken out in a full tree."""
-    return min(EXIT_TIMES * borrowing_limit(index), AMOUNT_MAX)
 
 
 def seizure_factor(index: int) -> int:

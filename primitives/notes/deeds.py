@@ -9,14 +9,12 @@ from typing import Annotated, Final, TypeAlias
 import msgspec
 
 from outcry.primitives import codec
-from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.codec import AMOUNT_MAX, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
-from outcry.primitives.notes.formulas import PLEDGES, WORTH_BITS
+from outcry.primitives.notes.formulas import PLEDGES
 
 SEALED_BYTES: Final = 80  # 32 secret bytes in a sealed box of libsodium
 POSITION_SALT_BYTES: Final = 16
-SURPLUS_BOUND_MIN: Final = 1 << 32  # so that no scaled worth comes near the order of the field
 
 _OPENING: Final = "outcry/loans/opening/1"
 
@@ -58,8 +56,6 @@ class Change(Record, tag=2):
     gains   no pledge has left it
     lent    the units that lenders gave for `debt` more shares; both below 0 for a repayment
     limit   what its pledges are worth at least for each share afterwards, at these `prices`
-
-    No token has the last slot. From version 6 on, its price can hold the units that are `shown`.
     """
 
     slot: Annotated[int, msgspec.Meta(ge=0, lt=PLEDGES)] | None
@@ -78,30 +74,6 @@ class Change(Record, tag=2):
     def is_relief(self) -> bool:
         """Whether the position can only have become safer."""
         return self.gains and self.debt <= 0
-
-    @property
-    def shown(self) -> int:
-        """The units that have entered or left the slot, at least; 0 if that is hidden."""
-        return 0 if self.slot is None else self.prices[-1]
-
-    @property
-    def counted(self) -> BySlot:
-        """The prices alone."""
-        return by_slot(self.prices[:-1]) if self.shown else self.prices
-
-    @property
-    def surplus_bound(self) -> int:
-        """A shown pledge leaves its position less than this above the limit: half its worth."""
-        price = 0 if self.slot is None else self.counted[self.slot]
-        return max(SURPLUS_BOUND_MIN, self.shown * price // 2)
-
-    def claimed(self) -> tuple[int, int, list[int]]:
-        """(gains, limit, prices) as inputs of the proof; docs/statements.md says what they show."""
-        if not self.shown:
-            return int(self.gains), self.limit, list(self.prices)
-        inverse = pow(self.shown if self.gains else -self.shown, -1, ORDER)
-        scale = (1 << WORTH_BITS) // self.surplus_bound if self.gains else 1
-        return inverse, self.limit * scale, [price * scale for price in self.counted]
 
 
 class Conversion(Record, tag=3):

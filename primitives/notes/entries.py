@@ -25,7 +25,6 @@ BOX_BYTES: Final = 256
 ENTRY_BYTES_MAX: Final = 1_536  # longer: refused with E002
 KEPT_LEAVES_MAX: Final = 1 << 22  # far fewer than the tree has room for, because nodes keep their
 #                                   entries in memory; then E128, and only whole notes are withdrawn
-DEAL_LEAVES_MAX: Final = 4  # with less room than that the tree is full for loans
 EMPTY_LOG: Final = bytes(32)
 NO_RECIPIENT: Final = bytes(20)
 NO_NOTES: Final = b"no notes".ljust(BOX_BYTES, b"\x00")

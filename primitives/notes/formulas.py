@@ -19,8 +19,6 @@ from outcry.primitives.bn254.poseidon import poseidon
 
 PLEDGES: Final = 4  # tokens that one position can hold
 UNITS_BITS: Final = 63  # of every amount in a note or a position
-PRICE_BITS: Final = 64  # of prices, limits and factors, in 2^-32; whoever checks a proof holds them
-WORTH_BITS: Final = UNITS_BITS + PRICE_BITS + (PLEDGES - 1).bit_length()
 NO_ORIGIN: Final = 0
 
 

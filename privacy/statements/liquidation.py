@@ -17,11 +17,11 @@ from typing import Final
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import LiquidationClaim
-from outcry.primitives.notes.formulas import PLEDGES, UNITS_BITS, WORTH_BITS
+from outcry.primitives.notes.formulas import PLEDGES, UNITS_BITS
 from outcry.primitives.notes.tree import DEPTH
 from outcry.privacy.circuit import Circuit, Statement, Value, gadgets, numbered
 from outcry.privacy.statements._formulas import nullifier_of, position_of
-from outcry.privacy.statements.positions import Holdings, Position, holdings_secrets
+from outcry.privacy.statements.positions import WORTH_BITS, Holdings, Position, holdings_secrets
 
 PART_BITS: Final = 32
 WHOLE: Final = 1 << PART_BITS

@@ -2,13 +2,16 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import NamedTuple, Self
+from typing import Final, NamedTuple, Self
 
 from outcry.primitives.notes import formulas
-from outcry.primitives.notes.formulas import PLEDGES
+from outcry.primitives.notes.formulas import PLEDGES, UNITS_BITS
 from outcry.primitives.notes.tree import Siblings, root_above
 from outcry.privacy.circuit import Circuit, Value, numbered
 from outcry.privacy.statements._formulas import position_of
+
+PRICE_BITS: Final = 64  # of prices, limits and factors, in 2^-32; whoever checks a proof holds them
+WORTH_BITS: Final = UNITS_BITS + PRICE_BITS + (PLEDGES - 1).bit_length()
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ nobody can tell. A third path would take the rows beyond 2^14, and so double the
 Whoever checks a proof answers for the claim: the root is one of the tree, the nullifiers are new,
 `out`, `lent` and `debt` are amounts, and `lent` is no more than `debt` is worth; no slot but that
 of the token is 1, the others are 0; prices and limit have `PRICE_BITS`, and with a slot or a
-`debt` they are no better than the true ones. `Change.claimed` scales them to show an amount.
+`debt` they are no better than the true ones.
 """
 
 from collections.abc import Sequence
@@ -19,7 +19,7 @@ from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import TransactionClaim
-from outcry.primitives.notes.formulas import NO_ORIGIN, PLEDGES, UNITS_BITS, WORTH_BITS
+from outcry.primitives.notes.formulas import NO_ORIGIN, PLEDGES, UNITS_BITS
 from outcry.primitives.notes.tree import DEPTH, LEAVES_MAX, Siblings
 from outcry.privacy.circuit import Circuit, Statement, Value, gadgets
 from outcry.privacy.statements._formulas import (
@@ -29,7 +29,7 @@ from outcry.privacy.statements._formulas import (
     nullifier_of,
     owner_of,
 )
-from outcry.privacy.statements.positions import Holdings, Position, holdings_secrets
+from outcry.privacy.statements.positions import WORTH_BITS, Holdings, Position, holdings_secrets
 
 _NO_PATH: Final = ((0, 0, 0),) * DEPTH
 _NOTHING: Final = (0,) * PLEDGES

@@ -13,8 +13,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final, Self
 
-from msgspec.structs import replace
-
 from outcry.exchange.loans.lenders import YEAR_MINUTES
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import BySlot, Change, Quote, by_slot, masked
@@ -49,23 +47,6 @@ class Basis:
     def pledge(self, position: Position, token: int, slot: int, units: int) -> Intent:
         """So many units enter the pledge in a slot, or leave it if below 0."""
         change = Change(slot, units > 0, 0, 0, *self._cover(is_relief=units > 0))
-        return Intent(token, units, change, token, position.place)
-
-    def shown_pledge(self, position: Position, token: int, slot: int, units: int) -> Intent | None:
-        """Like `pledge`, with the amount in public, as a full tree wants it; None if that takes the
-        change neither as a rescue nor as an exit."""
-        lowest, prices = self._cover(is_relief=units > 0)
-        worth = cover.worth(position.pledges, prices) + units * prices[slot]
-        told = by_slot([*prices[:-1], abs(units)])
-        change = Change(slot, units > 0, 0, 0, cover.exit_limit(self.later), told)
-        if change.gains and position.debt:  # a limit just below the worth, as round as it can be
-            step = 1 << max(0, (change.surplus_bound // position.debt).bit_length() - 1)
-            highest = cover.rescue_limit(self.index // INDEX_STEP * INDEX_STEP)
-            limit = min(worth // position.debt // step * step, highest)
-            change = replace(change, limit=max(lowest, limit))
-        surplus = worth - position.debt * change.limit
-        if surplus < 0 or (change.gains and surplus >= change.surplus_bound):
-            return None
         return Intent(token, units, change, token, position.place)
 
     def borrow(self, position: Position, token: int, shares: int) -> Intent:

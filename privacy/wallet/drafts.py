@@ -156,8 +156,7 @@ def _draft_deed(
         before, pledged = replace(own.now, path=wallet.path(own.now)), intent.units + deed.lent
         change = PositionChange(before, NO_ORIGIN, own.randomness, pledged)
         secrets = replace(secrets, position=change)
-        gains, limit, prices = deed.claimed()
-        loan = Loan(gains, deed.lent, deed.debt, limit, deed.slots, prices)
+        loan = Loan(int(deed.gains), deed.lent, deed.debt, deed.limit, deed.slots, deed.prices)
 
     network, carrier, last_valid = carriage
     payment = payment_context(network, carrier, NO_RECIPIENT, step.fee, last_valid, box)

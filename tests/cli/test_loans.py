@@ -20,6 +20,7 @@ from outcry.client.notes.faults import (
 )
 from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders
+from outcry.devnet.wiring import Wiring
 from outcry.node.api.application import DOCUMENT
 from outcry.node.api.route import JSON
 from tests.client.notes.pool_network import Forger
@@ -32,11 +33,13 @@ pytestmark = pytest.mark.cluster
 
 
 @contextmanager
-def one_validator(tmp_path_factory):
+def one_validator(tmp_path_factory, command=()):
+    """The `command` stands in front of the node's."""
     with new_cluster(tmp_path_factory) as made:
         made.prepare(Plan(validators=1, traders=0))
         with (made.layout.node("v0") / "config.toml").open("a") as file:
             file.write("[timing]\nidle_interval_ms = 50\n")  # so that signatures come sooner
+        made.rewire(Wiring(commands={"v0": command}))
         made.start_nodes()
         made.wait_all()
         yield made

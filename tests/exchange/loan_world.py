@@ -103,9 +103,9 @@ class Person:
             self.world.deposit(self.trader.address, token, units + FEE)
             self.world.must(self.trader, shield(self.key.viewing, token, units))
 
-    def action(self, transfer, *, forged=False):
+    def action(self, transfer, *, forged=False, fee=FEE):
         """The proof for a transfer, after the merges that it needs."""
-        while (found := plan(self.wallet.notes(), transfer, FEE)).proofs > 1:
+        while (found := plan(self.wallet.notes(), transfer, fee)).proofs > 1:
             self.world.carry(self._proved(found.step, forged))
         return self._proved(found.step, forged)
 
@@ -127,9 +127,9 @@ class Person:
         opening = opening or new_opening(self.key.viewing, self.world.loans.watch.public, salt)
         return self.action(Intent(token, 0, opening, token))
 
-    def pledging(self, token, units, basis=None):
+    def pledging(self, token, units, basis=None, fee=FEE):
         basis = basis or self.world.basis()
-        return self.action(basis.pledge(self.position, token, SLOTS[token], units))
+        return self.action(basis.pledge(self.position, token, SLOTS[token], units), fee=fee)
 
     def borrowing(self, dollars, basis=None):
         basis = basis or self.world.basis()

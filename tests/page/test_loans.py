@@ -152,6 +152,20 @@ def test_rounds_are_paged_by_keyboard_on_a_phone(cluster, visit):
             expect(cell(listed.first, "Round")).to_have_text(first)
 
 
+def test_a_surcharge_is_shown_with_the_change_that_has_it(cluster, visit):
+    told = read(cluster, "/v1/loans")
+    told["pledges"][0]["take_out_surcharge"] = 300
+
+    def raise_fee(page):
+        page.route("**/v1/loans?*", lambda route: route.fulfill(json=told))
+
+    plan = card(visit(path=PATH, before=raise_fee), "Lend or borrow")
+    plan.get_by_label("What you want to do").select_option("Take out a pledge")
+    expect(plan).to_contain_text("the fee is 0.000003 BTC higher")
+    plan.get_by_label("What you want to do").select_option("Add a pledge")
+    expect(plan).not_to_contain_text("higher")
+
+
 def test_the_page_says_if_a_node_fails_and_if_a_network_has_no_loans(visit):
     error = {"code": "E401", "message": "not now", "next": "wait"}
 

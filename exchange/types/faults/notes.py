@@ -44,7 +44,7 @@ class PoolFeeWrong(ActionFault):
     """The fee of a private payment is below the network's, or above what it makes public."""
 
     code = "E123"
-    advice = "offer the fee that GET /v1/pool names"
+    advice = "offer the fee that GET /v1/pool names, plus any surcharge in GET /v1/loans"
 
 
 class NoteSpent(ActionFault):

@@ -8,10 +8,8 @@ from outcry.client._loans import round_quote_in
 from outcry.client.notes import borrower
 from outcry.client.notes._goals import Sight
 from outcry.client.notes.faults import NotCovered
-from outcry.exchange.notes import feature
-from outcry.exchange.types.faults import TreeFull
 from outcry.node.api.loans import read_loans
-from tests.exchange.loan_world import COIN, FEE, lent
+from tests.exchange.loan_world import FEE, lent
 from tests.exchange.perpetual_world import BTC, USD
 
 
@@ -46,17 +44,3 @@ async def test_a_purse_borrows_against_the_pledge_that_has_a_price():
     assert (await purse.borrow("2000")).debt == 2_000 * USD
     world.tick()
     assert round_quote_in(await told(world)) == (world.loans.quotes.now, [0])
-
-
-async def test_a_purse_shows_amounts_only_if_its_own_log_has_a_full_tree(monkeypatch):
-    world = lent(version=6)
-    purse = Purse(world.borrower(1_000, ETH=0.6))
-    monkeypatch.setattr(feature, "KEPT_LEAVES_MAX", world.notes.log.leaves)
-    sight = Sight(purse.person.wallet, await told(world), FEE, [])
-    assert (sight.loans.needs_amounts, borrower._needs_amounts(sight)) == (True, False)
-    monkeypatch.setattr(borrower, "KEPT_LEAVES_MAX", world.notes.log.leaves)
-    assert (await purse.pledge("ETH", "0.4")).shown == 0.4 * COIN
-    with pytest.raises(TreeFull, match="add less"):
-        await purse.pledge("ETH", "0.1")
-    with pytest.raises(TreeFull, match="take out less"):
-        await purse.take_out("ETH", "0.1")

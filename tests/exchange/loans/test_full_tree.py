@@ -1,151 +1,176 @@
-"""What a full tree still takes from version 6 on, and that no dust uses its spare leaves up."""
+"""What a full tree still takes from version 6 on, and what it costs to use up its spare leaves."""
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 from msgspec.structs import replace
 
 from outcry.exchange.loans import deals, spare
+from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.notes import feature
-from outcry.exchange.types.faults import PricesMoved, ProofWrong, TreeFull
-from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.codec import AMOUNT_MAX
+from outcry.exchange.types.faults import (
+    DayLimitReached,
+    PoolFeeWrong,
+    PricesMoved,
+    ProofWrong,
+    TreeFull,
+)
 from outcry.primitives.notes import cover
+from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.deeds import NO_PLEDGES, Change
-from outcry.primitives.notes.formulas import WORTH_BITS
-from tests.exchange.loan_world import COIN, lent
-from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD
-from tests.exchange.world import restored
+from outcry.privacy.statements import TRANSACTION
+from outcry.privacy.wallet.drafts import Carriage, draft
+from outcry.privacy.wallet.planning import Intent, plan
+from tests.exchange.loan_world import COIN, FEE, SLOTS, lent
+from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN
+from tests.exchange.world import NETWORK, restored
 
 
 @pytest.fixture
 def fill(monkeypatch):
-    """Make a world's tree full; each size class then has room for two deals."""
+    """Make a world's tree full. A size class has room for two deals; so many changes of pledges
+    pay the usual fee, and it then doubles with every second."""
 
     def fill(world):
         monkeypatch.setattr(feature, "KEPT_LEAVES_MAX", world.notes.log.leaves)
-        monkeypatch.setattr(spare, "CLASS_ITEMS_MAX", 2)
+        for name in "CLASS_ITEMS_MAX", "USUAL_FEE_ITEMS_MAX", "DOUBLING_ITEMS":
+            monkeypatch.setattr(spare, name, 2)
         return world
 
     return fill
 
 
-def shown(person, ether):
-    """The intent to add so much ETH with the amount in public, or to take it out."""
-    return person.world.basis().shown_pledge(person.position, ETH_TOKEN, 1, round(ether * COIN))
+def without_position(person, intent, fee=FEE):
+    """A deal with the deed of an intent, whose proof uses no position."""
+    world, wallet = person.world, person.wallet
+    step = plan(wallet.notes(), intent, fee).step
+    carriage = Carriage(NETWORK, world.carrier.address, world.exchange.height + 1_000)
+    made = draft(wallet, person.key, step, carriage)
+    claim = made.spend(bytes(PROOF_BYTES)).claim(NETWORK, world.carrier.address)
+    return made.spend(world.proof(TRANSACTION, claim, made.secrets))
 
 
-def lie(person, intent, **changes):
-    """The code that refuses an intent with another deed."""
-    return person.world.refusal(
-        person.action(replace(intent, deed=replace(intent.deed, **changes)))
-    )
+def fake(person, fee=FEE, *, gains=False, prices=NO_PLEDGES):
+    """What passes for a change of an ETH pledge, and only pays its fee."""
+    limit = 8 * cover.borrowing_limit(person.world.lenders.index)
+    change = Change(SLOTS[ETH_TOKEN], gains, 0, 0, limit, prices)
+    return without_position(person, Intent(ETH_TOKEN, 0, change, ETH_TOKEN), fee)
 
 
-def test_a_loan_is_rescued_repaid_and_emptied_in_a_full_tree_with_real_proofs(fill):
+def test_a_change_cannot_name_an_amount_in_the_slot_without_a_token(fill):
     world = lent(version=6)
-    alice = world.borrower(2_000, ETH=1)
+    spoiler = world.person(ETH=0.0001)
+    fill(world)
+    assert world.refusal(fake(spoiler, prices=(0, 0, 0, 1_000 * COIN))) == PricesMoved.code
+
+
+def test_fakes_with_real_proofs_keep_no_loan_from_being_rescued_repaid_and_emptied(fill):
+    world = lent(version=6)
+    alice, spoiler = world.borrower(2_000, ETH=1), world.person(ETH=0.0001)
     alice.shield(USD=2_001)
     fill(world).set_price(240_000, ETH)
     world.proves = True
-    world.carry(alice.action(shown(alice, 0.1)))
+    for _ in range(2):
+        world.carry(fake(spoiler))
+    alice.pledge(ETH=0.1)
     assert world.weak() == []
-    alice.borrow(-2_000)
-    world.carry(alice.action(shown(alice, -1.1)))
+    for dollars in 500, 500, 1_000:
+        alice.borrow(-dollars)
+    world.carry(alice.pledging(ETH_TOKEN, -11 * COIN // 10, fee=2 * FEE))
     assert alice.position.pledges == NO_PLEDGES
     world.count_with_secrets()
 
 
-def test_a_full_tree_takes_no_hidden_amounts_and_nothing_new(fill):
+def surcharges(world, token=ETH_TOKEN):
+    """For adding, and for taking out."""
+    return [world.loans.deals.pledge_surcharge(token, gains) for gains in (True, False)]
+
+
+@pytest.mark.parametrize("gains", [True, False])
+def test_the_fee_doubles_only_for_the_token_and_direction_that_are_used(fill, gains):
+    world = lent(version=6)
+    spoiler = world.person(ETH=0.0001)
+    for _ in range(3):
+        world.carry(fake(spoiler, gains=gains))  # these do not count: the tree has room
+    fill(world)
+    for times in 1, 1, 2, 2, 4, 4:
+        assert world.refusal(fake(spoiler, times * FEE - 1, gains=gains)) == PoolFeeWrong.code
+        world.carry(fake(spoiler, times * FEE, gains=gains))
+        world.exchange = restored(world.exchange)
+    assert surcharges(world) == [7 * FEE * gains, 7 * FEE * (not gains)]
+    assert surcharges(world, BTC_TOKEN) == [0, 0]
+    assert not any(world.loans.deals.spare.deals)
+
+
+def test_who_raises_the_fee_gets_none_of_it_back_as_carrier(fill):
+    world = lent(version=6)
+    spoiler = world.person(ETH=0.001)
+    collected = fill(world).exchange.floor.engine.collected
+    before, earned = collected[ETH_TOKEN], world.balance(world.carrier, ETH_TOKEN)[0]
+    for count in range(1, 13):
+        world.carry(fake(spoiler, FEE + surcharges(world)[1] + 7))
+        assert world.balance(world.carrier, ETH_TOKEN)[0] == earned + 7 * count
+        if extra := surcharges(world)[1]:
+            assert collected[ETH_TOKEN] - before >= spare.DOUBLING_ITEMS * extra
+    assert extra == 63 * FEE
+    world.count_with_secrets()
+
+
+def test_a_surcharge_counts_for_the_daily_limit(fill):
+    world = lent(version=6, day_units=FEE)
+    spoiler = world.person(ETH=0.0001)
+    world.tick(ms=2 * DAY_MS)
+    fill(world)
+    for times in 1, 1, 2, 2, 4, 4, 8, 8:
+        world.carry(fake(spoiler, times * FEE))
+    assert world.refusal(fake(spoiler, 16 * FEE)) == DayLimitReached.code
+
+
+def test_a_full_tree_takes_nothing_that_could_leave_again(fill):
     world = lent(version=6)
     alice = world.borrower(1_000, ETH=1)
     fill(world)
-    hidden = [alice.pledging(ETH_TOKEN, units) for units in (1, COIN // 10, -1_000)]
     new = alice.borrowing(100), alice.opening(), world.people[0].lending(100)
-    assert {world.refusal(action) for action in (*hidden, *new)} == {TreeFull.code}
+    assert {world.refusal(action) for action in new} == {TreeFull.code}
+
+
+def test_large_deals_end_with_the_debts_and_shares_of_their_owner(fill):
+    world = lent(version=6)
+    lender, _, spoiler = world.people[0], world.borrower(2_000, ETH=1), world.borrower(1_000, ETH=1)
+    spoiler.shield(USD=5_000)
+    spoiler.lend(1_001)
+    repayment = world.basis().borrow(spoiler.position, USD_TOKEN, -1_000 * USD)
+    fill(world).carry(spoiler.redeeming())
+    faked = without_position(spoiler, replace(repayment, position=None))
+    assert world.refusal(faked) == ProofWrong.code
+    spoiler.borrow(-1_000)
+    assert world.refusal(spoiler.borrowing(-1_000)) == ProofWrong.code
+    assert world.refusal(replace(lender.redeeming(USD), out=1_000 * USD)) == ProofWrong.code
 
 
 def test_dust_uses_up_only_the_room_of_its_own_size(fill):
     world = lent(version=6)
     lender, alice, spoiler = world.people[0], world.borrower(2_000, ETH=1), world.borrower(5, ETH=1)
     fill(world)
-    world.carry(lender.redeeming(1_000))
-    world.carry(spoiler.action(shown(spoiler, -0.00001)))
+    for _ in range(2):
+        world.carry(lender.redeeming(1_000))
     spoiler.borrow(-3)
     world.exchange = restored(world.exchange)
     dust = lender.redeeming(1_000), lender.redeeming(9 * USD), spoiler.borrowing(-1)
     assert {world.refusal(action) for action in dust} == {TreeFull.code}
-    world.carry(alice.action(shown(alice, 0.1)))
+    alice.pledge(ETH=0.1)
     alice.borrow(-110)
+    alice.pledge(ETH=-0.00001)
     for dollars in 10, 1_000, 1_000, 1_000:
         world.carry(lender.redeeming(dollars * USD))
-
-
-def test_a_change_moves_no_less_than_it_shows(fill):
-    world = lent(version=6)
-    alice, bob = world.borrower(2_000, ETH=1), world.borrower(ETH=1)
-    fill(world)
-    for person, ether in (alice, 0.5), (bob, -0.5):
-        intent = shown(person, ether)
-        for units in intent.units - intent.units // 100, -intent.units:
-            assert world.refusal(person.action(replace(intent, units=units))) == ProofWrong.code
-
-
-@pytest.mark.parametrize("debt", [0, 1])
-def test_a_pledge_without_a_debt_of_its_size_is_no_rescue(fill, debt):
-    world = lent(version=6)
-    alice, spoiler = world.borrower(2_000, ETH=1), world.borrower(debt, ETH=0.5)
-    fill(world)
-    assert shown(spoiler, 0.4) is None
-    intent = replace(shown(alice, 0.4), position=spoiler.position.place)
-    highest = cover.rescue_limit(world.lenders.index)
-    assert lie(spoiler, intent, limit=highest) == ProofWrong.code
-    assert lie(spoiler, intent, limit=highest + 1) == TreeFull.code
-    assert lie(spoiler, intent, prices=(*NO_PLEDGES[1:], intent.units)) == TreeFull.code
-
-
-def test_a_rescue_is_worth_a_dollar_and_leaves_no_position_weak(fill):
-    world = lent(version=6)
-    alice = world.borrower(2_000, ETH=1)
-    assert fill(world).refusal(alice.action(shown(alice, 0.0003))) == TreeFull.code
-    small = shown(alice, 0.01)
-    world.set_price(240_000, ETH)
-    prices = *world.basis().prices[:-1], small.units
-    limit = cover.liquidation_limit(world.lenders.index)
-    assert lie(alice, small, prices=prices, limit=limit) == ProofWrong.code
-
-
-def test_the_same_money_cannot_go_in_and_out(fill):
-    world = lent(version=6)
-    alice, bob = world.borrower(1_000, ETH=3), world.borrower(1_000, ETH=0.9)
-    fill(world).carry(alice.action(shown(alice, -1)))
-    assert shown(alice, 1) is None
-    world.carry(bob.action(shown(bob, 0.1)))
-    intent = replace(shown(alice, -0.05), position=bob.position.place)
-    assert lie(bob, intent) == ProofWrong.code
-    assert lie(bob, intent, limit=cover.borrowing_limit(world.lenders.index)) == TreeFull.code
 
 
 def test_version_6_frees_loans_whose_spare_leaves_were_used_up(fill, monkeypatch):
     world = lent()
     alice = world.borrower(2_000, ETH=1)
-    assert world.refusal(alice.action(shown(alice, 0.1))) == PricesMoved.code
-    monkeypatch.setattr(deals, "SPARE_LEAVES", 6)
-    fill(world).carry(alice.pledging(ETH_TOKEN, 1))
+    monkeypatch.setattr(deals, "SPARE_LEAVES", 12)
+    fill(world)
+    for _ in range(3):
+        world.carry(alice.pledging(ETH_TOKEN, 1))
     assert world.refusal(alice.borrowing(-1_000)) == TreeFull.code
     world.version = 6
     alice.borrow(-1_000)
-
-
-AMOUNTS = st.integers(0, AMOUNT_MAX)
-
-
-@given(st.integers(1, AMOUNT_MAX), *[AMOUNTS] * 4)
-def test_a_scaled_claim_holds_only_just_above_its_limit(units, price, limit, held, debt):
-    change = Change(0, True, 0, 0, limit, (price, 0, 0, units))
-    _, scaled_limit, (scaled_price, *_) = change.claimed()
-    surplus = held * price - debt * limit
-    if (held * scaled_price - debt * scaled_limit) % ORDER < 1 << WORTH_BITS:
-        assert 0 <= surplus < change.surplus_bound * 9 // 8 + 1
-    else:
-        assert not 0 <= surplus < change.surplus_bound
+    alice.pledge(ETH=0.1)

@@ -3,12 +3,21 @@
 from outcry.exchange.loans import deals, lenders, sale, spare
 from outcry.exchange.loans.quotes import CEILING_MS, NEGLIGIBLE_PARTS, QUOTE_AGE_MS_MAX
 from outcry.exchange.types.loans import ROUND_ITEMS_MAX
-from outcry.primitives.notes import cover
+from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import BORROWING_PERCENT, LIQUIDATION_PERCENT, PENALTY_PERCENT
 from outcry.privacy.loans import discovery
 from outcry.privacy.wallet import changes
 
 RATES = lenders.BASE_RATE_PPM, lenders.KINK_RATE_PPM, lenders.FULL_RATE_PPM
+USUAL, DOUBLING = spare.USUAL_FEE_ITEMS_MAX, spare.DOUBLING_ITEMS
+
+
+def raised(doublings):
+    """The row for a fee of one cent that has doubled so often."""
+    paid = USUAL + sum(DOUBLING << step for step in range(1, doublings))
+    count = USUAL + (doublings - 1) * DOUBLING
+    return f"| {2**doublings / 100:,.2f} | {count:,} | {paid / 100:,.0f} |"
+
 
 FIGURES = [
     f"| up to {BORROWING_PERCENT}% | {100 * LIQUIDATION_PERCENT // BORROWING_PERCENT}% or more |",
@@ -39,8 +48,11 @@ FIGURES = [
     f"doubles every {CEILING_MS // 3_600_000} hours",
     f"at most {1 / NEGLIGIBLE_PARTS:.2%} of the lenders' value",
     f"no more than {PENALTY_PERCENT}% of its debt",
-    f"at most {BORROWING_PERCENT / cover.EXIT_TIMES:g}% of the pledges",
-    f"above {BORROWING_PERCENT / cover.RESCUE_TIMES:g}% of the pledges",
+    f"the first {USUAL:,} pay the usual fee",
+    f"again after every {DOUBLING:,}",
+    f"more than {DOUBLING:,} times that",
+    f"enough for {USUAL + ((AMOUNT_MAX // DOUBLING).bit_length() - 1) * DOUBLING:,} of them",
+    *map(raised, (1, 7, 13, 17)),
     f"Amounts of {spare.CLASS_DOLLARS[-1]:,} dollars or more",
     "below {0}, from {0}, from {1} and from {2} dollars".format(*spare.CLASS_DOLLARS),
     f"room for {spare.CLASS_ITEMS_MAX:,} each",

@@ -19,6 +19,7 @@ import {
   mostOf,
   movesPledge,
   planOf,
+  surchargeOf,
   tokenOf,
 } from "./plan.ts";
 import { exactly, healthText, healthTone, type Terms } from "./terms.ts";
@@ -41,6 +42,7 @@ export function Planner({ terms }: { terms: Terms }) {
     ...(most === null ? [] : [{ name: t("loans.plan.most"), value: exactly(most, token) }]),
     ...(after ? factsAfter(after, terms) : []),
   ];
+  const surcharge = surchargeOf(wish, terms);
   const isChange = changesPosition(wish.deed);
   return (
     <Card title={t("loans.plan")}>
@@ -90,6 +92,9 @@ export function Planner({ terms }: { terms: Terms }) {
         />
       )}
       {facts.length > 0 && <Facts facts={facts} />}
+      {surcharge > 0n && (
+        <p class="warning">{t("loans.plan.surcharge", { sum: exactly(surcharge, token) })}</p>
+      )}
       {isChange && !position && (
         <p class="muted">{t(positions ? "loans.plan.noPosition" : "loans.plan.noKey")}</p>
       )}

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LoansView, Token } from "@outcry/protocol";
 import { healthPercent, ONE } from "@outcry/protocol/cover";
-import { type Deed, mostOf, planOf, type Wish } from "./plan.ts";
+import { type Deed, mostOf, planOf, surchargeOf, type Wish } from "./plan.ts";
 import { earnedPpm, reserveUnits, type Terms } from "./terms.ts";
 
 const token = (symbol: string) => ({ symbol, decimals: 6 }) as Token;
@@ -33,6 +33,16 @@ test("a pledge with a good price backs a loan while the other one has none", () 
   const rich = { ...POSITION, pledges: [10n ** 9n, 1_000_000n, 0n, 0n] };
   assert.equal(mostOf(wish("borrow", "", rich), terms), mostOf(wish("borrow", ""), TERMS));
   assert.equal(planOf(wish("lend", "1"), terms).obstacle, "");
+});
+
+test("only a change of pledges has a surcharge, by its token and direction", () => {
+  const pledges = [{}, { add_surcharge: 100, take_out_surcharge: "300" }];
+  const terms = { ...TERMS, view: { ...VIEW, pledges } as LoansView };
+  const found = (["add", "takeOut", "repay"] as const).map((deed) => wish(deed, ""));
+  assert.deepEqual(
+    [...found, { ...wish("add", ""), slot: 0 }].map((one) => surchargeOf(one, terms)),
+    [100n, 300n, 0n, 0n],
+  );
 });
 
 function outcome(asked: Wish, terms = TERMS) {

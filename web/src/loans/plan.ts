@@ -79,6 +79,12 @@ export function mostOf({ deed, slot, position }: Wish, terms: Terms): bigint | n
   return position && deed === "takeOut" ? basis.removable(position, slot) : null;
 }
 
+/** The units by which a full tree raises the fee of a deed; an old node names none. */
+export function surchargeOf({ deed, slot }: Wish, { view }: Terms): bigint {
+  const pledge = movesPledge(deed) ? view.pledges[slot] : undefined;
+  return BigInt((deed === "add" ? pledge?.add_surcharge : pledge?.take_out_surcharge) ?? 0);
+}
+
 interface Change {
   position: Holdings;
   amount: Amount;

@@ -27,6 +27,8 @@ export interface PledgeView {
   bids: Units;
   ceiling: Units | null;
   backs_loans: boolean;
+  add_surcharge: Units;
+  take_out_surcharge: Units;
 }
 
 /** The loans after the block at `height`, as this node tells them. */
@@ -42,7 +44,6 @@ export interface LoansView {
   is_selling: boolean;
   are_lenders_waiting: boolean;
   rounds: number;
-  needs_amounts: boolean;
 }
 
 /** A round took `units` of a token from all its positions together, at this `price`. */
