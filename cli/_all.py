@@ -25,7 +25,7 @@ async def free_amount(trader: "Trader", token: str, amount: str) -> str:
     if not free:
         raise typer.BadParameter(
             f"this account has no free {parameters.symbol}; see what it holds with: outcry wallet "
-            "balance"
+            "balance, and what has left it with: outcry wallet withdrawals"
         )
     return text(free, parameters)
 

@@ -142,16 +142,15 @@ def _tell_busy(refused: "RefusedByNode") -> None:
 
 
 @contextmanager
-def sending_may_end() -> Iterator[None]:
+def sending_may_end(
+    advice: str = "Before you repeat it, check: outcry order list, outcry wallet balance",
+) -> Iterator[None]:
     """If the user interrupts the work in here, say that the request may still be executed."""
     try:
         yield
     except KeyboardInterrupt:
-        typer.echo(
-            "\nstopped waiting; a request that was sent is still executed. Before you repeat it, "
-            "check: outcry order list, outcry wallet balance",
-            err=True,
-        )
+        stopped = "stopped waiting; a request that was sent is still executed"
+        typer.echo(f"\n{stopped}. {advice}", err=True)
         raise
 
 

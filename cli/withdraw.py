@@ -1,11 +1,12 @@
 """`outcry withdraw`: withdrawing tokens from the exchange to the chain."""
 
 import os
+from contextlib import nullcontext
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import free_amount
+from outcry.cli._all import free_amount, is_all
 from outcry.cli._connect import (
     finish,
     money_may_be_left,
@@ -36,6 +37,24 @@ if TYPE_CHECKING:
     from outcry.client import Trader
     from outcry.exchange.types.actions import Withdraw
 
+_AFTER_INTERRUPTION = (
+    "From version 6 of the protocol on it is safe to repeat the command; to see its state: "
+    "outcry wallet withdrawals"
+)
+_RecipientOption = Annotated[
+    str | None,
+    typer.Option(
+        "--to", metavar="ACCOUNT", help="Address or name of the receiver; default: the wallet."
+    ),
+]
+_FeeOption = Annotated[
+    str | None,
+    typer.Option(
+        "--fee",
+        help="Part of the amount for the sender of the payout transaction; default: what "
+        "validators ask for. If you offer less, you may have to claim it yourself.",
+    ),
+]
 _AnotherOption = Annotated[
     bool, typer.Option("--another", help="Withdraw again although the same one was interrupted.")
 ]
@@ -49,20 +68,8 @@ def register(app: typer.Typer) -> None:
 def withdraw(
     token: TokenArgument,
     amount: AmountArgument,
-    recipient: Annotated[
-        str | None,
-        typer.Option(
-            "--to", metavar="ACCOUNT", help="Address or name of the receiver; default: the wallet."
-        ),
-    ] = None,
-    fee: Annotated[
-        str | None,
-        typer.Option(
-            "--fee",
-            help="Part of the amount for the sender of the payout transaction; default: what "
-            "validators ask for. If you offer less, you may have to claim it yourself.",
-        ),
-    ] = None,
+    recipient: _RecipientOption = None,
+    fee: _FeeOption = None,
     receive: Annotated[
         bool,
         typer.Option("--receive", help="Wait until the chain has paid the wallet; needs --evm."),
@@ -97,7 +104,12 @@ def withdraw(
                     "--receive works only for the wallet's own address; leave out --receive or --to"
                 )
             asked = trader.withdrawal(token, units, to, fee=fee)
-            async with trader.withdrawing(asked, another=another) as sent:
+            sending = (
+                nullcontext(await trader.withdraw(token, units, to, fee=fee))
+                if is_all(amount)  # a repetition takes what is free then, so it needs no note
+                else trader.withdrawing(asked, another=another)
+            )
+            async with sending as sent:
                 told = await finish(trader, sent, wait=wait)
                 told |= {"amount": units, "sent_by_validators": trader.is_sent(asked)}
                 told["begun_ms"] = sent.begun_ms
@@ -107,7 +119,7 @@ def withdraw(
                     told |= await _receive(trader, before)
             return told
 
-    with money_may_be_left(), sending_may_end():
+    with money_may_be_left(), sending_may_end(_AFTER_INTERRUPTION):
         told = run(work)
     if as_json:
         print_json(told)

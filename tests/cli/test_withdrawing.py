@@ -234,3 +234,23 @@ def test_a_key_that_never_expires_is_shown_so_that_it_can_be_revoked(owner, trad
     owner.confirm(owner.authorize(Scope.TRADE, 9e15, b"k" * 32))
     (key,) = trade("account", "show", "--json")["keys"]
     assert key["expires"].startswith("9999-12-31")
+
+
+def test_an_interrupted_withdrawal_of_all_holds_back_no_later_one(owner, trade, monkeypatch):
+    async def interrupted(trader, sent, **_):
+        await trader.confirm(sent)
+        raise OutcomeUnknown(sent.id, "no answer")
+
+    with monkeypatch.context() as patch:
+        patch.setattr("outcry.cli.withdraw.finish", interrupted)
+        trade("withdraw", "USD", "all", code=3)
+    assert "outcry wallet withdrawals" in trade("withdraw", "USD", "all", code=2).err
+    owner.wait_credited(owner.deposit("USD", "100"))
+    trade("withdraw", "USD", "all")
+    assert dollars(owner) == 0
+
+
+@pytest.mark.usefixtures("owner")
+@pytest.mark.parametrize("height", ["48211", "9" * 23])
+def test_a_vote_for_a_block_without_a_pause_says_so(trade, height):
+    assert "no pause of block" in trade("vote", "resume", height, code=2).err
