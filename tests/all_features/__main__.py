@@ -9,6 +9,7 @@ Each finding is one line: the command that replays it. Exits with 1 if there is 
 """
 
 import argparse
+import os
 import re
 import sys
 from math import inf
@@ -43,6 +44,19 @@ def positive(text: str) -> float:
     return float(text)
 
 
+def count(text: str) -> int:
+    """A whole number above 0."""
+    return int(positive(str(int(text))))
+
+
+def writable(text: str) -> Path:
+    """A file in a folder that exists."""
+    path = Path(text)
+    if path.is_dir() or not os.access(path.parent, os.W_OK):
+        raise argparse.ArgumentTypeError(f"{text} cannot be written; name a file in your folder")
+    return path
+
+
 def parser() -> argparse.ArgumentParser:
     """The options of the command."""
     made = argparse.ArgumentParser(
@@ -54,9 +68,9 @@ def parser() -> argparse.ArgumentParser:
     add("--seeds", type=seed_range, default="0:", metavar="A:B", help="A up to B, A: or one seed")
     add("--blocks", type=positive, default=inf, metavar="N", help="stop after so many blocks")
     add("--minutes", type=positive, default=inf, metavar="N", help="stop after so many minutes")
-    add("--workers", type=int, default=1, metavar="N", help="the number of processes")
+    add("--workers", type=count, default=1, metavar="N", help="the number of processes")
     add("--dask", metavar="ADDRESS", help="a scheduler whose workers have this checkout")
-    add("--json", type=Path, metavar="FILE", help="write the report to this file")
+    add("--json", type=writable, metavar="FILE", help="write the report to this file")
     return made
 
 
@@ -92,8 +106,8 @@ def main(arguments: list[str]) -> int:
         return 3
     if len(options.seeds) == 1 and report.findings:
         print(report.findings[0].details)
-    for fault, count in report.known.items():
-        print(f"{count} histories ended at a known fault: {fault}")
+    for fault, histories in report.known.items():
+        print(f"{histories} histories ended at a known fault: {fault}")
     counts = f"{report.histories} histories, {report.blocks:,} blocks in {report.seconds} s"
     print(f"{counts}, {len(report.findings)} findings")
     if options.json is not None:

@@ -7,12 +7,13 @@ Histories are independent, so the same seeds give the same outcomes however they
 """
 
 import multiprocessing
+import signal
 import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator
 from concurrent.futures import FIRST_COMPLETED, ProcessPoolExecutor, wait
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from itertools import islice
 from math import inf
@@ -64,7 +65,7 @@ def search(
     dask: str | None = None,
     progress: Callable[[Outcome], object] = lambda _: None,
 ) -> Report:
-    """Run histories until the `seeds`, the `blocks` or the `seconds` are used up.
+    """Run histories until the `seeds`, the `blocks` or the `seconds` are used up, or until Ctrl-C.
 
     Errors: those of `devnet.lab.simulation.dask_cluster`.
     """
@@ -75,7 +76,7 @@ def search(
         outcomes = _on_processes(iter(seeds), workers)
     else:
         outcomes = (run_seed(seed) for seed in seeds)
-    with closing(outcomes):
+    with closing(outcomes), suppress(KeyboardInterrupt):
         for outcome in outcomes:
             report.add(outcome)
             progress(outcome)
@@ -86,7 +87,8 @@ def search(
 
 
 def _on_processes(seeds: Iterator[int], workers: int) -> Outcomes:
-    pool = ProcessPoolExecutor(workers, mp_context=multiprocessing.get_context("spawn"))
+    spawn, ignored = multiprocessing.get_context("spawn"), (signal.SIGINT, signal.SIG_IGN)
+    pool = ProcessPoolExecutor(workers, spawn, signal.signal, ignored)  # the parent ends them
     try:
         pending = {pool.submit(run_seed, seed) for seed in islice(seeds, workers * SEEDS_AHEAD_MAX)}
         while pending:

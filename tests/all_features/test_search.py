@@ -29,7 +29,25 @@ def test_a_finding_is_one_line_with_the_command_that_replays_it(monkeypatch, cap
     assert again.startswith(f"{line}\nTraceback")
 
 
-@pytest.mark.parametrize("words", ["--seeds 5:5", "--seeds x", "--blocks 0", "--minutes nan"])
+def test_an_interrupted_search_reports_what_it_has_done():
+    def interrupt(_outcome):
+        raise KeyboardInterrupt
+
+    assert search(range(3, 9), progress=interrupt).histories == 1
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "--seeds 5:5",
+        "--seeds x",
+        "--blocks 0",
+        "--minutes nan",
+        "--workers 0",
+        "--json .",
+        "--json no/file",
+    ],
+)
 def test_wrong_options_are_refused(words):
     with pytest.raises(SystemExit, match="2"):
         main(words.split())
