@@ -59,7 +59,8 @@ def diagnose(told: "Status") -> Iterator[Finding]:
         yield from _duty(told)
         if told.own is None or not _has_left(told.own):
             yield from check_gas(told)
-    yield from check_clock(told.clock_ahead_ms)
+    if told.signing or not told.stalled_s:  # else it has heard only old messages
+        yield from check_clock(told.clock_ahead_ms)
 
 
 def _stalled(told: "Status") -> Iterator[Finding]:
@@ -76,7 +77,10 @@ def _stalled(told: "Status") -> Iterator[Finding]:
         advice = "if a third of the power signs nothing, see docs/backup.md, Joint restart"
         yield fail("blocks", f"{what}, and this validator signs nothing", advice)
     else:
-        advice = "see whether all nodes stand still: outcry status --node URL-OF-ANOTHER-NODE"
+        advice = (
+            "see whether all nodes stand still: outcry status --node URL-OF-ANOTHER-NODE; if a "
+            "third of the power signs nothing, see docs/backup.md, Joint restart"
+        )
         yield fail("blocks", what, advice)
 
 

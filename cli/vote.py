@@ -141,7 +141,12 @@ def resume(
     """
     from outcry.exchange.types.resolutions import Resume
 
-    async def motion(_trader: "Trader") -> "Action":
+    async def motion(trader: "Trader") -> "Action":
+        status = await trader.status()
+        heights = sorted({pause.height for pause in status.paused if not pause.is_ending})
+        if height not in heights:
+            others = f"give {' or '.join(map(str, heights))}" if heights else "no vote is needed"
+            raise typer.BadParameter(f"no pause of block {height} waits for a vote; {others}")
         return Resume(height)
 
     _vote(motion, node, wallet, as_json=as_json)

@@ -193,8 +193,8 @@ def read_signatures(path: Path) -> Restart:
     """The restart in a file of another operator; no signature is checked. Errors: `BadRestart`."""
     restart = None
     try:
-        if path.is_file() and path.stat().st_size <= FILE_BYTES_MAX:  # a pipe would never end
-            restart = restart_in(bytes.fromhex(path.read_text("ascii")))
+        if path.stat().st_size <= FILE_BYTES_MAX and path.is_file():  # a pipe would never end
+            restart = restart_in(bytes.fromhex(path.read_text("utf-8-sig")))
     except OSError as error:
         raise BadRestart(f"{path} cannot be read: {error.strerror}") from None
     except (ValueError, codec.Malformed, codec.Oversized):

@@ -1,6 +1,7 @@
 """`outcry restart` refuses wrong input before it opens the node; a whole restart is in devnet."""
 
 import os
+from codecs import BOM_UTF8
 from pathlib import Path
 
 import pytest
@@ -14,10 +15,10 @@ RESTART = Restart(3, BLOCK, None, 80, 9, [])
 SIGN = ("restart", "sign", "--config", "node.toml", "--height", "80", "--epoch", "9")
 
 
-def test_a_file_reads_back_also_with_the_line_ends_of_another_system(tmp_path):
+def test_a_file_reads_back_also_as_an_editor_of_another_system_saves_it(tmp_path):
     path = tmp_path / "alice.restart"
     write_signatures(path, RESTART)
-    path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))
+    path.write_bytes(BOM_UTF8 + path.read_bytes().replace(b"\n", b"\r\n"))
     assert read_signatures(path) == RESTART
 
 

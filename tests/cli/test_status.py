@@ -61,6 +61,11 @@ def test_a_pause_is_shown_with_the_vote_that_ends_it() -> None:
     assert (state, advice.rpartition(": ")[2]) == ("warn", "outcry vote resume 48")
 
 
+def test_old_messages_in_a_standstill_say_nothing_about_the_clock() -> None:
+    stalled = structs.replace(WELL, stalled_s=30, signing=False, clock_ahead_ms=11_000)
+    assert "clock" not in [finding.check for finding in diagnose(stalled)]
+
+
 def test_nothing_is_advised_to_a_node_that_is_well() -> None:
     assert advised() == []
     assert advised(role="gateway", signing=False, own=None, gas=None, clock_ahead_ms=None) == []
