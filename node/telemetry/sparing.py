@@ -16,10 +16,12 @@ import copy
 import logging
 import time
 from collections.abc import Callable, Hashable
-from typing import IO, Any
+from typing import IO, Any, Final
 
 from outcry.node.telemetry import repetition
 from outcry.node.telemetry.repetition import KINDS_ITEMS_MAX, SUMMARY_S_MIN
+
+_ALWAYS_WRITTEN: Final = ("block_failed", "block_recovered")  # each names another defect
 
 
 class _Kind:
@@ -80,10 +82,10 @@ def kind_of(record: logging.LogRecord) -> Hashable | None:
     if record.pathname == repetition.__file__:
         return None
     if isinstance(record.msg, dict):  # one of structlog's, which our modules use
-        code = record.msg.get("code")
-        if record.levelno < logging.WARNING and code is None:
+        event, code = record.msg.get("event"), record.msg.get("code")
+        if event in _ALWAYS_WRITTEN or (record.levelno < logging.WARNING and code is None):
             return None
-        return record.name, record.msg.get("event"), code
+        return record.name, event, code
     return record.name, record.pathname, record.lineno
 
 

@@ -53,6 +53,13 @@ def test_a_warning_of_ours_that_repeats_is_written_once_and_counted(written):
     assert written.lines()[2:] == [("chain_unreachable", 999)]
 
 
+@pytest.mark.parametrize("event", ["block_failed", "block_recovered"])
+def test_every_failed_block_is_written(written, event):
+    for height in (17, 31):
+        structlog.get_logger("outcry.test").error(event, height=height)
+    assert written.lines() == [(event, 0)] * 2
+
+
 @pytest.mark.parametrize("name", ["libp2p.host", "anycorn.error", "trio"])
 def test_so_is_that_of_a_library_whatever_it_fills_in(written, name):
     for number in range(50):
