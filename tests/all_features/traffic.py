@@ -21,7 +21,7 @@ from outcry.exchange.types.actions import (
     Side,
     Transfer,
 )
-from outcry.exchange.types.faults import BadSignature, MalformedEnvelope
+from outcry.exchange.types.faults import BadSignature, MalformedEnvelope, OversizedEnvelope
 from outcry.exchange.types.perpetuals import AddMargin, RemoveMargin, SetLeverage
 from outcry.exchange.types.scopes import NOBODY, SCOPE_ALL, Scope
 from outcry.exchange.types.subaccounts import subaccount_address
@@ -199,7 +199,10 @@ class Traffic:
             return unsealed(self.sealed(), codec.encode(actions))
         if max(slow, closing) > 1:
             return _refused(self)
-        return admitted(Envelope(*self._head(), codec.encode(actions), self.draw.randbytes(64)))
+        try:
+            return admitted(Envelope(*self._head(), codec.encode(actions), self.draw.randbytes(64)))
+        except OversizedEnvelope:  # several actions of extreme lengths
+            return _refused(self)
 
     def sealed(self) -> Admitted:
         """A sealed envelope of the present account that is not opened yet."""
