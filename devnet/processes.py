@@ -17,6 +17,7 @@ import psutil
 from outcry.devnet.faults import DevnetFault, NotReadyInTime, ProcessDied
 
 STOP_MS_MAX = 15_000  # a process that takes longer to stop is killed
+EXEC_MS_MAX = 2_000  # a process without a command line for longer is not one of ours
 POLL_MS = 50
 END_POLL_MS = 10
 LOG_TAIL_BYTES_MAX = 2_000
@@ -57,15 +58,6 @@ def start(command: Sequence[str], log: Path, environment: Mapping[str, str]) -> 
             start_new_session=True,
             env={**os.environ, **environment},
         )
-    # It has begun before the kernel can say its command line: `find` would take it for another.
-    try:
-        with contextlib.suppress(psutil.Error):
-            while not psutil.Process(process.pid).cmdline():
-                time.sleep(POLL_MS / 1_000)
-    except BaseException:
-        process.kill()  # the caller has no pid yet to end it by
-        process.wait()
-        raise
     return process.pid
 
 
@@ -75,12 +67,23 @@ def find(pid: int | None, marker: str) -> psutil.Process | None:
         return None
     try:
         process = psutil.Process(pid)
-        if process.status() == psutil.STATUS_ZOMBIE:
-            _reap(pid)
-            return None
-        return process if any(marker in part for part in process.cmdline()) else None
+        return process if any(marker in part for part in _command_line(process)) else None
     except psutil.Error:
         return None
+
+
+def _command_line(process: psutil.Process) -> list[str]:
+    """The arguments of a process; none if it has ended, or is a thread of the kernel.
+
+    While a process loads a program, as at its start and behind `env`, the kernel shows none.
+    """
+    deadline = time.monotonic() + EXEC_MS_MAX / 1_000
+    while process.status() != psutil.STATUS_ZOMBIE:
+        if (arguments := process.cmdline()) or time.monotonic() > deadline:
+            return arguments
+        time.sleep(END_POLL_MS / 1_000)
+    _reap(process.pid)
+    return []
 
 
 def stop(process: psutil.Process) -> None:

@@ -3,6 +3,7 @@
 import sys
 
 import msgspec
+import psutil
 import pytest
 
 from outcry.devnet import processes
@@ -157,3 +158,13 @@ def test_a_state_survives_its_file(tmp_path):
 )
 def test_percentiles_are_values_that_occurred(values, share, expected):
     assert percentile(values, share) == expected
+
+
+def test_a_process_is_found_while_it_replaces_its_program(tmp_path):
+    pid = processes.start([*["env"] * 200, *SLEEPER], tmp_path / "log", {})
+    process = psutil.Process(pid)
+    try:
+        while process.name() == "env":
+            assert processes.find(pid, "outcry.settlement.evm") is not None
+    finally:
+        processes.kill(process)
