@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 import outcry.exchange
 from outcry.exchange import BlockInput
-from outcry.exchange.matching.engine import Engine
 from outcry.exchange.orders import all_or_none, percentage_of_volume, twaps
 from outcry.exchange.types.actions import AllOrNone, Lifetime, Participate, Twap
 from outcry.exchange.types.events import ChildPlaced
@@ -54,11 +53,19 @@ def test_a_new_while_loop_needs_a_reason_or_becomes_one_over_steps():
     assert found == set(WHY_IT_ENDS)
 
 
+class KeepsOrders(dict):
+    """A defect in data, which compiled code meets too: it would not call a replaced method."""
+
+    def __delitem__(self, number):
+        pass
+
+
 @pytest.mark.parametrize("rules", [MarketRules(), MarketRules(auction_ms=10_000)])
-def test_self_trade_prevention_that_makes_no_progress_fails_the_block(monkeypatch, rules):
+def test_self_trade_prevention_that_makes_no_progress_fails_the_block(rules):
     world = World(markets=[Market("BASE-QUOTE", 0, 1, 1_000, 2, 1_000, 2_000, rules)])
     world.run(world.alice.envelope(sell(100, 1)))
-    monkeypatch.setattr(Engine, "remove", lambda *_: None)
+    orders = world.exchange.floor.accounts.open(world.alice.address).orders
+    orders[0] = KeepsOrders(orders[0])
     exchange, crossing = world.exchange, world.alice.envelope(buy(100, 1))
     with pytest.raises(StateCorrupt, match="has not ended after"):
         exchange.apply(BlockInput(exchange.height + 1, exchange.time_ms, (crossing,)))
