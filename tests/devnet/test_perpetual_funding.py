@@ -52,7 +52,7 @@ async def funding(cluster, alice, bob, carol, bidder):
     await together(*(enter(one, 1_000) for one in (alice, bob, carol)), enter(bidder, 20_000))
     await trade(alice, 67, bob)
     await trade(alice, 33, carol)
-    await done(bidder, lambda: bidder.buy(BTC, "1", "64200"))  # 7% above the mark
+    await done(bidder, lambda: bidder.buy(BTC, "1", "62700"))  # 4.5% above the mark
     await until(
         lambda: alice.funding(BTC, limit=3),
         lambda found: [one.rate_ppm for one in found] == [RATE_PPM_MAX] * 3,
