@@ -79,7 +79,8 @@ def _command_line(process: psutil.Process) -> list[str]:
     """
     deadline = time.monotonic() + EXEC_MS_MAX / 1_000
     while process.status() != psutil.STATUS_ZOMBIE:
-        if (arguments := process.cmdline()) or time.monotonic() > deadline:
+        arguments: list[str] = process.cmdline()
+        if arguments or time.monotonic() > deadline:
             return arguments
         time.sleep(END_POLL_MS / 1_000)
     _reap(process.pid)
