@@ -29,6 +29,7 @@ from outcry.exchange.envelope import (
 from outcry.exchange.money.sequences import NS_PER_MS
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.faults import WithdrawalRepeated
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.primitives import codec
 
 WITHDRAWAL_LIFETIME_MS = 600_000  # block time; later a signature is refused with E115
@@ -116,7 +117,9 @@ class Withdrawing(Owner, Renewing):
 
     def _sign_withdrawal(self, action: Withdraw, status: Status, nonce: int | None = None) -> bytes:
         """The wire bytes, with a new nonce unless one is given."""
-        time_ms = min(status.time_ms, time.time_ns() // NS_PER_MS + BLOCK_TIME_AHEAD_MS_MAX)
+        time_ms = status.time_ms
+        if self.genesis.exchange.chain_id not in DEVELOPMENT_CHAINS:  # there it may be virtual
+            time_ms = min(time_ms, time.time_ns() // NS_PER_MS + BLOCK_TIME_AHEAD_MS_MAX)
         token = self.genesis.exchange.tokens[action.token]
         return sign_withdrawal(
             self.wallet.evm,

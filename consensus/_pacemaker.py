@@ -3,7 +3,6 @@
 from outcry.consensus.timing import Timing
 
 GATHER_MS_MAX = 20  # a leader waits no longer for a quorum to report what some have reported
-RIDE_MS_MAX = 100  # what is to be reported waits no longer for the next vote
 TELL_MS = 40  # a leader that is so late is told the certificate on which it should have proposed
 _IDLE_RIDES = 5  # links without content go with votes this much more often than by themselves
 
@@ -61,7 +60,7 @@ class Pacemaker:
 
     def will_vote(self, now_ms: int) -> None:
         """The next block follows at once on the one that gets a vote now."""
-        self._next_vote_ms = now_ms + RIDE_MS_MAX + self.pause_ms
+        self._next_vote_ms = now_ms + self._timing.ride_ms + self.pause_ms
 
     def gave_up(self, now_ms: int) -> None:
         """A timeout for the current round leaves, for the first time or again."""

@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 
 ROUND_TIMEOUT_MS_MAX = 30_000  # back-off stops growing here
+RIDE_MS_MAX = 100  # what is to be reported waits no longer for the next vote
 
 
 @dataclass(frozen=True, slots=True)
@@ -16,6 +17,7 @@ class Timing:
     report_idle_ms      a link is made at least this often, so that block time goes on
     round_timeout_ms    patience with a leader; grows by half with each round given up
     resend_ms           a timeout is repeated this often while its round lasts
+    ride_ms             a link waits this long for a vote that is expected, to leave with it
     """
 
     block_interval_ms: int = 25
@@ -24,6 +26,7 @@ class Timing:
     report_idle_ms: int = 1_000
     round_timeout_ms: int = 1_500
     resend_ms: int = 1_000
+    ride_ms: int = RIDE_MS_MAX
 
     def patience(self, rounds_given_up: int) -> int:
         """How long to wait in a round after this many consecutive rounds were given up."""

@@ -13,7 +13,7 @@ from typing import Final, TypeVar
 
 from outcry.primitives.faults import Fault
 
-F = TypeVar("F", bound=Fault)
+F = TypeVar("F", bound=BaseException)
 
 
 class Exit(IntEnum):

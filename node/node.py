@@ -35,6 +35,7 @@ from outcry.consensus import (
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
 from outcry.node.agreement.asking import Asking
+from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.dispatch import Frames
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.flush import ENVELOPE_KIND
@@ -114,15 +115,14 @@ class Node:
         network: Network,
         state: State,
         folder: SnapshotFolder,
+        clock: Clock | None = None,
     ) -> None:
         """`state` is that of the newest usable snapshot in `folder`, or of the genesis."""
-        self.config = config
+        self.config, self._clock = config, clock or Clock()
         self.name, self.role = config.node.name, config.node.role
         self.genesis, self.network = genesis, genesis.network_id()
-        self.index = index
-        self.feed = Feed()
-        self._p2p = network
-        self._keys = keys
+        self.index, self.feed = index, Feed()
+        self._p2p, self._keys = network, keys
         self.signer, signing = keys.signer, keys.signing()
         self.members = Members(genesis, signing.public if self.role == "validator" else b"")
         self._check_keys()
@@ -174,12 +174,18 @@ class Node:
         others = self.snapshots, self.rollups, self.talk
         self._frames = Frames(network, self.intake, self.unsealing, *others)
         if self.role == "validator":
-            self.prices = PriceReporter(config, genesis, self.exchange, lambda: self.is_behind)
+            self.prices = self._price_reporter()
 
     @property
     def chat(self) -> ChatService:
         """The rooms of this node."""
         return self.talk.service
+
+    def _price_reporter(self) -> PriceReporter:
+        now_ms = self._clock.now_ms
+        return PriceReporter(
+            self.config, self.genesis, self.exchange, lambda: self.is_behind, now_ms
+        )
 
     def _opens_seed(self, block: Block) -> bool:
         # An epoch's first block may come before the news of it.
@@ -222,6 +228,7 @@ class Node:
             fetch_chain=self._fetch_chain,
             checkpoint=self._on_checkpoint,
             epoch_started=self._on_epoch,
+            clock=self._clock,
         )
         self.driver = self.sync.driver = self.intake.driver = self.ledger.driver = driver
         self.ledger.fetch = self.sync.fetch_batch
@@ -283,7 +290,8 @@ class Node:
 
     async def _start_execution(self, nursery: trio.Nursery, driver: Driver) -> None:
         """What needs the exchange as storage left it."""
-        self.anchor, self.observer, self.purse = await open_bridge(self, self._keys)
+        if self.config.evm.endpoints:  # `outcry.testing` can do without a chain
+            self.anchor, self.observer, self.purse = await open_bridge(self, self._keys)
         await nursery.start(self.pool.run)
         self._recovered = True
         await self.talk.open()
@@ -304,12 +312,9 @@ class Node:
                 self._pruning.litter,
             )
             nursery.start_soon(self.keeping.run, driver.post)
-        if self._mirror is not None:
-            nursery.start_soon(self._mirror.run)
-        nursery.start_soon(self.observer.run)
-        nursery.start_soon(self.anchor.run)
-        if self.purse is not None:
-            nursery.start_soon(self.purse.run)
+        for service in (self._mirror, self.observer, self.anchor, self.purse):
+            if service is not None:
+                nursery.start_soon(service.run)
         if self.prices is not None:
             nursery.start_soon(self.prices.run, driver.post)
         nursery.start_soon(self.rollups.run)

@@ -16,6 +16,7 @@ import trio
 
 from outcry.consensus import ONCE_KINDS
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.flush import ROLLUP_KIND
 from outcry.node.config import Config, split_listen
 from outcry.node.execution.state import State
@@ -54,7 +55,7 @@ def rotation_files(config: Config) -> RotationFiles:
 
 @asynccontextmanager
 async def open_node(
-    config: Config, keys: NodeKeys, rotation: Rotation | None = None
+    config: Config, keys: NodeKeys, rotation: Rotation | None = None, clock: Clock | None = None
 ) -> AsyncIterator[tuple[Node, Journal | None]]:
     """Open storage and network for a node; closing waits for the last write.
 
@@ -106,7 +107,7 @@ async def open_node(
             folder = SnapshotFolder(data / "snapshots")
             network.serve_blocks(reader_of(index.blocks, folder))
             state = await _first_state(network, genesis, folder, index)
-            node = Node(config, genesis, keys, index, network, state, folder)
+            node = Node(config, genesis, keys, index, network, state, folder, clock)
             node.rotation = rotation
             node.intake.screening.workers = workers
             node.ledger.silent_from = node.replica.silent_from

@@ -7,12 +7,17 @@ up: timers keep running, and the time in reports comes back to the truth by itse
 import time
 from collections.abc import Callable
 
+import trio
+
 _NS_PER_MS = 1_000_000
 _SLOWER = 10  # while ahead of the machine's clock, one part in so many is left out
 
 
 class Clock:
     """`wall_ns` is the machine's clock, `steady_ns` one that nobody sets."""
+
+    is_virtual = False
+    """Whether it moves only when it is told to; then no pause between blocks would ever end."""
 
     def __init__(
         self,
@@ -30,3 +35,8 @@ class Clock:
         elapsed, self._read_ns = steady - self._read_ns, steady
         self._now_ns = max(wall, self._now_ns + elapsed - elapsed // _SLOWER)
         return self._now_ns // _NS_PER_MS
+
+    async def wait(self, woken: trio.Event, pause_ms: int) -> None:
+        """Until `woken` is set, or this clock is so much later."""
+        with trio.move_on_after(max(0, pause_ms) / 1_000):
+            await woken.wait()

@@ -92,6 +92,7 @@ class Driver:
         fetch_chain: Callable[[FetchChain], None],
         checkpoint: Callable[[CheckpointReached], None],
         epoch_started: Callable[[EpochStarted], None],
+        clock: Clock | None = None,
     ) -> None:
         self._replica = replica
         self._journal = journal
@@ -106,7 +107,7 @@ class Driver:
         self._durable = 0
         self._flushed = trio.Event()
         self._wake = trio.Event()
-        self._clock = Clock()
+        self._clock = clock or Clock()
         self._pace = Pace()
         self._refusals = Repeated("refused", logger=log)
         self._counts = {"events": 0, "flushes": 0, "refused": 0}
@@ -186,7 +187,8 @@ class Driver:
         await self._wait()
         effects: list[Effect] = []
         now_ms = self.now_ms()
-        self._replica.slow_down(self._pace.pause_ms())
+        if not self._clock.is_virtual:
+            self._replica.slow_down(self._pace.pause_ms())
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
             effects += self._handle(self._inbox.popleft(), now_ms)
         effects += self._handle(Tick(), now_ms)
@@ -200,8 +202,7 @@ class Driver:
             return
         self._wake = trio.Event()
         pause_ms = min(self._replica.wake_ms() - self.now_ms(), IDLE_MS_MAX)
-        with trio.move_on_after(max(0, pause_ms) / 1_000):
-            await self._wake.wait()
+        await self._clock.wait(self._wake, pause_ms)
 
     def _handle(self, event: Event, now_ms: int) -> list[Effect]:
         self._counts["events"] += 1

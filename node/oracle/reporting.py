@@ -80,12 +80,12 @@ class PriceReporter:
             for source in self._sources:
                 nursery.start_soon(source.run)
             while True:
-                post(self.report())
+                post(self.report(self._now_ms()))
                 await trio.sleep(REPORT_INTERVAL_MS / 1_000)
 
-    def report(self) -> Priced:
-        """What this validator says now; nothing if it has no price at all."""
-        now_ms, prices = self._now_ms(), []
+    def report(self, now_ms: int) -> Priced:
+        """What this validator says at this time; nothing if it has no price at all."""
+        prices = []
         for market, terms in self._perpetuals().items():
             price = self._price(market, terms, now_ms)
             self._count(terms.market.symbol, 0 if price is None else price.sources)

@@ -105,7 +105,7 @@ class Observer:
         failure_ms = FAILURE_PAUSE_MS_MIN
         while True:
             try:
-                await self._look()
+                await self.look()
                 self._reachable, failure_ms = True, FAILURE_PAUSE_MS_MIN
                 pause_ms = 1_000 * self._chain.pause_s if self._poll_ms is None else self._poll_ms
             except ChainBehind as progress:
@@ -120,7 +120,8 @@ class Observer:
                 log.warning("chain_unreachable", code=fault.code, reason=fault.sentence)
             await trio.sleep(pause_ms / 1_000)
 
-    async def _look(self) -> None:
+    async def look(self) -> None:
+        """Read the vault's inbox once, and report what is new. Errors: those of `Chain`."""
         limit = 0 if self.driver is None else ENTRIES_PER_LOOK_ITEMS_MAX
         self._view = view = await self._chain.entries_view(self._next_entry(), limit)
         self._number, self._entries = view.number, view.count

@@ -5,10 +5,11 @@ import random
 import pytest
 
 from outcry.consensus import Broadcast, Kind, LinkUp, Send, Timing, decode_block
-from outcry.consensus._pacemaker import GATHER_MS_MAX, RIDE_MS_MAX
+from outcry.consensus._pacemaker import GATHER_MS_MAX
 from outcry.consensus.checkpoint import CheckpointVote
 from outcry.consensus.report import decode_link
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
+from outcry.consensus.timing import RIDE_MS_MAX
 from outcry.primitives import codec
 from tests.consensus.test_agreement import contradictions
 from tests.consensus.world import NETWORK, World
@@ -127,6 +128,7 @@ def test_validators_that_are_short_of_time_say_less_and_execute_everything():
 
 
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.exhaustive
 def test_validators_with_different_pauses_give_no_round_up(seed):
     dice = random.Random(seed)
     world, names = World(5, seed=seed), []
@@ -165,6 +167,7 @@ def test_a_leader_that_has_seen_the_votes_is_not_told_what_they_make():
 
 
 @pytest.mark.parametrize("deaf", range(5))
+@pytest.mark.exhaustive
 def test_a_leader_that_hears_no_votes_is_told_soon(deaf):
     world = Watched(5, seed=7)
     world.drop = lambda _a, to, kind: to == deaf and kind == Kind.VOTE

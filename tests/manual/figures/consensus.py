@@ -1,7 +1,7 @@
 """The limits and defaults on docs/consensus.md."""
 
 from outcry.consensus import Evidence, Slot, Timing
-from outcry.consensus._pacemaker import GATHER_MS_MAX, RIDE_MS_MAX, TELL_MS, Pacemaker
+from outcry.consensus._pacemaker import GATHER_MS_MAX, TELL_MS, Pacemaker
 from outcry.consensus._replica import BLOCK_PAUSE_MS
 from outcry.consensus._watch import WATCH_MARGIN_MS
 from outcry.consensus.block import BLOCK_EVIDENCE_ITEMS_MAX
@@ -14,7 +14,7 @@ from outcry.consensus.leaders import (
     SKIPPED_ROUNDS_MAX,
 )
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
-from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX
+from outcry.consensus.timing import RIDE_MS_MAX, ROUND_TIMEOUT_MS_MAX
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.node.agreement.pace import BUSY_PERCENT_MAX, BUSY_PERCENT_MIN, PAUSE_MS_MAX
 from outcry.node.sync.requests import QUIET_MS_MAX

@@ -40,7 +40,7 @@ def test_a_development_chain_has_prices_without_any_setting(tmp_path):
     reporter, exchange = reporter_of(tmp_path)
     open_markets(exchange)
     wanted = [Price(BTC, 600_000, 0, 1), Price(ETH, 300_000, 0, 1), Price(XOM, 100_000, 0, 1)]
-    assert decode_prices(reporter.report().report) == wanted
+    assert decode_prices(reporter.report(GENESIS_MS).report) == wanted
     (view,) = reporter.sources()
     assert (view.kind, view.prices["BTC-PERP"], view.trouble) == ("simulated", 600_000, "")
 
@@ -49,7 +49,7 @@ def test_a_development_chain_has_prices_without_any_setting(tmp_path):
 def test_without_prices_the_report_is_replaced_by_nothing(tmp_path, fault):
     reporter, exchange = reporter_of(tmp_path, f'fault = "{fault}"', now_ms=lambda: 60_000)
     open_markets(exchange)
-    assert reporter.report().report == b""
+    assert reporter.report(60_000).report == b""
     (view,) = reporter.sources()
     assert (view.prices, view.trouble) == ({}, f'it has the fault "{fault}"')
 
