@@ -30,7 +30,7 @@ from benchmarks.workload import generate
 from outcry.client import Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
-from outcry.devnet.processes import free_ports
+from outcry.devnet.processes import reserve_port
 from outcry.primitives import anchors, bls
 from outcry.primitives.balances import Balances, Leaf, encode_changes
 from outcry.settlement import (
@@ -107,7 +107,7 @@ async def _commit(data: bytes) -> Receipt:
     keys = [bls.AnchorKey(bytes([number]) * 32) for number in range(SIGNERS)]
     signers = [(key.public, 1) for key in keys]
     with tempfile.TemporaryDirectory() as name:
-        [port] = free_ports(1)
+        port = reserve_port()
         url = f"http://127.0.0.1:{port}"
         command = evm_command("embedded", port, Path(name), CHAIN_ID)
         async with trio.open_nursery() as nursery:

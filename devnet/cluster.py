@@ -118,19 +118,18 @@ class Cluster:
         # Takes two seconds to import, and showing or stopping a cluster does not need it.
         from outcry.devnet import creation
 
-        (port,) = processes.free_ports(1)
         self._started = True
         self._state = ClusterState(
             network="",
             chain_id=creation.CHAIN_ID,
             vault="",
             tokens={},
-            evm=f"http://127.0.0.1:{port}",
+            evm="",
             evm_kind=plan.evm_kind,
             nodes=[],
             traders=[],
         )
-        self._start_evm(port)
+        self._start_evm(0)
         self._progress("deploying contracts, creating keys and the genesis")
         evm_pid = self._state.evm_pid
         self._state = creation.create(self.layout, plan, self._state.evm)
@@ -282,9 +281,7 @@ class Cluster:
             )
 
     def _start_evm(self, port: int) -> None:
-        state = self.state
-        if not processes.is_free(port):
-            (port,) = processes.free_ports(1)
+        state, port = self.state, processes.reserve_again(port)
         state.evm = f"http://127.0.0.1:{port}"
         kind: EvmKind = "anvil" if state.evm_kind == "anvil" else "embedded"
         command = evm_command(kind, port, self.layout.evm, state.chain_id, Path.cwd())
@@ -303,9 +300,8 @@ class Cluster:
     def _repair_ports(self) -> None:
         """Give nodes other ports where theirs were taken meanwhile; then write configurations."""
         for node in self.state.nodes:
-            api, p2p = int(node.api.rpartition(":")[2]), int(node.p2p.split("/")[4])
-            if not (processes.is_free(api) and processes.is_free(p2p)):
-                api, p2p = processes.free_ports(2)
+            api = processes.reserve_again(int(node.api.rpartition(":")[2]))
+            p2p = processes.reserve_again(int(node.p2p.split("/")[4]))
             host = self._wiring.host(node.name)
             node.api = f"http://{host}:{api}"
             node.p2p = f"/ip4/{host}/tcp/{p2p}/p2p/{node.peer_id}"

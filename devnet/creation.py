@@ -10,7 +10,7 @@ from outcry.devnet.faults import UnknownNode
 from outcry.devnet.layout import ClusterState, Layout, NodeState, TraderState
 from outcry.devnet.markets import FEE_SECRET, FEES
 from outcry.devnet.plan import Plan
-from outcry.devnet.processes import free_ports
+from outcry.devnet.processes import reserve_port
 from outcry.devnet.wiring import LOOPBACK, write_config, write_configs
 from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.staking.rewards import reserve_address
@@ -30,7 +30,7 @@ from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.durable import replace_file
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
-from outcry.settlement import Deployer, Deployment, TokenPlan, dev_key
+from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 
 CHAIN_ID = 31_337
 VALIDATORS_MAX = 16  # more processes do not fit one machine: refused by the command line
@@ -67,12 +67,15 @@ def trader_name(number: int) -> str:
     return TRADER_NAMES[number] if number < len(TRADER_NAMES) else f"trader{number}"
 
 
-def create(layout: Layout, plan: Plan, evm: str) -> ClusterState:
-    """Make everything below `layout` for a chain that answers at `evm`."""
+def create(layout: Layout, plan: Plan, evm: str, age_ms: int = 0) -> ClusterState:
+    """Make everything below `layout` for a chain that answers at `evm`.
+
+    If `evm` is empty, the network has no vault, and nothing is deposited. Its genesis is dated
+    `age_ms` before now.
+    """
     layout.root.mkdir(parents=True, exist_ok=True)
     passphrase = secrets.token_urlsafe(16)
     replace_file(layout.passphrase, passphrase.encode(), mode=0o600)
-    size = plan.validators + plan.gateways
     names = [f"v{i}" for i in range(plan.validators)] + [f"g{i}" for i in range(plan.gateways)]
     keys = {name: create_keys() for name in names}
     traders = [_trader(number) for number in range(plan.traders)]
@@ -84,19 +87,19 @@ def create(layout: Layout, plan: Plan, evm: str) -> ClusterState:
         epoch_ms=plan.epoch_ms,
         version=plan.version,
     )
-    deployment = _deploy(evm, founding, traders, plan)
-    genesis = founding.genesis(deployment, time.time_ns() // 1_000_000)
+    deployment = _deploy(evm, founding, traders, plan) if evm else _undeployed()
+    genesis = founding.genesis(deployment, time.time_ns() // 1_000_000 - age_ms)
     gateways = [keys[name].evm_address() for name in names[plan.validators :]]
-    _fund(evm, deployment, genesis, plan, gateways)
+    if evm:
+        _fund(evm, deployment, genesis, plan, gateways)
     save_genesis(layout.genesis, genesis)
-    ports = free_ports(2 * size)
     nodes = [
         NodeState(
             name=name,
             role="validator" if number < plan.validators else "gateway",
             index=number if number < plan.validators else None,
-            api=f"http://127.0.0.1:{ports[2 * number]}",
-            p2p=f"/ip4/127.0.0.1/tcp/{ports[2 * number + 1]}/p2p/{keys[name].peer_id()}",
+            api=f"http://127.0.0.1:{reserve_port()}",
+            p2p=f"/ip4/127.0.0.1/tcp/{reserve_port()}/p2p/{keys[name].peer_id()}",
             peer_id=keys[name].peer_id(),
             evm_address=checksum_address(keys[name].evm_key().address),
         )
@@ -134,13 +137,12 @@ def make_node(layout: Layout, state: ClusterState, name: str = "") -> NodeState:
         raise UnknownNode(f"there is already a node {name}; choose another name")
     name = name or free_name(state)
     keys = create_keys()
-    api, p2p = free_ports(2)
     node = NodeState(
         name=name,
         role="validator",
         index=None,
-        api=f"http://{LOOPBACK}:{api}",
-        p2p=f"/ip4/{LOOPBACK}/tcp/{p2p}/p2p/{keys.peer_id()}",
+        api=f"http://{LOOPBACK}:{reserve_port()}",
+        p2p=f"/ip4/{LOOPBACK}/tcp/{reserve_port()}/p2p/{keys.peer_id()}",
         peer_id=keys.peer_id(),
         evm_address=checksum_address(keys.evm_key().address),
     )
@@ -177,6 +179,16 @@ def _deploy(evm: str, founding: Founding, traders: list[TraderState], plan: Plan
             for token, (kind, funds) in enumerate(zip(TOKENS, _FUNDS_TOKENS, strict=True)):
                 deployer.mint(deployment, token, account, funds * 10**kind.decimals)
         return deployment
+
+
+def _undeployed() -> Deployment:
+    """Addresses at which no chain has a contract."""
+    vault, *addresses = (checksum_address(secrets.token_bytes(20)) for _ in range(len(PLANS) + 1))
+    tokens = [
+        TokenDeployment(plan.symbol, address, plan.decimals, plan.scale)
+        for plan, address in zip(PLANS, addresses, strict=True)
+    ]
+    return Deployment(CHAIN_ID, vault, tokens, 0)
 
 
 def _fund(

@@ -9,6 +9,7 @@ import os
 import socket
 import subprocess
 import time
+from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
@@ -21,29 +22,38 @@ EXEC_MS_MAX = 2_000  # a process without a command line for longer is not one of
 POLL_MS = 50
 END_POLL_MS = 10
 LOG_TAIL_BYTES_MAX = 2_000
+RESERVED_PORTS_MAX = 128  # for one more the oldest is released; a cluster has 33 at most
+
+_reserved: deque[socket.socket] = deque()
 
 
-def free_ports(count: int) -> list[int]:
-    """`count` different free TCP ports on loopback."""
-    sockets = [socket.socket() for _ in range(count)]
+def reserve_port(port: int = 0) -> int:
+    """Keep a TCP port on loopback for a server that starts later, or again; 0 takes any free one.
+
+    While this process lives, the kernel gives the port to nobody who asks for any, and to no
+    outgoing connection. A server that sets SO_REUSEADDR, as all of ours do, can listen on it.
+    Errors: OSError if somebody listens there.
+    """
+    held = socket.socket()
     try:
-        for item in sockets:
-            item.bind(("127.0.0.1", 0))
-        return [item.getsockname()[1] for item in sockets]
-    finally:
-        for item in sockets:
-            item.close()
+        held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        held.bind(("127.0.0.1", port))
+    except OSError:
+        held.close()
+        raise
+    if len(_reserved) == RESERVED_PORTS_MAX:
+        _reserved.popleft().close()
+    _reserved.append(held)
+    number: int = held.getsockname()[1]
+    return number
 
 
-def is_free(port: int) -> bool:
-    """Whether a TCP port on loopback can be listened on."""
-    with socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            probe.bind(("127.0.0.1", port))
-        except OSError:
-            return False
-    return True
+def reserve_again(port: int) -> int:
+    """Reserve a port that was in use before; if it has been taken since, another one."""
+    try:
+        return reserve_port(port)
+    except OSError:
+        return reserve_port()
 
 
 def start(command: Sequence[str], log: Path, environment: Mapping[str, str]) -> int:

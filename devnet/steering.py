@@ -14,6 +14,7 @@ import os
 import time
 from collections.abc import Callable, Iterable, Mapping
 from fractions import Fraction
+from pathlib import Path
 from typing import Final, cast, get_args
 
 from outcry.devnet.faults import DevnetFault, UnknownNode
@@ -40,6 +41,11 @@ def steer(layout: Layout, prices: Mapping[str, str | Fraction | None]) -> None:
 
     Errors: `NoCluster`, `SteeringRefused`.
     """
+    steer_file(_file_of(layout), prices)
+
+
+def steer_file(path: Path, prices: Mapping[str, str | Fraction | None]) -> None:
+    """`steer` for the sources that obey this file. Errors: `SteeringRefused`."""
     wanted = {
         _asset(asset): None if price is None else _positive(price, "price")
         for asset, price in prices.items()
@@ -53,7 +59,7 @@ def steer(layout: Layout, prices: Mapping[str, str | Fraction | None]) -> None:
                 steering = steering.priced(asset, price)
         return steering
 
-    _change(layout, change)
+    _change(path, change)
 
 
 def shock(layout: Layout, assets: Iterable[str], factor: Fraction, seconds: float) -> None:
@@ -72,7 +78,7 @@ def shock(layout: Layout, assets: Iterable[str], factor: Fraction, seconds: floa
             steering = steering.shocked(asset, times, now_ms, length_ms)
         return steering
 
-    _change(layout, change)
+    _change(_file_of(layout), change)
 
 
 def set_fault(layout: Layout, node_name: str, fault: str) -> None:
@@ -86,7 +92,8 @@ def set_fault(layout: Layout, node_name: str, fault: str) -> None:
     if fault not in FAULTS:
         known = ", ".join(filter(None, FAULTS))
         raise SteeringRefused(f"{fault!r} is no fault of a source; choose one of {known}")
-    _change(layout, lambda found, now_ms: found.failed(node_name, cast(SourceFault, fault), now_ms))
+    known_fault = cast(SourceFault, fault)
+    _change(layout.steering, lambda found, now_ms: found.failed(node_name, known_fault, now_ms))
 
 
 def _asset(name: str) -> str:
@@ -108,16 +115,21 @@ def _positive(written: str | Fraction, what: str) -> Fraction:
     return number
 
 
-def _change(layout: Layout, change: Callable[[Steering, int], Steering]) -> None:
-    """One writer at a time. Errors: `NoCluster`, `SteeringRefused`."""
+def _file_of(layout: Layout) -> Path:
+    """Errors: `NoCluster`."""
     layout.load()
-    folder = os.open(layout.root, os.O_RDONLY | os.O_DIRECTORY)
+    return layout.steering
+
+
+def _change(path: Path, change: Callable[[Steering, int], Steering]) -> None:
+    """One writer at a time. Errors: `SteeringRefused`."""
+    folder = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
     try:
         fcntl.flock(folder, fcntl.LOCK_EX)
         try:
-            before = read_steering(layout.steering)
+            before = read_steering(path)
         except (TextUnreadable, OSError) as error:
-            raise SteeringRefused(f"cannot read {layout.steering} ({error}); remove it") from None
+            raise SteeringRefused(f"cannot read {path} ({error}); remove it") from None
         data = change(before, time.time_ns() // 1_000_000).encode()
         try:
             decode_steering(data)
@@ -126,6 +138,6 @@ def _change(layout: Layout, change: Callable[[Steering, int], Steering]) -> None
                 f"validators could not obey this ({error}); give fewer digits, or wait until "
                 "earlier shocks are over"
             ) from None
-        replace_file(layout.steering, data)
+        replace_file(path, data)
     finally:
         os.close(folder)

@@ -68,8 +68,8 @@ def _directory(state: ClusterState) -> str:
     """What every node tells pages and wallets. Only the embedded chain has a faucet."""
     return _DIRECTORY.format(
         nodes=json.dumps([node.api for node in state.nodes]),
-        faucet=f"{state.evm}/faucet" if state.evm_kind == "embedded" else "",
-        evm=state.evm,
+        faucet=f"{state.evm}/faucet" if state.evm and state.evm_kind == "embedded" else "",
+        endpoints=json.dumps([state.evm] if state.evm else []),
     )
 
 
@@ -79,7 +79,7 @@ faucet = "{faucet}"
 
 [chain]
 name = "Outcry development chain"
-endpoints = ["{evm}"]
+endpoints = {endpoints}
 """
 
 _CONFIG = """\

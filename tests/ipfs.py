@@ -7,7 +7,6 @@ with RecordedDaemon() as daemon:
 
 import io
 import json
-import socket
 import subprocess
 import time
 from collections.abc import Iterator
@@ -21,6 +20,7 @@ from urllib.parse import parse_qs, urlsplit
 import httpx
 import pytest
 
+from outcry.devnet.processes import reserve_port
 from outcry.primitives.cid import from_text, to_text
 from outcry.storage import ArchiveReader
 
@@ -45,9 +45,7 @@ def running_ipfs(kind: str, directory: Path) -> Iterator[str]:
 @contextmanager
 def _kubo(directory: Path) -> Iterator[str]:
     """One that keeps its repository in `directory`, and knows nobody."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port = probe.getsockname()[1]
+    port = reserve_port()
     url = f"http://127.0.0.1:{port}"
     environment = {"IPFS_PATH": str(directory / "repo"), "HOME": str(directory)}
 

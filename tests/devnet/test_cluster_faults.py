@@ -1,5 +1,6 @@
 """What can go wrong with a cluster is said before or instead of half-starting it."""
 
+import socket
 import sys
 
 import msgspec
@@ -138,10 +139,21 @@ def test_requests_of_clients_fail_as_one_kind():
         raise NotFound("as one")
 
 
-def test_free_ports_are_different_and_free():
-    ports = processes.free_ports(8)
-    assert len(set(ports)) == 8
-    assert all(processes.is_free(port) for port in ports)
+def test_a_reserved_port_is_bound_until_a_server_listens_and_again_afterwards():
+    port = processes.reserve_port()
+    for _ in range(2):
+        with socket.socket() as other, pytest.raises(OSError, match="in use"):
+            other.bind(("127.0.0.1", port))
+        with pytest.raises(ConnectionRefusedError):
+            socket.create_connection(("127.0.0.1", port))
+        socket.create_server(("127.0.0.1", port)).close()
+
+
+def test_a_port_is_reserved_again_unless_somebody_listens_there():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        port = server.getsockname()[1]
+        assert processes.reserve_again(port) != port
+    assert processes.reserve_again(port) == port
 
 
 def test_a_state_survives_its_file(tmp_path):
