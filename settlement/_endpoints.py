@@ -11,6 +11,7 @@ shows.
 """
 
 import logging
+import ssl
 import threading
 import time
 from collections.abc import Sequence
@@ -92,9 +93,12 @@ class Endpoints(JSONBaseProvider):
         self._all = [_Endpoint(url) for url in urls]
         self._preferred = self._all[0]
         self._lock = threading.Lock()
+        has_tls = any(url.lower().startswith("https:") for url in urls)
         self._client = httpx.Client(
             timeout=httpx.Timeout(ANSWER_TIMEOUT_S, connect=CONNECT_TIMEOUT_S),
             limits=httpx.Limits(max_connections=CONNECTIONS_MAX),
+            # Reading the public authorities takes some 40 ms; without TLS nobody is trusted.
+            verify=has_tls or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT),
             trust_env=False,
             follow_redirects=False,
         )
