@@ -40,8 +40,9 @@ RANGES: dict[str, tuple[str, set[str]]] = {
     "6": ("storage", {"storage"}),
     "7": ("settlement", {"settlement"}),
     "8": ("chat", {"chat"}),
-    "9": ("devnet", {"devnet"}),
+    "9": ("devnet", {"devnet", "testing"}),
 }
+NOT_OF_NODES = ("client", "cli", "devnet", "testing")  # no API answers with their faults
 INTRODUCTION = """\
 # Errors
 
@@ -145,7 +146,7 @@ def table() -> str:
     """The whole of meanings.json: a line for each refusal, worded as the API's refusals are."""
     lines = []
     for kind in faults(rooms()):
-        if not issubclass(kind, LocalFault) and room_of(kind) not in ("client", "cli", "devnet"):
+        if not issubclass(kind, LocalFault) and room_of(kind) not in NOT_OF_NODES:
             message = re.sub(r"^[A-Z](?![A-Z])", lambda first: first[0].lower(), meaning(kind))
             step = vars(kind).get("advice") or next_step(kind)
             told = json.dumps({"message": message.rstrip("."), "next": step}, ensure_ascii=False)

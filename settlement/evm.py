@@ -10,7 +10,7 @@ nothing that was answered. The first ten accounts of the mnemonic "test test ...
 a state directory that it cannot continue is exit 1. `POST /faucet` with `{"address": "0x…"}` gives
 gas and test tokens.
 
-Only this process imports py-evm; `settlement.chain` does not.
+Only this module imports py-evm; `settlement.chain` does not.
 """
 
 import argparse
@@ -18,6 +18,8 @@ import os
 import signal
 import sys
 import threading
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from pathlib import Path
 
 import msgspec
@@ -35,6 +37,7 @@ log = structlog.get_logger(__name__)
 
 CHAIN_ID_DEFAULT = 31_337
 STOP_POLL_S = 0.2
+LOCAL_POLL_S = 0.02  # likewise in the process of a test
 # py-evm and py_ecc raise the interpreter's limit when they are imported, py_ecc to 100,000: more
 # than the stack of a thread holds. What py-evm needs for 1,024 nested calls is enough, and the
 # stacks are made to hold it: a contract that calls itself must not end the process.
@@ -50,6 +53,23 @@ class Ready(msgspec.Struct, frozen=True):
     pid: int
     chain_id: int
     accounts: list[str]
+
+
+@contextmanager
+def local_chain(folder: Path) -> Iterator[str]:
+    """Serve the chain in a folder, or a new one there, in threads of this process; its endpoint.
+
+    Errors: `EvmStateUnusable`.
+    """
+    with (
+        closing(EmbeddedChain(folder, CHAIN_ID_DEFAULT)) as chain,
+        EvmServer(Rpc(chain), 0, Faucet(chain)) as server,
+    ):
+        threading.Thread(target=server.serve_forever, args=(LOCAL_POLL_S,), daemon=True).start()
+        try:
+            yield f"http://{HOST}:{server.port}"
+        finally:
+            server.shutdown()
 
 
 def main(arguments: list[str] | None = None) -> int:

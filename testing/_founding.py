@@ -1,0 +1,69 @@
+"""A new development network of one validator in this process, with open markets."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from outcry.client import text
+from outcry.devnet import creation
+from outcry.devnet.layout import Layout
+from outcry.devnet.markets import read_markets
+from outcry.devnet.plan import DAY_S, Plan
+from outcry.devnet.steering import steer
+from outcry.exchange.protocol import NEWEST
+from outcry.node.oracle.walk import FIRST_PRICES
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.testing._node import LocalNode, LocalNodeMisused
+
+OPENING_S = 4  # perpetual markets open after three good prices
+
+
+@contextmanager
+def local_node(
+    folder: Path | None = None,
+    *,
+    markets: Sequence[str] = (),
+    version: int = NEWEST,
+    vault: bool = False,
+    realtime: bool = False,
+) -> Iterator[LocalNode]:
+    """Run a new network with the tokens and rules of `outcry devnet up`, and constant prices.
+
+    Its files are in the empty `folder`, or in a temporary one. `markets` are further spot markets,
+    as `--market` takes them, and `version` is that of the protocol. With a `vault`, the embedded
+    chain runs too. If `realtime`, the clock moves as the machine's does.
+    Errors: `LocalNodeMisused`, `MarketUnreadable`, `GenesisInvalid`.
+    """
+    plan = Plan(
+        1, traders=0, epoch_ms=DAY_S * 1_000, markets=read_markets(markets), version=version
+    )
+    if folder is not None and folder.exists() and any(folder.iterdir()):
+        raise LocalNodeMisused(f"{folder} is not empty; name another folder, or none")
+    with ExitStack() as stack:
+        layout = Layout(folder or Path(stack.enter_context(TemporaryDirectory(prefix="outcry-"))))
+        evm = ""
+        if vault:
+            from outcry.settlement.evm import local_chain  # py-evm takes seconds to import
+
+            evm = stack.enter_context(local_chain(layout.evm))
+        # The clock reaches the machine's with the opening: chat goes by that one.
+        state = creation.create(layout, plan, evm, age_ms=OPENING_S * 1_000)
+        layout.save(state)
+        steer(layout, {asset: str(price) for asset, price in FIRST_PRICES.items()})
+        config = layout.node(state.nodes[0].name) / "config.toml"
+        node = LocalNode(config, layout.passphrase.read_text(), vault=vault, realtime=realtime)
+        with node:
+            node.wait_for_vault()
+            if not vault:
+                _deposit_stake_and_insurance(node, plan)
+            node.advance(OPENING_S)
+            yield node
+
+
+def _deposit_stake_and_insurance(node: LocalNode, plan: Plan) -> None:
+    deposits = [(creation.STAKE_TOKEN, *one) for one in creation.first_deposits(node.genesis)]
+    deposits.append((creation.DOLLAR_TOKEN, *creation.insurance_deposit(node.genesis, plan)))
+    for number, account, units in deposits:
+        token = node.genesis.exchange.tokens[number]
+        node.deposit(checksum_address(account), **{token.symbol: text(units, token)})

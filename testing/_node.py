@@ -1,0 +1,228 @@
+"""A node in a thread of this process, and what a test can do with it from any other thread."""
+
+import math
+import threading
+from collections.abc import Awaitable, Callable, Iterator, Mapping
+from concurrent.futures import FIRST_COMPLETED, Future, wait
+from contextlib import contextmanager
+from pathlib import Path
+from types import TracebackType
+from typing import Self
+
+import trio
+from msgspec.structs import replace
+
+from outcry.client import Amount, UnknownSymbol, Wallet, parse_address, units
+from outcry.devnet.faults import DevnetFault, NotReadyInTime
+from outcry.devnet.processes import tail
+from outcry.devnet.steering import steer_file
+from outcry.exchange.perpetuals.feature import UPDATE_MS
+from outcry.node.config import load_config
+from outcry.node.exits import faults_in
+from outcry.node.founding.genesis import deployment_of, load_genesis
+from outcry.node.keys import load_keys
+from outcry.node.oracle.steering import FILE_NAME
+from outcry.settlement import Deployer, dev_key
+from outcry.testing._logs import logging_to
+from outcry.testing._validator import open_validator
+
+STALLED_S_MAX = 60  # a call is given up if no block comes for so long
+STEPS_MAX = 100_000  # of one `advance`, which is minutes of work; more are refused
+POLL_MS = 100  # the node reads the vault this often
+GAS_WEI = 10**18  # what `mint` gives an account
+
+
+class LocalNodeMisused(DevnetFault):
+    """A test asks a node in its own process for what it cannot do."""
+
+    code = "E940"
+    advice = "correct what the message names: see docs/testing.md"
+
+
+class LocalNode:
+    """The only validator of a new network, from its configuration; it runs in a `with` block.
+
+    Blocks come when there is something to order, and in `advance`. The clock begins at the time of
+    the genesis; if `realtime`, it also moves as the machine's does. Without `vault` no chain is
+    asked. `local_node` makes the files of such a network.
+    """
+
+    def __init__(
+        self,
+        config: Path,
+        passphrase: str,
+        *,
+        vault: bool = True,
+        realtime: bool = False,
+    ) -> None:
+        found = load_config(config)
+        endpoints = found.evm.endpoints if vault else []
+        self._config = replace(found, evm=replace(found.evm, endpoints=endpoints, poll_ms=POLL_MS))
+        self._keys = load_keys(found.path(found.node.keystore), passphrase)
+        self._steering = found.path(found.node.genesis).with_name(FILE_NAME)
+        self._is_realtime = realtime
+        self._thread = threading.Thread(target=self._run, name="outcry node", daemon=True)
+        self._started: Future[None] = Future()
+        self._ended: Future[None] = Future()
+        self.genesis = load_genesis(found.path(found.node.genesis))
+        self.evm = endpoints[0] if endpoints else ""
+        """The endpoint of the chain, for `Trader.connect`; empty without a vault."""
+        self.log = config.with_name("node.log")
+        """The file with the node's log."""
+
+    def __enter__(self) -> Self:
+        self._thread.start()
+        wait([self._started, self._ended], return_when=FIRST_COMPLETED)
+        if self._ended.done():
+            self._ended.result()
+        return self
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        if not self._ended.done():
+            self._token.run_sync_soon(self._nursery.cancel_scope.cancel)
+        self._thread.join(STALLED_S_MAX)
+        self._ended.result(0)
+
+    @property
+    def url(self) -> str:
+        """The address of the API and of the trading page."""
+        return self._validator.url
+
+    @property
+    def height(self) -> int:
+        """The height of the newest executed block."""
+        return self._validator.height
+
+    @property
+    def time_ms(self) -> int:
+        """The time of the newest executed block, in milliseconds since 1970."""
+        return self._validator.time_ms
+
+    def wallet(self, **balances: Amount) -> Wallet:
+        """A new wallet whose account has these amounts, as in `wallet(USD=1_000, XOM="2.5")`.
+
+        Errors: those of `deposit`.
+        """
+        wallet = Wallet.create()
+        self.deposit(wallet.address, **balances)
+        return wallet
+
+    def deposit(self, address: str, /, **amounts: Amount) -> None:
+        """Credit an account in the exchange with new tokens.
+
+        Errors: `UnknownSymbol`, `AmountOffGrid`, `InvalidKey`.
+        """
+        account, wanted = parse_address(address), self._units(amounts)
+        if not self.evm:
+            deposits = [(account, token, amount) for token, amount in wanted.items()]
+            self._call(lambda: self._validator.report_deposits(deposits))
+            return
+        with self._deployer() as deployer:
+            for token, amount in wanted.items():
+                deployer.fund(deployment_of(self.genesis), token, [(account, amount)])
+        self.wait_for_vault()
+
+    def mint(self, address: str, /, **amounts: Amount) -> None:
+        """Give an account gas and new tokens on the chain, which it can deposit itself.
+
+        Errors: `LocalNodeMisused` without a vault, and those of `deposit`.
+        """
+        account, wanted = parse_address(address), self._units(amounts)
+        with self._deployer() as deployer:
+            deployer.send_gas([account], GAS_WEI)
+            for token, amount in wanted.items():
+                deployer.mint(deployment_of(self.genesis), token, account, amount)
+
+    def wait_for_vault(self) -> None:
+        """Wait until the exchange has all deposits and requests of the vault, if there is one."""
+        if self.evm:
+            self._call(self._validator.wait_for_vault)
+
+    def advance(self, seconds: float, *, step: float = 1) -> None:
+        """Let time pass, with a block and fresh prices after each `step` of seconds.
+
+        Errors: `LocalNodeMisused`.
+        """
+        if not (0 <= seconds < math.inf and 0.001 <= step < math.inf):
+            raise LocalNodeMisused(
+                f"time cannot pass by {seconds} seconds in steps of {step}; give 0 or more "
+                "seconds, and a step of 0.001 or more"
+            )
+        if seconds > step * STEPS_MAX:
+            raise LocalNodeMisused(
+                f"{seconds} seconds are more than {STEPS_MAX} steps; pass a larger step, such as "
+                f"step={math.ceil(seconds / 1_000)}"
+            )
+        self._call(lambda: self._validator.advance(round(seconds * 1_000), round(step * 1_000)))
+
+    def set_price(self, asset: str, price: Amount) -> None:
+        """Report this price of an asset in dollars from now on, and advance to the next update.
+
+        Errors: `SteeringRefused`.
+        """
+        steer_file(self._steering, {asset: str(price)})
+        self.advance(UPDATE_MS / 1_000)
+
+    def _units(self, amounts: Mapping[str, Amount]) -> dict[int, int]:
+        """Units by token. Errors: `UnknownSymbol`, `AmountOffGrid`."""
+        tokens = self.genesis.exchange.tokens
+        numbers = {token.symbol: number for number, token in enumerate(tokens)}
+        if unknown := [symbol for symbol in amounts if symbol.upper() not in numbers]:
+            raise UnknownSymbol("token", unknown[0], list(numbers))
+        wanted = {numbers[symbol.upper()]: amount for symbol, amount in amounts.items()}
+        return {token: units(amount, tokens[token]) for token, amount in wanted.items()}
+
+    @contextmanager
+    def _deployer(self) -> Iterator[Deployer]:
+        if not self.evm:
+            raise LocalNodeMisused("this node has no chain; start it with vault=True")
+        with Deployer(self.evm, dev_key(0)) as deployer:
+            yield deployer
+
+    def _call(self, work: Callable[[], Awaitable[None]]) -> None:
+        """Do something in the node's loop. Errors: `NotReadyInTime`, and what ended the node."""
+        done: Future[None] = Future()
+
+        async def run() -> None:
+            await work()
+            done.set_result(None)
+
+        if not self._ended.done():
+            self._token.run_sync_soon(self._nursery.start_soon, run)
+        height = -1
+        while not wait([done, self._ended], STALLED_S_MAX, FIRST_COMPLETED).done:
+            if height == self.height:
+                raise NotReadyInTime(
+                    f"no block has come for {STALLED_S_MAX} s. The log {self.log} ends with:\n"
+                    f"{tail(self.log)}"
+                )
+            height = self.height
+        if not done.done():
+            self._ended.result()
+            raise LocalNodeMisused("this node has stopped; use it inside its `with` block")
+
+    def _run(self) -> None:
+        try:
+            with logging_to(self.log):
+                trio.run(self._serve)
+        except* Exception as errors:  # noqa: BLE001  # guard: the test's thread raises it
+            first, *others = faults_in(errors)
+            self._ended.set_exception(errors if others else first)
+        else:
+            self._ended.set_result(None)
+
+    async def _serve(self) -> None:
+        async with (
+            open_validator(self._config, self._keys, self.genesis.time_ms) as self._validator,
+            trio.open_nursery() as self._nursery,
+        ):
+            self._token = trio.lowlevel.current_trio_token()
+            if self._is_realtime:
+                self._nursery.start_soon(self._validator.follow_machine)
+            self._started.set_result(None)
+            await trio.sleep_forever()

@@ -1,0 +1,133 @@
+"""The only validator of a network, on a virtual clock: what a test asks of it, in its own loop."""
+
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import asynccontextmanager
+from typing import Any
+
+import trio
+from msgspec.structs import replace
+
+from outcry.consensus import Observed
+from outcry.exchange import Entry, EntryKind, Observation
+from outcry.node.api.server import open_port
+from outcry.node.config import Config, split_listen
+from outcry.node.directory import DIRECTORY_NAME, load_directory
+from outcry.node.execution.feed import BlockUpdate
+from outcry.node.keys import NodeKeys
+from outcry.node.node import Node
+from outcry.node.opening import open_node
+from outcry.p2p import quiet_libp2p
+from outcry.primitives import codec
+from outcry.primitives.anchors import entry_accumulator
+from outcry.testing._clock import OnDemand, VirtualClock
+
+FOLLOW_MS = 200  # a clock that follows the machine's moves this often
+
+
+class Validator:
+    """A running `node` whose API is at `url`. `height` and `time_ms` are of its newest block."""
+
+    def __init__(self, node: Node, url: str, clock: VirtualClock) -> None:
+        self.node, self.url = node, url
+        self.height = self.time_ms = 0
+        self._clock = clock
+        self._recorded = trio.Event()
+        self._turn = trio.Lock()
+
+    async def advance(self, ms: int, step_ms: int) -> None:
+        """Move the clock in steps, with fresh prices at each; until the last block is recorded."""
+        async with self._turn:
+            end_ms = self._clock.now_ms() + ms
+            while (left_ms := end_ms - self._clock.now_ms()) > 0:
+                await self._step(min(left_ms, step_ms))
+            await self._observe([])
+
+    async def follow_machine(self) -> None:
+        """Move the clock as the machine's moves, until cancelled."""
+        began_s, moved_ms = trio.current_time(), 0
+        while True:
+            await trio.sleep(FOLLOW_MS / 1_000)
+            async with self._turn:
+                ms = int((trio.current_time() - began_s) * 1_000) - moved_ms
+                moved_ms += ms
+                await self._step(ms)
+
+    async def report_deposits(self, deposits: Sequence[tuple[bytes, int, int]]) -> None:
+        """Report (account, token, units) as if a vault had them; until they are credited."""
+        inbox, kind = self.node.exchange.inbox, EntryKind.DEPOSIT
+        async with self._turn:
+            for deposit in deposits:
+                index = inbox.next_index
+                accumulator = entry_accumulator(inbox.accumulator, index, kind, *deposit)
+                await self._observe([Entry(index, kind, *deposit, accumulator)])
+
+    async def wait_for_vault(self) -> None:
+        """Until the exchange has taken all entries that the vault's inbox has now."""
+        assert self.node.observer is not None
+        await self.node.observer.look()
+        entries = self.node.observer.statistics().entries
+        await self._until(lambda: self.node.exchange.inbox.next_index >= entries)
+        await self._wait_recorded()
+
+    async def _observe(self, entries: list[Entry]) -> None:
+        """Report entries of the inbox, and wait for their block.
+
+        Also a report without entries gets one, and is made final while the clock stands.
+        """
+        assert self.node.driver is not None
+        inbox, height = self.node.exchange.inbox, self.height
+        count = inbox.next_index + len(entries)
+        accumulator = entries[-1].accumulator if entries else inbox.accumulator
+        observed = Observed(codec.encode(Observation(0, bytes(32), count, accumulator, entries)))
+        now_ms = self._clock.now_ms()
+        # The last links of an epoch get into no block.
+        while self.height == height or self.time_ms < now_ms or inbox.next_index < count:
+            self.node.driver.post(observed)
+            await self._step(0)
+
+    async def _step(self, ms: int) -> None:
+        node = self.node
+        assert node.driver is not None
+        assert node.prices is not None
+        node.driver.post(node.prices.report(self._clock.now_ms() + ms))
+        await self._clock.move(ms)
+        await self._wait_recorded()
+
+    async def _wait_recorded(self) -> None:
+        height = self.node.replica.height
+        await self._until(lambda: self.height >= height)
+
+    async def _until(self, condition: Callable[[], bool]) -> None:
+        while not condition():
+            await self._recorded.wait()
+
+    async def follow_blocks(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
+        """Note each block that is recorded, until cancelled."""
+        with self.node.feed.subscribe() as updates:
+            task_status.started()
+            async for update in updates:
+                if isinstance(update, BlockUpdate):
+                    self.height, self.time_ms = update.height, update.time_ms
+                    self._recorded.set()
+                    self._recorded = trio.Event()
+
+
+@asynccontextmanager
+async def open_validator(config: Config, keys: NodeKeys, now_ms: int) -> AsyncIterator[Validator]:
+    """Run a node with its API, whatever its configuration says of timing.
+
+    Errors: those of `open_node` and `open_port`.
+    """
+    quiet_libp2p()
+    clock, directory = VirtualClock(now_ms), load_directory(config.path(DIRECTORY_NAME))
+    async with (
+        open_port(*split_listen(config.api.listen), directory) as api,
+        open_node(replace(config, timing=OnDemand()), keys, clock=clock) as (node, journal),
+        trio.open_nursery() as nursery,
+    ):
+        validator = Validator(node, api.url, clock)
+        await nursery.start(validator.follow_blocks)
+        await nursery.start(node.run, journal)
+        await nursery.start(api.serve, node)
+        yield validator
+        nursery.cancel_scope.cancel()
