@@ -62,6 +62,12 @@ def test_the_lock_holds_what_pyproject_asks_for() -> None:
     assert missing == [], "run: make lock"
 
 
+def test_what_running_takes_is_locked_and_has_all_that_ships() -> None:
+    names = set(re.findall(r"(?m)^[a-z]\S*", (ROOT / "requirements.run").read_text()))
+    shipped = {Requirement(line).name for line in PYPROJECT["project"]["dependencies"]}
+    assert shipped <= names < set(locked()), "run: make lock"
+
+
 def test_the_build_backend_is_locked() -> None:
     backends = [Requirement(line) for line in PYPROJECT["build-system"]["requires"]]
     assert all(canonicalize_name(backend.name) in locked() for backend in backends)

@@ -19,6 +19,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.process
+
 ROOT = Path(__file__).resolve().parent.parent
 STEP_TIMEOUT_S = 120
 FULL_SETUP_TIMEOUT_S = 1_200
@@ -92,9 +94,9 @@ class Checkout:
             **more,
         }
 
-    def setup(self, **more: str) -> subprocess.CompletedProcess[str]:
+    def setup(self, *arguments: str, **more: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
-            [str(self.root / "scripts" / "setup")],
+            [str(self.root / "scripts" / "setup"), *arguments],
             cwd="/",
             env=self.environment(**more),
             stdin=subprocess.DEVNULL,
@@ -180,6 +182,20 @@ def test_another_lock_rebuilds_and_forgets_what_it_no_longer_holds(ready: Checko
     assert ready.setup().returncode == 0
     program = "import another, importlib.util; print(importlib.util.find_spec('oneself'))"
     assert ready.python(program) == "None\n"
+
+
+def test_to_run_it_takes_less_and_the_rest_comes_when_it_is_needed(checkout: Checkout) -> None:
+    with (checkout.root / "requirements.lock").open("a") as lock:
+        lock.write(write_wheel(checkout.wheels, "checker", "1.0", ""))
+    (checkout.root / "requirements.run").write_text("# names\noneself\n")
+    has = "from importlib.util import find_spec; import oneself; print(bool(find_spec('checker')))"
+    assert checkout.setup("--run").returncode == 0
+    assert checkout.python(has) == "False\n"
+    assert checkout.setup("--run").stdout == ""
+    assert "making .venv" not in checkout.setup().stdout
+    assert checkout.python(has) == "True\n"
+    assert checkout.setup("--run").stdout == checkout.setup().stdout == ""
+    assert checkout.setup("--fast").returncode == 2
 
 
 def test_a_wrong_hash_is_refused_with_the_tail_of_the_log(checkout: Checkout) -> None:
