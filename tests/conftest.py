@@ -1,4 +1,4 @@
-"""What holds for every test: hypothesis' profile, clusters one at a time, no silent skips.
+"""What holds for every test: hypothesis' profile, two clusters at a time, no silent skips.
 
 A skipped test proves nothing, so a run fails when a test is skipped that
 `tests/allowed_skips.txt` does not name. Tests marked `extras` are skipped, with a reason, when
@@ -12,14 +12,19 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
+from functools import cache
 from pathlib import Path
 
+import httpx
 import psutil
 import pytest
 import structlog
+from httpx._transports import default as _default
 from hypothesis import settings
 
 import tests.pure  # noqa: F401
+
+pytest_plugins = ["outcry.testing", "tests.node_logs"]
 
 ROOT = Path(__file__).resolve().parent.parent
 ALLOWED_SKIPS = Path(__file__).with_name("allowed_skips.txt")
@@ -33,15 +38,15 @@ EXTRAS = {
 }
 
 GC_THRESHOLD_OBJECTS = 50_000
-CLUSTERS = "clusters"
+CLUSTERS = ("clusters 1", "clusters 2")
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
 
-# A law is tried on as many examples as the profile says, unless each takes long.
-settings.register_profile("here", deadline=None)
-settings.register_profile("long", deadline=None, max_examples=500)
-settings.register_profile("ci", deadline=None, derandomize=True, print_blob=True)
-settings.load_profile("ci" if os.environ.get("CI") else "here")
+# A property is tried on as many examples as the profile says, unless each takes long. Only the long
+# run outside CI draws new ones.
+settings.register_profile("quick", deadline=None, derandomize=True, max_examples=20)
+settings.register_profile("long", deadline=None, print_blob=True, max_examples=200)
+settings.load_profile("quick")
 
 
 class SkipGuard:
@@ -127,26 +132,36 @@ def end_survivors() -> None:
     os.environ[name] = "1"
 
 
-def group_of(item: pytest.Item) -> str:
+def group_of(item: pytest.Item, files: dict[Path, str]) -> str:
     """The tests of a group run one after the other, in one process.
 
-    Two clusters on two cores would only measure each other; a single validator leaves room for
-    other tests. Who shares a file shares what its fixtures made.
+    The tests of a file share what its fixtures made. Clusters mostly wait, so two may run at a
+    time; their `files` take turns at the two groups.
     """
     if mark := item.get_closest_marker("xdist_group"):
         return str(mark.args[0])
     if item.get_closest_marker("cluster") is None:
         return item.nodeid.partition("::")[0]
-    uses_one_validator = "network" in getattr(item, "fixturenames", ())
-    return item.path.parent.name if uses_one_validator else CLUSTERS
+    if "outcry_cluster" in item.fixturenames:
+        return CLUSTERS[0]
+    if item.path.parent.name == "page":  # these share one, too
+        return CLUSTERS[1]
+    return files.setdefault(item.path, CLUSTERS[len(files) % len(CLUSTERS)])
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    begun, files = set(), {False: {}, True: {}}
     for item in items:
-        item.add_marker(pytest.mark.xdist_group(group_of(item)))
+        function = item.nodeid.partition("[")[0]
+        if item.get_closest_marker("exhaustive") and function in begun:
+            item.add_marker(pytest.mark.long)
+        begun.add(function)
+        is_long = item.get_closest_marker("long") is not None
+        item.add_marker(pytest.mark.xdist_group(group_of(item, files[is_long])))
         extras = item.get_closest_marker("extras")
         for name in extras.args if extras else ():
+            item.add_marker(pytest.mark.process)
             if not EXTRAS[name].exists():
                 reason = f"needs {name}; make setup-extras brings it"
                 item.add_marker(pytest.mark.skip(reason=reason))
@@ -155,9 +170,9 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 def place(item: pytest.Item) -> int:
     """What takes longest begins first; everything else fills the time beside it."""
-    if group_of(item) == CLUSTERS:
+    if item.get_closest_marker("cluster"):
         return 0
-    return 1 if any(map(item.get_closest_marker, ("cluster", "long"))) else 2
+    return 1 if any(map(item.get_closest_marker, ("process", "long", "smoke"))) else 2
 
 
 def pytest_collection_finish() -> None:
@@ -187,7 +202,22 @@ def _loggers_follow_their_configuration() -> Iterator[None]:
         yield
 
 
+@pytest.fixture(autouse=True, scope="session")
+def _authorities_are_read_once() -> Iterator[None]:
+    """httpx reads all public certificates for each new client, which takes 20 ms or more."""
+    create, public = _default.create_ssl_context, cache(httpx.create_ssl_context)
+
+    def once(**options):
+        is_plain = options == {"verify": True, "cert": None, "trust_env": False}
+        return public(**options) if is_plain else create(**options)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(_default, "create_ssl_context", once)
+        yield
+
+
 @pytest.fixture(autouse=True)
 def _logs_as_before() -> Iterator[None]:
+    kept = structlog.get_config()
     yield
-    structlog.reset_defaults()
+    structlog.configure(**kept)

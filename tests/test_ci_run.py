@@ -1,4 +1,4 @@
-"""`.ci/run` tries both parts, says how each ended, and fails as the first one that failed."""
+"""`.ci/run` tries all parts, says how each ended, and fails as the first one that failed."""
 
 import os
 import shutil
@@ -8,22 +8,20 @@ from pathlib import Path
 import pytest
 
 SCRIPT = Path(__file__).resolve().parent.parent / ".ci" / "run"
-MAKE = """#!/bin/bash
-echo "=== 5 passed in 3.10s (0:00:03) ==="
-case $1 in test) exit "$TEST";; test-long) exit "$LONG";; esac
+TARGETS = ("lint", "test", "test-cluster", "test-long")
+COUNTS = "5 passed in 3.10s (0:00:03)"
+MAKE = f"""#!/bin/bash
+[[ $1 == lint ]] || echo "=== {COUNTS} ==="
+name=${{1/-/_}}
+exit "${{!name:-0}}"
 """
 
 
 @pytest.mark.parametrize(
-    ("test", "long", "status", "last"),
-    [
-        (0, 0, 0, "make test: {}; make test-long: {}"),
-        (2, 0, 2, "make test FAILED with status 2: {}; make test-long: {}"),
-        (0, 3, 3, "make test: {}; make test-long FAILED with status 3: {}"),
-        (2, 3, 2, "make test FAILED with status 2: {}; make test-long FAILED with status 3: {}"),
-    ],
+    ("failing", "status"),
+    [({}, 0), ({"lint": 1}, 1), ({"test_cluster": 3}, 3), ({"test": 2, "test_long": 3}, 2)],
 )
-def test_the_last_line_says_how_each_part_ended(tmp_path, test, long, status, last):
+def test_the_last_line_says_how_each_part_ended(tmp_path, failing, status):
     for folder in (".ci", "bin"):
         (tmp_path / folder).mkdir()
     shutil.copy(SCRIPT, tmp_path / ".ci")
@@ -32,11 +30,15 @@ def test_the_last_line_says_how_each_part_ended(tmp_path, test, long, status, la
     path = f"{tmp_path / 'bin'}:{os.environ['PATH']}"
     done = subprocess.run(
         [str(tmp_path / ".ci" / "run")],
-        env={"PATH": path, "TEST": str(test), "LONG": str(long)},
+        env={"PATH": path} | {name: str(code) for name, code in failing.items()},
         capture_output=True,
         text=True,
         timeout=60,
         check=False,
     )
     assert done.returncode == status, done.stderr
-    assert done.stdout.splitlines()[-1] == last.format(*["5 passed in 3.10s (0:00:03)"] * 2)
+    for target, told in zip(TARGETS, done.stdout.splitlines()[-1].split("; "), strict=True):
+        code = failing.get(target.replace("-", "_"))
+        ended = f" FAILED with status {code}" if code else ": "
+        assert told.startswith(f"make {target}{ended}")
+        assert told.endswith(COUNTS) == (target != "lint")

@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.process
+
 CONFTEST = Path(__file__).with_name("conftest.py")
 SURVIVORS = Path(__file__).with_name("survivors.py")
 SKIPS = """

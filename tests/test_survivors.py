@@ -11,6 +11,8 @@ import pytest
 
 from tests.survivors import GRACE_S, MEMORY
 
+pytestmark = pytest.mark.process
+
 HERE = Path(__file__).parent
 START_S_MAX = 60
 SLEEPER = """

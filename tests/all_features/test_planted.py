@@ -39,6 +39,7 @@ FAULTS = [  # the mistake, the scenarios in which it can show, and its finding
 
 
 @pytest.mark.parametrize(("plant", "fits", "expected"), FAULTS, ids=[f[0].__name__ for f in FAULTS])
+@pytest.mark.long
 def test_a_planted_fault_is_found(plant, fits, expected):
     """The histories are those of every search; to save time, others are left out."""
     scenarios = (one for one in map(scenario_of, count()) if one.versions[1] == NEWEST)

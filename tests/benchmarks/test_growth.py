@@ -7,6 +7,8 @@ from benchmarks.growth import OWN, SHARED, draw, measure
 from benchmarks.rows import Row
 from benchmarks.workload import FLOWS
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def rows():

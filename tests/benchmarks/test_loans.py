@@ -1,6 +1,10 @@
 """The benchmark of liquidations compares valid proofs, and finds the weak positions."""
 
+import pytest
+
 from benchmarks.loans import measure
+
+pytestmark = pytest.mark.long
 
 
 def test_it_runs():

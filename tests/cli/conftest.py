@@ -4,18 +4,19 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
-import structlog
 
 from outcry.cli.main import main
 from outcry.client import Wallet
-from tests.client.on_demand import _network, _on_demand, pytest_runtest_teardown  # noqa: F401
-from tests.client.single_node import SingleNode
+from tests.client.single_node import (
+    SingleNode,
+    _network,  # noqa: F401
+)
 
 STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]
@@ -28,14 +29,6 @@ class Done:
     code: int
     out: str
     err: str
-
-
-@pytest.fixture(autouse=True)
-def _logs_as_before() -> Iterator[None]:
-    """Commands configure the process' logs; other tests must not notice."""
-    kept = structlog.get_config()
-    yield
-    structlog.configure(**kept)
 
 
 @pytest.fixture

@@ -11,8 +11,6 @@ from outcry.primitives.secp256k1 import checksum_address
 from tests.client.single_node import ROOT
 from tests.providers import Busy, FewLogs, provider
 
-pytestmark = pytest.mark.cluster
-
 RECEIPT = "eth_getTransactionReceipt"
 DEPOSIT = ("wallet", "deposit", "USD", "100")
 
@@ -37,6 +35,7 @@ def test_an_endpoint_that_reached_its_limit_does_not_look_like_a_refusal(
     assert free(wallet) == "100"
 
 
+@pytest.mark.process
 def test_a_deposit_that_was_killed_is_found_when_it_is_repeated(
     network, trade, make_wallet, free, tmp_path
 ):

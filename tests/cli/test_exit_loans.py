@@ -28,7 +28,7 @@ from tests.exchange.loan_world import COIN, TOKENS, LoanWorld
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.world import NETWORK
 from tests.settlement.books import Books
-from tests.settlement.conftest import Bench, Evm
+from tests.settlement.conftest import Bench, evm_here
 
 SILENCE_S = 1_000
 NODE_KEYS = create_keys()
@@ -62,12 +62,10 @@ def world():
 
 @pytest.fixture(scope="module")
 def evm(tmp_path_factory, world):
-    chain = Evm(tmp_path_factory.mktemp("evm") / "state")
-    chain.start()
-    with Deployer(chain.url, dev_key(0)) as deployer:
-        deployer.send_gas([one.trader.address for one in world.people], 10**18)
-    yield chain
-    chain.stop()
+    with evm_here(tmp_path_factory) as chain:
+        with Deployer(chain.url, dev_key(0)) as deployer:
+            deployer.send_gas([one.trader.address for one in world.people], 10**18)
+        yield chain
 
 
 def keep_watch_keys(path, keeper, loans):
@@ -168,6 +166,7 @@ def node(world, outcry):  # noqa: ARG001  # it changes the folder first
     return "--config", "node.toml"
 
 
+@pytest.mark.long
 def test_owners_and_lenders_empty_the_vault(world, vault_of, node, outcry):
     vault = vault_of(accounts=True)
     assert "outcry lend redeem" in vault.run("lea", "exit").out
@@ -209,6 +208,7 @@ def test_owners_and_lenders_empty_the_vault(world, vault_of, node, outcry):
         assert vault.held(vault.bench.deployment.vault_bytes, token) - owed in (0, 1)
 
 
+@pytest.mark.long
 def test_a_debt_is_paid_only_with_consent_and_only_once(world, vault_of, monkeypatch):
     vault, bob = vault_of().end(), world.named["bob"]
     told = vault.run("bob", "exit").out

@@ -23,7 +23,7 @@ from outcry.settlement import Deployer, dev_key
 from outcry.settlement.pool import pool_address
 from tests.privacy.wallet.log import FEE, Log, Person
 from tests.settlement.books import Books
-from tests.settlement.conftest import Bench, Evm
+from tests.settlement.conftest import Bench, evm_here
 
 SILENCE_S = 1_000
 ANN, BOB = (Wallet.from_hex(letter * 64) for letter in "ab")
@@ -34,12 +34,10 @@ IN_ACCOUNT, ANNS, BOBS, BOBS_BTC = 50, 100 - 30 - FEE, 30, 9
 
 @pytest.fixture(scope="module")
 def evm(tmp_path_factory):
-    chain = Evm(tmp_path_factory.mktemp("evm") / "state")
-    chain.start()
-    with Deployer(chain.url, dev_key(0)) as deployer:
-        deployer.send_gas([ANN.account], 10**18)
-    yield chain
-    chain.stop()
+    with evm_here(tmp_path_factory) as chain:
+        with Deployer(chain.url, dev_key(0)) as deployer:
+            deployer.send_gas([ANN.account], 10**18)
+        yield chain
 
 
 class Exchange:

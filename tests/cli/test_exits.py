@@ -10,7 +10,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.publication import PublishedWithdrawal
 from tests.settlement.books import Books
-from tests.settlement.conftest import Bench, Evm
+from tests.settlement.conftest import Bench, evm_here
 
 SILENCE_S = 1_000
 GAS_WEI = 10**18
@@ -19,10 +19,8 @@ BOB = b"B" * 20
 
 @pytest.fixture(scope="module")
 def evm(tmp_path_factory):
-    chain = Evm(tmp_path_factory.mktemp("evm") / "state")
-    chain.start()
-    yield chain
-    chain.stop()
+    with evm_here(tmp_path_factory) as chain:
+        yield chain
 
 
 @pytest.fixture
@@ -129,6 +127,7 @@ def test_when_it_is_silent_it_is_stopped_and_pays(books, told, outcry):
         (("close",), (3, 0, 0)),
     ],
 )
+@pytest.mark.exhaustive
 def test_requests_go_through_the_contract(books, told, words, entry):
     found = told("settlement", *words)
     [event] = books.bench.vault.events.Entry.get_logs(from_block=found["block"])

@@ -4,11 +4,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import pytest
-
 from tests.client.single_node import SingleNode
-
-pytestmark = pytest.mark.cluster
 
 DAY_MS = 86_400_000
 

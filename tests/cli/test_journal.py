@@ -127,6 +127,11 @@ def take(outcry: Outcry, validator: Validator, *words: str) -> Any:
     return outcry("journal", "import", "--config", str(validator.config), "--from", "moved", *words)
 
 
+@pytest.fixture(autouse=True)
+def _nobody_offers_a_snapshot(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("outcry.node.sync.snapshots.joining.OFFER_MS_MAX", 0)
+
+
 def opened(validator: Validator) -> bool:
     """Open the node as `outcry node run` does; whether its journal waits."""
 
@@ -179,6 +184,7 @@ def test_both_commands_can_print_json(outcry: Outcry, old: Validator, new: Valid
     assert json.loads(take(outcry, new, "--json").out)["watch"]
 
 
+@pytest.mark.process
 def test_an_exported_validator_does_not_start(
     outcry: Outcry, outcry_process: Outcry, old: Validator
 ) -> None:
@@ -191,6 +197,7 @@ def test_an_exported_validator_does_not_start(
     assert "Traceback" not in done.err
 
 
+@pytest.mark.process
 def test_a_validator_does_not_start_on_another_keys_journal(
     outcry: Outcry, outcry_process: Outcry, new: Validator
 ) -> None:

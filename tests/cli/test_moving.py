@@ -16,7 +16,8 @@ from outcry.exchange.types.genesis import OperatorGenesis
 from outcry.exchange.types.network import EPOCH_MS_MIN
 from outcry.exchange.types.resolutions import Moving
 from outcry.privacy.keys import ProvingKeys
-from tests.client.single_node import STAKING, SingleNode, running_chain, running_validator
+from outcry.settlement.evm import local_chain
+from tests.client.single_node import STAKING, SingleNode, running_validator
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
@@ -37,7 +38,7 @@ class Networks:
 @pytest.fixture(scope="module")
 def networks(tmp_path_factory):
     chain, first, second = (tmp_path_factory.mktemp(name) for name in ("chain", "old", "new"))
-    with running_chain(chain) as evm, running_validator(first, evm, vault=1, **RULES) as old:
+    with local_chain(chain) as evm, running_validator(first, evm, vault=1, **RULES) as old:
         tokens = old.bank.deployment.tokens
         with running_validator(second, evm, tokens=tokens, vault_version=2, **RULES) as new:
             yield Networks(old, new)

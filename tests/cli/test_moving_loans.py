@@ -12,7 +12,8 @@ from outcry.node.keys import load_keys
 from outcry.node.loans.keeping import keeper_from, kept_at
 from outcry.primitives.notes.development import development_keys
 from outcry.settlement import Deployer, dev_key
-from tests.client.single_node import STAKING, running_chain, running_validator
+from outcry.settlement.evm import local_chain
+from tests.client.single_node import STAKING, running_validator
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
@@ -28,7 +29,7 @@ RULES = {
 @pytest.fixture
 def networks(tmp_path_factory):
     chain, first, second = (tmp_path_factory.mktemp(name) for name in ("chain", "old", "new"))
-    with running_chain(chain) as evm, running_validator(first, evm, **RULES) as old:
+    with local_chain(chain) as evm, running_validator(first, evm, **RULES) as old:
         tokens = old.bank.deployment.tokens
         with running_validator(second, evm, tokens=tokens, **RULES) as new:
             yield old, new

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from typing import Any
 
-import pytest
 import trio
 
 from outcry.chat import Ban
@@ -19,7 +18,6 @@ def test_a_name_is_taken_or_given_up(outcry: Outcry) -> None:
     assert (done.code, "exclude each other" in done.err) == (2, True)
 
 
-@pytest.mark.cluster
 def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     alice, bob = (("--wallet", make_wallet(name)) for name in ("named", "unnamed"))
     for who in (alice, bob):
@@ -44,7 +42,6 @@ def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[
     assert trade("account", "--json", *alice)["name"] == ""
 
 
-@pytest.mark.cluster
 def test_money_goes_to_a_name_and_all_of_it_if_wanted(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:
@@ -64,7 +61,6 @@ def test_money_goes_to_a_name_and_all_of_it_if_wanted(
     assert trade("wallet", "deposit", "USD", "all", *payer, "--json")["amount"] == owned
 
 
-@pytest.mark.cluster
 def test_a_community_has_a_room(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:
@@ -111,7 +107,6 @@ def test_a_community_has_a_room(
     assert trade("account", "--json", *carol)["balances"][1]["reserved"] == "0"
 
 
-@pytest.mark.cluster
 def test_a_room_is_opened_through_the_vault(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:

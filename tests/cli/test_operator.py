@@ -16,6 +16,7 @@ import pytest
 from outcry.client import Wallet
 from outcry.consensus import ONCE_KINDS
 from outcry.consensus.announcement import Start
+from outcry.devnet.processes import reserve_port
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
 from outcry.node.config import load_config
@@ -34,17 +35,10 @@ START_S_MAX = 60
 Outcry = Callable[..., Any]
 
 
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
-
-
 @pytest.fixture
 def node(outcry: Outcry, tmp_path: Path) -> Path:
     """The configuration of a validator whose network consists of itself."""
-    ports = [f"127.0.0.1:{free_port()}" for _ in range(2)]
+    ports = [f"127.0.0.1:{reserve_port()}" for _ in range(2)]
     words = ["--name", "alice", "--directory", "alice", "--light", "--evm", "http://127.0.0.1:9"]
     done = outcry("init", *words, "--p2p", ports[0], "--api", ports[1])
     assert done.code == 0, done.err
@@ -101,6 +95,7 @@ def test_a_new_node_asks_each_of_the_endpoints_that_commands_use(
     assert outcry("init", "--name", "carol", "--directory", "carol", "--evm", many).code == 2
 
 
+@pytest.mark.process
 def test_a_gateway_takes_genesis_and_peers_from_a_network(
     outcry: Outcry, network: SingleNode, tmp_path: Path
 ) -> None:
@@ -233,7 +228,7 @@ def test_a_running_node_explains_its_ports(outcry: Outcry, node: Path) -> None:
 @pytest.fixture
 def gateway(network: SingleNode, outcry: Outcry, tmp_path: Path) -> Iterator[Path]:
     """The configuration of a gateway, and of its process, of a network that runs."""
-    ports = [f"127.0.0.1:{free_port()}" for _ in range(2)]
+    ports = [f"127.0.0.1:{reserve_port()}" for _ in range(2)]
     words = ["--name", "gate", "--role", "gateway", "--directory", "gate", "--light"]
     done = outcry("init", *words, "--evm", network.bank.url, "--p2p", ports[0], "--api", ports[1])
     assert done.code == 0, done.err
@@ -262,6 +257,7 @@ def gateway(network: SingleNode, outcry: Outcry, tmp_path: Path) -> Iterator[Pat
         process.wait(START_S_MAX)
 
 
+@pytest.mark.process
 def test_a_running_gateways_own_ports_are_no_complaint(outcry: Outcry, gateway: Path) -> None:
     told = examine(outcry, gateway)
     assert states(told, "node") == {"ok"}
@@ -307,6 +303,7 @@ def test_a_broken_configuration_is_a_refusal(outcry: Outcry, tmp_path: Path) -> 
     assert done.err.startswith("error E430: ")
 
 
+@pytest.mark.process
 def test_a_node_without_a_passphrase_says_where_to_put_it(
     outcry_process: Outcry, node: Path
 ) -> None:
@@ -316,6 +313,7 @@ def test_a_node_without_a_passphrase_says_where_to_put_it(
     assert "next: set OUTCRY_PASSPHRASE, or OUTCRY_PASSPHRASE_FILE" in done.err
 
 
+@pytest.mark.process
 def test_a_broken_genesis_stops_a_node_with_a_sentence(outcry_process: Outcry, node: Path) -> None:
     (node.parent / "genesis.json").write_text("{}")
     done = outcry_process("node", "run", "--config", str(node), OUTCRY_PASSPHRASE="secret")
@@ -324,6 +322,7 @@ def test_a_broken_genesis_stops_a_node_with_a_sentence(outcry_process: Outcry, n
     assert "Traceback" not in done.err
 
 
+@pytest.mark.process
 def test_node_and_wallet_take_their_passphrase_from_a_file(
     outcry_process: Outcry, node: Path, tmp_path: Path
 ) -> None:

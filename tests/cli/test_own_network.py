@@ -21,7 +21,7 @@ from outcry.node.founding.genesis import load_genesis, save_genesis
 from outcry.node.founding.network_file import load_network_file
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement._sender import Sender
-from tests.client.single_node import running_chain
+from outcry.settlement.evm import local_chain
 from tests.node.signing.house import held_port
 from tests.test_tidy import ROOT
 
@@ -32,7 +32,7 @@ PAGE = (ROOT / "docs" / "own-network.md").read_text()
 
 @pytest.fixture(scope="module")
 def chain(tmp_path_factory):
-    with running_chain(tmp_path_factory.mktemp("chain")) as url:
+    with local_chain(tmp_path_factory.mktemp("chain")) as url:
         yield url
 
 

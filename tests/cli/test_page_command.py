@@ -7,11 +7,13 @@ import subprocess
 import sys
 
 import httpx
+import pytest
 
 from outcry.node.api import page
 from tests.still_node import still_node
 
 
+@pytest.mark.process
 def test_the_page_is_served_until_ctrl_c():
     with still_node({}) as node:
         words = ["page", "--node", node.url, "--port", "0", "--json"]

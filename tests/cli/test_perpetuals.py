@@ -12,7 +12,6 @@ from tests.client.leveraged import MARK, MARKET, move_mark, with_margin
 from tests.client.single_node import SingleNode
 
 Outcry = Callable[..., Any]
-pytestmark = pytest.mark.cluster
 
 
 @pytest.fixture
@@ -154,7 +153,7 @@ async def halted(network: SingleNode) -> None:
     async with Viewer.connect(network.url) as viewer:
         with trio.fail_after(30):
             while (await viewer.perpetual(MARKET)).state != "halted":
-                await trio.sleep(0.1)
+                network.local.advance(1)
 
 
 def test_markets_oracle_and_insurance_are_shown(network: SingleNode, trade: Outcry) -> None:

@@ -13,7 +13,6 @@ from outcry.cli.terminal.session import Session
 from outcry.client import Wallet
 from tests.client.single_node import SingleNode
 
-pytestmark = pytest.mark.cluster
 WAIT_S = 60
 Do = Callable[..., Any]
 

@@ -66,6 +66,7 @@ def printed_and_loaded(folder: Path, *words: str) -> tuple[str, set[str]]:
         ("status", "takes orders"),
     ],
 )
+@pytest.mark.process
 def test_a_command_that_asks_a_node_loads_no_event_loop_and_nothing_that_signs(
     tmp_path: Path, command: str, said: str
 ) -> None:

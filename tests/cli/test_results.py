@@ -4,8 +4,6 @@ import pytest
 
 from outcry.client import NodeUnreachable, Trader
 
-pytestmark = pytest.mark.cluster
-
 
 @pytest.fixture
 def away(monkeypatch):

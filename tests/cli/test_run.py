@@ -41,6 +41,7 @@ def outcome(program: str) -> tuple[int, list[str], str]:
 
 
 @pytest.mark.parametrize("delay_s", [0.05, 0.1, 0.2, 0.35])
+@pytest.mark.process
 def test_sigterm_in_the_loop_closes_everything_and_then_interrupts(delay_s: float) -> None:
     code, lines, complaints = outcome(
         f"""

@@ -4,17 +4,16 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import pytest
-
 from outcry.client import Wallet
 from tests.client.single_node import SingleNode
-
-pytestmark = pytest.mark.cluster
 
 Outcry = Callable[..., Any]
 
 
-def test_the_only_validator_of_a_network_is_shown_with_its_score(trade: Outcry) -> None:
+def test_the_only_validator_of_a_network_is_shown_with_its_score(
+    trade: Outcry, network: SingleNode
+) -> None:
+    network.local.advance(20)
     found = trade("validator", "status", "--json")
     (alice,) = found["in_force"]
     assert (alice["name"], alice["status"], alice["place"]) == ("alice", "voting", 0)

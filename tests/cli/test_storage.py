@@ -108,6 +108,7 @@ def test_it_is_shown_while_the_node_runs_and_changed_only_when_it_does_not(
 
 
 def test_what_a_real_node_writes_is_whole(network: SingleNode, outcry: Outcry) -> None:
+    network.local.advance(1)
     done = outcry("storage", "verify", "--config", str(network.config), "--json")
     assert json.loads(done.out)["ok"], done.out + done.err
     told = outcry("storage", "stat", "--config", str(network.config), "--json")
@@ -190,6 +191,7 @@ def test_a_node_that_never_ran_has_nothing_to_look_after(storage: Outcry, node: 
 
 
 @pytest.mark.parametrize("command", ["import", "gc"])
+@pytest.mark.process
 def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
     storage: Outcry, node: Validator, tmp_path: Path, command: str
 ) -> None:

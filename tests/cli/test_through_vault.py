@@ -8,8 +8,6 @@ import pytest
 from outcry.cli._connect import speak_through_vault
 from tests.client.single_node import SingleNode
 
-pytestmark = pytest.mark.cluster
-
 Outcry = Callable[..., Any]
 
 

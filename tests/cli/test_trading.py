@@ -20,8 +20,6 @@ from outcry.primitives.cid import from_text
 from outcry.storage import ArchiveReader
 from tests.client.single_node import SingleNode
 
-pytestmark = pytest.mark.cluster
-
 STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]
 
@@ -269,6 +267,7 @@ def test_doctor_notices_a_chain_without_the_vault(
 @pytest.mark.parametrize(
     "words", [["book", "BTC-USD", "--follow"], ["chat", "listen", "BTC-USD"]], ids=" ".join
 )
+@pytest.mark.process
 def test_a_command_that_follows_prints_lines_until_it_is_interrupted(
     trade: Outcry,
     make_wallet: Callable[[str], str],

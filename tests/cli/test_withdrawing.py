@@ -16,16 +16,14 @@ from outcry.client.faults import OutcomeUnknown
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.primitives.codec import AMOUNT_MAX
-from tests.client.single_node import running_network
-
-pytestmark = [pytest.mark.cluster, pytest.mark.xdist_group("withdrawing")]
+from tests.client.single_node import local_network
 
 WITHDRAW = ("withdraw", "USD", "20")
 
 
 @pytest.fixture(scope="module")
 def network(tmp_path_factory):
-    with running_network(tmp_path_factory.mktemp("network"), version=6) as running:
+    with local_network(tmp_path_factory.mktemp("network"), version=6) as running:
         yield running
 
 

@@ -31,13 +31,13 @@ from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.settlement import Deployer, Deployment, dev_key
-from tests.client.on_demand import _network, _on_demand, pytest_runtest_teardown  # noqa: F401
+from outcry.settlement.evm import local_chain
 from tests.client.single_node import (
     EXCHANGE,
     PLANS,
     ROOT,
     Bank,
-    running_chain,
+    _network,  # noqa: F401
 )
 
 GRACE_S = 0.1
@@ -78,7 +78,7 @@ def genesis_of() -> Callable[..., NetworkGenesis]:
 @pytest.fixture(scope="session")
 def bank(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Bank]:
     """A chain with a vault, whose only validator has the key `NODE_SEED`."""
-    with running_chain(tmp_path_factory.mktemp("evm")) as url:
+    with local_chain(tmp_path_factory.mktemp("evm")) as url:
         with Deployer(url, dev_key(0)) as deployer:
             deployment = deployer.deploy([(AnchorKey(NODE_SEED).public, 1)], PLANS)
         yield Bank(url, deployment, make_genesis(deployment))

@@ -35,5 +35,5 @@ async def move_mark(network: SingleNode, price: int) -> None:
         async with Viewer.connect(network.url) as viewer:
             wanted = "good", viewer.grid(MARKET).price(price)
             while ((found := await viewer.perpetual(MARKET)).state, found.mark) != wanted:
-                await trio.sleep(POLL_S)
+                network.local.advance(1)
             assert found.index == found.mark

@@ -1,14 +1,11 @@
-"""A whole network in two processes: an embedded EVM chain, and one validator that agrees alone.
+"""A whole network of one validator on the embedded chain, in this process or in one of its own.
 
-with running_network(folder) as network:
-    network.fund(wallet, 10**9)
-    Trader.connect(network.url, wallet, evm=network.evm)
+with local_network(folder) as network:
+    network.bank.fund(wallet, 10**9)
+    Trader.connect(network.url, wallet, evm=network.bank.url)
 """
 
-import os
 import shutil
-import socket
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -19,8 +16,11 @@ from pathlib import Path
 
 import httpx
 import msgspec
+import pytest
 
 from outcry.client import Wallet
+from outcry.devnet import processes
+from outcry.devnet.processes import reserve_port
 from outcry.exchange.types.genesis import (
     ExchangeGenesis,
     Market,
@@ -30,16 +30,19 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
+from outcry.node.config import load_config
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.node.oracle.steering import FILE_NAME, read_steering
 from outcry.primitives.durable import replace_file
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
+from outcry.settlement.evm import local_chain
+from outcry.testing import LocalNode
 
 ROOT = Path(__file__).parents[2]
 CHAIN_ID = 31_337
-START_DEADLINE_S = 60.0
-POLL_S = 0.05
+START_MS_MAX = 60_000
+HOUR_MS = 3_600_000
 GAS_WEI = 10**18
 PLANS = [TokenPlan("USD", "Test dollar", 6, 100), TokenPlan("BTC", "Test coin", 18, 10**12)]
 VOID_BOND = 100  # units of either token
@@ -97,11 +100,12 @@ class Bank:
 
 @dataclass(frozen=True)
 class SingleNode:
-    """The validator's API, its files, and the bank behind it."""
+    """The validator's API, its files, and the bank behind it; `local` if it is in this process."""
 
     url: str
     config: Path
     bank: Bank
+    local: LocalNode | None = None
 
     def steer(self, asset: str, price: int) -> None:
         """Have the validator report exactly this price from now on."""
@@ -121,25 +125,19 @@ class SingleNode:
 
 
 @contextmanager
-def running_chain(folder: Path) -> Iterator[str]:
-    """An embedded EVM chain; its endpoint."""
-    ready = folder / "evm-ready.json"
-    command = [
-        "-m",
-        "outcry.settlement.evm",
-        "--state",
-        str(folder / "evm"),
-        "--ready-file",
-        str(ready),
-    ]
-    with _process(command, folder / "evm.log") as process:
-        deadline = time.monotonic() + START_DEADLINE_S
-        while not ready.exists():
-            assert process.poll() is None, (folder / "evm.log").read_text()
-            assert time.monotonic() < deadline, "the chain did not start"
-            time.sleep(POLL_S)
-        url: str = msgspec.json.decode(ready.read_bytes())["url"]
-        yield url
+def local_network(folder: Path, epoch_ms: int = HOUR_MS, version: int = 1) -> Iterator[SingleNode]:
+    """A chain with a vault and its validator in this process, on a clock that runs."""
+    with local_chain(folder / "evm") as evm:
+        config, bank = _found(folder, evm, epoch_ms, version)
+        with LocalNode(config, "secret", realtime=True) as node:
+            yield SingleNode(node.url, config, bank, node)
+
+
+@pytest.fixture(scope="module", name="network")
+def _network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SingleNode]:
+    """A `local_network` for the tests of one file, with the first perpetual markets."""
+    with local_network(tmp_path_factory.mktemp("network"), version=3) as network:
+        yield network
 
 
 @contextmanager
@@ -151,11 +149,11 @@ def running_network(
     prepare: Callable[[Path], None] | None = None,
     version: int = 1,
 ) -> Iterator[SingleNode]:
-    """A chain with a vault, and a validator that serves; `configured` adds to its TOML, `adjust`
+    """Likewise with a process for the validator; `configured` adds to its TOML, `adjust`
     changes all of it, and `prepare` gets the file before the node starts. It begins with this
     `version` of the protocol."""
     with (
-        running_chain(folder) as evm,
+        local_chain(folder / "evm") as evm,
         running_validator(folder, evm, epoch_ms, configured, adjust, prepare, version) as network,
     ):
         yield network
@@ -170,13 +168,28 @@ def running_validator(
     adjust: Callable[[str], str] = str,
     prepare: Callable[[Path], None] | None = None,
     version: int = 1,
+    **options: object,
+) -> Iterator[SingleNode]:
+    """Likewise on a chain that runs; `options` are those of `_found`."""
+    config, bank = _found(folder, evm, epoch_ms, version, **options)
+    config.write_text(adjust(config.read_text() + configured))
+    if prepare is not None:
+        prepare(config)
+    with _running_node(config) as url:
+        yield SingleNode(url, config, bank)
+
+
+def _found(
+    folder: Path,
+    evm: str,
+    epoch_ms: int,
+    version: int,
     *,
     tokens: Sequence[TokenPlan | TokenDeployment] = PLANS,
     vault: int = 2,
     **rules: object,
-) -> Iterator[SingleNode]:
-    """Likewise on a chain that runs, with a vault for these tokens, and other `rules` than those of
-    `EXCHANGE`."""
+) -> tuple[Path, Bank]:
+    """A validator's files, and a vault for these tokens, with other `rules` than `EXCHANGE`."""
     keys = create_keys()
     validator = keys.public("alice", 100)
     with Deployer(evm, dev_key(0)) as deployer:
@@ -196,15 +209,9 @@ def running_validator(
     )
     save_genesis(folder / "genesis.json", genesis)
     save_keys(folder / "keys.json", keys, "secret", scrypt_n=1 << 4)
-    port = _free_port()
     config = folder / "node.toml"
-    config.write_text(adjust(CONFIG.format(port=port, evm=evm) + configured))
-    if prepare is not None:
-        prepare(config)
-    with _process(["-m", "outcry.node", str(config)], folder / "node.log") as process:
-        url = f"http://127.0.0.1:{port}"
-        _wait_ready(url, process, folder / "node.log")
-        yield SingleNode(url, config, Bank(evm, deployment, genesis))
+    config.write_text(CONFIG.format(port=reserve_port(), evm=evm))
+    return config, Bank(evm, deployment, genesis)
 
 
 @contextmanager
@@ -214,53 +221,36 @@ def running_gateway(network: SingleNode, folder: Path) -> Iterator[str]:
     (address,) = [msgspec.json.decode(line)["p2p"] for line in log if '"listening"' in line]
     save_keys(folder / "keys.json", create_keys(), "secret", scrypt_n=1 << 4)
     shutil.copy(network.config.with_name("genesis.json"), folder)
-    port = _free_port()
-    config = CONFIG.format(port=port, evm=network.bank.url)
+    config = CONFIG.format(port=reserve_port(), evm=network.bank.url)
     config = config.replace('"alice"', '"gate"\nrole = "gateway"')
     config = config.replace("[api]", f'bootstrap = ["{address}"]\n[api]')
     (folder / "node.toml").write_text(config)
-    with _process(["-m", "outcry.node", str(folder / "node.toml")], folder / "node.log") as process:
-        url = f"http://127.0.0.1:{port}"
-        _wait_ready(url, process, folder / "node.log")
+    with _running_node(folder / "node.toml") as url:
         yield url
 
 
-def _wait_ready(url: str, process: subprocess.Popen[bytes], logged: Path) -> None:
-    deadline = time.monotonic() + START_DEADLINE_S
-    while True:
-        assert process.poll() is None, logged.read_text()
-        assert time.monotonic() < deadline, logged.read_text()[-2_000:]
-        try:
-            if httpx.get(f"{url}/v1/health", trust_env=False).is_success:
-                return
-        except httpx.HTTPError:
-            pass
-        time.sleep(POLL_S)
-
-
 @contextmanager
-def _process(command: Sequence[str], log: Path) -> Iterator[subprocess.Popen[bytes]]:
-    with log.open("wb") as out:
-        process = subprocess.Popen(
-            [sys.executable, *command],
-            cwd=ROOT,
-            env={**os.environ, "OUTCRY_PASSPHRASE": "secret"},
-            stdout=out,
-            stderr=out,
-        )
+def _running_node(config: Path) -> Iterator[str]:
+    """The process of a node, once it answers; its API."""
+    url, log = f"http://{load_config(config).api.listen}", config.with_name("node.log")
+    command = [sys.executable, "-m", "outcry.node", str(config)]
+    pid = processes.start(command, log, {"OUTCRY_PASSPHRASE": "secret"})
     try:
-        yield process
+        processes.wait_until(
+            lambda: _is_healthy(url),
+            lambda: processes.find(pid, str(config)) is not None,
+            "the node",
+            log,
+            START_MS_MAX,
+        )
+        yield url
     finally:
-        process.terminate()
-        try:
-            process.wait(START_DEADLINE_S)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
+        if (process := processes.find(pid, str(config))) is not None:
+            processes.stop(process)
 
 
-def _free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
+def _is_healthy(url: str) -> bool:
+    try:
+        return httpx.get(f"{url}/v1/health", trust_env=False, verify=False).is_success
+    except httpx.HTTPError:
+        return False

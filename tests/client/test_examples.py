@@ -75,8 +75,8 @@ def end(example: subprocess.Popen[str]) -> None:
     assert example.returncode == 0
 
 
-@pytest.mark.cluster
 @each_edition("first_trade.py")
+@pytest.mark.process
 def test_the_first_trade_is_made(network: SingleNode, examples: Path) -> None:
     wallet = Wallet.from_hex(Wallet.create().evm.secret.hex())
     network.bank.fund(wallet, 10**9)
@@ -88,7 +88,6 @@ def test_the_first_trade_is_made(network: SingleNode, examples: Path) -> None:
     assert "USD: 700 free" in told
 
 
-@pytest.mark.cluster
 @each_edition("ccxt_shaped.py")
 def test_the_adapter_for_ccxt_shows_a_market_and_a_balance(
     network: SingleNode, tmp_path: Path, examples: Path
@@ -129,8 +128,8 @@ def first_line(process: subprocess.Popen[str], wanted: str) -> str:
     raise AssertionError(f"no line with {wanted!r}")
 
 
-@pytest.mark.cluster
 @each_edition("watch.py", "market_maker.py")
+@pytest.mark.process
 def test_the_market_is_made_and_watched(
     network: SingleNode, tmp_path: Path, examples: Path
 ) -> None:
@@ -147,8 +146,8 @@ def test_the_market_is_made_and_watched(
     assert seen.startswith("BTC-USD: 69990 / 70010")
 
 
-@pytest.mark.cluster
 @each_edition("signals.py")
+@pytest.mark.process
 def test_a_bot_shows_its_orders_as_signals(
     network: SingleNode, tmp_path: Path, examples: Path
 ) -> None:
@@ -193,8 +192,8 @@ async def raise_prices(seller: Trader, buyer: Trader) -> None:
         await buyer.wait_executed((await buyer.buy("BTC-USD", "0.01", price)).id)
 
 
-@pytest.mark.cluster
 @each_edition("answer.py", "notify.py")
+@pytest.mark.process
 def test_bots_answer_in_a_room_and_tell_an_owner_of_his_trades(
     network: SingleNode, tmp_path: Path, examples: Path
 ) -> None:

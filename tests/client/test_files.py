@@ -33,7 +33,6 @@ def root_of(content: bytes, profile: Profile = UNIXFS_V1) -> str:
     return to_text([*cutter.add(content), *cutter.finish()][-1][0])
 
 
-@pytest.mark.cluster
 async def test_a_file_is_put_listed_got_and_removed(network: SingleNode, tmp_path: Path) -> None:
     wallet, told = Wallet.create(), []
     network.bank.fund(wallet, 10**10)
@@ -65,7 +64,7 @@ async def test_a_file_is_put_listed_got_and_removed(network: SingleNode, tmp_pat
             assert (await trader.files()).files == []
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 async def test_a_file_comes_from_a_node_that_does_not_have_it(
     network: SingleNode, tmp_path: Path
 ) -> None:
@@ -84,7 +83,6 @@ async def test_a_file_comes_from_a_node_that_does_not_have_it(
             assert (await viewer.files_of(wallet.account)).files == []
 
 
-@pytest.mark.cluster
 async def test_a_large_file_that_is_refused_says_why(network: SingleNode, tmp_path: Path) -> None:
     """The node answers while most of the file is still to be sent."""
     with (tmp_path / "large").open("wb") as file:

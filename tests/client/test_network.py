@@ -24,9 +24,7 @@ from outcry.client import (
 from outcry.client.book import book_checksum
 from outcry.exchange.types.actions import CancelAll, Place, SelfTrade
 from outcry.exchange.types.network import EPOCH_MS_MIN
-from tests.client.single_node import PAYOUT_FEE, SingleNode, running_network
-
-pytestmark = pytest.mark.cluster
+from tests.client.single_node import PAYOUT_FEE, SingleNode, local_network
 
 DEADLINE_S = 60.0
 Enter = Callable[[], Any]
@@ -99,17 +97,15 @@ async def test_money_comes_in_is_traded_and_goes_back(network: SingleNode) -> No
             assert {item.state for item in await alice.withdrawals(dust=True)} == {"paid"}
 
 
-@pytest.mark.xdist_group("client")
 async def test_orders_are_sealed_to_whom_a_real_network_agrees_on(tmp_path: Path) -> None:
     """The third epoch is the first one whose set has a certificate."""
-    with running_network(tmp_path, epoch_ms=EPOCH_MS_MIN) as network:
+    with local_network(tmp_path, epoch_ms=EPOCH_MS_MIN) as network:
+        network.local.advance(2.2 * EPOCH_MS_MIN / 1_000)
         wallet = Wallet.create()
         network.bank.fund(wallet, 10**10)
         async with Trader.connect(network.url, wallet, evm=network.bank.url) as trader:
             await bring(trader, "BTC", "10")
-            with trio.fail_after(DEADLINE_S):
-                while (await trader.seal_group()).epoch < 3:
-                    await trio.sleep(0.1)
+            assert (await trader.seal_group()).epoch >= 3
             sent = await trader.sell("BTC-USD", "0.5", "30000")
             await trader.wait_executed(sent.id)
             assert [item.size for item in await trader.placed_by(sent.id)] == [5_000]

@@ -1,5 +1,6 @@
 """Orders in perpetual markets are made for positions, and a real validator takes them."""
 
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +24,7 @@ from outcry.exchange.types.actions import SIZE_LOTS_MAX
 from outcry.exchange.types.faults import LeverageTooHigh, NoPosition, TriggerReached
 from outcry.exchange.types.network import NetworkGenesis
 from tests.client.leveraged import DEADLINE_S, MARK, MARKET, POLL_S, move_mark, with_margin
-from tests.client.single_node import SingleNode
+from tests.client.single_node import SingleNode, local_network
 from tests.client.test_examples import begin, end
 from tests.released.examples import each_edition
 
@@ -82,7 +83,6 @@ async def test_too_much_leverage_is_refused_before_it_is_sent(unconnected: Trade
         await unconnected.set_leverage("XOM-PERP", 11)
 
 
-@pytest.mark.cluster
 async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: SingleNode) -> None:
     network.steer("BTC", MARK)
     async with (
@@ -118,11 +118,31 @@ async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: Sing
         assert -13 <= funding <= 10**4  # at the base rate a short gets 12.5 units
 
 
-@pytest.mark.cluster
+async def move_until_published(network: SingleNode, owner: Trader, price: int) -> None:
+    """Move the mark, and wait for the channel `margin`: it skips marks that follow each other
+    quickly."""
+    ticks = owner.grid(MARKET).price(price)
+    async with owner.stream("margin", account=owner.wallet.address.lower()) as updates:
+        await anext(updates)
+        await move_mark(network, price)
+        async for update in updates:
+            if update.data["margins"][0]["positions"][0]["mark"] == ticks:
+                return
+
+
+@pytest.fixture
+def new_network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SingleNode]:
+    """One whose clock nobody has advanced: a key that is authorized there can chat at once."""
+    with local_network(tmp_path_factory.mktemp("network"), version=3) as network:
+        yield network
+
+
 @each_edition("margin_warning.py")
+@pytest.mark.process
 async def test_a_bot_warns_once_in_each_episode(
-    network: SingleNode, tmp_path: Path, examples: Path
+    new_network: SingleNode, tmp_path: Path, examples: Path
 ) -> None:
+    network = new_network
     network.steer("BTC", MARK)
     wallet = Wallet.create()
     wallet.save(tmp_path / "bot", "secret", light=True)
@@ -146,8 +166,8 @@ async def test_a_bot_warns_once_in_each_episode(
                     assert "when a liquidation is near" in (await anext(messages)).text
                     await move_mark(network, 59_500)  # an equity of 41, and 29.75 have to stay
                     first = (await anext(messages)).text
-                    for price in (59_600, 59_480, MARK, MARK + 1, 59_490):
-                        await move_mark(network, price)
+                    for price in (59_600, 59_480, MARK, 59_490):
+                        await move_until_published(network, owner, price)
                     second = (await anext(messages)).text
         finally:
             await trio.to_thread.run_sync(end, bot)

@@ -14,7 +14,6 @@ from outcry.client import ChatView, DeviceInUse, NoSuchGroup, Trader, Wallet
 from outcry.client.private import Private
 from tests.client.single_node import SingleNode, running_gateway
 
-pytestmark = pytest.mark.cluster
 WAIT_S = 30
 
 
@@ -77,6 +76,7 @@ async def first(messages: AsyncIterator[ChatView], text: str) -> ChatView:
     raise AssertionError("unreachable: streams do not end")
 
 
+@pytest.mark.process
 async def test_two_people_talk_through_two_nodes_that_learn_nothing(
     network: SingleNode, meet: Meet, tmp_path: Path
 ) -> None:

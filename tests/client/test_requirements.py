@@ -72,6 +72,7 @@ def test_the_list_has_the_versions_of_the_whole_installation() -> None:
     assert [line for line in LISTED if line not in project["dependencies"]] == []
 
 
+@pytest.mark.process
 def test_the_sdk_does_without_the_packages_of_a_node() -> None:
     done = run_alone(SDK)
     assert done.returncode == 0, done.stderr
@@ -85,6 +86,7 @@ def test_what_is_not_listed_cannot_be_imported() -> None:
     "words",
     ["status", "book XOM-USD", "order place XOM-USD buy 1 1", "chat history XOM-USD"],
 )
+@pytest.mark.process
 def test_a_command_for_traders_does_without_them_too(tmp_path, words) -> None:
     given = {"OUTCRY_WALLET": str(tmp_path / "wallet.json"), "OUTCRY_PASSPHRASE": "secret"}
     created = run_alone(COMMAND, "wallet", "new", **given)

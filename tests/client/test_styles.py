@@ -187,6 +187,7 @@ except KeyboardInterrupt:
 
 
 @pytest.mark.parametrize("source", [PLAIN, ON_ASYNCIO], ids=["plain", "asyncio"])
+@pytest.mark.process
 async def test_ctrl_c_ends_a_waiting_program_at_once(serve_node: Serve, source: str) -> None:
     node = await serve_node()
     node.streams = [[SNAPSHOT, "wait"]]

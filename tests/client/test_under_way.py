@@ -151,6 +151,7 @@ def impatient(monkeypatch):
     ],
     ids=lambda manners: f"{type(manners).__name__}-{manners._said}",
 )
+@pytest.mark.exhaustive
 async def test_an_error_is_not_the_last_word_on_a_deposit(bank, funded, deposited, manners):
     with provider(bank.url, manners) as url:
         async with Chain.connect([url], funded(), bank.genesis) as chain:
@@ -160,8 +161,9 @@ async def test_an_error_is_not_the_last_word_on_a_deposit(bank, funded, deposite
 
 
 async def test_an_endpoint_of_another_chain_does_not_hide_that_a_deposit_was_sent(
-    bank, funded, deposited
+    bank, funded, deposited, monkeypatch
 ):
+    monkeypatch.setattr("outcry.client._rpc.ATTEMPT_S_MAX", 2.0)
     manners = TakesAndDenies(Silence(), ALWAYS)
     with provider(bank.url, manners) as url, provider(bank.url, Elsewhere()) as wrong:
         async with Chain.connect([url, wrong], funded(), bank.genesis) as chain:
@@ -288,6 +290,7 @@ async def test_equal_deposits_side_by_side_are_all_made(bank, funded, deposited)
     assert await deposited() == 3 * UNITS
 
 
+@pytest.mark.process
 def test_a_program_that_was_killed_has_not_lost_its_deposit(bank, funded, deposited, tmp_path):
     path, manners = tmp_path / "wallet.json", Busy(RECEIPT, times=ALWAYS)
     funded().save(path, "secret", light=True)

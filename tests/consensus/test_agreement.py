@@ -122,6 +122,7 @@ def test_without_a_quorum_nothing_is_committed_and_nothing_breaks():
 
 
 @pytest.mark.parametrize("seed", range(6))
+@pytest.mark.exhaustive
 def test_a_restarted_validator_catches_up_and_signs_no_slot_twice(seed):
     world = World(seed=seed)
     submit_some(world, 10, b"a")
@@ -140,6 +141,7 @@ def test_a_restarted_validator_catches_up_and_signs_no_slot_twice(seed):
 
 
 @pytest.mark.parametrize("seed", range(6))
+@pytest.mark.exhaustive
 def test_everybody_may_restart_at_once(seed):
     world = World(seed=seed)
     for step in range(5):
@@ -157,6 +159,7 @@ def test_everybody_may_restart_at_once(seed):
 
 
 @pytest.mark.parametrize("seed", range(8))
+@pytest.mark.exhaustive
 def test_a_lossy_network_delays_but_never_divides(seed):
     world = World(seed=seed, delay_ms=(1, 120))
     world.drop = lambda _a, _b, _kind: world.random.random() < 0.15

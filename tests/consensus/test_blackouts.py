@@ -192,6 +192,7 @@ def test_a_blackout_with_storage_three_hundred_blocks_behind_is_recovered_from()
 
 
 @pytest.mark.parametrize("lag", [3, 12, 300])
+@pytest.mark.exhaustive
 def test_a_blackout_while_each_block_is_late_at_somebody_is_recovered_from(lag):
     """Each proposal comes late to one validator in turn, never to the next leader: nothing is
     lost, nobody gives up, and every block was voted for by three of the four only."""
@@ -245,6 +246,7 @@ def test_a_validator_whose_journal_is_ahead_of_its_blocks_repeats_its_timeout(be
 
 @pytest.mark.parametrize("count", [4, 5])
 @pytest.mark.parametrize("delay_ms", [(1, 8), (4, 5), (20, 40), (20, 80)])
+@pytest.mark.long
 def test_a_certificate_that_is_faster_than_its_block_costs_no_round(count, delay_ms):
     world = World(count, seed=5, delay_ms=delay_ms)
     for number in range(80):

@@ -25,6 +25,7 @@ def blocks(world, index=0):
 
 
 @pytest.mark.parametrize("count", [1, 4, 5])
+@pytest.mark.exhaustive
 def test_epochs_follow_each_other_and_the_chain_goes_on(count):
     world = World(count, seed=31, epoch_ms=EPOCH_MS)
     names = []
@@ -89,6 +90,7 @@ def test_one_that_was_cut_off_at_the_end_of_an_epoch_is_handed_the_proof():
 
 
 @pytest.mark.parametrize("seed", range(6))
+@pytest.mark.exhaustive
 def test_a_blackout_of_everybody_around_an_epochs_end_loses_nothing(seed):
     """Also when storage is behind the journal: the proof and the blocks are in the journal."""
     world = World(4, seed=seed, epoch_ms=EPOCH_MS)
@@ -235,6 +237,7 @@ def inner(replica):
 
 
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.exhaustive
 def test_beginning_at_an_epochs_start_gives_what_the_whole_history_gives(seed):
     world = World(4, seed=50 + seed, epoch_ms=EPOCH_MS)
     world.run_for(600)

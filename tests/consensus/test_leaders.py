@@ -139,6 +139,7 @@ def test_a_dead_validator_is_soon_passed_over_and_costs_no_time_after_that():
 
 
 @pytest.mark.parametrize("count", [4, 7])
+@pytest.mark.exhaustive
 def test_one_that_comes_back_leads_again(count):
     world = World(count, seed=42)
     world.crash(1)

@@ -101,6 +101,7 @@ def changing(keys, epoch):
 
 
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.exhaustive
 def test_nothing_signed_in_lost_epochs_is_contradicted_where_it_could_be_slashed(seed):
     chance = random.Random(seed)
     world = SetWorld(5, changing, seed=seed, epoch_ms=EPOCH_MS)
@@ -178,6 +179,7 @@ def test_a_node_that_begins_with_the_start_of_the_new_epoch_goes_on():
 
 @pytest.mark.parametrize("from_epoch", [True, False])
 @pytest.mark.parametrize("after_ms", [0, 30, 600])
+@pytest.mark.exhaustive
 def test_all_may_be_killed_right_after_the_restart(world, after_ms, from_epoch):
     restart = restart_jointly(world)
     world.run_for(after_ms)

@@ -35,6 +35,7 @@ def restore(world, index, copied):
 
 
 @pytest.mark.parametrize("seed", range(12))
+@pytest.mark.exhaustive
 def test_a_restored_backup_never_contradicts_what_was_signed_since(seed):
     chance = random.Random(seed)
     world = World(4, seed=seed, epoch_ms=EPOCH_MS)
@@ -170,6 +171,7 @@ def test_answers_of_another_epoch_are_not_counted():
 
 
 @pytest.mark.parametrize("seed", [0, 1, 5])
+@pytest.mark.long
 def test_with_a_slow_clock_a_restored_validator_neither_contradicts_nor_accuses_itself(seed):
     world = World(4, seed=seed, epoch_ms=EPOCH_MS)
     world.members[3].fast_ms = -8_000

@@ -74,6 +74,7 @@ def circles(batch):
 
 
 @pytest.mark.parametrize("seed", range(0, SEEDS, 10))
+@pytest.mark.exhaustive
 def test_the_order_is_that_of_the_plain_count(seed, monkeypatch):
     for number in range(seed, seed + 10):
         dice = random.Random(number)

@@ -5,12 +5,12 @@ import pytest
 import trio
 
 from outcry.client import Trader, Wallet
-from outcry.devnet import processes
-from outcry.devnet.creation import CHAIN_ID, DOLLAR_TOKEN, PLANS, first_deposits, insurance_deposit
+from outcry.devnet.creation import DOLLAR_TOKEN, PLANS, first_deposits, insurance_deposit
 from outcry.devnet.plan import Plan
 from outcry.node.founding.genesis import load_genesis
 from outcry.node.settlement.signers import first_signers
-from outcry.settlement import Chain, Deployer, dev_key, evm_command
+from outcry.settlement import Chain, Deployer, dev_key
+from outcry.settlement.evm import local_chain
 
 pytestmark = pytest.mark.cluster
 
@@ -18,17 +18,8 @@ pytestmark = pytest.mark.cluster
 @pytest.fixture
 def other_chain(tmp_path):
     """A second chain, on which the same deployer puts the same contracts at the same addresses."""
-    (port,) = processes.free_ports(1)
-    url = f"http://127.0.0.1:{port}"
-    log = tmp_path / "evm.log"
-    pid = processes.start(evm_command("embedded", port, tmp_path / "evm", CHAIN_ID), log, {})
-    processes.wait_until(
-        lambda: not processes.is_free(port), lambda: True, "the other chain", log, 30_000
-    )
-    yield url
-    found = processes.find(pid, "outcry.settlement.evm")
-    if found is not None:
-        processes.stop(found)
+    with local_chain(tmp_path / "evm") as url:
+        yield url
 
 
 async def deposit_on(url, signers, first, insurance, account):

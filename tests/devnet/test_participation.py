@@ -34,6 +34,8 @@ from outcry.devnet.lab.participation.run import BLOCKS_MIN
 from outcry.devnet.lab.participation.world import World
 from tests.devnet.made_up_history import change
 
+pytestmark = pytest.mark.long
+
 EPOCHS = 20
 
 

@@ -22,6 +22,7 @@ def test_the_mixed_flow_cancels_and_crosses_and_the_crossing_flow_only_places():
     assert crossing.fills > mixed.fills / 6_000 * 2_000 > 0
 
 
+@pytest.mark.long
 def test_every_engine_makes_the_same_trades_or_the_benchmark_stops():
     rows = measure(messages=1_200, repetitions=1)
     paths = {f"{path}, {flow}" for path in OURS for flow in FLOWS}

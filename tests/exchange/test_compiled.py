@@ -49,6 +49,7 @@ def package(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.process
 def test_compiled_modules_give_the_same_random_histories():
     subprocess.run([sys.executable, COMPILE], check=True)  # returns at once after make setup
     done = subprocess.run(

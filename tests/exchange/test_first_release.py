@@ -19,6 +19,7 @@ def states():
 
 
 @pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.exhaustive
 def test_every_part_is_read_as_it_was(states, seed):
     assert difference(seed, states) == ""
 

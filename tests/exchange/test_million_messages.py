@@ -1,7 +1,4 @@
-"""The engine agrees with the slow book on a million random messages, and on each a lot happens.
-
-The suite sends the first fifth of them, `make test-long` all.
-"""
+"""The engine agrees with the slow book on a million random messages, and on each a lot happens."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -23,7 +20,7 @@ from outcry.exchange.types.actions import (
 from tests.exchange.reference_book import ReferenceBook
 from tests.exchange.test_engine_laws import ACCOUNTS, BothBooks
 
-SEEDS = [*range(4), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(4, 20))]
+SEEDS = range(20)
 BOOKS = 200  # a seed; each begins anew, before fees have eaten all money
 MESSAGES = 250  # a book
 RARE = BOOKS * MESSAGES // 1_000  # what happens less often a seed is hardly tried
@@ -42,6 +39,7 @@ OUTCOMES = {
 
 
 @pytest.mark.parametrize("seed", SEEDS, ids="seed-{}".format)
+@pytest.mark.long
 def test_both_books_agree_and_nothing_is_rare(seed):
     source, seen = Random(seed), Counter()
     for _ in range(BOOKS):

@@ -337,6 +337,7 @@ SCHEDULED_WORK = [
 
 
 @pytest.mark.parametrize(("kind", "hook"), [*SCHEDULED_WORK, (Triggers, "look")])
+@pytest.mark.long
 def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind, hook):
     network = Complete(version=NEWEST)
     plant(monkeypatch, kind, hook)

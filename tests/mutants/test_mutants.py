@@ -37,47 +37,6 @@ from tests.mutants.registry import Mutant, all_mutants, judge, patched, read_pla
 from tests.mutants.society import Society
 from tests.mutants.treasury import Treasury
 
-QUICK = (
-    "commit-without-consecutive-rounds",
-    "qc-round-outside-signature",
-    "handover-without-consecutive-certificates",
-    "evidence-in-every-block",
-    "block-time-of-the-newest-clock",
-    "timeout-names-old-certificate",
-    "last-vote-not-persisted",
-    "replay-skips-root-check",
-    "state-sync-without-fallback",
-    "fee-rounded-up-per-fill",
-    "three-shares-rounded-down",
-    "auction-with-oneself",
-    "cancels-in-turn",
-    "replacement-forgets-fills",
-    "expiry-a-block-late",
-    "watching-ends-too-early",
-    "band-around-the-last-trade",
-    "parent-forgets-what-it-took",
-    "broker-made-owner",
-    "subaccount-without-owner",
-    "requests-for-free-money",
-    "all-show-the-same-piece",
-    "room-outlives-its-owner",
-    "stored-order-without-carry",
-    "stored-keys-begin-anew",
-    "version-an-epoch-early",
-    "four-fifths-as-two-thirds",
-    "other-rules-counted",
-    "quality-arithmetic",
-    "median-of-all-candidates",
-    "change-limit-dropped",
-    "places-closed-up",
-    "set-certified-by-heads",
-    "set-without-certificate",
-    "late-votes-repeated",
-    "unbonding-not-slashed",
-    "reports-kept-by-place",
-    "old-set-under-a-new-epoch",
-    *(name for _, name, *_ in perpetuals.ELSEWHERE),
-)
 OTHER_CHECKS = {"fees", "catches-up", "contradiction", "set-certificate"} | {
     "all-placed",
     "bound",
@@ -136,14 +95,9 @@ def harmless(**changes) -> Mutant:
     )
 
 
-@pytest.mark.parametrize("name", QUICK)
-def test_a_mutant_is_caught_by_its_check(name):
-    assert judge(MUTANTS[name]).problem == ""
-
-
 @pytest.mark.long
-@pytest.mark.parametrize("name", sorted(MUTANTS.keys() - set(QUICK)))
-def test_every_other_mutant_is_caught_by_its_check(name):
+@pytest.mark.parametrize("name", sorted(MUTANTS))
+def test_a_mutant_is_caught_by_its_check(name):
     assert judge(MUTANTS[name]).problem == ""
 
 
@@ -167,6 +121,7 @@ def test_a_scenario_that_fails_by_itself_does_not_count():
     assert "fails without the mutant" in judge(harmless(engine=dead)).problem
 
 
+@pytest.mark.long
 def test_the_code_is_whole_again_afterwards():
     for mutant in MUTANTS.values():
         with mutant.plant():
@@ -186,12 +141,14 @@ def test_every_mutant_says_what_it_is_and_where_it_is_from():
 
 
 @pytest.mark.parametrize("seed", range(20))
+@pytest.mark.exhaustive
 def test_the_laws_of_an_epoch_hold_in_any_society(seed):
     assert Society(seed).run() is None
     assert Society(seed, founders=5).run() is None
     assert Treasury(seed).run() is None
 
 
+@pytest.mark.long
 def test_the_set_changes_as_planned_whatever_the_delays():
     for seed in (5, 6):
         assert Changing(seed).run() is None

@@ -26,8 +26,9 @@ from outcry.settlement import (
     dev_key,
     publication,
 )
+from outcry.settlement.evm import local_chain
 from outcry.settlement.faults import ChainBehind, TransactionReverted
-from tests.client.single_node import CHAIN_ID, GAS_WEI, PLANS, running_chain
+from tests.client.single_node import CHAIN_ID, GAS_WEI, PLANS
 from tests.node.signing_house import CHANGES, GENESIS, KEYS, House, rollup, signers_of
 from tests.settlement.conftest import Relay
 
@@ -37,7 +38,7 @@ TURN_MS = 2_000
 
 @pytest.fixture(scope="module")
 def evm(tmp_path_factory):
-    with running_chain(tmp_path_factory.mktemp("chain")) as url:
+    with local_chain(tmp_path_factory.mktemp("chain")) as url:
         yield url
 
 

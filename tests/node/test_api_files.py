@@ -331,6 +331,7 @@ def serve_files(directory, url):
     trio.run(main)
 
 
+@pytest.mark.process
 async def test_a_process_that_is_killed_has_no_half_file(tmp_path):
     spawn = multiprocessing.get_context("spawn")
     url, end = spawn.Pipe()

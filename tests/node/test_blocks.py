@@ -3,6 +3,7 @@
 import sqlite3
 from pathlib import Path
 
+import pytest
 import trio
 
 from outcry.node.config import load_config
@@ -19,6 +20,7 @@ from tests.node.alone import CONFIG, genesis_of
 HEIGHT = 12
 
 
+@pytest.mark.process
 async def test_a_kubo_that_pins_the_newest_block_has_the_whole_chain(tmp_path: Path) -> None:
     keys = create_keys()
     save_keys(tmp_path / "keys.json", keys, "secret", scrypt_n=16)

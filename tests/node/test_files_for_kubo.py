@@ -1,6 +1,7 @@
 """A real Kubo gets a file that was put on a node, and the node one that Kubo has."""
 
 import httpx
+import pytest
 import trio
 
 from outcry.node.api.server import serve_api
@@ -16,6 +17,7 @@ BYTES = {"content-type": "application/octet-stream"}
 WAIT_S = 60
 
 
+@pytest.mark.process
 async def test_files_go_to_and_come_from_a_kubo(tmp_path):
     alice = Trader(1)
     (tmp_path / "other").write_bytes(CONTENT[::-1])

@@ -30,7 +30,7 @@ def wait_for(condition):
     return found
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 @pytest.mark.xdist_group("mirrored node")
 def test_the_chain_and_its_snapshots_are_in_the_daemon(tmp_path, ipfs):
     settings = f'[storage]\nipfs = "{ipfs}"\n'

@@ -108,6 +108,7 @@ class Network:
     ],
     ids=str,
 )
+@pytest.mark.exhaustive
 def test_the_longest_entries_drain_twice_as_fast_as_assumed(trouble):
     network = Network(2_000, **trouble)
     network.run()

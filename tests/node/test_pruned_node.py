@@ -43,6 +43,7 @@ def network(tmp_path: Path):
         yield running
 
 
+@pytest.mark.process
 def test_a_node_starts_again_without_the_history_before_its_snapshot(network, tmp_path):
     config = load_config(network.config)
     folder = config.path(config.node.data) / "snapshots"

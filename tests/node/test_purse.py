@@ -5,7 +5,8 @@ import pytest
 from outcry.node.settlement.purse import ROLLUP_GAS, ROLLUPS_MIN, Purse, rollups_paid
 from outcry.primitives.bls import AnchorKey
 from outcry.settlement import Chain, Deployer, dev_key
-from tests.client.single_node import GAS_WEI, PLANS, running_chain
+from outcry.settlement.evm import local_chain
+from tests.client.single_node import GAS_WEI, PLANS
 
 GWEI = 10**9
 
@@ -13,7 +14,7 @@ GWEI = 10**9
 @pytest.fixture
 def chain(tmp_path):
     """A chain with a vault, and an account on it that owns nothing."""
-    with running_chain(tmp_path) as url:
+    with local_chain(tmp_path) as url:
         with Deployer(url, dev_key(0)) as deployer:
             vault = deployer.deploy([(AnchorKey(b"\x0a" * 32).public, 1)], PLANS)
         found = Chain([url], vault, key=b"\x0e" * 32)

@@ -72,6 +72,7 @@ def answers(account):
 
 
 @pytest.mark.parametrize("often", [0.05, 0.5, 1.0])
+@pytest.mark.long
 def test_an_account_that_was_restored_goes_on_like_one_that_was_not(history, often):
     dice, one, other = Random(often), history.account(), history.account()
     for step in history.steps:
@@ -84,6 +85,7 @@ def test_an_account_that_was_restored_goes_on_like_one_that_was_not(history, oft
     assert one.proofs
 
 
+@pytest.mark.long
 def test_what_is_asked_in_between_changes_nothing(history):
     one, other = history.account(), history.account()
     for step in history.steps:
@@ -152,6 +154,7 @@ def course(history, record, steps):
         return repr(error)
 
 
+@pytest.mark.long
 def test_a_field_that_is_forgotten_is_missed(history):
     """Each is dropped in turn, at several heights, until somebody notices."""
     account, missed = history.account(), set()

@@ -75,6 +75,7 @@ def running(files: RotationFiles) -> Iterator["subprocess.Popen[str]"]:
     assert child.returncode == 0
 
 
+@pytest.mark.process
 def test_a_node_whose_next_keys_are_in_force_opens_again_with_them_and_signs(
     node_files: RotationFiles,
 ) -> None:
@@ -89,6 +90,7 @@ def test_a_node_whose_next_keys_are_in_force_opens_again_with_them_and_signs(
     assert not _has_voted(node_files.retired(OWNER)[1], OWNER)
 
 
+@pytest.mark.process
 def test_a_node_that_was_killed_while_its_keys_were_replaced_starts_with_the_next_ones(
     node_files: RotationFiles,
 ) -> None:

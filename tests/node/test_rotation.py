@@ -103,12 +103,14 @@ def every_crash_of(operator: Operator, work: Callable[[], object], stride: int) 
     return seen
 
 
+@pytest.mark.process
 def test_a_change_that_is_killed_anywhere_leaves_one_key_with_its_journal(
     operator: Operator,
 ) -> None:
     assert every_crash_of(operator, operator.rotate, 23) == {True, False}
 
 
+@pytest.mark.process
 def test_finishing_can_be_killed_anywhere_too(operator: Operator) -> None:
     killed_after(STEPS.index("journal retired") + 1, operator.files)
     assert every_crash_of(operator, lambda: finish_rotation(operator.files), 13) == {False}

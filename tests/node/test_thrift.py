@@ -4,6 +4,8 @@ import re
 import time
 from contextlib import ExitStack
 
+import pytest
+
 from tests.client.single_node import running_network
 from tests.providers import Manners, provider
 
@@ -12,6 +14,7 @@ DAY_S = 86_400
 REQUESTS_PER_DAY_MAX = 30_000
 
 
+@pytest.mark.process
 def test_an_idle_validator_asks_few_questions(tmp_path):
     manners = Manners()
     with ExitStack() as stack:

@@ -21,6 +21,8 @@ from outcry.primitives.worker import framed
 from tests.node.api_world import Trader, open_world
 from tests.node.test_driver import until
 
+pytestmark = pytest.mark.process
+
 EVE = Trader(41)
 OF_ANOTHER_RELEASE = framed(Setup(0, 1, bytes(32), b""))
 

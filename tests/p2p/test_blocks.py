@@ -63,6 +63,7 @@ async def test_both_serve_each_other_at_once(open_mesh):
         assert found == {one.peer_id: SMALL, two.peer_id: LARGE}
 
 
+@pytest.mark.process
 async def test_a_real_kubo_walks_links_that_we_serve(make_config, tmp_path):
     """Kubo pins a chain of DAG-CBOR blocks, which fetches all of it."""
     blocks, tip = {}, None
@@ -78,6 +79,7 @@ async def test_a_real_kubo_walks_links_that_we_serve(make_config, tmp_path):
         assert network.statistics().refused == {}
 
 
+@pytest.mark.process
 async def test_a_file_comes_from_a_real_kubo(make_config, tmp_path):
     """Level by level, by the links of its blocks."""
     content = random.Random(5).randbytes(3_000_000)
@@ -100,6 +102,7 @@ async def test_a_file_comes_from_a_real_kubo(make_config, tmp_path):
         assert network.statistics().refused == {}
 
 
+@pytest.mark.process
 async def test_a_real_kubo_takes_a_file_from_us(make_config, tmp_path, index):
     content = random.Random(6).randbytes(60_000_000)
     root = import_file(io.BytesIO(content), index.blocks)

@@ -336,6 +336,7 @@ async def test_a_set_that_cannot_be_is_refused_whole(make_config, garbage):
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.exhaustive
 async def test_after_any_walk_of_sets_exactly_the_wanted_links_stand(open_mesh, until, seed):
     draw = random.Random(seed)
 

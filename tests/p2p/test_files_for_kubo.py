@@ -20,6 +20,7 @@ class Blocks(dict[bytes, bytes]):
 
 
 @pytest.mark.parametrize("name", PROFILES)
+@pytest.mark.process
 async def test_kubo_downloads_a_file_that_we_have_cut(make_config, tmp_path, name):
     blocks = Blocks()
     content = numbers(47_000_000)  # so that the tree has two levels where a node has 174 links

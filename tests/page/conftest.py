@@ -1,7 +1,7 @@
-"""Real validators, and a real Chromium with the page that they serve.
+"""A real Chromium with the page that a real node serves.
 
     def test_prices_show(visit):
-        page = visit()                  # or visit(node=1, screen=PHONE, path="#/network")
+        page = visit()                  # or visit(node=-1, screen=PHONE, path="#/network")
         expect(page.get_by_role("status")).to_have_text("Live")
 
 A test fails if its page throws, or breaks its content policy. While you work on the page, set
@@ -18,6 +18,7 @@ from playwright.sync_api import expect
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.markets import read_markets
 from outcry.devnet.plan import Plan
+from outcry.testing import local_node
 from tests.page.browser import DESKTOP, NO_CHROMIUM, WAIT_MS, chromium, open_browser, served
 from tests.page.wallet import connect, funded, install
 
@@ -27,19 +28,30 @@ expect.set_options(timeout=WAIT_MS)
 
 
 def pytest_itemcollected(item):
-    if "cluster" in item.fixturenames:
-        item.add_marker(pytest.mark.cluster)
+    if {"cluster", "browser"} & set(item.fixturenames):
+        item.add_marker(pytest.mark.process)
 
 
 @pytest.fixture(scope="package")
-def cluster(tmp_path_factory):
-    """Four validators and their chain, shared by all tests of the page; leave them running."""
+def validators(tmp_path_factory):
+    """Four validators and their chain, shared by the files that need them; leave them running."""
+    with Cluster(tmp_path_factory.mktemp("cluster") / "the state") as made:
+        made.up(Plan(validators=4, traders=0, markets=read_markets([HALTING])))
+        yield made
+
+
+@pytest.fixture(scope="module")
+def cluster(request, tmp_path_factory):
+    """The network of a file: `validators` if it has the mark `cluster`, else a node in this
+    process."""
     if running := os.environ.get("OUTCRY_PAGE_DEVNET"):
         yield Cluster(Path(running))
-        return
-    with Cluster(tmp_path_factory.mktemp("cluster") / "the state") as made:
-        made.up(Plan(validators=4, traders=8, markets=read_markets([HALTING])))
-        yield made
+    elif request.node.get_closest_marker("cluster"):
+        yield request.getfixturevalue("validators")
+    else:
+        folder = tmp_path_factory.mktemp("network")
+        with local_node(folder, markets=[HALTING], vault=True, realtime=True):
+            yield Cluster(folder)
 
 
 @pytest.fixture(scope="module")

@@ -115,7 +115,7 @@ def test_the_vectors_are_what_python_makes_today():
 
 def test_two_browsers_and_a_program_talk_in_a_markets_room(sign_in, wallets, program):
     sdk, name, hello = program(), fresh("ann_"), fresh("hello ")
-    ann, bob = (sign_in(node, wallet=next(wallets), path=f"#/trade/{MARKET}") for node in (0, 1))
+    ann, bob = (sign_in(node, wallet=next(wallets), path=f"#/trade/{MARKET}") for node in (0, -1))
     ann.get_by_role("button", name="Your name and chat settings").click()
     ann.get_by_role("textbox", name="Your name").fill("<b>ann</b>")
     ann.keyboard.press("Enter")
@@ -218,7 +218,7 @@ def test_moderators_decide_and_anybody_reads_the_history(sign_in, visit, wallets
         guests[number % 5].say(room, f"word {number}.")
     owner.say(room, Pin(from_text(oldest), True))
 
-    reader = visit(1)
+    reader = visit(-1)
     enter(reader, room)
     expect(reader.get_by_role("button", name="Connect a wallet to write")).to_be_visible()
     expect(message(reader, "word 49.")).to_be_in_viewport()

@@ -8,9 +8,12 @@ import tarfile
 from pathlib import Path
 
 import httpx
+import pytest
 
 from tests.page.trading import program
 from tests.page.wallet import funded
+
+pytestmark = pytest.mark.cluster
 
 ROOT = Path(__file__).resolve().parents[2]
 WEB = ROOT / "web"

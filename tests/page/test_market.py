@@ -16,7 +16,6 @@ from outcry.devnet.steering import steer
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded_many
 
-pytestmark = pytest.mark.cluster
 STALE = re.compile("stale")
 MINUTE_MS = 60_000
 

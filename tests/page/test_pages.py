@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import httpx
+import pytest
 from playwright.sync_api import expect
 
 from outcry import Wallet
@@ -15,6 +16,8 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import WAIT_S, BrowserWallet, funded_many
+
+pytestmark = pytest.mark.cluster
 
 SPOT, PERPETUAL = "XOM-USD", "ETH-PERP"
 

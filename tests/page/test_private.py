@@ -27,7 +27,7 @@ def terminal(cluster, tmp_path):
     with ExitStack() as stack:
 
         def open_rooms(wallet):
-            connected = Trader.connect(cluster.state.nodes[1].api, Wallet.from_hex(wallet.secret))
+            connected = Trader.connect(cluster.state.nodes[-1].api, Wallet.from_hex(wallet.secret))
             trader = stack.enter_context(connected)
             trader.wait_executed(trader.authorize().id)
             return trader, stack.enter_context(trader.private(tmp_path / wallet.address))

@@ -19,6 +19,8 @@ from outcry.cli.verify_order import PROVING_BLOCKS
 from tests.page.browser import PHONE, serious_faults
 from tests.page.trading import Form, program
 
+pytestmark = pytest.mark.cluster
+
 COMMAND_S_MAX = 120
 
 

@@ -8,6 +8,8 @@ from tests.page.test_money import ROLLUP_MS, USD, dollars_on_chain
 from tests.page.trading import Form, cell, press, rows, show
 from tests.page.wallet import NAME, BrowserWallet, install
 
+pytestmark = pytest.mark.cluster
+
 PATH = "#/trade/XOM-USD"
 
 

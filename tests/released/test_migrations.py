@@ -223,6 +223,7 @@ def longer(opener: Opener, monkeypatch: pytest.MonkeyPatch) -> Layout:
 
 
 @of_first_release
+@pytest.mark.process
 def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all(
     opener: Opener, old: Path, longer: Layout, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -1,14 +1,13 @@
-"""A real embedded chain, one process for all tests of the room, and benches of contracts on it."""
+"""A real embedded chain, one for all tests of the room, and benches of contracts on it."""
 
 import json
 import os
-import socket
 import subprocess
 import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from functools import cache
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -23,6 +22,7 @@ from web3 import Web3
 from web3.exceptions import ContractLogicError
 from web3.types import RPCEndpoint
 
+from outcry.devnet.processes import reserve_port
 from outcry.primitives import anchors, bls
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import (
@@ -37,6 +37,7 @@ from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._sender import Receipt, Sender, Sent, reason_of
 from outcry.settlement.artifacts import Artifact
 from outcry.settlement.compile import compile_contract
+from outcry.settlement.evm import local_chain
 from outcry.settlement.faults import TransactionReverted
 from tests.providers import Manners, provider
 
@@ -51,7 +52,7 @@ BTC = TokenPlan("BTC", "Test bitcoin", 18, 10**12)
 
 @dataclass
 class Evm:
-    """One embedded chain's process."""
+    """An embedded chain; `start` gives it a process of its own."""
 
     state: Path
     port: int = 0
@@ -104,10 +105,16 @@ def _planted() -> Iterator[None]:
 @pytest.fixture(scope="session")
 def evm(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Evm]:
     """The chain that most tests share."""
-    chain = Evm(tmp_path_factory.mktemp("evm") / "state")
-    chain.start()
-    yield chain
-    assert chain.stop() == 0
+    with evm_here(tmp_path_factory) as chain:
+        yield chain
+
+
+@contextmanager
+def evm_here(folders: pytest.TempPathFactory) -> Iterator[Evm]:
+    """A new chain in this process."""
+    state = folders.mktemp("evm") / "state"
+    with local_chain(state) as url:
+        yield Evm(state, url=url)
 
 
 @pytest.fixture
@@ -212,6 +219,7 @@ class Bench:
             self.deployment: Deployment = deployer.deploy(self.signers, plans, **times)
         self.endpoints = Endpoints([url])
         self.web3 = Web3(self.endpoints)
+        self.web3.middleware_onion.remove("validation")  # it asks for the chain id at each call
         self.sender = Sender(self.endpoints, dev_key(0), CHAIN_ID)
         self.vault = self._contract("Vault", self.deployment.vault)
         self.tokens = [self._contract("TestToken", t.address) for t in self.deployment.tokens]
@@ -385,7 +393,4 @@ def refused_with() -> Callable[..., str]:
 @pytest.fixture
 def free_port() -> int:
     """A port of the loopback that nobody listens on."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
+    return reserve_port()

@@ -14,6 +14,7 @@ from outcry.settlement.preparation import vault_creation
 
 
 @pytest.mark.parametrize("name", artifacts.CONTRACTS)
+@pytest.mark.long
 def test_an_artifact_is_its_source_compiled_byte_for_byte(name):
     compiled = compile_contract(ROOM / "contracts" / f"{name}.vy")
     committed = (ROOM / artifacts.DIRECTORY / f"{name}.json").read_bytes()

@@ -22,6 +22,9 @@ from outcry.settlement._json_nesting import is_shallow
 from outcry.settlement._sender import Sender
 from outcry.settlement.dev_accounts import ACCOUNTS_FUNDED
 from outcry.settlement.faults import EvmStateUnusable
+from tests.settlement.conftest import Evm
+
+pytestmark = pytest.mark.process
 
 CHAIN_ID = 31_337
 BATCH_CALLS_MAX = 100
@@ -29,6 +32,15 @@ BODY_BYTES_MAX = 1_048_576
 ROOT = Path(__file__).parents[2]
 SOMEBODY = b"\x33" * 20
 PARSE, INVALID, UNKNOWN, PARAMS, SERVER = -32700, -32600, -32601, -32602, -32000
+
+
+@pytest.fixture(scope="module")
+def evm(tmp_path_factory):
+    """The chain as a program: its limits of stack and recursion are part of what is tested."""
+    chain = Evm(tmp_path_factory.mktemp("evm") / "state")
+    chain.start()
+    yield chain
+    assert chain.stop() == 0
 
 
 @pytest.fixture

@@ -69,6 +69,7 @@ def open_chain(shared):
     ],
     ids=lambda manners: type(manners).__name__,
 )
+@pytest.mark.exhaustive
 async def test_what_was_sent_is_sent_once_whatever_an_endpoint_says(served, open_chain, manners):
     chain, target = open_chain(served(manners)), anchors.keccak(repr(manners).encode())[:20]
     await chain.send_wei(target, 7)
@@ -134,6 +135,7 @@ async def test_a_chain_that_is_not_there_has_got_nothing(free_port, evm, open_ch
     ],
     ids=["400", "413", "logs", "503"],
 )
+@pytest.mark.exhaustive
 async def test_the_inbox_is_read_through_every_limit_of_logs(served, open_chain, bench, manners):
     for units in range(1, 7):
         bench.send("deposit", 0, units, bench.vault.address)
@@ -217,6 +219,7 @@ def mine(bench, blocks):
 
 
 @pytest.mark.parametrize("confirmations", ["finalized", LONG])
+@pytest.mark.exhaustive
 async def test_what_is_final_counts_where_its_state_is_forgotten(served, bench, confirmations):
     for units in (5, 6):
         bench.send("deposit", 0, units, bench.vault.address)

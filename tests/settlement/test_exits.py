@@ -210,6 +210,7 @@ def shown(told):
         ([Stretched(1_000), FewLogs(logs=1)], 120),
     ],
 )
+@pytest.mark.process
 def test_the_way_out_is_found_through_the_worst_endpoint(
     long_ago, alone, served, manners, questions
 ):
@@ -236,6 +237,7 @@ def test_the_program_goes_on_where_it_was_stopped(books, paid, alone, served):
     assert manners.asked["eth_getLogs"] == 1
 
 
+@pytest.mark.process
 def test_what_was_noted_of_another_history_is_read_anew(paid, alone, tmp_path, evm):
     vault, owner, wanted = paid
     entry = ["0x" + keccak(ENTRY.encode()).hex(), "0x00", "0x01"]
@@ -278,6 +280,7 @@ def test_where_contracts_know_only_the_parent_chain_the_first_block_is_found(pai
     assert shown(alone(served(Arbitrum()), vault, owner)) == wanted
 
 
+@pytest.mark.process
 def test_what_was_saved_is_shown_if_no_endpoint_answers(alone, free_port):
     steps = [{"what": "5 USD, account 3", "data": "0x1234"}]
     url = f"http://127.0.0.1:{free_port}"

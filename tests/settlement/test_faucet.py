@@ -7,7 +7,7 @@ from web3 import Web3
 from outcry.primitives import anchors, bls
 from outcry.settlement import Deployer, artifacts, dev_key
 from outcry.settlement._evm_faucet import GAS_WEI, SERVINGS_PER_MINUTE_MAX, TOKENS_GIVEN
-from tests.settlement.conftest import BTC, USD
+from tests.settlement.conftest import BTC, USD, evm_here
 
 NEWCOMER = Web3.to_checksum_address("0x" + "5a" * 20)
 
@@ -16,13 +16,19 @@ def ask(evm, body):
     return httpx.post(f"{evm.url}/faucet", json=body, timeout=60, trust_env=False)
 
 
-def test_the_faucet_fills_an_account_up_and_no_further(own_evm):
-    signers = [(bls.AnchorKey(anchors.keccak(b"signer")).public, 1)]
-    with Deployer(own_evm.url, dev_key(0)) as deployer:
-        deployment = deployer.deploy(signers, [USD, BTC])
-    first, second = (ask(own_evm, {"address": NEWCOMER}).json() for _ in range(2))
+@pytest.fixture
+def new_evm(tmp_path_factory):
+    with evm_here(tmp_path_factory) as chain:
+        yield chain
 
-    eth, abi = Web3(Web3.HTTPProvider(own_evm.url)).eth, artifacts.load("TestToken").abi
+
+def test_the_faucet_fills_an_account_up_and_no_further(new_evm):
+    signers = [(bls.AnchorKey(anchors.keccak(b"signer")).public, 1)]
+    with Deployer(new_evm.url, dev_key(0)) as deployer:
+        deployment = deployer.deploy(signers, [USD, BTC])
+    first, second = (ask(new_evm, {"address": NEWCOMER}).json() for _ in range(2))
+
+    eth, abi = Web3(Web3.HTTPProvider(new_evm.url)).eth, artifacts.load("TestToken").abi
     tokens = [eth.contract(token.address, abi=abi) for token in deployment.tokens]
     held = [token.functions.balanceOf(NEWCOMER).call() for token in tokens]
     assert held == [TOKENS_GIVEN * 10**USD.decimals, TOKENS_GIVEN * 10**BTC.decimals]
@@ -30,8 +36,8 @@ def test_the_faucet_fills_an_account_up_and_no_further(own_evm):
     assert (len(first["transactions"]), second["transactions"]) == (3, [])
 
 
-def test_the_faucet_refuses_a_flood(own_evm):
-    answers = [ask(own_evm, {"address": NEWCOMER}) for _ in range(SERVINGS_PER_MINUTE_MAX + 1)]
+def test_the_faucet_refuses_a_flood(new_evm):
+    answers = [ask(new_evm, {"address": NEWCOMER}) for _ in range(SERVINGS_PER_MINUTE_MAX + 1)]
     assert [answer.status_code for answer in answers[-2:]] == [200, 429]
     assert "ask again" in answers[-1].json()["error"]
 

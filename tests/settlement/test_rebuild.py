@@ -88,6 +88,7 @@ def twisted(make_relay, change):
     [lambda logs: logs[1:], lambda logs: logs[:-1], lambda logs: logs[::-1], lambda _: []],
     ids=["without the first", "without the last", "in another order", "none"],
 )
+@pytest.mark.exhaustive
 def test_logs_that_an_endpoint_leaves_out_are_missed(books, make_relay, change):
     account = checksum_address(ALICE)
     books.bench.send("deposit", 0, 5, account)
@@ -100,6 +101,7 @@ def test_logs_that_an_endpoint_leaves_out_are_missed(books, make_relay, change):
 
 
 @pytest.mark.parametrize("how", ["with an error", "with a status", "with a flood"])
+@pytest.mark.exhaustive
 def test_fewer_blocks_are_asked_for_where_an_endpoint_gives_no_more(books, make_relay, how):
     relay, spans = make_relay(), []
     error = {"jsonrpc": "2.0", "id": 1, "error": {"code": -32005, "message": "too much"}}

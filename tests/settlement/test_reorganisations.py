@@ -9,6 +9,8 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain
 from tests.settlement.conftest import Bench
 
+pytestmark = pytest.mark.process
+
 OWNER = checksum_address(b"\x11" * 20)
 
 

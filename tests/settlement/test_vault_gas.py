@@ -130,6 +130,7 @@ def pool_costs(make_bench):
     return gas | {"settle a position": end.send(end.settle(unpaid)).gas}
 
 
+@pytest.mark.long
 def test_calls_cost_what_the_page_says(costs, check_cost, pool_costs):
     found = {**costs, "of that, to check the signature": check_cost, **pool_costs}
     for name, gas in found.items():

@@ -71,6 +71,7 @@ def test_what_is_published_stands_in_the_logs(bench):
         ([7] * 32, range(21), range(10, 32)),
     ],
 )
+@pytest.mark.exhaustive
 def test_more_than_two_thirds_of_the_power_must_sign(make_bench, powers, few, enough):
     bench = make_bench(powers)
     statement = bench.statement()
@@ -138,6 +139,7 @@ def test_a_part_that_was_not_published_is_refused(bench):
     bench.send("commit", *bench.arguments(statement, parts))
 
 
+@pytest.mark.long
 def test_a_rollup_block_may_publish_any_number_of_parts(bench):
     parts = [b"%d" % number for number in range(100)]
     bench.publish(parts[:-1])

@@ -67,6 +67,7 @@ def test_a_token_that_returns_nothing_is_served(bench, odd):
         (CALLS_CLAIM, ""),
     ],
 )
+@pytest.mark.exhaustive
 def test_a_crooked_deposit_is_refused(bench, crooked, mode, reason):
     bench.send("behave", mode, contract=crooked)
     assert bench.refusal("deposit", 0, 5, OWNER) == reason
@@ -83,6 +84,7 @@ def test_a_crooked_deposit_is_refused(bench, crooked, mode, reason):
         (CALLS_CLAIM, ""),
     ],
 )
+@pytest.mark.exhaustive
 def test_a_crooked_payment_is_undone_and_may_be_repeated(bench, crooked, mode, reason):
     claim = (1, 0, OWNER, 0, 5, 0, [])
     bench.send("behave", mode, contract=crooked)

@@ -125,6 +125,7 @@ def test_the_copy_is_right_after_any_history(tmp_path, network, seed):
     index.close()
 
 
+@pytest.mark.process
 def test_death_at_any_point_leaves_nothing_out(tmp_path, network):
     path, copy = tmp_path / "index.db", tmp_path / "copy"
     copy.mkdir()

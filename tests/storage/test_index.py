@@ -132,6 +132,7 @@ def test_everything_is_there_after_a_restart(tmp_path, network, record_of):
     index.close()
 
 
+@pytest.mark.process
 def test_kill_9_at_any_point_leaves_whole_blocks(tmp_path, network, record_of):
     path = tmp_path / "index.db"
     told = -1

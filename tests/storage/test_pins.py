@@ -168,6 +168,7 @@ def test_blocks_are_recorded_and_imported_while_space_is_freed(index, record_of)
     assert index.blocks.statistics().blocks == 601 + 2 * height
 
 
+@pytest.mark.process
 def test_death_at_any_point_leaves_a_whole_graph_with_a_name_or_nothing(tmp_path, network):
     path = tmp_path / "index.db"
     Index.open(path, network).close()

@@ -127,6 +127,7 @@ def test_one_that_does_not_fit_on_the_disk_leaves_no_part_of_it(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.process
 def test_who_is_killed_while_writing_has_the_one_before_or_the_new_one(tmp_path):
     old = SnapshotFolder(tmp_path).write(7, None, [VALUE[:10]]).root
 

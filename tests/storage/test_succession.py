@@ -145,6 +145,7 @@ def test_a_changed_byte_is_not_passed_on(path: Path) -> None:
         prepare(path)
 
 
+@pytest.mark.process
 def test_a_journal_that_is_killed_while_its_heirs_is_written_is_as_it_was(path: Path) -> None:
     whole = path.read_bytes()
 

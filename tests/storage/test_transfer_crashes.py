@@ -13,6 +13,8 @@ from outcry.storage.faults import JournalMissing
 from tests.storage.crashes import every_crash
 from tests.storage.journal_files import NETWORK, ONCE, OWNER, contents, slot, write
 
+pytestmark = pytest.mark.process
+
 ROOT = Path(__file__).resolve().parents[2]
 KILLS = 6
 

@@ -43,6 +43,7 @@ def imported(content, profile=SMALL):
 
 
 @pytest.mark.parametrize(("profile", "size", "text"), CASES)
+@pytest.mark.exhaustive
 def test_a_file_has_the_cid_that_another_importer_gives_it(profile, size, text):
     root, blocks = imported(numbers(size), profile)
     assert root == from_text(text)
@@ -96,6 +97,7 @@ def test_memory_holds_a_few_chunks_whatever_the_size(tmp_path):
     assert peak < 12_000_000
 
 
+@pytest.mark.process
 def test_an_import_that_is_killed_leaves_no_node_without_what_it_links_to(
     tmp_path, network, monkeypatch
 ):

@@ -1,5 +1,7 @@
 """A real Kubo gives a file the CID that it has here."""
 
+import pytest
+
 from outcry.primitives.cid import from_text
 from outcry.primitives.unixfs import UNIXFS_V0
 from outcry.storage.unixfs import import_file
@@ -9,6 +11,7 @@ from tests.storage.file_contents import numbers
 SIZES = [0, 1, 262_143, 262_144, 262_145, 174 * 262_144, 174 * 262_144 + 1, 50_000_000]
 
 
+@pytest.mark.process
 async def test_kubo_names_files_of_any_size_as_we_do(tmp_path, index):
     path = tmp_path / "file"
     async with open_kubo(tmp_path / "kubo") as kubo:

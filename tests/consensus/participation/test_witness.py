@@ -81,6 +81,7 @@ def counted_plainly(chain, epoch, members):
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.long
 def test_the_witness_counts_what_a_plain_count_gives(seed):
     world = SetWorld(5, five, seed=seed, epoch_ms=EPOCH_MS)
     trade(world, EPOCH_MS + 1_000)
@@ -116,6 +117,7 @@ def test_rounds_that_fail_are_chances_of_those_who_led_them():
         assert sum(tally.hits for tally in by_place) == len(blocks)
 
 
+@pytest.mark.long
 def test_turns_for_which_a_leader_is_passed_over_are_missed_too():
     """Who never proposes would otherwise be asked once an epoch, and earn like the others."""
     world = SetWorld(5, five, seed=4, epoch_ms=EPOCH_MS)
@@ -173,6 +175,7 @@ def test_misses_beyond_the_bound_are_counted_and_not_named():
     assert tally.chances - tally.hits > len(witness.misses(4)["vote"]) == 2
 
 
+@pytest.mark.long
 def test_a_witness_that_begins_with_a_later_epoch_measures_the_same():
     world = SetWorld(5, four_then_five, seed=6, epoch_ms=EPOCH_MS)
     busy(world, 5)
@@ -195,6 +198,7 @@ def test_a_witness_that_begins_with_a_later_epoch_measures_the_same():
     assert len(found[3].duties) == 5
 
 
+@pytest.mark.long
 def test_contradictions_are_charged_to_the_set_of_their_own_epoch():
     world = SetWorld(5, five, seed=7, epoch_ms=EPOCH_MS)
     plain = world.send

@@ -18,6 +18,8 @@ from outcry.devnet.lab.attacks.report import (
 from outcry.devnet.lab.attacks.run import TRIALS_MIN
 from outcry.devnet.lab.attacks.trials import Counts
 
+pytestmark = pytest.mark.long
+
 TRIALS = 1_500
 
 

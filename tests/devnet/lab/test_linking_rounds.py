@@ -42,6 +42,7 @@ def take(person, debt, ether):
     person.borrow(debt)
 
 
+@pytest.mark.long
 def test_who_pledges_what_was_shielded_and_borrows_at_once_is_found():
     world = lent()
     for debt, ether in loans(Random(1)):
@@ -50,6 +51,7 @@ def test_who_pledges_what_was_shielded_and_borrows_at_once_is_found():
     assert found.linked >= 0.8 * found.positions > 5
 
 
+@pytest.mark.long
 def test_who_shields_like_the_others_and_borrows_later_is_not():
     world, dice = lent(), Random(1)
     people = [world.person(ETH=5) for _ in range(BORROWERS)]

@@ -2,6 +2,7 @@
 
 from collections import Counter
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -14,6 +15,7 @@ def test_money_is_conserved_and_only_weak_positions_lose_what_is_due(seed):
     play(seed)
 
 
+@pytest.mark.long
 def test_nothing_is_rare_in_these_histories():
     done = sum((play(seed).done for seed in range(3)), Counter())
     kinds = "lend", "redeem", "pledge", "take out", "borrow", "repay", "round", "sale", "loss"

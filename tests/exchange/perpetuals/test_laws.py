@@ -23,6 +23,7 @@ RARE = {
 }  # fmt: skip
 
 
+@pytest.mark.long
 def test_all_laws_hold_after_every_event_of_random_histories_and_nothing_is_rare():
     assert sum(map(play, range(55, 80)), Counter()).keys() >= RARE
 
@@ -32,6 +33,7 @@ def upgraded(seed):
     return play(seed, upgrade=seed % 5 * 8)
 
 
+@pytest.mark.long
 def test_they_hold_across_the_upgrade_to_version_6_and_after_it():
     assert sum(map(upgraded, range(55, 80)), Counter()).keys() >= RARE
 

@@ -116,6 +116,7 @@ def grows(network, blocks=3):
     until(lambda: status(network)["height"] >= height + blocks)
 
 
+@pytest.mark.process
 def test_a_node_votes_and_pays_through_signers_and_waits_for_that_of_its_votes(split):
     network, signer = split
     grows(network)

@@ -30,6 +30,7 @@ def fuzz_elsewhere(rounds, *library, **variables):
     return done.stdout.strip()
 
 
+@pytest.mark.process
 def test_the_plain_flavour_computes_what_this_processors_does():
     assert fuzz_elsewhere(ROUNDS, OUTCRY_KERNEL="plain") == fuzzing.fuzz(SEED, ROUNDS)
 

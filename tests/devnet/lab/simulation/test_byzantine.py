@@ -14,6 +14,8 @@ from outcry.devnet.lab.simulation.scenario import Scenario, scenario_from, scena
 from outcry.primitives import codec
 from outcry.primitives.cid import cid_of
 
+pytestmark = pytest.mark.long
+
 PROVABLE = ("equivocate", "split-reports", "false-roots")
 
 

@@ -8,6 +8,8 @@ from outcry.devnet.lab.simulation.crashes import run_crash_points
 from outcry.devnet.lab.simulation.full_files import open_journal
 from tests.devnet.lab.simulation.time_to_search import turns
 
+pytestmark = pytest.mark.long
+
 POINTS = 100
 LONG_BATCH = 100  # crash points between two looks at the clock
 
@@ -58,7 +60,6 @@ def test_progress_is_told():
     assert heard[-1] == 25
 
 
-@pytest.mark.long
 def test_no_crash_point_that_there_is_time_for_leaves_a_contradiction():
     torn = points = 0
     for turn in turns():

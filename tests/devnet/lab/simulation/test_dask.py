@@ -17,7 +17,7 @@ import pytest
 from outcry.devnet.faults import DaskMissing, DaskStalled, DaskUnreachable, DaskWorkerUnfit
 from outcry.devnet.lab.simulation import run_range
 from outcry.devnet.lab.simulation.outcome import Outcome
-from outcry.devnet.processes import free_ports
+from outcry.devnet.processes import reserve_port
 
 pytestmark = pytest.mark.xdist_group("dask")  # no validators: they may run beside a network
 
@@ -122,7 +122,7 @@ def once(what: Callable[[], Any]) -> Callable[[Outcome], None]:
     return progress
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 def test_a_dask_cluster_gives_the_same_outcomes(dask: DaskCluster) -> None:
     for _ in range(2):
         dask.start_worker()
@@ -136,7 +136,7 @@ def test_a_dask_cluster_gives_the_same_outcomes(dask: DaskCluster) -> None:
     assert report.spread == f"dask {dask.address}"
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 def test_a_worker_killed_in_the_middle_loses_no_seed(dask: DaskCluster) -> None:
     victim = dask.start_worker()
     dask.start_worker()
@@ -153,14 +153,14 @@ def test_a_worker_killed_in_the_middle_loses_no_seed(dask: DaskCluster) -> None:
     assert report.passed == SEEDS
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 def test_a_worker_without_outcry_is_told_what_it_lacks(dask: DaskCluster) -> None:
     dask.start_worker(without_outcry=True)
     with pytest.raises(DaskWorkerUnfit, match=r"not installed here.*; install this version"):
         run_range(0, 2, count=4, dask=dask.address)
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 def test_a_worker_with_another_version_is_refused(
     dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -172,7 +172,7 @@ def test_a_worker_with_another_version_is_refused(
         run_range(0, 2, count=4, dask=dask.address)
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 def test_a_cluster_without_workers_is_not_waited_for_without_end(
     dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -181,7 +181,7 @@ def test_a_cluster_without_workers_is_not_waited_for_without_end(
         run_range(0, 2, count=4, dask=dask.address)
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 def test_workers_that_give_no_result_are_not_waited_for_without_end(
     dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -192,7 +192,7 @@ def test_workers_that_give_no_result_are_not_waited_for_without_end(
         run_range(0, 1_000, count=4, dask=dask.address, progress=once(lambda: dask.end(pid)))
 
 
-@pytest.mark.cluster
+@pytest.mark.process
 def test_a_scheduler_that_dies_ends_the_run(tmp_path: Path) -> None:
     cluster = DaskCluster(tmp_path)
     try:
@@ -210,7 +210,7 @@ def test_a_scheduler_that_does_not_answer_is_refused_in_time(
     listening: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("outcry.devnet.lab.simulation.dask_cluster.CONNECT_TIMEOUT_S", 2)
-    (port,) = free_ports(1)
+    port = reserve_port()
     silent = socket.create_server(("127.0.0.1", port)) if listening else None
     started = time.monotonic()
     try:

@@ -34,6 +34,7 @@ def failed_world() -> World:
     return world
 
 
+@pytest.mark.process
 def test_a_range_is_the_same_however_it_is_spread() -> None:
     one, two = run_range(0, SEEDS, count=4), run_range(0, SEEDS, count=4, workers=2)
     assert one.scenarios == two.scenarios == SEEDS

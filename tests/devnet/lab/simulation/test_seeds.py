@@ -24,6 +24,7 @@ def sentences(outcomes: list[Outcome]) -> list[str]:
 
 
 @pytest.mark.parametrize("first", range(0, AGREEMENT_SEEDS, GROUP_SEEDS))
+@pytest.mark.long
 def test_seeds_of_the_agreement_pass(first: int) -> None:
     report = run_range(first, first + GROUP_SEEDS)
     assert sentences(report.failures) == []
@@ -32,6 +33,7 @@ def test_seeds_of_the_agreement_pass(first: int) -> None:
 
 
 @pytest.mark.parametrize("first", range(0, FULL_SEEDS, GROUP_SEEDS // 2))
+@pytest.mark.long
 def test_seeds_of_full_nodes_pass(first: int) -> None:
     report = run_range(first, first + GROUP_SEEDS // 2, "full")
     assert sentences(report.failures) == []

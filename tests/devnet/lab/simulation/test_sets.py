@@ -28,6 +28,8 @@ from outcry.devnet.lab.simulation.set_lies import SET_HABITS
 from outcry.devnet.lab.simulation.set_plan import SetPlan, is_sound
 from outcry.primitives import codec
 
+pytestmark = pytest.mark.long
+
 EPOCH_MS = 800
 GROWING = (
     (84, 84, 84, 84, 0, 0),

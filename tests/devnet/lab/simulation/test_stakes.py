@@ -10,6 +10,8 @@ from outcry.devnet.lab.simulation.full_fleet import STAKE_MIN_UNITS, STAKE_STEP_
 from outcry.devnet.lab.simulation.full_node import FullNode
 from outcry.devnet.lab.simulation.scenario import EAGER, FAULTY_PERCENT_MAX, Scenario
 
+pytestmark = pytest.mark.long
+
 EPOCH_MS = 700
 
 

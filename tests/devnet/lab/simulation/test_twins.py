@@ -158,6 +158,7 @@ def test_envelopes_are_ordered_alike_by_all_honest_replicas():
 
 
 @pytest.mark.parametrize(("validators", "count"), [(4, 320), (5, 160), (7, 80)])
+@pytest.mark.long
 def test_no_scenario_of_a_seeded_batch_breaks_a_promise(validators, count):
     report = sweep(Plan(validators, scenarios=count, seed=1))
     assert report.violations == ()
@@ -165,6 +166,7 @@ def test_no_scenario_of_a_seeded_batch_breaks_a_promise(validators, count):
     assert report.with_envelopes == count // 16
 
 
+@pytest.mark.long
 def test_no_scenario_with_faults_in_two_rounds_breaks_a_promise():
     report = sweep(Plan(4, 6, scenarios=200, seed=None))
     assert report.violations == ()
@@ -279,6 +281,7 @@ def hear_no_certificate_from_those_who_give_up(monkeypatch):
         (look_at_no_second_proposal, 4, {"evidence", "signature"}),
     ],
 )
+@pytest.mark.long
 def test_a_broken_replica_is_caught(monkeypatch, broken, validators, checks):
     broken(monkeypatch)
     assert play(Case(validators, 6, 0)).violations == (), "nothing shows without faults"
@@ -356,6 +359,7 @@ def test_the_command_plays_one_scenario_step_by_step():
     assert "commits heights" in result.output
 
 
+@pytest.mark.process
 def test_workers_find_what_one_process_finds():
     plan = Plan(4, scenarios=200, seed=9)
     one, two = sweep(plan), sweep(plan, workers=2)

@@ -12,6 +12,8 @@ from outcry.devnet.lab.simulation.node import ProcessEnded
 from outcry.exchange import Exchange
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
+pytestmark = pytest.mark.long
+
 EPOCH_MS = 600
 LONG_EPOCH_MS = 1_400  # a shorter one has too few blocks to jail anybody
 TWO, THREE = b"\x02" * 32, b"\x03" * 32

@@ -44,6 +44,7 @@ def calm(count: int, *disturbances: Disturbance, heal_ms: int = 2_000) -> Scenar
 
 
 @pytest.mark.parametrize("count", [4, 5, 7, 16])
+@pytest.mark.exhaustive
 def test_validators_commit_together(count: int) -> None:
     heal_ms = 600 if count == 16 else 1_500  # sixteen are slow to simulate
     world = World(calm(count, heal_ms=heal_ms))
@@ -56,6 +57,7 @@ def test_validators_commit_together(count: int) -> None:
 
 
 @pytest.mark.parametrize("seed", SOME_SEEDS)
+@pytest.mark.exhaustive
 def test_the_same_seed_gives_the_same_trace(seed: int) -> None:
     one, other = (World(generate(seed, count=4)).run() for _ in range(2))
     assert one == other
@@ -68,6 +70,7 @@ def test_another_seed_gives_another_trace() -> None:
 
 
 @pytest.mark.parametrize("nodes", ["agreement", "full"])
+@pytest.mark.process
 def test_a_trace_does_not_depend_on_the_process(nodes: str) -> None:
     """Neither on the order of sets and dictionaries, which PYTHONHASHSEED changes."""
     program = (
@@ -102,6 +105,7 @@ def test_the_signature_scheme_changes_only_bytes() -> None:
 
 @pytest.mark.parametrize("point", ["now", "effects", "lost", "torn", "behind"])
 @pytest.mark.parametrize("kind", ["crash", "blackout"])
+@pytest.mark.exhaustive
 def test_a_crash_at_any_point_is_survived(kind: str, point: str) -> None:
     nodes = (1,) if kind == "crash" else (0, 1, 2, 3)
     world = World(calm(4, Disturbance(kind, 500, 900, nodes, 1, point)))

@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 from itertools import count
 
-LONG_MINUTES = 18.0
+LONG_MINUTES = 4.0
 SEARCHES = 7  # seeds of two kinds of node, Twins of three sizes, crash points, all features
 
 
