@@ -6,21 +6,28 @@ SHELL := /bin/bash
 MAKEFLAGS += --no-builtin-rules --no-print-directory
 
 ARGS ?=
-# Processes that share the tests. One has the networks, and mostly waits: three keep two cores busy.
-TEST_WORKERS ?= 3
-PYTEST := .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
+BUILDS := build-compile build-kernel build-page
+# Processes that share the tests. Many tests wait, so two cores need more than two.
+TEST_WORKERS ?= $(if $(filter test,$@),4,3)
+PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup compile tools demo devnet test test-long mutants contract-mutants setup-extras model lint bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long mutants contract-mutants setup-extras model lint bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
 setup: tools ## make .venv from the lock, compile hot modules and the kernel, build the page; at once when nothing changed
-	@.venv/bin/python scripts/compile
-	@.venv/bin/python scripts/kernel
-	@.venv/bin/python scripts/page
+	@$(MAKE) -j $(BUILDS)
+
+# Without the packages that only tests, checks and benchmarks need.
+setup-run:
+	@scripts/setup --run
+	@$(MAKE) -j $(BUILDS)
+
+$(BUILDS): build-%:
+	@.venv/bin/python scripts/$*
 
 compile: setup  # `make setup` compiles; scripts may still ask for it by this name
 
@@ -28,16 +35,19 @@ compile: setup  # `make setup` compiles; scripts may still ask for it by this na
 tools:
 	@scripts/setup
 
-demo: setup ## five validators, a chain, two traders: deposit, trade, talk, withdraw
+demo: setup-run ## five validators, a chain, two traders: deposit, trade, talk, withdraw
 	@.venv/bin/outcry devnet demo $(ARGS)
 
-devnet: setup ## a network on this machine, until Ctrl-C
+devnet: setup-run ## a network on this machine, until Ctrl-C
 	@.venv/bin/outcry devnet up $(ARGS)
 
-test: setup lint ## static checks, then every test but the long ones
-	@$(PYTEST) -m "not long" $(ARGS)
+test: setup ## what runs in one process, and one order from deposit to withdrawal on real validators
+	@$(PYTEST) -m "not (cluster or process or long)" $(ARGS)
 
-test-long: setup ## long drills, laws on more examples, a search for failures (OUTCRY_LONG_MINUTES)
+test-cluster: setup ## real processes: validators, programs, Chromium, Kubo and anvil
+	@$(PYTEST) -m "(cluster or process) and not long" $(ARGS)
+
+test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, long scenarios, more examples
 	@$(PYTEST) --hypothesis-profile=long -m "long or hypothesis" $(ARGS)
 
 mutants: tools ## plant every known mistake; a table of what caught it (--json F, --only NAME, --list)
