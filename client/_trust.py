@@ -11,17 +11,17 @@ import ssl
 from collections.abc import Iterable
 
 from outcry.client.faults import AuthoritiesUnreadable
+from outcry.primitives.tls import trust_for
 
 FILE_VARIABLE, FOLDER_VARIABLE = "SSL_CERT_FILE", "SSL_CERT_DIR"
 
 
 def authorities(endpoints: Iterable[str]) -> ssl.SSLContext | bool:
-    """The value of `verify` for connections to these endpoints. Errors: `AuthoritiesUnreadable`.
+    """The value of `verify` for connections to these endpoints. Errors: `AuthoritiesUnreadable`."""
+    return trust_for(endpoints, _configured)
 
-    To load all authorities takes some 40 ms, which a connection without TLS need not spend.
-    """
-    if not any(endpoint.startswith("https:") for endpoint in endpoints):
-        return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # trusts nobody
+
+def _configured() -> ssl.SSLContext | bool:
     file, folder = (os.environ.get(name) or None for name in (FILE_VARIABLE, FOLDER_VARIABLE))
     if file is None and folder is None:
         return True

@@ -27,6 +27,7 @@ import trio
 from outcry.node.oracle.source import Quote, Source
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.endpoints import Discreet, without_secrets
+from outcry.primitives.tls import trust_for
 
 if TYPE_CHECKING:
     import httpx
@@ -227,9 +228,8 @@ def _client(url: str) -> "httpx.AsyncClient":
     """For a thread: the import and the certificate authorities would hold up votes."""
     import httpx
 
-    is_plain = url.startswith("http:")
     return httpx.AsyncClient(
-        verify=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if is_plain else httpx.create_ssl_context(),
+        verify=trust_for([url], httpx.create_ssl_context),
         headers={"Accept": "application/json", "Accept-Encoding": "gzip", "User-Agent": "outcry"},
         timeout=None,  # one deadline holds for the whole request
         follow_redirects=False,
