@@ -261,16 +261,18 @@ class EmbeddedChain:
             if failure:
                 raise failure
             used = max(int(computation.gas_of_transaction), self._gas_floor(request))
+            if not computation.get_gas_used():  # no code has run
+                return min(used, most)
             # Calls keep a 64th of their gas back, so what was used is not always enough.
-            least, enough, guess = used - 1, most, min(used, most)
+            least, enough, step = used - 1, most, used * ESTIMATE_TOLERANCE_PPM // 10**6
             for _ in range(ESTIMATE_RUNS_MAX):
                 if enough - least <= enough * ESTIMATE_TOLERANCE_PPM // 10**6:
                     break
+                guess = min(least + step, (least + enough + 1) // 2)
                 if _failure(self._execute(request, header, guess)):
-                    least = guess
+                    least, step = guess, 2 * step
                 else:
                     enough = guess
-                guess = min(least * 65 // 64 + 2_300, (least + enough + 1) // 2)
             return enough
 
     # inside the lock

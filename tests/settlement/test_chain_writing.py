@@ -5,10 +5,11 @@ import json
 import msgspec
 import pytest
 import trio
+from web3.exceptions import ContractLogicError, Web3RPCError
 
 from outcry.primitives import anchors, bls, keccak_tree
 from outcry.primitives.balances import balance_leaf
-from outcry.primitives.secp256k1 import EvmKey
+from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Chain, Deployer, Deployment, _outcome, dev_key
 from outcry.settlement.deployment import TokenPlan
 from outcry.settlement.faults import (
@@ -293,3 +294,18 @@ def test_a_deployment_needs_signers_and_tokens(evm, shared):
             deployer.deploy([], [TokenPlan("A", "A", 6, 1)])
         with pytest.raises(TransactionReverted, match="zero scale"):
             deployer.deploy(shared.signers, [TokenPlan("A", "A", 6, 0)])
+
+
+def test_an_estimate_is_enough_and_at_most_two_percent_too_high(make_bench):
+    bench = make_bench([1])
+    token, sender = bench.tokens[0], checksum_address(bench.sender.address)
+    bench.fund()
+    for call in (
+        token.functions.approve(bench.vault.address, 7),
+        bench.vault.functions.deposit(0, 5, sender),  # which calls the token
+    ):
+        gas = call.estimate_gas({"from": sender})
+        call.call({"from": sender, "gas": gas})
+        with pytest.raises((ContractLogicError, Web3RPCError)):
+            call.call({"from": sender, "gas": gas * 98 // 100 - 1})
+    assert bench.web3.eth.estimate_gas({"from": sender, "to": sender, "value": 1}) == 21_000
