@@ -11,7 +11,6 @@ shows.
 """
 
 import logging
-import ssl
 import threading
 import time
 from collections.abc import Sequence
@@ -21,11 +20,13 @@ from typing import Any, cast
 import httpx
 import msgspec
 import structlog
+from web3 import Web3
 from web3.providers import JSONBaseProvider
 from web3.types import RPCEndpoint, RPCResponse
 
 from outcry.primitives.endpoints import Discreet, shown, without_secrets
 from outcry.primitives.evm_refusals import TOO_MANY_REQUESTS, is_busy, is_revert
+from outcry.primitives.tls import trust_for
 from outcry.settlement._json_nesting import is_shallow
 from outcry.settlement.faults import ChainMismatch, ChainUnreachable
 
@@ -81,6 +82,8 @@ class EndpointBusy(EndpointFailed):
 class Endpoints(JSONBaseProvider):
     """A web3 provider over one to `ENDPOINTS_MAX` endpoints; safe to call from many threads."""
 
+    global_ccip_read_enabled = False  # or an endpoint could have any URL requested (EIP-3668)
+
     def __init__(
         self, urls: Sequence[str], chain_id: int | None = None, vault: str | None = None
     ) -> None:
@@ -93,12 +96,10 @@ class Endpoints(JSONBaseProvider):
         self._all = [_Endpoint(url) for url in urls]
         self._preferred = self._all[0]
         self._lock = threading.Lock()
-        has_tls = any(url.lower().startswith("https:") for url in urls)
         self._client = httpx.Client(
             timeout=httpx.Timeout(ANSWER_TIMEOUT_S, connect=CONNECT_TIMEOUT_S),
             limits=httpx.Limits(max_connections=CONNECTIONS_MAX),
-            # Reading the public authorities takes some 40 ms; without TLS nobody is trusted.
-            verify=has_tls or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT),
+            verify=trust_for(urls),
             trust_env=False,
             follow_redirects=False,
         )
@@ -117,6 +118,10 @@ class Endpoints(JSONBaseProvider):
         """Close the connections."""
         logging.getLogger("httpx").removeFilter(self._discreet)
         self._client.close()
+
+    def web3(self) -> Web3:
+        """A client without web3's middleware, which would ask for the chain id before each call."""
+        return Web3(self, middleware=[])
 
     def make_request(self, method: RPCEndpoint, params: Any) -> RPCResponse:
         """Ask until one endpoint answers. An error object is an answer if none has a better one.

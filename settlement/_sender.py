@@ -13,7 +13,6 @@ from typing import Any, cast
 
 import msgspec
 import structlog
-from web3 import Web3
 from web3.exceptions import ContractLogicError, Web3RPCError
 from web3.types import TxParams
 
@@ -94,7 +93,7 @@ class Sender:
 
     def __init__(self, endpoints: Endpoints, key: bytes | TransactionKey, chain_id: int) -> None:
         self._endpoints = endpoints
-        self._web3 = Web3(endpoints)
+        self._web3 = endpoints.web3()
         self._key = LocalKey(key) if isinstance(key, bytes) else key
         self._chain_id = chain_id
         self._lock = threading.Lock()

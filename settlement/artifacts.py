@@ -1,7 +1,6 @@
 """The compiled contracts that this package carries.
 
-    vault = artifacts.load("Vault")
-    contract = web3.eth.contract(abi=vault.abi, bytecode=vault.bytecode)
+    data = artifacts.load("Vault").calldata("stop", 0)
 
 `settlement/compile.py` writes them; a test compiles the sources again and compares the bytes.
 """
@@ -12,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from outcry.primitives.calldata import calldata
 from outcry.settlement.faults import ArtifactUnreadable
 
 CONTRACTS = ("Claimed", "Pool", "TestToken", "Trial", "Vault")
@@ -27,6 +27,21 @@ class Artifact(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     evm_version: str
     abi: list[dict[str, Any]]
     bytecode: str
+
+    def calldata(self, function: str, *arguments: Any) -> bytes:
+        """The call of one of its functions, by name."""
+        overloads = (item["inputs"] for item in self.abi if item.get("name") == function)
+        (inputs,) = (declared for declared in overloads if len(declared) == len(arguments))
+        return calldata(function + _tuple_type(inputs), *arguments)
+
+
+def _tuple_type(components: list[dict[str, Any]]) -> str:
+    """Such as `(uint256,(address,bytes32)[])`."""
+    types = (
+        item["type"].replace("tuple", _tuple_type(item.get("components", [])))
+        for item in components
+    )
+    return f"({','.join(types)})"
 
 
 def encode(artifact: Artifact) -> bytes:

@@ -17,9 +17,9 @@ from typing import Any, TypeVar
 import msgspec
 import structlog
 import trio
-from hexbytes import HexBytes
 from web3 import Web3
 from web3.exceptions import ContractLogicError, Web3Exception, Web3RPCError
+from web3.types import TxParams
 
 from outcry.primitives import anchors, bls
 from outcry.primitives.calldata import calldata
@@ -30,7 +30,7 @@ from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._inbox import VAULT_HEAD, ChainView, Confirmations, InboxLedger
 from outcry.settlement._outcome import outcome
 from outcry.settlement._posted import COMMITTED, read_posted
-from outcry.settlement._reading import BlockId, LogReader, read_block, view
+from outcry.settlement._reading import BlockId, LogReader, decoded, read_block, view
 from outcry.settlement._sender import Call, Receipt, Sender, reason_of
 from outcry.settlement._signing import TransactionKey
 from outcry.settlement.deployment import Deployment
@@ -113,7 +113,7 @@ class Chain:
         self.deployment = deployment
         self.confirmations = confirmations
         self._endpoints = Endpoints(endpoints, deployment.chain_id, deployment.vault)
-        self._web3 = Web3(self._endpoints)
+        self._web3 = self._endpoints.web3()
         self._ledger = InboxLedger(
             self._web3,
             deployment.vault,
@@ -123,8 +123,7 @@ class Chain:
         )
         self.is_thrifty = is_thrifty
         self._sender = Sender(self._endpoints, key, deployment.chain_id) if key else None
-        self._vault = self._web3.eth.contract(abi=artifacts.load("Vault").abi)
-        self._token = self._web3.eth.contract(abi=artifacts.load("TestToken").abi)
+        self._vault = artifacts.load("Vault")
         self._threads = trio.CapacityLimiter(THREADS_MAX)
         self._claimed_threads = trio.CapacityLimiter(CLAIMED_THREADS_MAX)
         self._reading = trio.Lock()
@@ -216,9 +215,8 @@ class Chain:
         """What `account` holds of a token outside the vault, in the token's smallest unit."""
         if self.deployment.tokens[token].is_coin:
             return await self.gas_balance(account)
-        where = self.deployment.tokens[token].address_bytes
-        contract, owner = self._token, checksum_address(account)
-        return int(await self._run(lambda: self._call(contract, where, "balanceOf", owner)))
+        contract, function = self.deployment.tokens[token].address, "balanceOf(address)(uint256)"
+        return int(await self._run(partial(view, self._web3, contract, function, account)))
 
     async def gas_balance(self, account: bytes) -> int:
         """Wei of `account`."""
@@ -289,8 +287,7 @@ class Chain:
             nothing = 0, 0, bytes(32), bytes(32), 0
             before = VaultRollup(*nothing, anchors.signers_hash(signers), made.time_s)
         _, content = await self.posted_rollup(statement.number)
-        return self._encode(
-            self._vault,
+        return self._vault.calldata(
             "dispute",
             msgspec.structs.astuple(before),
             content,
@@ -318,7 +315,7 @@ class Chain:
         for at in range(0, len(places), PAYOUTS_PER_TRANSACTION_MAX):
             wanted = sum(1 << place for place in places[at : at + PAYOUTS_PER_TRANSACTION_MAX])
             told = "claim_all", number, table
-            payable = int(await self._run(partial(self._call_vault, *told, wanted)))
+            payable = await self._run(partial(self._try_vault, *told, wanted))
             if payable:
                 paid = payable.bit_count()
                 gas = PAYOUT_GAS + len(table) * LEAF_GAS + paid * (PAYMENT_GAS_MAX + LOG_GAS)
@@ -347,13 +344,13 @@ class Chain:
     async def approve(self, token: int, units: int) -> Receipt:
         """Let the vault take `units` of an ERC-20 token from this chain's account."""
         chosen = self.deployment.tokens[token]
-        data = self._encode(self._token, "approve", self.deployment.vault, units * chosen.scale)
+        data = calldata("approve(address,uint256)", self.deployment.vault, units * chosen.scale)
         return await self._transact(chosen.address_bytes, data)
 
     async def deposit(self, token: int, units: int, account: bytes) -> Receipt:
         """Deposit `units` for the exchange's `account`; those of an ERC-20 token were approved."""
         chosen = self.deployment.tokens[token]
-        data = self._encode(self._vault, "deposit", token, units, checksum_address(account))
+        data = self._vault.calldata("deposit", token, units, checksum_address(account))
         wei = units * chosen.scale if chosen.is_coin else 0
         return await self._transact(self.deployment.vault_bytes, data, wei)
 
@@ -442,7 +439,7 @@ class Chain:
         return self._sender
 
     async def _transact_vault(self, name: str, *arguments: Any, gas: int = 0) -> Receipt:
-        data = self._encode(self._vault, name, *arguments)
+        data = self._vault.calldata(name, *arguments)
         return await self._transact(self.deployment.vault_bytes, data, gas=gas)
 
     async def _transact(self, to: bytes, data: bytes, value: int = 0, gas: int = 0) -> Receipt:
@@ -479,21 +476,16 @@ class Chain:
             ) from None
 
     async def _ask(self, function: str, *arguments: Any) -> Any:
-        """What a view of the vault answers.
-
-        web3's own way costs several times as much, and nodes ask every second.
-        """
+        """What a view of the vault answers."""
         vault = self.deployment.vault
         return await self._run(partial(view, self._web3, vault, function, *arguments))
 
-    def _call_vault(self, name: str, *arguments: Any) -> Any:
-        return self._call(self._vault, self.deployment.vault_bytes, name, *arguments)
-
-    def _call(self, contract: Any, address: bytes, name: str, *arguments: Any) -> Any:
-        at_address = self._web3.eth.contract(address=address, abi=contract.abi)  # type: ignore[call-overload]
-        # Some answers depend on who would get a fee.
-        sender = {} if self._sender is None else {"from": checksum_address(self._sender.address)}
-        return at_address.functions[name](*arguments).call(sender)
-
-    def _encode(self, contract: Any, name: str, *arguments: Any) -> bytes:
-        return bytes(HexBytes(contract.encode_abi(name, list(arguments))))
+    def _try_vault(self, name: str, *arguments: Any) -> int:
+        """The number that a transaction of this chain's account would return."""
+        question: TxParams = {
+            "to": Web3.to_checksum_address(self.deployment.vault),
+            "data": self._vault.calldata(name, *arguments),
+        }
+        if self._sender is not None:  # some answers depend on who would get a fee
+            question["from"] = Web3.to_checksum_address(self._sender.address)
+        return int(decoded(["uint256"], self._web3.eth.call(question).hex())[0])

@@ -12,7 +12,6 @@ import time
 from collections.abc import Sequence
 
 from msgspec import structs
-from web3 import Web3
 
 from outcry.primitives.calldata import calldata
 from outcry.primitives.closing import Closing
@@ -44,7 +43,7 @@ class Deployer(Closing):
     def __init__(self, endpoint: str, key: bytes) -> None:
         """Errors: `ChainUnreachable` when `endpoint` does not answer."""
         self._endpoints = Endpoints([endpoint])
-        self._web3 = Web3(self._endpoints)
+        self._web3 = self._endpoints.web3()
         self.chain_id = self._web3.eth.chain_id
         self._sender = Sender(self._endpoints, key, self.chain_id)
         self._untried: dict[str, str] = {}

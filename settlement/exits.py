@@ -15,7 +15,6 @@ from itertools import chain, groupby, zip_longest
 from typing import Any, Literal
 
 import msgspec
-from web3 import Web3
 
 from outcry.primitives.balances import Balances
 from outcry.primitives.calldata import calldata
@@ -98,7 +97,7 @@ class Exits(Closing):
         self._vault = checksum_address(vault)
         self._owner = owner
         self._endpoints = Endpoints(endpoints, vault=self._vault)
-        self._web3 = Web3(self._endpoints)
+        self._web3 = self._endpoints.web3()
         with ExitStack() as unless_opened:
             unless_opened.callback(self.close)
             self.deployment = discover(self._web3, self._vault)

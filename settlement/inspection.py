@@ -83,7 +83,7 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
     """
     address = checksum_address(vault)
     with closing(Endpoints(endpoints, vault=address)) as opened:
-        web3 = Web3(opened)
+        web3 = opened.web3()
         deployment = _placed(web3, discover(web3, address))
         names = ("silence_s", "deadline_s", "window_s")
         times = [view(web3, address, f"{name}()(uint256)") for name in names]

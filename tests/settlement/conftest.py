@@ -18,7 +18,6 @@ import httpx
 import msgspec
 import pytest
 from hexbytes import HexBytes
-from web3 import Web3
 from web3.exceptions import ContractLogicError
 from web3.types import RPCEndpoint
 
@@ -218,8 +217,7 @@ class Bench:
         with Deployer(url, dev_key(0)) as deployer:
             self.deployment: Deployment = deployer.deploy(self.signers, plans, **times)
         self.endpoints = Endpoints([url])
-        self.web3 = Web3(self.endpoints)
-        self.web3.middleware_onion.remove("validation")  # it asks for the chain id at each call
+        self.web3 = self.endpoints.web3()
         self.sender = Sender(self.endpoints, dev_key(0), CHAIN_ID)
         self.vault = self._contract("Vault", self.deployment.vault)
         self.tokens = [self._contract("TestToken", t.address) for t in self.deployment.tokens]

@@ -1,5 +1,6 @@
 """Endpoints as providers serve them: busy, narrow, forgetful, and never the last word on money."""
 
+import json
 import logging
 import math
 import time
@@ -9,8 +10,10 @@ from functools import partial
 import pytest
 import trio
 from structlog.testing import capture_logs
+from web3.exceptions import ContractLogicError
 
 from outcry.primitives import anchors
+from outcry.primitives.calldata import calldata
 from outcry.settlement import Chain, Deployment, Exits, _outcome, dev_key, inspect
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement.faults import (
@@ -303,3 +306,21 @@ def test_balances_that_were_read_stay_if_an_endpoint_leaves_logs_out(served, ben
         list(exits.follow())
         assert exits.number == 2
         assert exits.balances.root == books.balances.root
+
+
+def test_an_endpoint_cannot_have_another_address_fetched(make_relay, monkeypatch):
+    """By EIP-3668 a revert can name a URL, which web3 would request."""
+    lookup = calldata(
+        "OffchainLookup(address,string[],bytes,bytes4,bytes)",
+        *(bytes(20), ["https://localhost/{sender}/{data}"], b"", bytes(4), b""),
+    )
+    error = {"code": 3, "message": "execution reverted", "data": "0x" + lookup.hex()}
+    relay = make_relay()
+    relay.twist = lambda call, _: json.dumps(
+        {"jsonrpc": "2.0", "id": call["id"], "error": error}
+    ).encode()
+    monkeypatch.setattr(
+        "web3.eth.eth.handle_offchain_lookup", lambda *_, **__: pytest.fail("asked")
+    )
+    with closing(Endpoints([relay.url])) as endpoints, pytest.raises(ContractLogicError):
+        endpoints.web3().eth.call({"to": "0x" + "00" * 20})
