@@ -3,6 +3,7 @@
 import math
 import threading
 import time
+from contextlib import nullcontext
 
 import httpx
 import pytest
@@ -10,6 +11,7 @@ import trio
 
 from outcry import AmountOffGrid, InvalidKey, Trader, UnknownSymbol, Wallet
 from outcry.client import synchronous
+from outcry.client.faults import RefusedByNode
 from outcry.devnet.faults import MarketUnreadable, NotReadyInTime
 from outcry.devnet.steering import SteeringRefused
 from outcry.node.execution.ledger import Ledger
@@ -186,3 +188,15 @@ def test_a_node_that_makes_no_blocks_is_reported_with_its_log(outcry_node, monke
     with pytest.raises(NotReadyInTime, match="api_listening"):
         outcry_node.advance(1)
     monkeypatch.undo()
+
+
+@pytest.mark.parametrize("is_development", [True, False])
+def test_only_on_a_development_chain_a_withdrawal_believes_a_time_far_ahead(
+    outcry_node, trader, monkeypatch, is_development
+):
+    if not is_development:
+        monkeypatch.setattr("outcry.client._withdrawing.DEVELOPMENT_CHAINS", ())
+    outcry_node.advance(DAY_S, step=DAY_S)
+    with nullcontext() if is_development else pytest.raises(RefusedByNode, match="expire"):
+        trader.confirm(trader.withdraw("USD", "10"))
+    assert (free(trader)["USD"] < 10_000 * USD) is is_development
