@@ -12,6 +12,7 @@ import pytest
 from outcry.exchange.matching import engine
 from outcry.primitives.compiled import FOLDER, MODULES, CompiledFinder, digest_of_sources
 from tests.exchange.everything import Everything
+from tests.pure import COMPILED
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 COMPILE = ROOT / "scripts" / "compile"
@@ -120,24 +121,17 @@ def test_unknown_arguments_are_refused():
 
 
 @pytest.mark.long
-def test_compiled_modules_pass_every_test_of_the_exchange(tmp_path):
-    tracked = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, check=True)
-    for name in filter(None, tracked.stdout.decode().split("\0")):
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy2(ROOT / name, tmp_path / name, follow_symlinks=False)
-    (tmp_path / "tests" / "pure.py").write_text("")
-    python = [sys.executable, "-P"]
-    environment = {**os.environ, "PYTHONPATH": str(tmp_path)}
-    for command in (
-        ["scripts/compile"],
-        ["-c", "from outcry.exchange.matching import engine as e; assert e.__file__[-3:] == '.so'"],
+def test_compiled_modules_pass_every_test_of_the_exchange():
+    assert CompiledFinder(ROOT / "outcry").find_spec(ENGINE, None), "run make setup"
+    done = subprocess.run(
         [
-            *("-m", "pytest", "-q", "-p", "no:cacheprovider", "-m", "not long"),
+            *(sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-m", "not long"),
             "--ignore=tests/exchange/test_compiled.py",  # it chooses for itself what is compiled
             "tests/exchange",
         ],
-    ):
-        done = subprocess.run(
-            [*python, *command], cwd=tmp_path, env=environment, capture_output=True, text=True
-        )
-        assert done.returncode == 0, done.stdout + done.stderr
+        cwd=ROOT,
+        env={**os.environ, COMPILED: "1", "OUTCRY_PURE": ""},
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
