@@ -1,6 +1,5 @@
 """Dependencies are explained, used, and permissive, or named as exceptions on the page."""
 
-import ast
 import json
 import re
 import tomllib
@@ -13,6 +12,7 @@ from packaging.utils import canonicalize_name
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = (ROOT / "docs" / "dependencies.md").read_text()
+IMPORT = re.compile(r"^ *(?:import|from(?= [\w.]+ import )) (\w+)", re.MULTILINE)
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 ROOMS = [*PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
 NPM_LOCK = json.loads((ROOT / "web" / "package-lock.json").read_text())["packages"]
@@ -102,11 +102,7 @@ def test_every_shipped_dependency_is_imported_by_the_product() -> None:
     modules: set[str] = set()
     for room in ROOMS:
         for path in (ROOT / room).rglob("*.py"):
-            for node in ast.walk(ast.parse(path.read_text())):
-                if isinstance(node, ast.Import):
-                    modules |= {alias.name.split(".")[0] for alias in node.names}
-                elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
-                    modules.add(node.module.split(".")[0])
+            modules.update(IMPORT.findall(path.read_text()))
     provided = metadata.packages_distributions()
     used = {canonicalize_name(name) for module in modules for name in provided.get(module, [])}
     assert names(PYPROJECT["project"]["dependencies"]) - used == set()
