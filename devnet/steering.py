@@ -116,7 +116,7 @@ def _positive(written: str | Fraction, what: str) -> Fraction:
 
 
 def _file_of(layout: Layout) -> Path:
-    """Errors: `NoCluster`."""
+    """The steering file of a network that exists. Errors: `NoCluster`."""
     layout.load()
     return layout.steering
 

@@ -21,6 +21,7 @@ import pytest
 from outcry.client import Wallet
 from outcry.devnet import processes
 from outcry.devnet.processes import reserve_port
+from outcry.devnet.steering import steer_file
 from outcry.exchange.types.genesis import (
     ExchangeGenesis,
     Market,
@@ -109,8 +110,7 @@ class SingleNode:
 
     def steer(self, asset: str, price: int) -> None:
         """Have the validator report exactly this price from now on."""
-        path = self.config.with_name(FILE_NAME)
-        replace_file(path, read_steering(path).priced(asset, Fraction(price)).encode())
+        steer_file(self.config.with_name(FILE_NAME), {asset: Fraction(price)})
 
     @contextmanager
     def without_prices(self) -> Iterator[None]:
@@ -149,9 +149,11 @@ def running_network(
     prepare: Callable[[Path], None] | None = None,
     version: int = 1,
 ) -> Iterator[SingleNode]:
-    """Likewise with a process for the validator; `configured` adds to its TOML, `adjust`
-    changes all of it, and `prepare` gets the file before the node starts. It begins with this
-    `version` of the protocol."""
+    """A chain with a vault in this process, and its validator in another one.
+
+    `configured` adds to the node's TOML, `adjust` changes all of it, and `prepare` gets the file
+    before the node starts. The network begins with this `version` of the protocol.
+    """
     with (
         local_chain(folder / "evm") as evm,
         running_validator(folder, evm, epoch_ms, configured, adjust, prepare, version) as network,
@@ -170,7 +172,7 @@ def running_validator(
     version: int = 1,
     **options: object,
 ) -> Iterator[SingleNode]:
-    """Likewise on a chain that runs; `options` are those of `_found`."""
+    """A `running_network` on the chain at `evm`; `options` are those of `_found`."""
     config, bank = _found(folder, evm, epoch_ms, version, **options)
     config.write_text(adjust(config.read_text() + configured))
     if prepare is not None:
