@@ -24,6 +24,10 @@ from hypothesis import settings
 
 import tests.pure  # noqa: F401
 
+# isort: split
+from outcry.chat import stamps
+from outcry.primitives import keystore
+
 pytest_plugins = ["outcry.testing", "tests.node_logs"]
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -214,6 +218,21 @@ def _authorities_are_read_once() -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(_default, "create_ssl_context", once)
         yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _passphrases_are_stretched_once() -> Iterator[None]:
+    """Each command of a test opens the same wallet again."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(keystore, "scrypt", cache(keystore.scrypt))
+        yield
+
+
+@pytest.fixture
+def _cheap_stamps(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A private message takes 8 tries to stamp, not 400, unless another process checks it."""
+    if not any(map(request.node.get_closest_marker, ("process", "cluster"))):
+        monkeypatch.setattr(stamps, "_BOUND", stamps._BOUND * stamps.STAMP_TRIES // 8)
 
 
 @pytest.fixture(autouse=True)

@@ -188,8 +188,7 @@ def terminated(running):
 @pytest.mark.cluster
 def test_sigterm_ends_load_and_up_cleanly(tmp_path):
     up, _ = begin("up", "--validators", "2", cwd=tmp_path, until="Ctrl-C stops it")
-    load, _ = begin("load", "--seconds", "600", cwd=tmp_path, until="accounts")
-    time.sleep(1)
+    load, _ = begin("load", "--seconds", "600", cwd=tmp_path, until="sending")
     code, rest = terminated(load)
     assert (code, "Traceback" in rest) == (130, False), rest
     code, rest = terminated(up)

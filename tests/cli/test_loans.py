@@ -38,7 +38,7 @@ def one_validator(tmp_path_factory, command=()):
     with new_cluster(tmp_path_factory) as made:
         made.prepare(Plan(validators=1, traders=0))
         with (made.layout.node("v0") / "config.toml").open("a") as file:
-            file.write("[timing]\nidle_interval_ms = 50\n")  # so that signatures come sooner
+            file.write("[timing]\nidle_interval_ms = 10\n")  # so that signatures come sooner
         made.rewire(Wiring(commands={"v0": command}))
         made.start_nodes()
         made.wait_all()

@@ -16,6 +16,8 @@ from tests.client.single_node import SingleNode
 WAIT_S = 60
 Do = Callable[..., Any]
 
+pytestmark = pytest.mark.usefixtures("_cheap_stamps")
+
 
 @pytest.fixture
 def alice(trade: Do, make_wallet: Callable[[str], str]) -> tuple[str, str]:

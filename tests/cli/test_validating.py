@@ -5,7 +5,6 @@ import re
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -27,11 +26,11 @@ from outcry.node.keys import load_keys, next_keystore
 from tests.genesis import make_genesis
 from tests.node.api_served import Living, living
 from tests.node.api_world import STAKE_MIN, Trader, operator
+from tests.waiting import wait_until
 
 Outcry = Callable[..., Any]
 EVE = 21
 STEP_TIMEOUT_S = 60
-PATIENCE_S = 60
 
 
 @pytest.fixture(scope="module")
@@ -73,13 +72,6 @@ def sign_for(network: Living, keystore: Path) -> None:
     """The network's new validator does its duties."""
     key = load_keys(keystore, "secret").signing()
     network.token.run_sync_soon(network.world.add_keys, key)
-
-
-def wait_until(is_so: Callable[[], bool]) -> None:
-    """Blocks come by themselves meanwhile."""
-    deadline = time.monotonic() + PATIENCE_S
-    while not is_so():
-        assert time.monotonic() < deadline
 
 
 @contextmanager

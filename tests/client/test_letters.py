@@ -17,6 +17,8 @@ from outcry.primitives.ed25519 import SigningKey
 NETWORK = b"n" * 32
 FOR_EVER_MS = 2**50
 
+pytestmark = pytest.mark.usefixtures("_cheap_stamps")
+
 
 class Node:
     """Keeps sealed messages by their rooms."""

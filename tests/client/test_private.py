@@ -13,8 +13,11 @@ from outcry.chat.private import Doubled, Joined, Left
 from outcry.client import ChatView, DeviceInUse, NoSuchGroup, Trader, Wallet
 from outcry.client.private import Private
 from tests.client.single_node import SingleNode, running_gateway
+from tests.waiting import until
 
 WAIT_S = 30
+
+pytestmark = pytest.mark.usefixtures("_cheap_stamps")
 
 
 class Person:
@@ -52,13 +55,6 @@ def meet(network: SingleNode, tmp_path: Path) -> Meet:
         return Person(url, wallet, tmp_path)
 
     return make
-
-
-async def until(what: Callable[[], object]) -> None:
-    """Wait until something holds."""
-    with trio.fail_after(WAIT_S):
-        while not what():
-            await trio.sleep(0.02)
 
 
 def holding(words: str, *folders: Path) -> list[Path]:

@@ -15,6 +15,7 @@ from tests.devnet.drills import start_load
 pytestmark = pytest.mark.cluster
 
 MARKET = "XOM-USD"
+BLOCKS_APART = 10  # every validator has led a round by then
 
 
 async def status(cluster, name):
@@ -37,6 +38,10 @@ async def wait_height(cluster, names, height, seconds=60):
                 await trio.sleep(0.1)
 
 
+async def wait_blocks(cluster, name, count):
+    await wait_height(cluster, [name], (await status(cluster, name))["height"] + count)
+
+
 async def wait_signed(trader):
     """Wait until validators have signed the rollup block that holds a withdrawal."""
     async with httpx.AsyncClient(trust_env=False) as http:
@@ -52,11 +57,11 @@ async def test_a_validator_killed_under_load_comes_back_and_agrees(outcry_cluste
     cluster = outcry_cluster
     genesis = load_genesis(cluster.layout.genesis)
     async with trio.open_nursery() as nursery:
-        reports, plan = [], LoadPlan(rate=60, seconds=12, accounts=10)
+        reports, plan = [], LoadPlan(rate=60, seconds=8, accounts=10)
         await nursery.start(start_load, cluster, genesis, plan, reports)
-        await trio.sleep(3)
+        await wait_blocks(cluster, "v2", BLOCKS_APART)
         await trio.to_thread.run_sync(cluster.kill, "v2")
-        await trio.sleep(3)
+        await wait_blocks(cluster, "v0", BLOCKS_APART)
         await trio.to_thread.run_sync(cluster.start_node, "v2")
     report = reports[0]
     assert report.lost == 0, "a receipt is a promise"

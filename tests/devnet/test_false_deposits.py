@@ -11,6 +11,7 @@ from outcry.node.founding.genesis import load_genesis
 from outcry.node.settlement.signers import first_signers
 from outcry.settlement import Chain, Deployer, dev_key
 from outcry.settlement.evm import local_chain
+from tests.devnet.test_failures import BLOCKS_APART, wait_blocks
 
 pytestmark = pytest.mark.cluster
 
@@ -64,7 +65,7 @@ async def test_a_deposit_that_one_reporter_invents_is_not_credited(outcry_cluste
                 if liar["evm"]["entries_seen"] == len(first) + 2:
                     break
                 await trio.sleep(0.1)
-        await trio.sleep(2)
+        await wait_blocks(cluster, "v3", BLOCKS_APART)
         for node in state.nodes:
             seen = await http.get(f"{node.api}/v1/accounts/{mallory.address}")
             assert seen.status_code == 404

@@ -12,6 +12,7 @@ from outcry.node.sync.wire import PACKED_ITEMS_MAX, TOPIC_ENVELOPES
 from outcry.p2p import NetworkConfig, open_network
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
+from tests.waiting import until
 
 pytestmark = pytest.mark.cluster
 
@@ -51,10 +52,9 @@ async def test_packs_of_nobodys_orders_end_at_the_first_validator_and_a_gateways
         before = await received(outcry_cluster)
         config = NetworkConfig(network, secrets.token_bytes(32), bootstrap=[target.p2p])
         async with open_network(config) as stranger, trio.open_nursery() as nursery:
-            with trio.fail_after(60):
-                while not stranger.statistics().peers_connected:
-                    await trio.sleep(0.05)
-                await trio.sleep(2)  # until it knows what the validator listens to
+            await until(
+                lambda: stranger._gossip.wire.peer_topics.get(config.protocol(TOPIC_ENVELOPES))
+            )
 
             async def flood():
                 for pack in packs:

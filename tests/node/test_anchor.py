@@ -327,8 +327,8 @@ async def test_nothing_is_sent_to_a_vault_that_has_stopped(validators):
     for house in houses:
         await house.start()
     await cut(houses, 1, 5)
-    await trio.sleep(1.1)
-    await anchors[0]._chain.send_wei(bytes(20), 1)  # time passes with blocks
+    for _ in range(2):  # each block is a second later at least
+        await anchors[0]._chain.send_wei(bytes(20), 1)
     await anchors[0]._chain.stop()
     for _ in range(3):
         await anchors[1].step()

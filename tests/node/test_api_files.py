@@ -18,6 +18,7 @@ from outcry.primitives.codec import Malformed
 from outcry.primitives.unixfs import Cutter
 from outcry.storage import Index, IndexView
 from tests.node.api_world import Trader, open_world
+from tests.waiting import until
 
 WAIT_S = 60
 BYTES = {"content-type": "application/octet-stream"}
@@ -82,12 +83,6 @@ def refusal(answer, code):
     return answer.status_code
 
 
-async def wait_until(condition):
-    with trio.fail_after(WAIT_S):
-        while not condition():
-            await trio.sleep(0.01)
-
-
 @pytest.mark.parametrize("size", [0, 1, 262_144, 262_145, 3 * MB])
 async def test_a_file_comes_back_as_it_was_put(people, size):
     content = content_of(size)
@@ -149,7 +144,7 @@ async def test_what_was_removed_gives_its_space_back(people):
     await people.put(people.alice, content)
     blocks = people.node.index.statistics().blocks.bytes
     await people.remove(people.alice, cid_of(content))
-    await wait_until(lambda: people.node.index.statistics().blocks.bytes <= blocks - 2 * MB)
+    await until(lambda: people.node.index.statistics().blocks.bytes <= blocks - 2 * MB)
 
 
 @pytest.mark.parametrize(
@@ -166,7 +161,7 @@ async def test_other_bytes_than_were_signed_are_not_kept(people, body, size):
     answer = await people.put(people.alice, b"hello there", body=body, **changed)
     assert refusal(answer, "E418") == 400
     assert await people.listed(people.alice) == {}
-    await wait_until(lambda: people.node.index.pins.statistics().loose_bytes == 0)
+    await until(lambda: people.node.index.pins.statistics().loose_bytes == 0)
 
 
 async def test_a_body_without_end_is_cut_off(people):
@@ -193,8 +188,8 @@ async def test_a_file_that_does_not_come_loses_its_place(people, monkeypatch):
 
     async def stuck():
         yield b"hello"
-        await wait_until(lambda: people.node.files.statistics().coming == 1)
-        await wait_until(lambda: people.node.files.statistics().coming == 0)
+        await until(lambda: people.node.files.statistics().coming == 1)
+        await until(lambda: people.node.files.statistics().coming == 0)
 
     answer = await people.put(people.alice, b"hello there", body=stuck())
     assert refusal(answer, "E408") == 408
@@ -203,13 +198,13 @@ async def test_a_file_that_does_not_come_loses_its_place(people, monkeypatch):
 async def test_who_leaves_in_the_middle_leaves_nothing(people):
     async def half():
         yield bytes(2 * MB)
-        await wait_until(lambda: people.node.index.pins.statistics().loose_bytes)
+        await until(lambda: people.node.index.pins.statistics().loose_bytes)
         raise ConnectionError
 
     with pytest.raises(ConnectionError):
         await people.put(people.alice, bytes(4 * MB), body=half())
-    await wait_until(lambda: people.node.files.statistics().coming == 0)
-    await wait_until(lambda: people.node.index.pins.statistics().loose_bytes == 0)
+    await until(lambda: people.node.files.statistics().coming == 0)
+    await until(lambda: people.node.index.pins.statistics().loose_bytes == 0)
 
 
 async def test_an_account_keeps_no_more_than_its_quota(people):
@@ -344,7 +339,7 @@ async def test_a_process_that_is_killed_has_no_half_file(tmp_path):
     async def half():
         yield content[: 3 * MB]
         with IndexView.open(tmp_path / "index.db", network) as view:
-            await wait_until(lambda: view.pins.statistics().loose_bytes > MB)
+            await until(lambda: view.pins.statistics().loose_bytes > MB)
         process.kill()
         await trio.to_thread.run_sync(process.join)
         yield content[3 * MB :]

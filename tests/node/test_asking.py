@@ -10,7 +10,6 @@ import trio
 from outcry.consensus import MARKS_BYTES_MAX, Marks
 from outcry.consensus.evidence import Said, Slot
 from outcry.consensus.marks import MARKED, Mark
-from outcry.node.agreement import asking as module
 from outcry.node.agreement.asking import Asking
 from outcry.node.agreement.members import Members
 from outcry.node.keys import KeptElsewhere, create_keys
@@ -19,6 +18,7 @@ from outcry.node.sync.wire import PROTOCOL_ENVELOPES
 from outcry.p2p import NetworkConfig, open_network, peer_id_of_seed
 from outcry.primitives import codec
 from tests.genesis import make_genesis
+from tests.waiting import until
 
 KEYS = [create_keys() for _ in range(3)]
 GENESIS = make_genesis(keys=KEYS)
@@ -31,7 +31,7 @@ class Heard:
     def __init__(self, wanted=0):
         self.wanted = wanted
         self.committee = SimpleNamespace(epoch=4)
-        self.answers = {}
+        self.answers, self.rounds = {}, 0
 
     @property
     def is_answered(self):
@@ -43,6 +43,7 @@ class Heard:
 
     def post(self, event):
         self.answers.update(event.answers)
+        self.rounds += 1
 
 
 class Rollups:
@@ -120,7 +121,7 @@ async def test_a_node_that_only_starts_is_asked_again(networks):
     serve_envelopes(networks[1])
     async with trio.open_nursery() as nursery:
         nursery.start_soon(asking_of(networks, 0, replica).run, replica)
-        await trio.sleep(2 * module.ASK_PAUSE_MS / 1_000)
+        await until(lambda: replica.rounds >= 2)
         assert 2 not in replica.answers
         asking_of(networks, 2, Heard()).serve()
         serve_envelopes(networks[2])

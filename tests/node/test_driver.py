@@ -13,6 +13,7 @@ from outcry.primitives import ed25519
 from outcry.primitives.cid import cid_of
 from outcry.storage import Journal
 from tests.node.test_refusals import ignore
+from tests.waiting import until
 
 NETWORK = b"\7" * 32
 SEEN = (b"\1" * 32, b"bytes of it")
@@ -52,12 +53,6 @@ async def running(path, voice=Voice.SPEAKING):
             nursery.cancel_scope.cancel()
     finally:
         journal.close()
-
-
-async def until(condition):
-    with trio.fail_after(PATIENCE_S):
-        while not condition():
-            await trio.sleep(0.002)
 
 
 async def test_an_envelope_is_durable_when_its_report_leaves(tmp_path):

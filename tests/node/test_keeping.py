@@ -18,6 +18,7 @@ from outcry.primitives.dagpb import Node, NodeLink
 from outcry.storage.faults import QueriesBusy
 from tests.node.keeping_world import WAIT_S, Validator, cut, root_of
 from tests.node.keeping_world import keeping as kept_by_validators
+from tests.waiting import until
 
 CONTENT = b"".join(b"%7d" % number for number in range(100_000))  # three chunks and a node
 
@@ -29,12 +30,6 @@ async def world(tmp_path, monkeypatch):
     monkeypatch.setattr(downloads, "PATIENCE_MS", 200)
     async with kept_by_validators(tmp_path) as found:
         yield found
-
-
-async def wait_until(condition):
-    with trio.fail_after(WAIT_S):
-        while not condition():
-            await trio.sleep(0.02)
 
 
 def counted(world, name):
@@ -49,7 +44,7 @@ async def test_a_file_comes_to_as_many_as_its_network_wants(world):
     for number in world.having(lease):
         index = world.validators[number].index
         assert all(index.blocks.get(name) == data for name, data in blocks.items())
-    await wait_until(lambda: counted(world, "kept") == 3)
+    await until(lambda: counted(world, "kept") == 3)
     assert counted(world, "due") == counted(world, "fetched") == 3
 
 
@@ -74,7 +69,7 @@ async def test_what_is_leased_no_more_is_let_go_of(world):
     await world.wait_kept(other)
     world.exchange.run(world.exchange.end(world.exchange.outsiders[0], lease.cid))
     world.next_epoch()
-    await wait_until(lambda: not world.having(lease))
+    await until(lambda: not world.having(lease))
     assert len(world.having(other)) == 3
 
 
@@ -86,7 +81,7 @@ async def test_what_is_not_what_was_leased_is_kept_by_nobody(world):
         world.lease(b"?" * 36, 2, root_of(b"??")),
         hidden(world),
     ]
-    await wait_until(lambda: counted(world, "unusable") == 3 * len(wrong))
+    await until(lambda: counted(world, "unusable") == 3 * len(wrong))
     assert [world.having(lease) for lease in wrong] == [set()] * len(wrong)
     assert counted(world, "failed") == 0
 
@@ -112,7 +107,7 @@ def hidden(world):
 async def test_a_file_that_nobody_has_is_asked_for_again_and_keeps_no_other_one_waiting(world):
     cid, blocks = cut(CONTENT)
     lost = world.lease(cid, len(CONTENT), root_of(CONTENT))
-    await wait_until(lambda: counted(world, "failed") >= 3)
+    await until(lambda: counted(world, "failed") >= 3)
     await world.wait_kept(world.put(b"another"))
     assert world.having(lost) == set()
     world.elsewhere |= blocks
@@ -146,14 +141,14 @@ async def test_who_has_no_room_left_says_so_and_goes_on(world, monkeypatch):
         monkeypatch.setattr(one.index.pins, "_bytes_max", 100_000)
     large, small = world.put(CONTENT), world.put(b"small")
     await world.wait_kept(small)
-    await wait_until(lambda: counted(world, "failed") >= 3)
+    await until(lambda: counted(world, "failed") >= 3)
     assert world.having(large) == set()
 
 
 async def test_nobody_fills_his_disk_with_what_others_lease(world, monkeypatch):
     monkeypatch.setattr(files, "DISK_SPARE_BYTES", 1 << 60)
     lease = world.put(b"small")
-    await wait_until(lambda: counted(world, "failed") >= 3)
+    await until(lambda: counted(world, "failed") >= 3)
     assert world.having(lease) == set()
     monkeypatch.undo()
 
@@ -167,7 +162,7 @@ async def test_who_was_killed_still_knows_what_it_keeps(world):
     one.start()
     async with trio.open_nursery() as nursery:
         nursery.start_soon(one.run)
-        await wait_until(lambda: one.keeping.statistics().kept == 1)
+        await until(lambda: one.keeping.statistics().kept == 1)
         assert one.keeping.statistics().fetched == 0
         nursery.cancel_scope.cancel()
 
@@ -190,7 +185,7 @@ async def test_who_keeps_a_file_shows_every_piece_that_it_is_asked_for(world):
     await world.wait_kept(world.put(CONTENT))
     world.next_epoch()
     asked, challenges = ask(world), world.participation.challenges
-    await wait_until(lambda: sum(len(one.answers) for one in world.validators) == len(asked))
+    await until(lambda: sum(len(one.answers) for one in world.validators) == len(asked))
     for one in world.validators:
         for answer in one.answers:
             assert answer.epoch == world.participation.epoch
@@ -205,20 +200,20 @@ async def test_who_gets_a_file_after_he_was_asked_for_it_shows_it_then(world):
     world.lease(cid, len(CONTENT), root_of(CONTENT))
     world.next_epoch()
     asked = ask(world)
-    await wait_until(lambda: counted(world, "failed") >= 3)
+    await until(lambda: counted(world, "failed") >= 3)
     world.elsewhere |= blocks
-    await wait_until(lambda: sum(len(one.answers) for one in world.validators) == len(asked))
+    await until(lambda: sum(len(one.answers) for one in world.validators) == len(asked))
 
 
 async def test_a_file_that_two_notice_as_missing_is_fetched_once(world):
     lease = world.put(CONTENT)
     await world.wait_kept(lease)
     one = world.validators[min(world.having(lease))]
-    await wait_until(lambda: one.keeping.statistics().kept == 1)
+    await until(lambda: one.keeping.statistics().kept == 1)
     heappush(one.keeping._missing, (0.0, lease.number))
-    await wait_until(lambda: not one.keeping._missing)
+    await until(lambda: not one.keeping._missing)
     await world.wait_kept(world.put(b"another"))
-    await trio.sleep(0.1)
+    await until(lambda: one.keeping.statistics().kept == len(one.kept))
     assert one.keeping.statistics().fetched == len(one.kept)
 
 
@@ -228,7 +223,7 @@ async def test_who_is_asked_for_what_cannot_be_kept_shows_nothing_and_goes_on(wo
         one.index.blocks.put(cid_of(b"\xa0", DAG_CBOR), b"\xa0")
     world.next_epoch()
     ask(world)
-    await trio.sleep(0.1)
+    await until(lambda: counted(world, "unusable"))
     await world.wait_kept(world.put(CONTENT))
     assert not any(one.answers for one in world.validators)
 
@@ -242,9 +237,9 @@ async def test_a_block_that_is_damaged_is_noticed_and_comes_again(world):
     with closing(apsw.Connection(str(world.folder / f"{one.number}.db"))) as connection:
         connection.execute("UPDATE blocks SET data = x'00' WHERE cid = ?", (cid,))
     ask(world)
-    await wait_until(lambda: one.keeping.statistics().fetched == 2)
+    await until(lambda: one.keeping.statistics().fetched == 2)
     assert one.index.blocks.get(cid) == chunk
-    await wait_until(lambda: one.answers)  # late, but not too late
+    await until(lambda: one.answers)  # late, but not too late
 
 
 async def test_a_busy_index_and_a_lease_that_has_ended_stop_nobody(world, monkeypatch):

@@ -19,9 +19,9 @@ from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from tests.genesis import make_genesis
 from tests.node.crowd import Crowd
+from tests.waiting import until
 
 STAKE = 10**12
-WAIT_S = 60
 
 
 def staked_genesis(keys):
@@ -108,12 +108,6 @@ class Journal:
 
     def now_ms(self):
         return 1_000
-
-
-async def until(is_so):
-    with trio.fail_after(WAIT_S):
-        while not is_so():
-            await trio.sleep(0.01)
 
 
 @pytest.mark.parametrize("is_member", [True, False])

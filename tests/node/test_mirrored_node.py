@@ -1,7 +1,5 @@
 """A node in its own process, beside an IPFS daemon that is to have all that it has."""
 
-import time
-
 import httpx
 import pytest
 
@@ -9,9 +7,7 @@ from outcry.node import load_config
 from outcry.storage import IndexView, SnapshotFolder
 from tests.client.single_node import running_network
 from tests.ipfs import is_pinned, running_ipfs
-
-DEADLINE_S = 60
-
+from tests.waiting import wait_until
 
 REAL = pytest.param("kubo", marks=[pytest.mark.extras("kubo"), pytest.mark.long])
 
@@ -20,14 +16,6 @@ REAL = pytest.param("kubo", marks=[pytest.mark.extras("kubo"), pytest.mark.long]
 def ipfs(request, tmp_path):
     with running_ipfs(request.param, tmp_path) as url:
         yield url
-
-
-def wait_for(condition):
-    deadline = time.monotonic() + DEADLINE_S
-    while not (found := condition()):
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
-    return found
 
 
 @pytest.mark.process
@@ -42,9 +30,9 @@ def test_the_chain_and_its_snapshots_are_in_the_daemon(tmp_path, ipfs):
             parts = [(item.root, *item.manifest.links) for item in SnapshotFolder(folder)]
             return any(all(is_pinned(ipfs, cid) for cid in cids) for cids in parts)
 
-        wait_for(has_a_snapshot)
+        wait_until(has_a_snapshot)
         with IndexView.open(config.index_path, network.bank.genesis.network_id()) as view:
             newest = view.newest()
-        wait_for(lambda: is_pinned(ipfs, newest.block) and is_pinned(ipfs, newest.batch))
+        wait_until(lambda: is_pinned(ipfs, newest.block) and is_pinned(ipfs, newest.batch))
         metrics = httpx.get(f"{network.url}/metrics", trust_env=False).text
     assert "outcry_mirror_reachable 1.0" in metrics

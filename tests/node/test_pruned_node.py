@@ -4,7 +4,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import httpx
@@ -14,6 +13,7 @@ from outcry.node.config import load_config
 from outcry.storage import Index
 from outcry.storage.snapshots import SnapshotFolder
 from tests.client.single_node import ROOT, running_network
+from tests.waiting import wait_until
 
 DEADLINE_S = 60.0
 
@@ -28,13 +28,6 @@ def status(url):
 def heights(folder):
     """Of the snapshots in there."""
     return [item.manifest.height for item in SnapshotFolder(folder)]
-
-
-def wait_until(holds):
-    deadline = time.monotonic() + DEADLINE_S
-    while not holds():
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
 
 
 @pytest.fixture

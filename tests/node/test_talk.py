@@ -24,6 +24,7 @@ from outcry.primitives.ed25519 import SigningKey
 from outcry.storage import BlockRow, ChainRecord, Index, KeyRow
 from tests.genesis import make_genesis
 from tests.p2p.hearing import hear
+from tests.waiting import until
 
 ROOM = "XOM-USD"
 ACCOUNT = b"a" * 20
@@ -88,12 +89,6 @@ def house(tmp_path):
 
 def texts(talk):
     return [kept.message.body.text for kept in talk.service.history(ROOM, PAGE_MESSAGES_MAX)]
-
-
-async def until(is_so):
-    with trio.fail_after(WAIT_S):
-        while not is_so():
-            await trio.sleep(0.01)
 
 
 async def test_a_peer_that_answers_slowly_and_for_ever_hides_no_message(house, monkeypatch):

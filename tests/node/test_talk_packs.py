@@ -21,10 +21,10 @@ from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
 from outcry.storage import BlockRow, ChainRecord, Index, KeyRow
 from tests.genesis import make_genesis
+from tests.waiting import until
 
 ROOM = "XOM-USD"
 ALICE, KEY = b"a" * 20, SigningKey(b"a" * 32)
-WAIT_S = 60
 
 
 class Place:
@@ -102,12 +102,6 @@ async def open_places(directory, validators=2, gateways=1):
 def meshed(place):
     """With how many others a node gossips."""
     return sum(place.network.statistics().gossip.mesh.values())
-
-
-async def until(condition):
-    with trio.fail_after(WAIT_S):
-        while not condition():
-            await trio.sleep(0.01)
 
 
 @pytest.fixture

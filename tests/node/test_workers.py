@@ -19,7 +19,7 @@ from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives import codec
 from outcry.primitives.worker import framed
 from tests.node.api_world import Trader, open_world
-from tests.node.test_driver import until
+from tests.waiting import until
 
 pytestmark = pytest.mark.process
 

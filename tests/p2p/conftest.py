@@ -17,6 +17,7 @@ from multiaddr.multiaddr import Multiaddr
 from outcry.p2p import Limits, Network, NetworkConfig, open_network, parse_address, peer_id_of_seed
 from outcry.p2p import quiet_libp2p as silence
 from tests.p2p.hearing import hear
+from tests.waiting import until
 
 NETWORK = b"net!" * 8
 WAIT_S = 60
@@ -51,7 +52,7 @@ async def _open_mesh(
                 **changes,
             )
             networks.append(await stack.enter_async_context(open_network(config)))
-        await _until(
+        await until(
             lambda: all(
                 network.statistics().peers_connected == count - 1
                 and (
@@ -63,12 +64,6 @@ async def _open_mesh(
         for network in networks:
             _drain(network.links)
         yield networks
-
-
-async def _until(condition: Callable[[], bool]) -> None:
-    with trio.fail_after(WAIT_S):
-        while not condition():
-            await trio.sleep(0.01)
 
 
 def _drain(channel: trio.MemoryReceiveChannel[Any]) -> list[Any]:
@@ -128,11 +123,6 @@ def make_seed() -> Callable[[int], bytes]:
 
 
 @pytest.fixture
-def until() -> Callable[..., Any]:
-    return _until
-
-
-@pytest.fixture
 def drain() -> Callable[..., list[Any]]:
     return _drain
 
@@ -158,7 +148,7 @@ def open_star() -> Callable[..., AbstractAsyncContextManager[Any]]:
             async with open_network(known[0]) as first, open_network(known[1]) as second:
                 middle.subscribe(topic, take)
                 heard = [hear(network, topic) for network in (first, second)]
-                await _until(lambda: sum(middle.statistics().gossip.mesh.values()) == 2)
+                await until(lambda: sum(middle.statistics().gossip.mesh.values()) == 2)
                 yield middle, first, second, heard
 
     return start

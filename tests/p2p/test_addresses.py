@@ -1,16 +1,14 @@
 """Which peers a node dials, and until when."""
 
 import pytest
-import trio
 
 from outcry.p2p import open_network, parse_address, peer_id_of_seed, peers
 from outcry.p2p.faults import AddressesExceeded, AddressMalformed
 from tests.p2p.test_changing_sets import enforce, links_are_those_of
+from tests.waiting import until
 
 
-async def test_a_learned_address_is_dialled_without_waiting_and_forgotten_with_the_set(
-    make_config, until
-):
+async def test_a_learned_address_is_dialled_without_waiting_and_forgotten_with_the_set(make_config):
     """Each pair of keys that a validator replaced used to be dialled for ever."""
     async with (
         open_network(make_config(0, validators=1)) as first,
@@ -25,15 +23,15 @@ async def test_a_learned_address_is_dialled_without_waiting_and_forgotten_with_t
         await until(lambda: links_are_those_of(networks, {0: 0, 1: 1}))
         enforce(networks, {0: 0})
         assert first.statistics().peers_connected == 1, "a connection that stands is left alone"
-        tasks = trio.lowlevel.current_statistics().tasks_living
+        former = first._peers.get(second.peer_id)
         await first.disconnect(second.peer_id)
-        await until(lambda: trio.lowlevel.current_statistics().tasks_living < tasks)
+        await until(lambda: not former.sought)
         assert (first.statistics().dials, first.statistics().peers_connected) == (1, 0)
         first.learn(second.address)
         await until(lambda: first.statistics().peers_connected == 1)
 
 
-async def test_who_was_named_for_good_is_dialled_whatever_the_set_says(make_config, until):
+async def test_who_was_named_for_good_is_dialled_whatever_the_set_says(make_config):
     async with (
         open_network(make_config(0, validators=2)) as first,
         open_network(make_config(1, validators=2, bootstrap=[first.address])) as second,

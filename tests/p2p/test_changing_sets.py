@@ -3,16 +3,17 @@ import random
 
 import pytest
 import trio
+import trio.testing
 
 from outcry.p2p import (
     Limits,
     _links,
-    _streams,
     open_network,
     peer_id_of_seed,
 )
 from outcry.p2p._dialler import BackOff
 from outcry.p2p.validators import VALIDATORS_MAX
+from tests.waiting import until
 
 NEVER_S = 600.0
 
@@ -75,7 +76,7 @@ def no_second_try(monkeypatch):
     return lambda: monkeypatch.setattr(BackOff, "next_s", lambda _self: NEVER_S)
 
 
-async def test_peers_that_join_the_set_get_links_and_events(open_mesh, until):
+async def test_peers_that_join_the_set_get_links_and_events(open_mesh):
     async with open_mesh(4, validators=2) as networks:
         assert networks[2].validator is None
         places = {0: 0, 1: 1, 2: 2, 3: 7}
@@ -89,7 +90,7 @@ async def test_peers_that_join_the_set_get_links_and_events(open_mesh, until):
         await assert_everybody_hears_the_set(networks, places, b"joined")
 
 
-async def test_a_leaver_loses_its_streams_and_what_waits_but_not_its_connection(open_mesh, until):
+async def test_a_leaver_loses_its_streams_and_what_waits_but_not_its_connection(open_mesh):
     async with open_mesh(3) as networks:
         first, _, third = networks
         since = connected_since(first)
@@ -107,7 +108,7 @@ async def test_a_leaver_loses_its_streams_and_what_waits_but_not_its_connection(
         assert first.statistics().contained == third.statistics().contained == 0
 
 
-async def test_a_leaver_that_knows_nothing_is_refused_and_can_come_back(open_mesh, until):
+async def test_a_leaver_that_knows_nothing_is_refused_and_can_come_back(open_mesh):
     async with open_mesh(2) as networks:
         first, second = networks
         first.set_validators(named(networks, {0: 0}))
@@ -119,7 +120,7 @@ async def test_a_leaver_that_knows_nothing_is_refused_and_can_come_back(open_mes
         await assert_everybody_hears_the_set(networks, {0: 0, 1: 1}, b"back")
 
 
-async def test_who_leaves_and_comes_back_in_one_breath_has_one_stream(open_mesh, until, drain):
+async def test_who_leaves_and_comes_back_in_one_breath_has_one_stream(open_mesh, drain):
     async with open_mesh(2) as networks:
         first, second = networks
         for _ in range(3):
@@ -132,7 +133,7 @@ async def test_who_leaves_and_comes_back_in_one_breath_has_one_stream(open_mesh,
         await assert_everybody_hears_the_set(networks, {0: 0, 1: 5}, b"again")
 
 
-async def test_a_stream_survives_a_swap_of_places_and_carries_the_new_ones(open_mesh, until, drain):
+async def test_a_stream_survives_a_swap_of_places_and_carries_the_new_ones(open_mesh, drain):
     async with open_mesh(3) as networks:
         first, second, third = networks
         assert second.send(0, 1, b"taken after the swap")
@@ -148,7 +149,7 @@ async def test_a_stream_survives_a_swap_of_places_and_carries_the_new_ones(open_
         assert third.statistics().dropped == {}
 
 
-async def test_what_a_leaver_sent_and_nobody_took_is_discarded_and_counted(open_mesh, until):
+async def test_what_a_leaver_sent_and_nobody_took_is_discarded_and_counted(open_mesh):
     async with open_mesh(3) as networks:
         first, second, third = networks
         assert second.send(0, 1, b"too late")
@@ -163,7 +164,7 @@ async def test_what_a_leaver_sent_and_nobody_took_is_discarded_and_counted(open_
         assert first.statistics().frames_discarded == 1
 
 
-async def test_a_node_opens_and_takes_streams_only_while_it_is_in_the_set(open_mesh, until):
+async def test_a_node_opens_and_takes_streams_only_while_it_is_in_the_set(open_mesh):
     async with open_mesh(3) as networks:
         first, second, _ = networks
         first.send(1, 1, b"waits")
@@ -180,7 +181,7 @@ async def test_a_node_opens_and_takes_streams_only_while_it_is_in_the_set(open_m
 
 
 async def test_a_stream_that_comes_too_early_is_refused_and_stands_once_both_know(
-    open_mesh, until, no_second_try
+    open_mesh, no_second_try
 ):
     async with open_mesh(3, validators=2) as networks:
         no_second_try()
@@ -189,8 +190,7 @@ async def test_a_stream_that_comes_too_early_is_refused_and_stands_once_both_kno
         early.set_validators(named(networks, places))
         late = networks[:2]
         await until(lambda: all(each.statistics().refused.get("E504") == 1 for each in late))
-        await until(lambda: linked_to(early) == set())
-        await trio.sleep(0.1)  # the refused streams are gone for good
+        await until(lambda: all(link._retry for link in early._links.by_place.values()))
         for network in late:
             network.set_validators(named(networks, places))
         await until(lambda: links_are_those_of(networks, places))
@@ -199,7 +199,7 @@ async def test_a_stream_that_comes_too_early_is_refused_and_stands_once_both_kno
         assert early.statistics().dials_failed == 0
 
 
-async def test_refused_streams_never_cost_a_newcomer_its_connection(open_mesh, until, monkeypatch):
+async def test_refused_streams_never_cost_a_newcomer_its_connection(open_mesh, monkeypatch):
     monkeypatch.setattr(BackOff, "next_s", lambda _self: 0.005)
     async with open_mesh(2, validators=1) as networks:
         since = connected_since(networks[0])
@@ -211,7 +211,7 @@ async def test_refused_streams_never_cost_a_newcomer_its_connection(open_mesh, u
         assert set(networks[0].statistics().refused) == {"E504"}
 
 
-async def test_a_change_under_traffic_reorders_nothing_and_cuts_no_connection(open_mesh, until):
+async def test_a_change_under_traffic_reorders_nothing_and_cuts_no_connection(open_mesh):
     async with open_mesh(3) as networks:
         since = [connected_since(network) for network in networks]
         heard = [{} for _ in networks]  # by receiver: sender to its last number
@@ -262,13 +262,12 @@ async def test_a_change_under_traffic_reorders_nothing_and_cuts_no_connection(op
 
 @pytest.mark.parametrize("first_to_know", [0, 1])
 async def test_a_writer_without_credit_is_let_go_and_the_connection_stays(
-    open_mesh, until, monkeypatch, first_to_know
+    open_mesh, monkeypatch, first_to_know
 ):
     monkeypatch.setattr(_links, "FRAMES_QUEUE_MAX", 1)
-    monkeypatch.setattr(_streams, "WRITE_MS_MAX", 2_000)
     async with open_mesh(2) as networks:
         sender, _ = networks
-        since = [connected_since(network) for network in networks]
+        link, since = sender._links.by_place[1], [connected_since(each) for each in networks]
         # The receiver takes nothing, so the windows fill up and then the outbox does.
         with trio.fail_after(60):
             while sender.peers()[0].queue_messages < 10:
@@ -277,14 +276,14 @@ async def test_a_writer_without_credit_is_let_go_and_the_connection_stays(
         networks[first_to_know].set_validators(named(networks, {first_to_know: 0}))
         reason = ("not_validator", "link_lost")[first_to_know]
         await until(lambda: sender.statistics().dropped.get(reason, 0) >= 10)
-        await trio.sleep(2.5)  # longer than a stalled write would take
+        await until(lambda: link._writing is None)  # a write that stalled has been refused by now
         enforce(networks, {0: 0})
         await until(lambda: links_are_those_of(networks, {0: 0}))
         assert [connected_since(network) for network in networks] == since
         assert "E510" not in sender.statistics().refused
 
 
-async def test_a_new_link_waits_for_the_end_of_the_one_before(open_mesh, until, monkeypatch, drain):
+async def test_a_new_link_waits_for_the_end_of_the_one_before(open_mesh, monkeypatch, drain):
     async with open_mesh(2) as networks:
         first, second = networks
         enforce(networks, {1: 1})
@@ -300,10 +299,11 @@ async def test_a_new_link_waits_for_the_end_of_the_one_before(open_mesh, until, 
         monkeypatch.setattr(_links, "open_stream", open_slowly)
         for _ in range(3):
             first.set_validators(named(networks, {0: 0, 1: 1}))
-            await trio.sleep(0.05)
+            await until(lambda: opened)
+            await trio.testing.wait_all_tasks_blocked()
             first.set_validators(named(networks, {0: 0}))
         first.set_validators(named(networks, {0: 0, 1: 1}))
-        await trio.sleep(0.05)
+        await trio.testing.wait_all_tasks_blocked()
         assert len(opened) == 1
         gate.set()
         second.set_validators(named(networks, {0: 0, 1: 1}))
@@ -337,7 +337,7 @@ async def test_a_set_that_cannot_be_is_refused_whole(make_config, garbage):
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
 @pytest.mark.exhaustive
-async def test_after_any_walk_of_sets_exactly_the_wanted_links_stand(open_mesh, until, seed):
+async def test_after_any_walk_of_sets_exactly_the_wanted_links_stand(open_mesh, seed):
     draw = random.Random(seed)
 
     def drawn_set():
@@ -365,7 +365,7 @@ async def test_after_any_walk_of_sets_exactly_the_wanted_links_stand(open_mesh, 
         assert [connected_since(network) for network in networks] == since
 
 
-async def test_many_changes_leave_nothing_behind(open_mesh, until):
+async def test_many_changes_leave_nothing_behind(open_mesh):
     async with open_mesh(3) as networks:
         start = {0: 0, 1: 1, 2: 2}
         known = [network.statistics().peers_known for network in networks]
@@ -398,7 +398,7 @@ async def test_counts_stay_when_their_peer_is_forgotten(make_config):
         assert network.statistics().dropped == {"not_linked": 1}
 
 
-async def test_a_leaver_is_a_stranger_only_from_its_next_connection_on(open_mesh, until):
+async def test_a_leaver_is_a_stranger_only_from_its_next_connection_on(open_mesh):
     async with open_mesh(2, limits=Limits(strangers_max=0)) as (first, second):
         since = connected_since(first)
         first.set_validators({first.peer_id: 0})
@@ -409,9 +409,7 @@ async def test_a_leaver_is_a_stranger_only_from_its_next_connection_on(open_mesh
         await until(lambda: first.statistics().refused.get("E508", 0) >= 1)
 
 
-async def test_a_newcomer_for_whom_there_was_no_room_is_let_in_by_the_set(
-    open_mesh, make_config, until
-):
+async def test_a_newcomer_for_whom_there_was_no_room_is_let_in_by_the_set(open_mesh, make_config):
     async with (
         open_mesh(1, limits=Limits(strangers_max=0)) as (first,),
         open_network(make_config(1, validators=1, bootstrap=[first.address])) as newcomer,
@@ -422,9 +420,7 @@ async def test_a_newcomer_for_whom_there_was_no_room_is_let_in_by_the_set(
         await until(lambda: links_are_those_of(networks, {0: 0, 1: 1}))
 
 
-async def test_a_new_member_is_dialled_soon_however_long_it_was_away(
-    make_config, until, no_second_try
-):
+async def test_a_new_member_is_dialled_soon_however_long_it_was_away(make_config, no_second_try):
     async with open_network(make_config(0, validators=1)) as first:
         async with open_network(make_config(1, validators=1)) as second:
             address = second.address

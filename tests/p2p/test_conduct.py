@@ -4,12 +4,14 @@ from contextlib import suppress
 
 import pytest
 import trio
+import trio.testing
 
 from outcry.p2p import _conduct, open_network, peer_id_of_seed
 from outcry.p2p._conduct import REFUSED_S_MAX, REFUSED_S_MIN, Conduct, Terms
 from outcry.p2p.addresses import host_of, parse_address, parse_peer_id
 from outcry.p2p.faults import FrameMalformed, GossipRefused, OutboxFull, StrangerStream
 from outcry.p2p.peers import FAULTS_MAX, PeerTable
+from tests.waiting import until
 
 VALIDATOR = peer_id_of_seed(bytes(32))
 
@@ -132,7 +134,7 @@ def connected(network):
     return {peer.peer_id for peer in network.peers() if peer.connected}
 
 
-async def test_a_peer_that_goes_on_with_wrong_payloads_is_shut_out(open_star, until):
+async def test_a_peer_that_goes_on_with_wrong_payloads_is_shut_out(open_star):
     async def take(_message):
         raise GossipRefused
 
@@ -141,12 +143,13 @@ async def test_a_peer_that_goes_on_with_wrong_payloads_is_shut_out(open_star, un
             await first.publish("chat/BTC", b"%d" % number)
         await until(lambda: middle.statistics().refused.get("E512") == 1)
         await until(lambda: middle.statistics().peers_connected == 1)
-        await trio.sleep(0.5)  # it dials again at once, and is there for a moment each time
+        dials = first.statistics().dials
+        await until(lambda: first.statistics().dials > dials)  # it is there for a moment each time
         await until(lambda: connected(middle) == {second.peer_id})
 
 
 async def test_a_peer_that_does_not_read_is_shut_out_like_any_other(
-    make_config, stock_host, make_seed, until
+    make_config, stock_host, make_seed
 ):
     """A goodbye that waits for it would keep the guard from everybody else."""
     async with (
@@ -169,7 +172,7 @@ async def test_a_peer_that_does_not_read_is_shut_out_like_any_other(
                         await ours.muxed_conn._write_frame(bytes(60_000))
 
             nursery.start_soon(talk)
-            await trio.sleep(0.5)
+            await trio.testing.wait_all_tasks_blocked()  # the socket's buffers are full
             for _ in range(FAULTS_MAX + 1):
                 network._peers.of(deaf.get_id()).refuse(GossipRefused())
             await until(lambda: network.statistics().peers_connected == 0)

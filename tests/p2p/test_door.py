@@ -13,6 +13,7 @@ from outcry.p2p._door import Shares
 from outcry.p2p._places import Places
 from outcry.p2p._tcp import ReadAheadStream
 from outcry.p2p.faults import HandshakesExceeded
+from tests.waiting import until
 
 PING = "/ipfs/ping/1.0.0"
 
@@ -81,9 +82,7 @@ async def test_a_connection_that_is_over_is_read_once_more_and_not_a_hundred_tim
 
 
 @pytest.mark.parametrize("source", ["127.0.0.1", "127.0.0.2"])
-async def test_newcomers_find_their_way_past_silent_connections(
-    make_config, until, monkeypatch, source
-):
+async def test_newcomers_find_their_way_past_silent_connections(make_config, monkeypatch, source):
     monkeypatch.setattr(_door, "HANDSHAKES_MAX", 8)
     async with (
         open_network(make_config(0, validators=1)) as network,
@@ -103,17 +102,13 @@ async def test_a_silent_connection_ends_with_the_handshakes_deadline(make_config
                 pass
 
 
-async def test_an_address_that_wants_too_many_handshakes_is_turned_away(
-    make_config, until, monkeypatch
-):
+async def test_an_address_that_wants_too_many_handshakes_is_turned_away(make_config, monkeypatch):
     monkeypatch.setattr(_door, "ARRIVALS_PER_SECOND", 1)
     async with open_network(make_config(0, validators=1)) as network, silent(network, 30):
         await until(lambda: refused(network) > 10)
 
 
-async def test_pings_are_answered_on_two_streams_of_a_peer(
-    make_config, stock_host, make_seed, until
-):
+async def test_pings_are_answered_on_two_streams_of_a_peer(make_config, stock_host, make_seed):
     async with (
         open_network(make_config(0, validators=1)) as network,
         stock_host(make_seed(9), [network.address]) as peer,
@@ -130,7 +125,7 @@ async def test_pings_are_answered_on_two_streams_of_a_peer(
 
 
 async def test_whoever_takes_no_answer_to_its_pings_is_disconnected(
-    make_config, stock_host, make_seed, until, monkeypatch
+    make_config, stock_host, make_seed, monkeypatch
 ):
     monkeypatch.setattr("outcry.p2p._streams.WRITE_MS_MAX", 200)
     monkeypatch.setattr("outcry.p2p._ping.PINGS_PER_SECOND", 1e6)
@@ -154,7 +149,7 @@ async def test_whoever_takes_no_answer_to_its_pings_is_disconnected(
 
 
 async def test_answers_that_a_stranger_does_not_take_leave_room_for_others(
-    make_config, stock_host, make_seed, until, monkeypatch
+    make_config, stock_host, make_seed, monkeypatch
 ):
     monkeypatch.setattr(_budget, "HELD_BYTES_MAX", 3_000_000)
 
@@ -182,7 +177,7 @@ async def test_answers_that_a_stranger_does_not_take_leave_room_for_others(
         assert network._requests._budget.held.cut >= 1
 
 
-async def test_a_validator_behind_its_gateways_lets_in_nobody_else(make_config, until):
+async def test_a_validator_behind_its_gateways_lets_in_nobody_else(make_config):
     """It dials them, and the other validators."""
     hidden = make_config(0, validators=2, limits=Limits(strangers_max=0))
     async with open_network(make_config(7, validators=2)) as gateway:

@@ -3,6 +3,7 @@ import itertools
 
 import pytest
 import trio
+import trio.testing
 from libp2p.pubsub.pb import rpc_pb2
 from libp2p.pubsub.validators import PUBSUB_SIGNING_PREFIX
 from libp2p.utils.varint import encode_varint_prefixed
@@ -11,6 +12,7 @@ from outcry.p2p import GOSSIP_BYTES_MAX, Limits, _budget, _gossip, open_network,
 from outcry.p2p.faults import MessageTooLarge, NameTaken
 from outcry.primitives.codec import Malformed
 from tests.p2p.hearing import hear
+from tests.waiting import until
 
 TOPIC = "chat/BTC"
 FULL_TOPIC = "/outcry/6e657421/chat/BTC"
@@ -18,7 +20,7 @@ MESHSUB = "/meshsub/1.2.0"
 
 
 @pytest.fixture
-def subscribe_all(until):
+def subscribe_all():
     async def subscribe(networks, **options):
         channels = [hear(network, TOPIC, **options) for network in networks]
         await until(
@@ -85,7 +87,7 @@ async def test_many_payloads_reach_everybody(open_mesh, subscribe_all):
 
 
 async def test_what_the_check_refuses_is_neither_delivered_nor_forwarded(
-    open_mesh, make_config, until, drain
+    open_mesh, make_config, drain
 ):
     async with open_mesh(1) as (middle,):
         config = make_config(1, validators=1, bootstrap=[middle.address])
@@ -106,9 +108,7 @@ async def test_what_the_check_refuses_is_neither_delivered_nor_forwarded(
             assert middle.statistics().refused == {}
 
 
-async def test_what_is_wrong_is_looked_at_once_and_held_against_whoever_brings_it(
-    open_star, until, drain
-):
+async def test_what_is_wrong_is_looked_at_once_and_held_against_whoever_brings_it(open_star, drain):
     looked_at = []
 
     async def take(message):
@@ -125,7 +125,7 @@ async def test_what_is_wrong_is_looked_at_once_and_held_against_whoever_brings_i
 
 
 async def test_messages_of_use_cost_their_peer_nothing_and_others_make_it_wait(
-    open_star, until, monkeypatch
+    open_star, monkeypatch
 ):
     """So a gateway may bring the orders of as many traders as it has."""
     monkeypatch.setattr(_gossip, "MESSAGE_MS", 1e9)
@@ -141,11 +141,11 @@ async def test_messages_of_use_cost_their_peer_nothing_and_others_make_it_wait(
         await other.publish(TOPIC, b"useless")
         await other.publish(TOPIC, b"waits")
         await until(lambda: middle.statistics().gossip.useless == 1)
-        await trio.sleep(0.2)
+        await trio.testing.wait_all_tasks_blocked()
         assert middle.statistics().gossip.delivered == 300
 
 
-async def test_a_topic_whose_taker_fails_forwards_nothing_and_blames_nobody(open_mesh, until):
+async def test_a_topic_whose_taker_fails_forwards_nothing_and_blames_nobody(open_mesh):
     async def take(message):
         return 1 / len(message.payload)
 
@@ -160,7 +160,7 @@ async def test_a_topic_whose_taker_fails_forwards_nothing_and_blames_nobody(open
         assert second.statistics().refused == {}
 
 
-async def test_of_one_peer_the_next_message_waits_while_the_last_is_looked_at(open_star, until):
+async def test_of_one_peer_the_next_message_waits_while_the_last_is_looked_at(open_star):
     """So it is the peer that keeps what waits, not this node."""
     looked_at, go_on = [], trio.Event()
 
@@ -195,7 +195,7 @@ async def test_of_a_linked_topic_a_validator_gossips_to_others_only(
 
 
 async def test_a_validator_that_comes_later_is_not_repeated_what_validators_tell_each_other(
-    make_config, until, drain
+    make_config, drain
 ):
     async with open_network(make_config(0, validators=2)) as first:
         bootstrap = [first.address]
@@ -221,7 +221,7 @@ async def test_of_a_linked_topic_validators_among_themselves_sign_nothing(open_m
         assert networks[0].statistics().gossip.published == 0
 
 
-async def test_more_than_the_rate_is_dropped_and_counted(open_mesh, subscribe_all, until):
+async def test_more_than_the_rate_is_dropped_and_counted(open_mesh, subscribe_all):
     async with open_mesh(2, limits=Limits(gossip_per_second=2)) as (first, second):
         await subscribe_all([first, second])
         for number in range(20):
@@ -239,7 +239,7 @@ async def test_what_is_too_large_or_taken_is_refused_at_home(make_config):
             hear(network, TOPIC)
 
 
-async def test_a_subscription_while_a_peer_joins_is_heard_of(make_config, until):
+async def test_a_subscription_while_a_peer_joins_is_heard_of(make_config):
     for pause_ms in range(0, 60, 4):
         first = make_config(0, validators=1)
         async with open_network(first) as stays:
@@ -255,7 +255,7 @@ def _meshed(network):
     return network.statistics().gossip.mesh.get(FULL_TOPIC) == 1
 
 
-async def test_a_restarted_publisher_is_heard_at_once(open_mesh, make_config, until):
+async def test_a_restarted_publisher_is_heard_at_once(open_mesh, make_config):
     async with open_mesh(1) as (stays,):
         channel = hear(stays, TOPIC)
         for life in range(2):
@@ -270,7 +270,7 @@ async def test_a_restarted_publisher_is_heard_at_once(open_mesh, make_config, un
 
 
 async def test_what_a_peer_wants_again_is_sent_once_however_often_it_is_named(
-    make_config, stock_host, make_seed, until
+    make_config, stock_host, make_seed
 ):
     """One request of a few bytes each would be answered with hundreds of megabytes."""
     async with (
@@ -299,9 +299,7 @@ HOSTILE_RPCS = {
 
 
 @pytest.mark.parametrize(("wire", "code"), HOSTILE_RPCS.values(), ids=HOSTILE_RPCS)
-async def test_broken_rpcs_end_their_stream_only(
-    make_config, stock_host, make_seed, until, wire, code
-):
+async def test_broken_rpcs_end_their_stream_only(make_config, stock_host, make_seed, wire, code):
     async with (
         open_network(make_config(0, validators=1)) as network,
         stock_host(make_seed(9), [network.address]) as peer,
@@ -360,7 +358,7 @@ async def test_hostile_messages_are_dropped_and_the_stream_goes_on(
 
 
 async def test_control_entries_for_foreign_topics_leave_no_trace(
-    make_config, stock_host, make_seed, until
+    make_config, stock_host, make_seed
 ):
     async with (
         open_network(make_config(0, validators=1)) as network,
@@ -387,7 +385,7 @@ async def test_control_entries_for_foreign_topics_leave_no_trace(
         assert network.statistics().contained == 0
 
 
-async def test_an_rpc_with_too_many_entries_is_refused(make_config, stock_host, make_seed, until):
+async def test_an_rpc_with_too_many_entries_is_refused(make_config, stock_host, make_seed):
     async with (
         open_network(make_config(0, validators=1)) as network,
         stock_host(make_seed(9), [network.address]) as peer,
@@ -433,7 +431,7 @@ async def test_a_stranger_may_repeat_many_messages_at_once(make_config, stock_ho
         assert network.statistics().refused == {}
 
 
-async def test_a_peer_whose_message_found_no_room_is_heard_again(make_config, until, monkeypatch):
+async def test_a_peer_whose_message_found_no_room_is_heard_again(make_config, monkeypatch):
     monkeypatch.setattr(_budget, "HELD_BYTES_MAX", 4_000)
     async with open_network(make_config(0, validators=1)) as network:
         known = make_config(1, validators=1, bootstrap=[network.address])

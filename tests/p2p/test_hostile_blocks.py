@@ -12,6 +12,7 @@ from outcry.p2p import Limits, _blocks, _ledger, open_network, parse_address
 from outcry.p2p._bitswap import BITSWAP, MESSAGE_FIELDS_MAX, Message, Want, encode
 from outcry.primitives import protobuf, varint
 from outcry.primitives.cid import RAW, cid_of
+from tests.waiting import until
 
 PROTOCOL = TProtocol(BITSWAP)
 BLOCKS = {cid_of(data, RAW): data for data in (b"%d" % n * 99 for n in range(50))}
@@ -110,7 +111,7 @@ async def test_a_silent_peer_costs_the_deadline(make_config, stock_host, make_se
     ids=["length", "size", "text", "noise", "no name", "long name", "fields", "wants", "unwanted"],
 )
 async def test_a_frame_against_the_rules_ends_its_stream(
-    make_config, stock_host, make_seed, until, frame, code
+    make_config, stock_host, make_seed, frame, code
 ):
     assert MESSAGE_FIELDS_MAX < 20_000
     async with open_network(make_config(0, 1)) as network:
@@ -123,7 +124,7 @@ async def test_a_frame_against_the_rules_ends_its_stream(
         assert network.statistics().contained == 0
 
 
-async def test_thousands_of_wants_wait_unread(make_config, stock_host, make_seed, until):
+async def test_thousands_of_wants_wait_unread(make_config, stock_host, make_seed):
     """The peer's list stays short, and another peer does not wait behind it."""
     reads = 0
 
@@ -182,7 +183,7 @@ async def test_a_reader_that_fails_is_contained(open_mesh):
 
 
 async def test_what_is_wanted_while_an_answer_ends_is_answered_too(
-    make_config, stock_host, make_seed, until, monkeypatch
+    make_config, stock_host, make_seed, monkeypatch
 ):
     """The other end never closes the stream with the answers, so that it takes a while to end."""
     monkeypatch.setattr(_blocks, "LINGER_MS", 50)
@@ -194,12 +195,13 @@ async def test_what_is_wanted_while_an_answer_ends_is_answered_too(
             stream = await peer.new_stream(id_of(network), [PROTOCOL])
             await stream.write(encode(Message(wants=[Want(first)])))
             await until(lambda: network.statistics().blocks.served == 1)
-            await trio.sleep(0.3)
+            (ledger,) = network._blocks._ledgers.values()
+            await until(lambda: not ledger.is_served)
             await stream.write(encode(Message(wants=[Want(second)])))
             await until(lambda: network.statistics().blocks.served == 2)
 
 
-async def test_many_large_frames_at_once_are_refused(make_config, stock_host, make_seed, until):
+async def test_many_large_frames_at_once_are_refused(make_config, stock_host, make_seed):
     async with (
         open_network(make_config(0, 1)) as network,
         stock_host(make_seed(9), [network.address]) as peer,

@@ -1,10 +1,11 @@
 import contextlib
-import secrets
 import socket
 import struct
+from random import Random
 
 import pytest
 import trio
+import trio.testing
 from libp2p.crypto.ed25519 import create_new_key_pair
 from libp2p.custom_types import TProtocol
 from libp2p.exceptions import BaseLibp2pError
@@ -15,6 +16,7 @@ from outcry.p2p._dialler import DIAL_MS_MAX
 from outcry.p2p.faults import AddressMalformed, HostFailed, ListenFailed
 from outcry.p2p.frames import encode_frame
 from outcry.p2p.peers import FAULTS_MAX
+from tests.waiting import until
 
 VALIDATOR = "/outcry/6e657421/validator/1"
 RAISES = TProtocol("/test/raises/1")
@@ -42,10 +44,10 @@ async def assert_serving(network, stock_host, seed):
     [
         b"",
         b"\x00" * 64,
-        secrets.token_bytes(4_096),
+        Random(1).randbytes(4_096),
         b"GET / HTTP/1.1\r\n\r\n",
-        b"\x13/multistream/1.0.0\n\x07/noise\n" + b"\x00\x20" + secrets.token_bytes(32),
-        b"\x13/multistream/1.0.0\n\x07/noise\n\xff\xff" + secrets.token_bytes(200),
+        b"\x13/multistream/1.0.0\n\x07/noise\n" + b"\x00\x20" + Random(1).randbytes(32),
+        b"\x13/multistream/1.0.0\n\x07/noise\n\xff\xff" + Random(1).randbytes(200),
         b"\x80" * 50,
     ],
     ids=["nothing", "zeros", "noise", "http", "handshake", "long handshake", "varints"],
@@ -77,7 +79,7 @@ async def test_who_only_claims_a_validators_peer_id_is_not_let_in(
         await assert_serving(network, stock_host, make_seed(1))
 
 
-async def test_a_handler_that_raises_is_contained(make_config, stock_host, make_seed, until):
+async def test_a_handler_that_raises_is_contained(make_config, stock_host, make_seed):
     async def handler(_stream):
         raise ZeroDivisionError
 
@@ -100,7 +102,7 @@ async def test_a_handler_that_raises_is_contained(make_config, stock_host, make_
         struct.pack("!BBHII", 0, 0, 0, 999, 0xFFFFFFFF),
         struct.pack("!BBHII", 0, 1, 1, 2, 0xFFFFFFFF) * 3,
         struct.pack("!BBHII", 0, 3, 0, 0, 7),
-        secrets.token_bytes(300),
+        Random(1).randbytes(300),
     ],
 )
 async def test_garbage_inside_the_encrypted_connection_ends_that_connection_at_most(
@@ -110,12 +112,12 @@ async def test_garbage_inside_the_encrypted_connection_ends_that_connection_at_m
         async with stock_host(make_seed(9), [network.address]) as peer:
             connection = peer.get_network().get_connections()[0]
             await connection.muxed_conn.secured_conn.write(frame)
-            await trio.sleep(0.05)
+            await trio.testing.wait_all_tasks_blocked()
         await assert_serving(network, stock_host, make_seed(1))
 
 
 async def test_a_peer_that_opens_too_many_streams_is_refused_the_rest(
-    make_config, stock_host, make_seed, until
+    make_config, stock_host, make_seed
 ):
     limits = Limits(streams_per_peer_max=4)
     async with (
@@ -129,7 +131,7 @@ async def test_a_peer_that_opens_too_many_streams_is_refused_the_rest(
 
 
 async def test_a_peer_that_opens_streams_too_fast_is_refused_the_rest(
-    make_config, stock_host, make_seed, until
+    make_config, stock_host, make_seed
 ):
     limits = Limits(streams_per_second=0.001)
     async with (
@@ -141,9 +143,7 @@ async def test_a_peer_that_opens_streams_too_fast_is_refused_the_rest(
         await until(lambda: network.statistics().refused == {"E505": FAULTS_MAX})
 
 
-async def test_a_peer_that_ignores_flow_control_is_disconnected(
-    make_config, stock_host, make_seed, until
-):
+async def test_a_peer_that_ignores_flow_control_is_disconnected(make_config, stock_host, make_seed):
     async def never_read(_stream):
         await trio.sleep_forever()
 
@@ -161,7 +161,7 @@ async def test_a_peer_that_ignores_flow_control_is_disconnected(
 
 
 async def test_a_peer_that_is_gone_without_a_word_is_disconnected(
-    make_config, stock_host, make_seed, until, monkeypatch
+    make_config, stock_host, make_seed, monkeypatch
 ):
     monkeypatch.setattr(_guard, "PING_MS_MAX", 1_000)
 
@@ -178,7 +178,7 @@ async def test_a_peer_that_is_gone_without_a_word_is_disconnected(
         await until(lambda: network.statistics().peers_connected == 1)
 
 
-async def test_strangers_leave_room_for_validators(make_config, stock_host, make_seed, until):
+async def test_strangers_leave_room_for_validators(make_config, stock_host, make_seed):
     limits = Limits(strangers_max=1)
     async with (
         open_network(make_config(0, validators=2, limits=limits)) as network,
@@ -191,7 +191,7 @@ async def test_strangers_leave_room_for_validators(make_config, stock_host, make
 
 
 async def test_the_slot_of_an_inbound_connection_is_free_after_its_end(
-    make_config, stock_host, make_seed, until
+    make_config, stock_host, make_seed
 ):
     limits = Limits(connections_max=3)
     async with open_network(make_config(0, validators=2, limits=limits)) as network:

@@ -7,6 +7,7 @@ from libp2p.exceptions import BaseLibp2pError
 from outcry.p2p import Limits, _frame_reader, _link, _links, _streams, open_network, parse_address
 from outcry.p2p.faults import MessageTooLarge
 from outcry.p2p.frames import FRAME_BYTES_MAX, MESSAGE_BYTES_MAX, encode_frame
+from tests.waiting import until
 
 PROTOCOL = "/outcry/6e657421/validator/1"
 
@@ -73,9 +74,7 @@ async def test_an_upper_layer_that_reads_slowly_slows_the_sender_and_loses_nothi
         assert await collect(second, len(sent)) == sent
 
 
-async def test_an_outbox_that_overflows_drops_the_stream_and_recovers(
-    open_mesh, until, monkeypatch
-):
+async def test_an_outbox_that_overflows_drops_the_stream_and_recovers(open_mesh, monkeypatch):
     monkeypatch.setattr(_links, "FRAMES_QUEUE_MAX", 1)
     limits = Limits(outbox_messages_max=64, outbox_bytes_max=4_000_000)
     async with open_mesh(2, limits=limits) as (first, second):
@@ -102,7 +101,7 @@ async def test_an_outbox_that_overflows_drops_the_stream_and_recovers(
 
 
 async def test_a_validator_stream_of_a_stranger_is_reset_and_counted(
-    open_mesh, stock_host, make_seed, until
+    open_mesh, stock_host, make_seed
 ):
     async with (
         open_mesh(2) as (first, second),
@@ -131,7 +130,7 @@ async def test_a_validator_stream_of_a_stranger_is_reset_and_counted(
     ],
 )
 async def test_a_validator_that_breaks_framing_is_reset_and_the_host_goes_on(
-    make_config, stock_host, make_seed, until, wire, code
+    make_config, stock_host, make_seed, wire, code
 ):
     async with (
         open_network(make_config(0, validators=3)) as network,
@@ -152,7 +151,7 @@ async def test_a_validator_that_breaks_framing_is_reset_and_the_host_goes_on(
 
 
 async def test_a_validator_that_falls_silent_is_disconnected(
-    make_config, stock_host, make_seed, until, monkeypatch
+    make_config, stock_host, make_seed, monkeypatch
 ):
     monkeypatch.setattr(_frame_reader, "READ_IDLE_MS_MAX", 300)
     async with (
@@ -169,15 +168,14 @@ async def test_heartbeats_keep_an_idle_link_up(open_mesh, monkeypatch):
     monkeypatch.setattr(_frame_reader, "READ_IDLE_MS_MAX", 2_000)
     monkeypatch.setattr(_link, "HEARTBEAT_MS", 100)
     async with open_mesh(2) as (first, second):
-        await trio.sleep(3)
-        for network in (first, second):
+        for network in (first, second):  # 25 heartbeats take longer than a link may be idle
+            await until(lambda network=network: network.statistics().frames_in >= 25)
             assert network.statistics().refused == {}
-            assert network.statistics().frames_in >= 3
             assert network.statistics().messages_in == 0
 
 
 async def test_a_peer_that_stops_reading_stalls_one_write_only(
-    make_config, stock_host, make_seed, until, monkeypatch
+    make_config, stock_host, make_seed, monkeypatch
 ):
     monkeypatch.setattr(_streams, "WRITE_MS_MAX", 300)
 

@@ -3,6 +3,7 @@
 import pytest
 import trio
 import trio.lowlevel
+import trio.testing
 
 from outcry.p2p import MessageKind
 
@@ -22,7 +23,7 @@ async def next_frame(network):
 async def test_a_message_that_may_wait_leaves_with_the_next_that_may_not(open_mesh):
     async with open_mesh(3, kinds=KINDS) as (first, second, third):
         first.broadcast(PATIENT, b"first")
-        await trio.sleep(0.1)
+        await trio.testing.wait_all_tasks_blocked()
         assert second.statistics().messages_in == 0
         assert first.send(1, VOTE, b"second")
         assert await next_frame(second) == [(PATIENT, b"first"), (VOTE, b"second")]

@@ -10,6 +10,7 @@ import pytest
 import trio
 
 from outcry.p2p import open_network
+from tests.waiting import until
 
 SCRIPT = Path(__file__).with_name("peer_process.py")
 ROOT = Path(__file__).parents[2]
@@ -61,7 +62,7 @@ async def echoed(network, payload: bytes) -> None:
 
 
 @pytest.mark.cluster
-async def test_a_validator_killed_and_restarted_is_linked_again(make_config, until):
+async def test_a_validator_killed_and_restarted_is_linked_again(make_config):
     async with open_network(make_config(0, validators=2)) as network:
         port = 0
         for life in range(3):
@@ -92,7 +93,7 @@ async def test_a_validator_that_was_paused_is_heard_again(make_config):
         os.kill(peer.process.pid, signal.SIGSTOP)
         for number in range(50):
             network.send(1, 10, b"%d" % number)
-        await trio.sleep(0.2)
+        await until(lambda: network.statistics().messages_out >= 50)
         os.kill(peer.process.pid, signal.SIGCONT)
         heard = []
         with trio.fail_after(60):

@@ -5,6 +5,7 @@ from outcry.p2p import Limits, PeerUnreachable, RequestRefused, RequestTimeout, 
 from outcry.p2p import _requests as requests_module
 from outcry.p2p.faults import NameTaken, ResponseMalformed, ResponseTooLarge
 from outcry.primitives.faults import LocalFault, RemoteFault
+from tests.waiting import until
 
 PROTOCOL = "/outcry/6e657421/blocks/1"
 
@@ -90,7 +91,7 @@ async def test_a_deadline_ends_the_wait(open_mesh):
         assert await ask(asker, server, b"ok") == b"ko"
 
 
-async def test_a_server_gives_up_on_a_request_that_takes_too_long(open_mesh, until, monkeypatch):
+async def test_a_server_gives_up_on_a_request_that_takes_too_long(open_mesh, monkeypatch):
     monkeypatch.setattr(requests_module, "SERVE_MS_MAX", 200)
     async with open_mesh(2) as (server, asker):
         serve(server)
@@ -165,7 +166,7 @@ async def test_who_cannot_be_reached_is_unreachable(open_mesh, make_config):
     ],
 )
 async def test_a_response_that_is_no_response_is_a_fault_of_the_peer(
-    make_config, stock_host, make_seed, until, reply, fault
+    make_config, stock_host, make_seed, reply, fault
 ):
     async def respond(stream):
         await stream.write(reply)
@@ -193,7 +194,7 @@ async def test_a_protocol_is_served_once(make_config):
 
 
 async def test_half_open_requests_leave_nothing_behind(
-    make_config, stock_host, make_seed, until, monkeypatch
+    make_config, stock_host, make_seed, monkeypatch
 ):
     monkeypatch.setattr(requests_module, "SERVE_MS_MAX", 300)
     async with (

@@ -11,9 +11,10 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.steering import steer
 from outcry.exchange.envelope import Scope
 from tests.page.browser import PHONE, serious_faults
-from tests.page.test_pages import fits, read, until
+from tests.page.test_pages import fits, read
 from tests.page.trading import cell, fact, number, press, rows
 from tests.page.wallet import funded
+from tests.waiting import wait_until
 
 PATH = "#/loans"
 STEP = Decimal("0.95")  # of a falling price; a larger step would halt its market
@@ -43,9 +44,9 @@ def hold_price(cluster, part=1):
         pledge = read(cluster, "/v1/loans")["pledges"][0]
         return told["state"] == "good" and Decimal(pledge["price"]) * 100 / 2**32
 
-    wanted = round(until(dollars) * part)
+    wanted = round(wait_until(dollars) * part)
     steer(cluster.layout, {"BTC": str(wanted)})
-    until(lambda: abs(dollars() - wanted) < wanted / 100)
+    wait_until(lambda: abs(dollars() - wanted) < wanted / 100)
     return wanted
 
 
@@ -134,7 +135,7 @@ def test_rounds_are_paged_by_keyboard_on_a_phone(cluster, visit):
         page.route("**/v1/loans?*", lambda route: route.fulfill(json=loans | {"rounds": 23}))
         page.route("**/v1/loans/rounds?*", answer)
 
-    until(lambda: "pledges" in read(cluster, "/v1/loans"))
+    wait_until(lambda: "pledges" in read(cluster, "/v1/loans"))
     loans = read(cluster, "/v1/loans")
     page = visit(path=PATH, screen=PHONE, color_scheme="light", before=pretend)
     listed = rows(page, "Liquidation rounds")

@@ -4,7 +4,6 @@ import csv
 import re
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import httpx
@@ -16,6 +15,7 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import WAIT_S, BrowserWallet, funded_many
+from tests.waiting import wait_until
 
 pytestmark = pytest.mark.cluster
 
@@ -24,15 +24,6 @@ SPOT, PERPETUAL = "XOM-USD", "ETH-PERP"
 
 def read(cluster, path):
     return httpx.get(cluster.state.nodes[0].api + path, timeout=WAIT_S, trust_env=False).json()
-
-
-def until(ask):
-    """The first answer that is something."""
-    deadline = time.monotonic() + WAIT_S
-    while not (found := ask()):
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
-    return found
 
 
 def table(within, name):
@@ -81,7 +72,7 @@ def with_history(cluster):
             trader.confirm(trader.add_margin("USD", "5000"))
         owner.confirm(owner.withdraw("USD", "123.45"))
         buy(cluster, owner, other, SPOT, "10", 10_000)
-        buy(cluster, owner, other, PERPETUAL, "0.01", until(lambda: good_mark(cluster)))
+        buy(cluster, owner, other, PERPETUAL, "0.01", wait_until(lambda: good_mark(cluster)))
     return wallets[0].address
 
 
@@ -131,7 +122,9 @@ def test_a_portfolio_shows_a_history_and_downloads_what_the_command_exports(clus
     assert serious_faults(page) == []
 
     path = f"/v1/accounts/{address}/withdrawals"
-    until(lambda: [one for one in read(cluster, path)["withdrawals"] if one["state"] == "paid"])
+    wait_until(
+        lambda: [one for one in read(cluster, path)["withdrawals"] if one["state"] == "paid"]
+    )
     page.get_by_role("tab", name="Withdrawals").click()
     expect(table(page, "Withdrawals")).to_contain_text(re.compile("Paid123.45 USD"))
     page.get_by_role("button", name="Download CSV").click()
@@ -145,7 +138,7 @@ def test_a_portfolio_shows_a_history_and_downloads_what_the_command_exports(clus
     assert {line[2] for line in saved} == {"type", "deposit", "withdrawal", "trade", "futures fee"}
     page.keyboard.press("Escape")
     page.set_viewport_size(PHONE["viewport"])
-    until(lambda: fits(page))
+    wait_until(lambda: fits(page))
 
     page.get_by_role("link", name="Network").click()
     expect(table(page, "Rollup blocks").filter(has_text="Final").first).to_be_visible()

@@ -2,8 +2,8 @@
 
 import subprocess
 
+import httpx
 import pytest
-import trio
 
 from outcry.primitives import anchors, bls
 from outcry.primitives.balances import balance_leaf
@@ -12,7 +12,7 @@ from outcry.settlement import Chain, Deployer, RollupStatement, TokenPlan, dev_k
 from outcry.settlement.anvil import anvil_command
 
 CHAIN_ID = 31_337
-SILENCE_S = 1  # anvil's clock is the computer's
+SILENCE_S = 1_000
 
 
 def start(command):
@@ -55,7 +55,9 @@ async def test_the_whole_way_goes_over_anvil(tmp_path, free_port, anvil_binary, 
         await chain.post_rollup(statement, [b"first", b"last"], signers, 0b1000, signature)
         last = await chain.last_rollup()
         assert (last.number, last.balance_root) == (1, statement.balance_root)
-        await trio.sleep(SILENCE_S + 1)
+        later = {"jsonrpc": "2.0", "id": 1, "method": "evm_increaseTime", "params": [2 * SILENCE_S]}
+        async with httpx.AsyncClient(trust_env=False) as http:
+            assert "result" in (await http.post(url, json=later)).json()
         await chain.send_wei(trader.address, 1)  # estimates are of the time of the newest block
         await chain.stop()
         await chain.exit(0, trader.address, [1_000], 0, [])

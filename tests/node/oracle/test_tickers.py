@@ -15,6 +15,7 @@ from outcry.node.oracle import tickers
 from outcry.node.oracle.exchanges import EXCHANGES
 from outcry.node.oracle.source import Quote
 from tests.node.oracle.ticker_server import DOCUMENTED, Answer, TickerServer
+from tests.waiting import until
 
 START_MS = 1_800_000_000_000
 PATIENCE_S = 60
@@ -64,12 +65,6 @@ async def world(monkeypatch):
 
 def quote(ticker, asset="BTC"):
     return ticker.quote(asset, START_MS)
-
-
-async def until(condition):
-    with trio.fail_after(PATIENCE_S):
-        while not condition():
-            await trio.sleep(0.005)
 
 
 # ---- prices -----------------------------------------------------------------------------------

@@ -18,7 +18,7 @@ from outcry.primitives.worker import framed
 from tests.exchange.pool_world import WRONG, PoolWorld
 from tests.exchange.recovering import plant
 from tests.node.pool_world import ASKED, BOND, FEE, open_pool_world
-from tests.node.test_driver import until
+from tests.waiting import until
 
 
 def workers():

@@ -5,7 +5,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from contextlib import ExitStack, contextmanager
 
 import httpx
@@ -16,6 +15,7 @@ from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from tests.client.single_node import ROOT, running_network
 from tests.node.signing.house import held_port
 from tests.settlement.house_signer import SIGN, House, serving
+from tests.waiting import wait_until
 
 WAIT_S = 60.0
 PASSPHRASE = {"OUTCRY_PASSPHRASE": "secret"}
@@ -98,13 +98,6 @@ def status(network):
     return httpx.get(f"{network.url}/v1/status", trust_env=False).json()
 
 
-def until(condition):
-    end = time.monotonic() + WAIT_S
-    while not condition():
-        assert time.monotonic() < end, "it did not come"
-        time.sleep(0.05)
-
-
 @pytest.fixture
 def split(tmp_path):
     with split_network(tmp_path) as found:
@@ -113,7 +106,7 @@ def split(tmp_path):
 
 def grows(network, blocks=3):
     height = status(network)["height"]
-    until(lambda: status(network)["height"] >= height + blocks)
+    wait_until(lambda: status(network)["height"] >= height + blocks)
 
 
 @pytest.mark.process
@@ -122,17 +115,17 @@ def test_a_node_votes_and_pays_through_signers_and_waits_for_that_of_its_votes(s
     grows(network)
     assert status(network)["signing"]
     assert signer.look()["signed"]["vote"] > 0
-    until(lambda: status(network)["rollup"])
+    wait_until(lambda: status(network)["rollup"])
     assert any(path.startswith(SIGN) for _, path in signer.house.asked)
 
     assert signer.stop(signal.SIGKILL) == -signal.SIGKILL
-    until(lambda: not status(network)["signing"])
+    wait_until(lambda: not status(network)["signing"])
     assert status(network)["signer_trouble"] == "its signer does not answer"
     height = status(network)["height"]
     assert not status(network)["ready"]
 
     signer.start()
-    until(lambda: status(network)["signing"])
+    wait_until(lambda: status(network)["signing"])
     grows(network)
     assert status(network)["height"] > height
     assert signer.stop() == 0

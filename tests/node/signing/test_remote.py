@@ -1,7 +1,6 @@
 """A node's end and a signer's, over loopback."""
 
 import socket
-import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 
@@ -19,6 +18,7 @@ from outcry.primitives import codec, ed25519
 from outcry.primitives.signer import SignerAway, SlotClosed
 from outcry.storage.faults import DiskFull
 from tests.node.signing.house import KEY, NETWORK, SECRET, Vault, held_port, message, vote
+from tests.waiting import wait_until
 
 WAIT_S = 20.0
 
@@ -52,16 +52,7 @@ def signs_soon(signer, *said):
         with suppress(SignerAway):
             return signs(signer, *said)
 
-    until(is_signed)
-
-
-def until(condition):
-    """Wait for something that another thread brings about."""
-    for _ in range(int(WAIT_S * 100)):
-        if condition():
-            return
-        threading.Event().wait(0.01)
-    raise AssertionError("it did not come")
+    wait_until(is_signed)
 
 
 def test_a_signer_elsewhere_signs_and_refuses_as_its_guard_does(vault):
@@ -98,7 +89,7 @@ def test_a_signer_restored_while_its_node_runs_hears_from_it_what_it_lacks(vault
         with pytest.raises(SignerAway):
             signs(signer, *vote(5, 3))
         with vault.service(port):
-            until(lambda: signer.is_there)
+            wait_until(lambda: signer.is_there)
             with pytest.raises(SlotClosed, match="may have signed"):
                 signs(signer, *vote(5, 2, b"another"))
             assert "may have signed" in signer.trouble

@@ -1,0 +1,25 @@
+"""Wait for a condition. The deadline only ends a test that has failed."""
+
+import time
+
+import trio
+
+WAIT_S = 60
+POLL_S = 0.005
+
+
+async def until(find):
+    """The first true result of `find()`; other tasks run meanwhile."""
+    with trio.fail_after(WAIT_S):
+        while not (found := find()):
+            await trio.sleep(POLL_S)
+    return found
+
+
+def wait_until(find, poll_s=0.05):
+    """The first true result of `find()`, which another thread or process brings about."""
+    deadline = time.monotonic() + WAIT_S
+    while not (found := find()):
+        assert time.monotonic() < deadline, f"the condition did not hold within {WAIT_S} s"
+        time.sleep(poll_s)
+    return found
