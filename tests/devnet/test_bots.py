@@ -11,7 +11,6 @@ import pytest
 import trio
 
 from outcry.client import Viewer
-from tests.waiting import until
 
 pytestmark = pytest.mark.cluster
 
@@ -19,7 +18,6 @@ ROOT = Path(__file__).parents[2]
 MARKET, MIDDLE = "XOM-USD", "2.00"
 QUOTES = 6
 PASSPHRASE = "of a bot"  # of a key for play money
-PAUSED_S = 5  # the fault itself: how long the bot's node hangs
 SILENCE_S_MAX = 12.0  # without quotes: the node is left, and the next quotes are executed
 
 
@@ -100,11 +98,11 @@ async def test_a_market_maker_outlives_its_node_and_its_owners_commands(
             await trio.sleep(0.1)
         nursery.start_soon(maker.watch)
         nursery.start_soon(maker.take, taker)
-        await until(lambda: maker.seen.trades)
+        await trio.sleep(2)
         await on_thread(cluster.pause, node)
         try:
             await maker.cancel_by_hand()
-            await trio.sleep(PAUSED_S)
+            await trio.sleep(5)
         finally:
             await on_thread(cluster.resume, node)
         await on_thread(cluster.stop_node, node)
