@@ -10,8 +10,6 @@ import sys
 
 from outcry.primitives.compiled import LIBRARY, CompiledFinder
 
-COMPILED = "OUTCRY_TEST_COMPILED"
-
-if not os.environ.get(COMPILED):
+if not os.environ.get("OUTCRY_TEST_COMPILED"):
     assert LIBRARY not in sys.modules, "import this before anything of outcry that is compiled"
     sys.meta_path[:] = [one for one in sys.meta_path if not isinstance(one, CompiledFinder)]

@@ -12,7 +12,6 @@ import pytest
 from outcry.exchange.matching import engine
 from outcry.primitives.compiled import FOLDER, MODULES, CompiledFinder, digest_of_sources
 from tests.exchange.everything import Everything
-from tests.pure import COMPILED
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 COMPILE = ROOT / "scripts" / "compile"
@@ -130,7 +129,7 @@ def test_compiled_modules_pass_every_test_of_the_exchange():
             "tests/exchange",
         ],
         cwd=ROOT,
-        env={**os.environ, COMPILED: "1", "OUTCRY_PURE": ""},
+        env={**os.environ, "OUTCRY_TEST_COMPILED": "1", "OUTCRY_PURE": ""},
         capture_output=True,
         text=True,
     )
