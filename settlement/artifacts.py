@@ -7,7 +7,7 @@
 
 from functools import cache
 from importlib import resources
-from typing import Any
+from typing import Any, cast
 
 import msgspec
 
@@ -30,18 +30,14 @@ class Artifact(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     def calldata(self, function: str, *arguments: Any) -> bytes:
         """The call of one of its functions, by name."""
-        overloads = (item["inputs"] for item in self.abi if item.get("name") == function)
-        (inputs,) = (declared for declared in overloads if len(declared) == len(arguments))
-        return calldata(function + _tuple_type(inputs), *arguments)
+        from eth_utils.abi import abi_to_signature  # slow to import; the API needs only `abi`
 
-
-def _tuple_type(components: list[dict[str, Any]]) -> str:
-    """Such as `(uint256,(address,bytes32)[])`."""
-    types = (
-        item["type"].replace("tuple", _tuple_type(item.get("components", [])))
-        for item in components
-    )
-    return f"({','.join(types)})"
+        (declared,) = (
+            item
+            for item in self.abi
+            if item.get("name") == function and len(item["inputs"]) == len(arguments)
+        )
+        return calldata(abi_to_signature(cast(Any, declared)), *arguments)
 
 
 def encode(artifact: Artifact) -> bytes:

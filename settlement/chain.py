@@ -483,9 +483,9 @@ class Chain:
     def _try_vault(self, name: str, *arguments: Any) -> int:
         """The number that a transaction of this chain's account would return."""
         question: TxParams = {
-            "to": Web3.to_checksum_address(self.deployment.vault),
+            "to": checksum_address(self.deployment.vault_bytes),
             "data": self._vault.calldata(name, *arguments),
         }
         if self._sender is not None:  # some answers depend on who would get a fee
-            question["from"] = Web3.to_checksum_address(self._sender.address)
+            question["from"] = checksum_address(self._sender.address)
         return int(decoded(["uint256"], self._web3.eth.call(question).hex())[0])
