@@ -10,9 +10,10 @@ from pathlib import Path
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
+from tests.test_required_packages import imported
+
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = (ROOT / "docs" / "dependencies.md").read_text()
-IMPORT = re.compile(r"^ *(?:import|from(?= [\w.]+ import )) (\w+)", re.MULTILINE)
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 ROOMS = [*PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
 NPM_LOCK = json.loads((ROOT / "web" / "package-lock.json").read_text())["packages"]
@@ -102,7 +103,7 @@ def test_every_shipped_dependency_is_imported_by_the_product() -> None:
     modules: set[str] = set()
     for room in ROOMS:
         for path in (ROOT / room).rglob("*.py"):
-            modules.update(IMPORT.findall(path.read_text()))
+            modules |= imported(path.read_text())
     provided = metadata.packages_distributions()
     used = {canonicalize_name(name) for module in modules for name in provided.get(module, [])}
     assert names(PYPROJECT["project"]["dependencies"]) - used == set()

@@ -6,6 +6,7 @@ import trio
 
 WAIT_S = 60
 POLL_S = 0.005
+BLOCKING_POLL_S = 0.05
 
 
 async def until(find):
@@ -16,10 +17,10 @@ async def until(find):
     return found
 
 
-def wait_until(find, poll_s=0.05):
+def wait_until(find):
     """The first true result of `find()`, which another thread or process brings about."""
     deadline = time.monotonic() + WAIT_S
     while not (found := find()):
         assert time.monotonic() < deadline, f"the condition did not hold within {WAIT_S} s"
-        time.sleep(poll_s)
+        time.sleep(BLOCKING_POLL_S)
     return found

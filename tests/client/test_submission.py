@@ -7,7 +7,6 @@ from typing import Any
 import msgspec
 import pytest
 import trio
-import trio.testing
 
 from outcry.client import (
     ClientFault,
@@ -364,7 +363,7 @@ async def test_an_order_is_waited_for_while_its_node_starts_again(
             await trader.confirm(sent, deadline_s=1)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(trader.confirm, sent)
-            await trio.testing.wait_all_tasks_blocked()
+            await trio.sleep(0.1)
             monkeypatch.setattr(trader._nodes, "endpoints", [node.url])
 
 

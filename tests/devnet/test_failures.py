@@ -15,7 +15,7 @@ from tests.devnet.drills import start_load
 pytestmark = pytest.mark.cluster
 
 MARKET = "XOM-USD"
-BLOCKS_APART = 10  # every validator has led a round by then
+BLOCKS_APART = 10  # between two steps of a drill
 
 
 async def status(cluster, name):
@@ -57,7 +57,7 @@ async def test_a_validator_killed_under_load_comes_back_and_agrees(outcry_cluste
     cluster = outcry_cluster
     genesis = load_genesis(cluster.layout.genesis)
     async with trio.open_nursery() as nursery:
-        reports, plan = [], LoadPlan(rate=60, seconds=8, accounts=10)
+        reports, plan = [], LoadPlan(rate=60, seconds=12, accounts=10)
         await nursery.start(start_load, cluster, genesis, plan, reports)
         await wait_blocks(cluster, "v2", BLOCKS_APART)
         await trio.to_thread.run_sync(cluster.kill, "v2")

@@ -4,7 +4,6 @@ from contextlib import AsyncExitStack
 
 import httpx
 import trio
-import trio.testing
 
 from outcry.devnet.funding import load_accounts
 from outcry.devnet.load import (
@@ -88,7 +87,7 @@ async def test_a_load_waits_for_the_stream_of_a_node_that_is_starting(tmp_path):
     ):
 
         async def start():
-            await trio.testing.wait_all_tasks_blocked()
+            await trio.sleep(0.1)
             starting.cancel()
             await port.serve(world.node)
 

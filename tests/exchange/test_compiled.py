@@ -121,16 +121,18 @@ def test_unknown_arguments_are_refused():
 
 @pytest.mark.long
 def test_compiled_modules_pass_every_test_of_the_exchange():
-    assert CompiledFinder(ROOT / "outcry").find_spec(ENGINE, None), "run make setup"
-    done = subprocess.run(
+    environment = {**os.environ, "OUTCRY_TEST_COMPILED": "1", "OUTCRY_PURE": ""}
+    is_compiled = f"import tests.pure, {ENGINE} as e; assert e.__file__[-3:] == '.so'"
+    for command in (
+        [COMPILE],  # returns at once after make setup
+        ["-c", is_compiled],
         [
-            *(sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-m", "not long"),
+            *("-m", "pytest", "-q", "-p", "no:cacheprovider", "-m", "not long"),
             "--ignore=tests/exchange/test_compiled.py",  # it chooses for itself what is compiled
             "tests/exchange",
         ],
-        cwd=ROOT,
-        env={**os.environ, "OUTCRY_TEST_COMPILED": "1", "OUTCRY_PURE": ""},
-        capture_output=True,
-        text=True,
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
+    ):
+        done = subprocess.run(
+            [sys.executable, *command], cwd=ROOT, env=environment, capture_output=True, text=True
+        )
+        assert done.returncode == 0, done.stdout + done.stderr

@@ -115,10 +115,12 @@ async def test_a_peer_that_answers_slowly_and_for_ever_hides_no_message(house, m
         node = await stack.enter_async_context(house.open(2))
         async with trio.open_nursery() as nursery:
             nursery.start_soon(node.run)
-            await until(lambda: len(asked) > 2)
+            with trio.fail_after(WAIT_S):
+                await until(lambda: len(asked) > 2)
             said = honest.service.admit(house.wire("hello", now_ms - 40_000))
             honest.service.accept([said], now_ms)
-            await until(lambda: "hello" in texts(node))
+            with trio.fail_after(WAIT_S):
+                await until(lambda: "hello" in texts(node))
             nursery.cancel_scope.cancel()
 
 
