@@ -13,6 +13,7 @@ import typer
 from outcry.cli._commands import Commands
 from outcry.cli._connect import speak_through_vault
 from outcry.cli._output import explain as explain
+from outcry.primitives.collector import collect_rarely
 from outcry.primitives.faults import Fault
 
 EXIT_REFUSED = 1
@@ -108,6 +109,7 @@ def exit_code(fault: Fault) -> int:
 
 def main() -> None:
     """Run the command line and exit."""
+    collect_rarely()
     try:
         app(prog_name="outcry")
     except Fault as fault:

@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 from outcry.node.exits import Exit, run_to_end
-from outcry.node.process import run_node
+from outcry.primitives.collector import collect_rarely
 from outcry.primitives.faults import Fault
 
 _ARGUMENTS = 2
@@ -15,6 +15,9 @@ def main() -> int:
     if len(sys.argv) != _ARGUMENTS:
         sys.stderr.write("usage: python -m outcry.node CONFIG.toml\n")
         return Exit.WRONG_USE
+    collect_rarely()
+    from outcry.node.process import run_node
+
     return run_to_end(lambda: run_node(Path(sys.argv[1])), _tell)
 
 

@@ -34,6 +34,7 @@ from outcry.node.signing.opening import signed_by
 from outcry.node.telemetry.logs import configure_logs
 from outcry.node.telemetry.memory import give_memory_back
 from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
+from outcry.primitives.collector import collect_rarely
 from outcry.primitives.keystore import WrongPassphrase
 
 log = structlog.get_logger(__name__)
@@ -43,7 +44,6 @@ CHANGE_OVER_MS_MAX = 60_000  # likewise when it is to go on with other keys
 SETTLE_MS_MAX = 2_000  # before a change of keys the epoch that is over is executed, if that lasts
 SETTLE_POLL_MS = 50  # no longer; then the old key's last checkpoints are left to the others
 RECURSION_FRAMES_MAX = 1_000  # libraries raise it at import beyond what a stack holds
-GC_THRESHOLD_OBJECTS = 50_000  # young objects between two collections; keeps pauses rare
 
 
 def run_node(path: Path) -> None:
@@ -54,6 +54,7 @@ def run_node(path: Path) -> None:
     as they are.
     """
     sys.setrecursionlimit(RECURSION_FRAMES_MAX)
+    collect_rarely()
     raise_open_files()
     config = load_config(path)
     directory = load_directory(config.path(DIRECTORY_NAME))
@@ -144,7 +145,6 @@ class _Process:
             url = await inner.start(api.serve, node)
             gc.collect()
             gc.freeze()
-            gc.set_threshold(GC_THRESHOLD_OBJECTS)
             log.info("ready", api=url, role=node.role, name=node.name)
 
     async def _wait_for_keys(

@@ -1,8 +1,18 @@
-"""Python's garbage collector, while millions of objects come into being and none is garbage."""
+"""Python's garbage collector, while many objects come into being and little is garbage."""
 
 import gc
 from collections.abc import Iterator
 from contextlib import contextmanager
+
+THRESHOLD_OBJECTS = 50_000  # new objects between two collections; Python's own number is 700
+
+
+def collect_rarely() -> None:
+    """Make collections rare in this process.
+
+    A program calls this before its imports, which otherwise spend a quarter of their time there.
+    """
+    gc.set_threshold(THRESHOLD_OBJECTS)
 
 
 @contextmanager

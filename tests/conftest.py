@@ -27,6 +27,7 @@ import tests.pure  # noqa: F401
 # isort: split
 from outcry.chat import stamps
 from outcry.primitives import keystore
+from outcry.primitives.collector import collect_rarely
 
 pytest_plugins = ["outcry.testing", "tests.node_logs"]
 
@@ -41,7 +42,6 @@ EXTRAS = {
     "promtool": PROMTOOL,
 }
 
-GC_THRESHOLD_OBJECTS = 50_000
 CLUSTERS = ("clusters 1", "clusters 2")
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
@@ -103,6 +103,7 @@ def allowed_skips(text: str) -> list[str]:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    collect_rarely()
     # Whoever starts tests in the background may have had Ctrl-C ignored; children inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     if not hasattr(config, "workerinput"):  # under xdist the controller sees every report
@@ -183,7 +184,6 @@ def pytest_collection_finish() -> None:
     """Thousands of tests and all modules stay: Python need not look through them for garbage."""
     gc.collect()
     gc.freeze()
-    gc.set_threshold(GC_THRESHOLD_OBJECTS)
 
 
 @pytest.fixture(scope="session")
