@@ -13,7 +13,7 @@ from tests.still_node import still_node
 STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]
 SLOW = {"trio", "httpx", "asyncio", "pydantic", "structlog", "cryptography", "web3"}
-SIGNING = {"eth_hash", "Crypto", "coincurve", "cbor2", "eth_account"}
+SIGNING = {"eth_hash", "sha3", "Crypto", "coincurve", "cbor2", "eth_account"}
 OTHERS = {f"outcry.cli.{name}" for name in ("order", "wallet", "chat", "devnet", "validator")}
 PROGRAM = """
 import sys
