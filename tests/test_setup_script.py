@@ -19,6 +19,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.sizes import sized
+
 pytestmark = pytest.mark.process
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -293,7 +295,8 @@ def test_the_whole_set_up_works_below_a_path_with_spaces(tmp_path: Path) -> None
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, root / name, follow_symlinks=False)
     environment = {name: text for name, text in os.environ.items() if name != "VIRTUAL_ENV"}
-    for command in (["make", "setup"], [".venv/bin/outcry", "--help"], ["make", "setup"]):
+    set_up = ["make", sized("setup-run", "setup")]  # CI itself begins with the larger one
+    for command in (set_up, [".venv/bin/outcry", "--help"], set_up):
         done = subprocess.run(
             command,
             cwd=root,

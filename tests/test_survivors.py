@@ -4,17 +4,17 @@ import shutil
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
 
-from tests.survivors import GRACE_S, MEMORY
+from tests.survivors import MEMORY
+from tests.waiting import wait_until
 
 pytestmark = pytest.mark.process
 
 HERE = Path(__file__).parent
-START_S_MAX = 60
+END_S_MAX = 60
 SLEEPER = """
 import subprocess, sys, time
 from pathlib import Path
@@ -27,13 +27,6 @@ def test_that_is_killed(tmp_path):
     Path("pid.new").rename("pid")
     time.sleep(600)
 """
-
-
-def wait_for(condition, seconds):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
 
 
 @pytest.mark.parametrize(
@@ -50,12 +43,12 @@ def test_what_killed_tests_started_ends_and_leaves_no_files_in_memory(tmp_path, 
     with (tmp_path / "output").open("wb") as output:
         run = subprocess.Popen(command, cwd=tmp_path, stdout=output, stderr=output)
     try:
-        wait_for((tmp_path / "pid").exists, START_S_MAX)
+        wait_until((tmp_path / "pid").exists)
     finally:
         run.send_signal(how)
-    run.wait(START_S_MAX)
+    run.wait(END_S_MAX)
     sleeper = Path("/proc", (tmp_path / "pid").read_text())
-    wait_for(lambda: not sleeper.exists(), GRACE_S + START_S_MAX)
+    wait_until(lambda: not sleeper.exists())
     files = Path((tmp_path / "files").read_text())
     if files.is_relative_to(MEMORY):
-        wait_for(lambda: not files.exists(), START_S_MAX)
+        wait_until(lambda: not files.exists())

@@ -12,10 +12,11 @@ from outcry.devnet.load import LoadPlan
 from outcry.node.founding.genesis import load_genesis
 from tests.devnet.drills import start_load, until
 from tests.devnet.test_failures import metric, status
+from tests.sizes import sized
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
-TRIES = 10
+TRIES, LACKING_MIN = sized((3, 1), (10, 6))
 EPOCH_MS = 15_000
 BYSTANDER = "v0"
 
@@ -34,7 +35,7 @@ async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clus
             await trio.sleep(chance.uniform(1, 3))
             await trio.to_thread.run_sync(copy, cluster, name)
             await trio.sleep(chance.choice([0, 0.05, 0.3, 2]))
-            if number % 5 == 4:  # as it comes: the copy may be whole, and the epoch may end
+            if number % 5 == 2:  # as it comes: the copy may be whole, and the epoch may end
                 await trio.to_thread.run_sync(put_back, cluster, name)
             else:
                 await put_back_outdated(cluster, name)
@@ -42,7 +43,7 @@ async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clus
         for other in range(5):
             assert await metric(cluster, f"v{other}", "outcry_consensus_evidence") == 0, number
     lacked = sum(times_lacking(cluster, node.name) for node in cluster.state.nodes)
-    assert lacked > TRIES // 2, "the copies were not older than what was signed"
+    assert lacked >= LACKING_MIN, "the copies were not older than what was signed"
 
 
 def copy(cluster, name):

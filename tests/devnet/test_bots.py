@@ -11,12 +11,15 @@ import pytest
 import trio
 
 from outcry.client import Viewer
+from tests.devnet import drills
+from tests.waiting import until
 
 pytestmark = pytest.mark.cluster
 
 ROOT = Path(__file__).parents[2]
 MARKET, MIDDLE = "XOM-USD", "2.00"
 QUOTES = 6
+HUNG_S = 5  # how long the node stays paused after the owner's command
 PASSPHRASE = "of a bot"  # of a key for play money
 SILENCE_S_MAX = 12.0  # without quotes: the node is left, and the next quotes are executed
 
@@ -94,15 +97,14 @@ async def test_a_market_maker_outlives_its_node_and_its_owners_commands(
     async with funded(4) as owner, funded(5) as taker, trio.open_nursery() as nursery:
         maker = Maker(apis, cluster.node("v1").api, owner.wallet, tmp_path)
         bot = maker.start(minutes=0.6)
-        while not await owner.orders(MARKET):
-            await trio.sleep(0.1)
+        await drills.until(lambda: owner.orders(MARKET))
         nursery.start_soon(maker.watch)
         nursery.start_soon(maker.take, taker)
-        await trio.sleep(2)
+        await until(lambda: maker.seen.trades)
         await on_thread(cluster.pause, node)
         try:
             await maker.cancel_by_hand()
-            await trio.sleep(5)
+            await trio.sleep(HUNG_S)
         finally:
             await on_thread(cluster.resume, node)
         await on_thread(cluster.stop_node, node)
@@ -114,4 +116,3 @@ async def test_a_market_maker_outlives_its_node_and_its_owners_commands(
     assert "Traceback" not in told
     assert maker.seen.silent_s < SILENCE_S_MAX
     assert maker.seen.orders_max <= QUOTES, "none was placed twice"
-    assert maker.seen.trades > 0

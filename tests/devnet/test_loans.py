@@ -29,8 +29,10 @@ from tests.devnet.drills import ETH, USD, move, says, together, until
 from tests.devnet.test_joining import quiet
 from tests.exchange.loans import attacks
 from tests.privacy.proving import prove
+from tests.sizes import sized
 
 USD_TOKEN, ETH_TOKEN = 1, 2
+LOANS = sized(10, 20)
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
@@ -70,10 +72,10 @@ async def test_a_crash_is_liquidated_in_rounds_although_their_first_finder_is_ki
     outcry_clusters, tmp_path
 ):
     cluster, file = outcry_clusters(validators=5, traders=0), tmp_path / "crash.json"
-    said = await says(cluster, "crash", "--loans", 20, "--fall", 60, "--json", file)
+    said = await says(cluster, "crash", "--loans", LOANS, "--fall", 60, "--json", file)
     assert said.endswith("All money is there.\n")
     loans = json.loads(file.read_text())["loans"]
-    assert sum(one["positions"] for one in loans["rounds"]) == 20
+    assert sum(one["positions"] for one in loans["rounds"]) == LOANS
     assert loans["killed"] not in {one["finder"] for one in loans["rounds"]} | {None}
     cluster.refresh()
     assert cluster.stopped() == []

@@ -1,9 +1,5 @@
-"""A network of real processes goes from five validators to seven and back while it is traded on.
+"""Validators join, fail, change their keys and leave while a real network is traded on."""
 
-`test_settlement.py` has the short form: two validators join, two leave, and one changes its keys.
-"""
-
-import httpx
 import pytest
 import trio
 
@@ -19,29 +15,25 @@ from outcry.devnet.membership import (
 )
 from outcry.node.founding.genesis import load_genesis
 from outcry.node.keys import load_keys
+from tests.devnet.test_joining import quiet
+from tests.devnet.test_settlement import come_and_go, get
+from tests.sizes import sized
 
 pytestmark = pytest.mark.cluster
 
+FOUNDERS = {f"v{number}" for number in range(sized(4, 5))}
+LEAVING = {"v2", "v3"}  # the other founders are too few to sign for the vault
 EPOCH_S = 10
 EPOCHS_WAITED = 36  # epochs have few blocks on a busy machine, and then nobody is judged
 
 
-def quiet(_message):
-    pass
-
-
-async def get(cluster, name, path):
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        return (await http.get(f"{cluster.node(name).api}{path}")).json()
-
-
-async def wait_set(cluster, wanted, through="v0"):
+async def wait_set(cluster, wanted):
     """Wait until exactly these are in the set; the epoch."""
     with trio.fail_after(EPOCHS_WAITED * EPOCH_S):
         while True:
-            async with Viewer.connect(cluster.node(through).api) as viewer:
+            async with Viewer.connect(cluster.node("v0").api) as viewer:
                 found = await viewer.validators()
-            if {item.name for item in found.in_force} == set(wanted.split()):
+            if {item.name for item in found.in_force} == wanted:
                 return found.epoch
             await trio.sleep(0.5)
 
@@ -52,14 +44,14 @@ def test_a_gateway_cannot_become_a_validator(outcry_cluster):
 
 
 @pytest.mark.long
-async def test_five_become_seven_and_five_again_under_load(outcry_clusters):
-    cluster = outcry_clusters(validators=5, traders=2, epoch_ms=EPOCH_S * 1_000)
+async def test_no_order_is_lost_and_money_comes_out_while_the_set_changes(outcry_clusters):
+    cluster = outcry_clusters(validators=len(FOUNDERS), traders=2, epoch_ms=EPOCH_S * 1_000)
     genesis = load_genesis(cluster.layout.genesis)
     passphrase = cluster.layout.passphrase.read_text()
     keys = cluster.layout.node("v2") / "keys.json"
     before = load_keys(keys, passphrase)
-    plan = LoadPlan(rate=30, seconds=110, accounts=6, spare="v1", sealed=True)
-    reports = []
+    plan = LoadPlan(rate=sized(10, 30), seconds=sized(80, 110), accounts=6, spare="v1", sealed=True)
+    reports, members = [], set(FOUNDERS)
 
     async def load():
         reports.append(await run_load(cluster.state, genesis, plan, quiet))
@@ -69,19 +61,20 @@ async def test_five_become_seven_and_five_again_under_load(outcry_clusters):
         for _ in range(2):
             node = await trio.to_thread.run_sync(add_node, cluster)
             await become_validator(cluster, node, quiet)
+            members.add(node.name)
         await become_validator(cluster, node, quiet)  # as after an interruption: nothing is left
-        await wait_set(cluster, "v0 v1 v2 v3 v4 v5 v6")
-        await trio.to_thread.run_sync(cluster.kill, "v1")
         await rotate_keys(cluster, "v2")
-        jailed = await wait_set(cluster, "v0 v2 v3 v4 v5 v6")
+        await wait_set(cluster, members)
+        await trio.to_thread.run_sync(cluster.kill, "v1")
+        jailed = await wait_set(cluster, members - {"v1"})
         with pytest.raises(NotRunning, match="outcry devnet start v1") as refused:
             await ask_release(cluster, "v1")
         assert refused.value.code == "E931"
         await trio.to_thread.run_sync(cluster.start_node, "v1")
         await ask_release(cluster, "v1")
-        await stop_validating(cluster, "v5")
-        await stop_validating(cluster, "v6")
-        released = await wait_set(cluster, "v0 v1 v2 v3 v4")
+        for name in sorted(LEAVING):
+            await stop_validating(cluster, name)
+        released = await wait_set(cluster, members - LEAVING)
         assert released > jailed
     report = reports[0]
     assert report.lost == 0, "a receipt is a promise, whoever validates"
@@ -90,6 +83,9 @@ async def test_five_become_seven_and_five_again_under_load(outcry_clusters):
     assert after.consensus != before.consensus
     assert after.evm == before.evm
     await assert_all_alike(cluster)
+    for name in LEAVING:
+        await trio.to_thread.run_sync(cluster.kill, name)
+    await come_and_go(cluster, node.name)
 
 
 async def assert_all_alike(cluster):
@@ -100,7 +96,7 @@ async def assert_all_alike(cluster):
         with trio.fail_after(60):
             while (status := await get(cluster, node.name, "/v1/status"))["height"] < height:
                 await trio.sleep(0.2)
-        assert status["signing"] == (node.name not in ("v5", "v6")), node.name
+        assert status["signing"] == (node.name not in LEAVING), node.name
         assert status["accused"] == []
         block = await get(cluster, node.name, f"/v1/blocks/{height}")
         roots.add((block["cid"], block["root"]))

@@ -1,4 +1,4 @@
-"""Money comes out whoever validates by then, and however long the chain was away."""
+"""Money comes out however long the chain was away."""
 
 import shutil
 
@@ -8,26 +8,15 @@ import trio
 
 from outcry.client import Trader, Wallet
 from outcry.devnet import processes
-from outcry.devnet.load import LoadPlan, run_load
 from outcry.devnet.membership import (
-    add_node,
-    become_validator,
     rotate_keys,
-    stop_validating,
-    wait_membership,
 )
-from outcry.node.founding.genesis import load_genesis
-from outcry.node.keys import load_keys
 from outcry.settlement import evm_command, wait_ready
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
 EPOCH_S = 10
 PATIENCE_S = 120
-
-
-def quiet(_message):
-    pass
 
 
 async def get(cluster, name, path):
@@ -56,44 +45,6 @@ async def come_and_go(cluster, through):
         assert len(await trader.receive()) == 1
 
 
-@pytest.mark.long
-async def test_no_order_is_lost_and_money_comes_out_when_founders_leave_for_good(outcry_clusters):
-    cluster = outcry_clusters(validators=4, epoch_ms=EPOCH_S * 1_000)
-    before = keys_of(cluster, "v2")
-    plan = LoadPlan(rate=15, seconds=4 * EPOCH_S, accounts=4, sealed=True)
-    reports = []
-
-    async def load():
-        genesis = load_genesis(cluster.layout.genesis)
-        reports.append(await run_load(cluster.state, genesis, plan, quiet))
-
-    async with trio.open_nursery() as nursery:
-        nursery.start_soon(load)
-        for _ in range(2):
-            node = await trio.to_thread.run_sync(add_node, cluster)
-            await become_validator(cluster, node, quiet)
-        await rotate_keys(cluster, "v2")
-        for name in ("v4", "v5"):
-            await wait_membership(cluster, name, member=True)
-        for name in ("v0", "v1"):  # half of those that the vault was made with
-            await stop_validating(cluster, name)
-        for name in ("v0", "v1"):
-            await wait_membership(cluster, name, member=False)
-    (report,) = reports
-    assert report.lost == 0, "a receipt is a promise, whoever validates"
-    assert 0 < report.accepted <= report.executed <= report.sent
-    assert keys_of(cluster, "v2").consensus != before.consensus
-    for name in ("v0", "v1"):
-        await trio.to_thread.run_sync(cluster.kill, name)
-    await come_and_go(cluster, "v4")
-
-
-def keys_of(cluster, name):
-    keystore = cluster.layout.node(name) / "keys.json"
-    return load_keys(keystore, cluster.layout.passphrase.read_text())
-
-
-@pytest.mark.long
 async def test_rollups_of_many_epochs_are_settled_when_the_chain_is_back(outcry_clusters):
     cluster = outcry_clusters(validators=4, epoch_ms=EPOCH_S * 1_000)
     before = await wait_settled(cluster, "v0")
@@ -143,7 +94,6 @@ class Chain:
         await wait_ready(self.state.evm, PATIENCE_S)
 
 
-@pytest.mark.long
 async def test_a_network_trades_on_when_the_chain_takes_back_what_it_has_consumed(outcry_clusters):
     """Rollup blocks stop then: the vault holds another history, and owes what the last one says."""
     cluster = outcry_clusters(validators=4, epoch_ms=EPOCH_S * 1_000)

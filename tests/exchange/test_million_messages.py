@@ -1,4 +1,4 @@
-"""The engine agrees with the slow book on a million random messages, and on each a lot happens."""
+"""The engine agrees with the slow book on up to a million random messages of all outcomes."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -19,8 +19,9 @@ from outcry.exchange.types.actions import (
 )
 from tests.exchange.reference_book import ReferenceBook
 from tests.exchange.test_engine_laws import ACCOUNTS, BothBooks
+from tests.sizes import sized
 
-SEEDS = range(20)
+SEEDS = range(sized(4, 20))  # 20 have a million messages
 BOOKS = 200  # a seed; each begins anew, before fees have eaten all money
 MESSAGES = 250  # a book
 RARE = BOOKS * MESSAGES // 1_000  # what happens less often a seed is hardly tried
@@ -51,10 +52,6 @@ def test_both_books_agree_and_nothing_is_rare(seed):
         both.compare()
     assert set(seen) == OUTCOMES
     assert min(seen.values()) >= RARE, seen
-
-
-def test_they_are_a_million():
-    assert len(SEEDS) * BOOKS * MESSAGES == 1_000_000
 
 
 def message(source: Random, book: ReferenceBook, account: int) -> Action:

@@ -22,6 +22,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import dev_key, wait_ready
 from outcry.settlement.anvil import anvil_command
 from tests.settlement.conftest import CHAIN_ID, Bench
+from tests.sizes import sized
 
 SILENCE_S = 10**6
 TOKENS = 2
@@ -273,7 +274,7 @@ def test_the_vault_owes_what_it_holds_until_the_end(bench, vault_artifact):
 
 @pytest.mark.long
 def test_the_vault_owes_what_it_holds_in_long_histories(bench, vault_artifact):
-    check(bench, vault_artifact, examples=25, steps=40)
+    check(bench, vault_artifact, examples=sized(6, 25), steps=40)
 
 
 @pytest.fixture
@@ -292,4 +293,4 @@ def anvil(anvil_binary, free_port, tmp_path):
 def test_the_same_holds_on_another_chain(anvil, vault_artifact):
     bench = Bench(anvil, (1, 1, 1, 1))
     bench.fund()
-    check(bench, vault_artifact, examples=50, steps=40)
+    check(bench, vault_artifact, examples=sized(8, 50), steps=40)

@@ -14,7 +14,9 @@ from outcry.primitives.prices import Price
 from tests.exchange.perpetual_world import BTC, MARKETS, TOKENS, PerpetualWorld
 from tests.exchange.perpetuals.history import play
 from tests.exchange.world import NETWORK, make_genesis
+from tests.sizes import sized
 
+SEEDS = range(55, sized(80, 300))
 RARE = {
     "CollateralSold ", "DebtCancelled ", "InsurancePaid ", "Isolated ", "LossShared profit",
     "LossShared socialised", "PositionChanged deleveraging", "PositionChanged liquidation",
@@ -25,7 +27,7 @@ RARE = {
 
 @pytest.mark.long
 def test_all_laws_hold_after_every_event_of_random_histories_and_nothing_is_rare():
-    assert sum(map(play, range(55, 80)), Counter()).keys() >= RARE
+    assert sum(map(play, SEEDS), Counter()).keys() >= RARE
 
 
 def upgraded(seed):
@@ -35,13 +37,7 @@ def upgraded(seed):
 
 @pytest.mark.long
 def test_they_hold_across_the_upgrade_to_version_6_and_after_it():
-    assert sum(map(upgraded, range(55, 80)), Counter()).keys() >= RARE
-
-
-@pytest.mark.long
-@pytest.mark.parametrize(("history", "first"), [(play, 100), (play, 200), (upgraded, 100)])
-def test_they_hold_in_many_more(history, first):
-    assert sum(map(history, range(first, first + 100)), Counter()).keys() >= RARE
+    assert sum(map(upgraded, SEEDS), Counter()).keys() >= RARE
 
 
 @pytest.fixture(scope="module")

@@ -8,7 +8,9 @@ import time
 from collections.abc import Iterator
 from itertools import count
 
-LONG_MINUTES = 4.0
+from tests.sizes import sized
+
+LONG_MINUTES = sized(2, 18)
 SEARCHES = 7  # seeds of two kinds of node, Twins of three sizes, crash points, all features
 
 
