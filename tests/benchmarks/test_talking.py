@@ -2,6 +2,8 @@
 
 from itertools import pairwise
 
+import pytest
+
 from benchmarks.talking import BEAT_MS, READ_AFTER_MS, REQUEST_ITEMS_MAX, TalkPlan, _beats
 from outcry.chat import admit_message
 from tests.genesis import make_genesis
@@ -27,6 +29,7 @@ def test_each_message_is_signed_with_the_time_at_which_it_is_due():
     assert all(after - before >= BEAT_MS for (before, _), (after, _) in pairwise(beats))
 
 
+@pytest.mark.long
 def test_no_request_has_more_messages_than_a_node_takes():
     beats, _ = said(TalkPlan(40 * 50, 1, ("XOM-USD",), range(2)))
     assert max(len(wires) for _, wires in beats) == REQUEST_ITEMS_MAX

@@ -28,6 +28,7 @@ def found(report, monkeypatch):
     return find
 
 
+@pytest.mark.long
 def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     pytest.importorskip("matplotlib")
     json_file, plot = tmp_path / "found.json", tmp_path / "found.png"
@@ -41,6 +42,7 @@ def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     assert plot.read_bytes().startswith(b"\x89PNG")
 
 
+@pytest.mark.long
 def test_when_all_figures_hold_it_says_so(outcry, found):
     found(Figure("pairs", "none is reversed", "0 of 9", True))
     done = outcry(*WORDS)
@@ -48,6 +50,7 @@ def test_when_all_figures_hold_it_says_so(outcry, found):
     assert "All 1 checks hold." in done.out
 
 
+@pytest.mark.long
 def test_a_missed_figure_ends_with_one_and_says_how_it_happens_again(outcry, found):
     found(Figure("pairs", "none is reversed", "1 of 9", False))
     done = outcry(*WORDS, "--seed", "7")
@@ -76,6 +79,7 @@ def test_numbers_out_of_bounds_are_wrong_use(outcry, words):
     assert outcry("devnet", "attacks", *words.split()).code == 2
 
 
+@pytest.mark.long
 def test_fast_links_win_blind_races_and_break_no_promise(outcry, tmp_path):
     file = tmp_path / "found.json"
     done = outcry(*WORDS, "--json", str(file))

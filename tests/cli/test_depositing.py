@@ -58,6 +58,7 @@ def test_a_deposit_that_was_killed_is_found_when_it_is_repeated(
 
 
 @pytest.mark.parametrize("manners", [FewLogs(blocks=10, status=400), FewLogs(blocks=0)])
+@pytest.mark.long
 def test_money_that_was_received_is_said_to_be_whatever_logs_there_are(
     network, trade, make_wallet, manners
 ):
@@ -68,6 +69,7 @@ def test_money_that_was_received_is_said_to_be_whatever_logs_there_are(
     assert ("paid in 0x" if manners._blocks else "paid; the endpoint does not say") in told.out
 
 
+@pytest.mark.long
 def test_withdrawals_to_somebody_else_are_listed_for_whoever_asked(network, trade, make_wallet):
     wallet, other = make_wallet("grace"), checksum_address(b"\x77" * 20)
     trade(*DEPOSIT, "--wallet", wallet)

@@ -50,6 +50,7 @@ def test_what_was_written_is_valid() -> None:
     assert found == made()
 
 
+@pytest.mark.long
 def test_any_flipped_bit_is_refused() -> None:
     for bit in range(8 * len(TEXT)):
         data = bytearray(TEXT)

@@ -320,6 +320,7 @@ def test_repay_takes_only_a_number_or_all(outcry, word):
     assert (done.code, "--repay takes" in done.err) == (2, True)
 
 
+@pytest.mark.long
 def test_watch_keys_that_are_foreign_damaged_or_gone_are_refused(node, outcry):
     command = "exit-settle", "--rpc", "http://127.0.0.1:9", "--vault", ELSEWHERE, *node
     save_keys(Path("keys.json"), create_keys(), "secret", scrypt_n=1 << 10)

@@ -94,6 +94,7 @@ def paid(outcry):
     return run
 
 
+@pytest.mark.long
 def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_path):
     vault = exchange.bench.deployment.vault_bytes
     waiting = [("account 0", False), ("private notes", False)]
@@ -134,6 +135,7 @@ def test_a_run_proves_the_largest_notes_and_the_next_one_goes_on(
         assert exchange.held(BOB.account) == held
 
 
+@pytest.mark.long
 def test_a_kit_pays_accounts_by_its_program_and_notes_by_its_log(
     exchange, outcry, paid, evm, monkeypatch, tmp_path
 ):
@@ -161,6 +163,7 @@ def test_a_kit_pays_accounts_by_its_program_and_notes_by_its_log(
     assert exchange.held(ANN.account) == [IN_ACCOUNT + ANNS, 0]
 
 
+@pytest.mark.long
 def test_without_the_proving_keys_accounts_are_paid_and_notes_wait(
     exchange, outcry, paid, monkeypatch, tmp_path
 ):

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from typing import Any
 
+import pytest
 import trio
 
 from outcry.chat import Ban
@@ -42,6 +43,7 @@ def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[
     assert trade("account", "--json", *alice)["name"] == ""
 
 
+@pytest.mark.long
 def test_money_goes_to_a_name_and_all_of_it_if_wanted(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:
@@ -61,6 +63,7 @@ def test_money_goes_to_a_name_and_all_of_it_if_wanted(
     assert trade("wallet", "deposit", "USD", "all", *payer, "--json")["amount"] == owned
 
 
+@pytest.mark.long
 def test_a_community_has_a_room(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:

@@ -27,6 +27,7 @@ def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     assert plot.read_bytes().startswith(b"\x89PNG")
 
 
+@pytest.mark.long
 def test_a_broken_check_ends_with_one_and_says_how_it_happens_again(outcry, monkeypatch):
     broken = Check("money", "no unit is lost", "one is", False, {})
     monkeypatch.setattr("outcry.devnet.lab.participation.run.check_all", lambda *_: [broken])

@@ -98,6 +98,7 @@ async def said_in_a_room(network: SingleNode) -> str:
         return desk.preview(*order) + await desk.shortage(trader, *order)
 
 
+@pytest.mark.long
 def test_an_isolated_position_is_warned_of_helped_and_closed(
     network: SingleNode, traders: tuple[Outcry, Outcry]
 ) -> None:

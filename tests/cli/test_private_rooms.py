@@ -40,6 +40,7 @@ def address(options: tuple[str, str]) -> str:
     return Wallet.load(options[1], "secret").address
 
 
+@pytest.mark.long
 def test_a_group_is_founded_talked_in_and_left(
     trade: Do, alice: tuple[str, str], bob: tuple[str, str]
 ) -> None:

@@ -39,6 +39,7 @@ def test_an_order_is_followed_until_the_chain_has_it_for_good(
     trade("order", "cancel-all", "--wallet", dave)
 
 
+@pytest.mark.long
 def test_a_traders_day(trade: Outcry, make_wallet: Callable[[str], str], tmp_path: Path) -> None:
     alice, bob = make_wallet("alice"), make_wallet("bob")
     told = trade("wallet", "deposit", "btc", "10", "--wallet", alice, "--json")
@@ -295,6 +296,7 @@ def test_a_command_that_follows_prints_lines_until_it_is_interrupted(
     assert "Traceback" not in err
 
 
+@pytest.mark.long
 def test_the_order_of_trades_is_verified_from_public_data(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:

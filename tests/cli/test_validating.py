@@ -172,6 +172,7 @@ def test_an_operators_life(told: Outcry, network: Living) -> None:
     assert told("validator", "status", "eve", "--json")["status"] == "unbonding"
 
 
+@pytest.mark.long
 def test_keys_are_rotated_once_however_often_it_is_asked(told: Outcry, network: Living) -> None:
     config, mine = make(told, network, "rita"), wallet(EVE + 1)
     network.fund(Trader(EVE + 1), 3 * STAKE_MIN)
@@ -250,6 +251,7 @@ def test_too_small_a_stake_is_refused_before_any_key_is_opened(
     assert "a validator needs 1000 ETH at least" in refused
 
 
+@pytest.mark.long
 def test_a_jailed_validator_sees_why_and_is_released(told: Outcry, network: Living) -> None:
     mine = wallet(50 + 3)
     assert operator(3).address == Wallet.load(mine, "secret").account

@@ -167,6 +167,7 @@ def test_a_trading_key_never_signs_it_again(owner, monkeypatch):
     assert dollars(owner) == 80
 
 
+@pytest.mark.long
 def test_a_command_that_was_interrupted_withdraws_once(owner, trade):
     with suppress(InterruptedError), withdrawing(owner) as sent:
         owner.confirm(sent)

@@ -75,6 +75,7 @@ async def test_a_token_without_permits_takes_an_approval(
         assert chain.statistics().transactions == 2
 
 
+@pytest.mark.long
 async def test_a_token_whose_approvals_must_be_zero_first_is_deposited(
     bank: Any, funded: Any, genesis_of: Any
 ) -> None:

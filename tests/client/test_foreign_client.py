@@ -4,6 +4,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
+import pytest
 
 from tests.exchange.signing_vectors import client_on_the_page
 from tests.node.api_served import Living, living
@@ -27,6 +28,7 @@ def bought(running: Living, owner: Owner, client: dict[str, Any]) -> list[tuple[
     return [(one["price"], one["size"]) for one in found["orders"]]
 
 
+@pytest.mark.long
 def test_it_seals_to_the_validators_of_the_genesis_and_to_later_ones(tmp_path: Path) -> None:
     client = client_on_the_page()
     with living(tmp_path) as running:

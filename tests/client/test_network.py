@@ -97,6 +97,7 @@ async def test_money_comes_in_is_traded_and_goes_back(network: SingleNode) -> No
             assert {item.state for item in await alice.withdrawals(dust=True)} == {"paid"}
 
 
+@pytest.mark.long
 async def test_orders_are_sealed_to_whom_a_real_network_agrees_on(tmp_path: Path) -> None:
     """The third epoch is the first one whose set has a certificate."""
     with local_network(tmp_path, epoch_ms=EPOCH_MS_MIN) as network:
@@ -147,6 +148,7 @@ async def test_who_has_nothing_free_can_still_cancel(network: SingleNode, wallet
             assert await units(trader, "USD") == (100_000, 0)
 
 
+@pytest.mark.long
 async def test_a_hidden_order_takes_part_in_the_next_auction(
     network: SingleNode, wallet: Wallet
 ) -> None:
@@ -172,6 +174,7 @@ async def test_a_hidden_order_takes_part_in_the_next_auction(
             await trader.wait_executed((await trader.cancel_all()).id)
 
 
+@pytest.mark.long
 async def test_envelopes_side_by_side_all_execute(network: SingleNode, wallet: Wallet) -> None:
     sent = []
     with trio.fail_after(DEADLINE_S):
@@ -198,6 +201,7 @@ async def test_envelopes_side_by_side_all_execute(network: SingleNode, wallet: W
             assert await trader.orders() == []
 
 
+@pytest.mark.long
 async def test_in_an_auction_both_trade_at_one_price(network: SingleNode) -> None:
     buyer, seller = Wallet.create(), Wallet.create()
     for each in (buyer, seller):

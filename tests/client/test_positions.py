@@ -83,6 +83,7 @@ async def test_too_much_leverage_is_refused_before_it_is_sent(unconnected: Trade
         await unconnected.set_leverage("XOM-PERP", 11)
 
 
+@pytest.mark.long
 async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: SingleNode) -> None:
     network.steer("BTC", MARK)
     async with (

@@ -123,6 +123,7 @@ async def test_a_device_goes_on_where_it_stopped(meet: Meet) -> None:
             await ours.history("+nowhere")
 
 
+@pytest.mark.long
 async def test_two_who_are_never_there_together_read_each_other(meet: Meet) -> None:
     alice, bob = await meet(), await meet()
     async with alice.here() as ours:
@@ -139,6 +140,7 @@ async def test_two_who_are_never_there_together_read_each_other(meet: Meet) -> N
         ]
 
 
+@pytest.mark.long
 async def test_who_have_the_idea_to_talk_at_once_hear_each_other(meet: Meet) -> None:
     alice, bob = await meet(), await meet()
     async with AsyncExitStack() as stack:
@@ -153,6 +155,7 @@ async def test_who_have_the_idea_to_talk_at_once_hear_each_other(meet: Meet) -> 
             await first(messages, "you first")
 
 
+@pytest.mark.long
 async def test_what_is_said_before_a_subscription_reaches_the_node_is_heard(
     meet: Meet, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -174,6 +177,7 @@ async def test_what_is_said_before_a_subscription_reaches_the_node_is_heard(
         await first(messages, "at once")
 
 
+@pytest.mark.long
 async def test_a_room_that_was_read_before_it_was_followed_is_followed(
     meet: Meet, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -194,6 +198,7 @@ async def test_a_room_that_was_read_before_it_was_followed_is_followed(
         await first(messages, "do you hear me")
 
 
+@pytest.mark.long
 async def test_a_backup_and_a_file_reach_another_device(
     network: SingleNode, meet: Meet, tmp_path: Path
 ) -> None:
@@ -216,6 +221,7 @@ async def test_a_backup_and_a_file_reach_another_device(
     assert (tmp_path / "got").read_text() == "buy low"
 
 
+@pytest.mark.long
 async def test_a_wallet_on_two_machines_is_noticed(meet: Meet, tmp_path: Path) -> None:
     alice, bob = await meet(), await meet()
     copied = await meet(wallet=bob.wallet)

@@ -97,6 +97,7 @@ def test_a_command_for_traders_does_without_them_too(tmp_path, words) -> None:
 
 
 @pytest.mark.parametrize("words", ["devnet status", "node run --config node.toml"])
+@pytest.mark.process
 def test_a_command_for_nodes_says_what_is_missing(words) -> None:
     done = run_alone(COMMAND, *words.split())
     assert done.stderr.startswith("error: this needs the package ")

@@ -160,6 +160,7 @@ async def test_an_error_is_not_the_last_word_on_a_deposit(bank, funded, deposite
     assert await deposited() == UNITS
 
 
+@pytest.mark.long
 async def test_an_endpoint_of_another_chain_does_not_hide_that_a_deposit_was_sent(
     bank, funded, deposited, monkeypatch
 ):

@@ -92,6 +92,7 @@ def show(world, sender, kind, payload, to):
 
 
 @pytest.mark.parametrize("order", ["everybody alike", "each another first"])
+@pytest.mark.long
 def test_one_link_signed_in_two_ways_is_no_contradiction_and_halts_nothing(order):
     world = World(4, seed=1, timing=BRISK)
     world.run_for(500)
@@ -201,6 +202,7 @@ def run_busily(world, ms):
     return passed
 
 
+@pytest.mark.long
 def test_a_leader_that_shows_itself_selectively_stalls_nobody():
     world = World(4, seed=1, delay_ms=(4, 5))
     shown = show_selectively(world)
@@ -211,6 +213,7 @@ def test_a_leader_that_shows_itself_selectively_stalls_nobody():
     world.assert_agreement()
 
 
+@pytest.mark.long
 def test_a_leader_that_shows_itself_selectively_gets_no_honest_leader_passed_over():
     world = World(4, seed=2, delay_ms=(4, 5))
     show_selectively(world)

@@ -185,6 +185,7 @@ def goes_on_after(world, lag):
     assert votes_after_timeouts(world) == []
 
 
+@pytest.mark.long
 def test_a_blackout_with_storage_three_hundred_blocks_behind_is_recovered_from():
     world = World(4, seed=7, timing=EAGER, delay_ms=(1, 2))
     world.run_until(lambda: world.height() > 320)
@@ -285,6 +286,7 @@ def test_who_gives_up_a_round_that_is_over_is_shown_its_certificate_now_and_then
     assert [shown in effects for effects in answers] == [True, False, False]
 
 
+@pytest.mark.long
 def test_an_epoch_ends_after_75_certified_blocks_without_two_consecutive_rounds():
     timing = Timing(
         block_interval_ms=5,

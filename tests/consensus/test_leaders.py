@@ -106,6 +106,7 @@ def test_failures_go_with_the_key_and_not_with_the_place():
     assert begun == (Failures(1, 10), NO_FAILURES, NO_FAILURES, Failures(2, 80))
 
 
+@pytest.mark.long
 def test_other_keys_do_not_wash_off_failures():
     """Keys may be replaced once an epoch: who never leads would never be passed over."""
 
@@ -123,6 +124,7 @@ def test_other_keys_do_not_wash_off_failures():
     assert 2 in world.members[0].replica.statistics().passed_over
 
 
+@pytest.mark.long
 def test_a_dead_validator_is_soon_passed_over_and_costs_no_time_after_that():
     world = World(5, seed=41)
     world.run_for(1_000)
@@ -139,7 +141,7 @@ def test_a_dead_validator_is_soon_passed_over_and_costs_no_time_after_that():
 
 
 @pytest.mark.parametrize("count", [4, 7])
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_one_that_comes_back_leads_again(count):
     world = World(count, seed=42)
     world.crash(1)

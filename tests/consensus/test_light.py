@@ -15,6 +15,9 @@ from tests.consensus.world import NETWORK, World
 EPOCH_MS = 3_000
 
 
+pytestmark = pytest.mark.long
+
+
 @pytest.fixture(scope="module")
 def world():
     """Six epochs in which validators come and go, and orders in all of them."""

@@ -101,7 +101,7 @@ def changing(keys, epoch):
 
 
 @pytest.mark.parametrize("seed", range(4))
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_nothing_signed_in_lost_epochs_is_contradicted_where_it_could_be_slashed(seed):
     chance = random.Random(seed)
     world = SetWorld(5, changing, seed=seed, epoch_ms=EPOCH_MS)

@@ -118,6 +118,7 @@ def slowed(world, pauses_ms):
     return world
 
 
+@pytest.mark.long
 def test_validators_that_are_short_of_time_say_less_and_execute_everything():
     quick, slow = Watched(5, seed=11), slowed(Watched(5, seed=11), [PAUSE_MS] * 5)
     for world in (quick, slow):
@@ -147,6 +148,7 @@ def test_a_pause_is_shorter_than_the_patience_with_a_leader():
     assert {to.replica.statistics().rounds.timed_out for to in world.members} == {0}
 
 
+@pytest.mark.long
 def test_there_is_no_pause_while_envelopes_wait_for_room_in_a_batch():
     world = slowed(World(5, seed=12), [PAUSE_MS] * 5)
     names = [world.submit(b"%d" % number) for number in range(4 * BATCH_ITEMS_MAX)]

@@ -47,6 +47,7 @@ def chain_of(world, index=0):
     return [decode_block(wire, NETWORK) for wire in world.members[index].stored]
 
 
+@pytest.mark.long
 def test_two_join_and_one_leaves_and_every_order_is_executed():
     world = SetWorld(6, growing, seed=1, epoch_ms=EPOCH_MS)
     names = []
@@ -62,6 +63,7 @@ def test_two_join_and_one_leaves_and_every_order_is_executed():
     assert all(member.faults == [] for member in world.members)
 
 
+@pytest.mark.long
 def test_a_set_comes_in_force_by_the_block_that_carries_it_and_not_before():
     world = SetWorld(6, growing, seed=2, epoch_ms=EPOCH_MS)
     world.run_until(lambda: min(world.epochs()) >= 5)
@@ -90,6 +92,7 @@ def test_without_a_quorum_for_a_new_set_the_old_one_stays():
     assert world.members[5].replica.place == 5
 
 
+@pytest.mark.long
 def test_a_restart_in_any_epoch_finds_the_set_in_force():
     world = SetWorld(6, growing, seed=4, epoch_ms=EPOCH_MS)
     for epoch in (2, 3, 4, 5):
@@ -266,6 +269,7 @@ def test_a_second_set_in_one_epoch_is_refused():
 # Late votes
 
 
+@pytest.mark.long
 def test_votes_that_come_after_their_certificate_are_carried_by_later_blocks():
     world = World(5, seed=11)
     for number in range(100):
@@ -302,6 +306,7 @@ def test_a_late_vote_with_a_wrong_signature_goes_into_no_block():
     world.assert_agreement()
 
 
+@pytest.mark.long
 def test_who_shows_its_votes_to_nobody_has_not_voted():
     """As a leader it used to carry its own votes of the last rounds as late ones."""
     world = World(5, seed=13)

@@ -385,6 +385,7 @@ def reached(namespace, address):
 
 
 @needs_namespaces
+@pytest.mark.process
 def test_nodes_in_namespaces_reach_each_other_unless_cut_and_leave_nothing(tmp_path):
     cluster = cluster_of(tmp_path, 2)
     with lay_network(cluster, Weather(5, 0, 0), seed=1) as wires:

@@ -258,6 +258,7 @@ DAYS = st.lists(
 
 @given(day=DAYS)
 @settings(max_examples=60, deadline=None)
+@pytest.mark.long
 def test_what_was_recorded_brings_about_the_same_trades_and_the_same_book(day):
     market = Market3()
     for trader, actions in day:

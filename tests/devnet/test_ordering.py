@@ -14,6 +14,9 @@ EPOCH_MS = 700
 ORDERS = 80
 
 
+pytestmark = pytest.mark.long
+
+
 @pytest.fixture(scope="module")
 def cluster():
     """Several epochs of orders."""

@@ -1,5 +1,6 @@
 """What holds whatever orders meet, in whatever markets, however little of it a block can do."""
 
+import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
@@ -23,6 +24,7 @@ seeds = st.integers(0, 2**64 - 1)
 
 @given(seeds)
 @settings(max_examples=25)
+@pytest.mark.long
 def test_the_best_price_and_then_the_oldest_order_trades_first(seed):
     told: list[ToldBooks] = []
 
@@ -40,6 +42,7 @@ def test_the_best_price_and_then_the_oldest_order_trades_first(seed):
 
 @given(seeds)
 @settings(max_examples=25)
+@pytest.mark.long
 def test_what_is_asked_for_together_is_done_whole_or_not_at_all(seed):
     def hear(world: World, result: BlockResult) -> None:
         refused = {event.source for event in result.events if isinstance(event, Rejected)}
@@ -55,6 +58,7 @@ def test_what_is_asked_for_together_is_done_whole_or_not_at_all(seed):
 @given(seeds)
 @example(1_907_346_813_825)  # with a fill-or-kill that finds nobody within the band
 @settings(max_examples=25)
+@pytest.mark.long
 def test_what_waited_is_never_lost_because_offers_are_beyond_the_band(seed):
     """Unless it asked for that: all at once, or not at all."""
 

@@ -2,6 +2,7 @@
 
 from collections import Counter
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -34,6 +35,7 @@ offers = st.lists(
 
 
 @given(flows)
+@pytest.mark.long
 def test_an_auction_comes_out_as_if_all_revealed_orders_had_been_in_the_book(flow):
     assert run_hidden(flow).told == run_known(flow).told
 

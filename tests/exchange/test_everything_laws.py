@@ -2,6 +2,7 @@
 
 from collections import Counter
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -34,6 +35,7 @@ few = settings(max_examples=5, deadline=None)
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_every_account_owns_what_events_say(seed):
     flow = Everything(seed)
     for _ in range(BLOCKS):
@@ -60,6 +62,7 @@ def test_what_is_asked_together_is_done_whole_or_not_at_all(seed):
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_admission_says_whether_a_block_will_refuse_an_envelope(seed):
     flow = Everything(seed)
     for _ in range(BLOCKS):
@@ -90,6 +93,7 @@ def test_no_broker_gives_anything_away(seed):
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_the_same_blocks_give_the_same_root(seed):
     flow = Everything(seed)
     for _ in range(BLOCKS):
@@ -102,6 +106,7 @@ def test_the_same_blocks_give_the_same_root(seed):
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_whoever_reads_the_rollup_blocks_knows_what_everybody_owns(seed):
     flow = Everything(seed)
     for _ in range(BLOCKS):
@@ -144,6 +149,7 @@ def test_a_name_is_that_of_one_owner_and_rests_for_him(seed):
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_a_room_has_one_owner_and_no_closed_account_has_any(seed):
     """That each has its bond, and nothing else has, is counted after every block."""
     flow, rooms = Everything(seed), {}

@@ -3,6 +3,7 @@
 from itertools import zip_longest
 from unittest.mock import patch
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
@@ -78,11 +79,13 @@ def difference(flow: list[Block]) -> str:
 
 
 @given(seeds)
+@pytest.mark.long
 def test_a_market_with_a_band_does_what_the_slow_book_does(seed):
     assert difference(long_flow(seed)) == ""
 
 
 @given(seeds)
+@pytest.mark.long
 def test_no_trade_is_beyond_the_band_and_none_comes_before_the_auction_of_a_halt(seed):
     world = World(markets=[GUARDED])
     book = world.exchange.engine.books[0]

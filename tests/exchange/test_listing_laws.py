@@ -1,5 +1,6 @@
 """What holds whatever people ask for while markets open and close."""
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -44,6 +45,7 @@ def owned(account):
 
 @settings(max_examples=8, deadline=None)
 @given(st.integers(0, 2**64 - 1))
+@pytest.mark.long
 def test_every_account_owns_what_events_say(seed):
     """The world audits each block, and has copies of it go on from snapshots."""
     flow = Listing(seed)
@@ -54,6 +56,7 @@ def test_every_account_owns_what_events_say(seed):
         assert owned(account) == told or account.address in UNTOLD
 
 
+@pytest.mark.long
 def test_the_flows_open_use_and_close_markets():
     found = set()
     for seed in range(12):

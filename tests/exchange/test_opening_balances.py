@@ -1,5 +1,6 @@
 """A block says what was held as its day began, of all that it is the first to change."""
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -34,6 +35,7 @@ def held(world):
 
 @settings(max_examples=60, deadline=None)
 @given(blocks=BLOCKS)
+@pytest.mark.long
 def test_the_first_change_of_a_day_tells_how_the_day_began(blocks):
     world = World()
     day, at_dawn, told = world.exchange.time_ms // DAY_MS, {}, {}

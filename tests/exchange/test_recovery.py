@@ -210,6 +210,7 @@ def test_a_withdrawal_that_raises_is_paused_for_its_owner_alone(monkeypatch):
 
 
 @pytest.mark.parametrize("is_one_block", [True, False])
+@pytest.mark.long
 def test_after_a_few_owners_it_is_paused_for_all_and_the_vault_still_serves(
     monkeypatch, is_one_block
 ):

@@ -101,10 +101,12 @@ def test_a_mutant_is_caught_by_its_check(name):
     assert judge(MUTANTS[name]).problem == ""
 
 
+@pytest.mark.long
 def test_what_changes_nothing_escapes():
     assert judge(harmless()).problem == "escapes"
 
 
+@pytest.mark.long
 def test_another_check_than_the_named_one_does_not_count():
     wrong = replace(MUTANTS["evidence-in-every-block"], check="agreement")
     assert "is caught by evidence-once, not by agreement" in judge(wrong).problem
@@ -116,6 +118,7 @@ def test_a_mutant_that_fails_without_faults_does_not_count():
     assert "fails without faults" in judge(noisy).problem
 
 
+@pytest.mark.long
 def test_a_scenario_that_fails_by_itself_does_not_count():
     dead = Directed(scenario(dead=(1, 2)))
     assert "fails without the mutant" in judge(harmless(engine=dead)).problem

@@ -113,6 +113,7 @@ def moved(view: said.EventView, name: str) -> list[tuple[int, int]]:
 
 @settings(max_examples=5, deadline=None)
 @given(st.integers(0, 2**64 - 1))
+@pytest.mark.long
 def test_whoever_listens_knows_why_a_balance_has_changed(seed):
     flow = Watched(seed)
     for _ in range(BLOCKS):

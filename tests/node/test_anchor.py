@@ -117,6 +117,7 @@ async def test_each_rollup_is_sent_once_and_the_last_one_says_who_signs_the_next
     assert houses[0].index.rollup(2).absent == 0b01
 
 
+@pytest.mark.long
 async def test_when_one_does_not_send_the_next_takes_over(validators):
     houses, anchors = validators()
     for house in houses:
@@ -129,6 +130,7 @@ async def test_when_one_does_not_send_the_next_takes_over(validators):
     assert trio.current_time() >= began_s + 2 * TURN_MS / 1_000, "the turns are 1, 2, 3, 0"
 
 
+@pytest.mark.long
 async def test_a_rollup_is_final_when_it_is_deep_enough(validators, evm):
     houses, (anchor, *_) = validators(confirmations=2)
     for house in houses:
@@ -283,6 +285,7 @@ async def test_an_endpoint_that_refuses_to_answer_keeps_nobody_from_disputing(va
     relay.die()
 
 
+@pytest.mark.long
 async def test_many_rollup_blocks_in_the_window_cost_no_more_calls_than_one(thieves):
     houses, anchors, chain = thieves
     vault, calls = chain.deployment.vault_bytes, []
@@ -296,6 +299,7 @@ async def test_many_rollup_blocks_in_the_window_cost_no_more_calls_than_one(thie
     assert set(calls) == {calls[0]}
 
 
+@pytest.mark.long
 async def test_withdrawals_are_sent_once_their_window_is_over_and_by_who_can(validators):
     houses, anchors = validators(window_s=2)
     for house in houses:

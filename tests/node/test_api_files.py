@@ -216,6 +216,7 @@ async def test_an_account_keeps_no_more_than_its_quota(people):
     assert replaced.status_code == 200, "what a new file replaces does not count"
 
 
+@pytest.mark.long
 async def test_who_reads_many_files_slowly_waits_for_himself_alone(people):
     content = content_of(8 * MB)
     assert (await people.put(people.alice, content)).status_code == 200

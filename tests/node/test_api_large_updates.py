@@ -1,6 +1,7 @@
 """One block, however large, closes no stream that is read; what waits for others is bounded."""
 
 import msgspec
+import pytest
 import trio
 
 from outcry.answers.markets import TradesData
@@ -28,6 +29,7 @@ async def read_block(client):
     return found
 
 
+@pytest.mark.long
 async def test_a_block_beyond_all_bounds_reaches_those_who_read(tmp_path):
     alice, bob, numbers = Trader(1), Trader(2), list(range(1, 64 * PAIRS + 1))
     async with serving(tmp_path) as world, connected(world) as client:

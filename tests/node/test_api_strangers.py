@@ -204,6 +204,7 @@ async def test_nothing_is_read_of_a_client_whose_connection_is_about_to_end(conn
     assert waiting.cancelled_caught
 
 
+@pytest.mark.long
 async def test_a_client_that_sends_for_ever_is_cut_off_after_its_answer(tmp_path, monkeypatch):
     monkeypatch.setattr(connections, "UNREAD_BODY_TIMEOUT_S", 0.2)
     async with serving(tmp_path) as world, dialled(world) as stream:

@@ -3,8 +3,11 @@
 import subprocess
 import sys
 
+import pytest
+
 PROGRAM = """
 import psutil, trio, trio.testing
+import pytest
 from outcry.node.telemetry import memory
 
 memory.LOOK_S_MIN = 0.01
@@ -32,6 +35,7 @@ else:
 """
 
 
+@pytest.mark.long
 def test_what_was_freed_goes_back_though_some_between_is_kept():
     ran = subprocess.run([sys.executable, "-c", PROGRAM], capture_output=True, check=True)
     assert b"1 1" in ran.stdout.splitlines()

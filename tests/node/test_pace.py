@@ -43,6 +43,7 @@ def test_blocks_are_quick_again_a_second_after_the_load():
     assert pauses((5, 1.0), (1, 0.05)) == [PAUSE_MS_MAX, 0]
 
 
+@pytest.mark.long
 async def test_a_loop_that_never_sleeps_is_busy_and_one_that_sleeps_is_not():
     pace = Pace()
     with pace.measuring(), trio.fail_after(60):

@@ -106,6 +106,7 @@ def test_a_child_keeps_none_of_the_files_that_the_node_has_open(tmp_path):
     assert set((tmp_path / "found").read_bytes().split()) <= {b"0", b"1", b"2", b"3", b"4"}
 
 
+@pytest.mark.process
 def test_a_child_does_not_outlive_a_node_that_is_killed(tmp_path):
     program = f"""
 import time

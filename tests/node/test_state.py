@@ -55,6 +55,7 @@ def states():
     return found
 
 
+@pytest.mark.long
 def test_every_validator_writes_the_same_state_and_a_copy_goes_on_as_it_would(states):
     assert len(states) >= EPOCHS - 1
     assert all(len(set(written)) == 1 for written in states.values())

@@ -170,6 +170,7 @@ async def test_a_peer_that_leaves_in_the_middle_ends_the_request(open_mesh):
                 await one.disconnect(two.peer_id)
 
 
+@pytest.mark.long
 async def test_thousands_of_blocks_can_be_asked_for_at_once(open_mesh):
     limits = Limits(block_bytes=1e9, block_bytes_per_peer=1e9)
     async with open_mesh(2, validators=1, limits=limits) as (one, two):

@@ -211,6 +211,7 @@ async def test_refused_streams_never_cost_a_newcomer_its_connection(open_mesh, m
         assert set(networks[0].statistics().refused) == {"E504"}
 
 
+@pytest.mark.long
 async def test_a_change_under_traffic_reorders_nothing_and_cuts_no_connection(open_mesh):
     async with open_mesh(3) as networks:
         since = [connected_since(network) for network in networks]
@@ -365,6 +366,7 @@ async def test_after_any_walk_of_sets_exactly_the_wanted_links_stand(open_mesh, 
         assert [connected_since(network) for network in networks] == since
 
 
+@pytest.mark.long
 async def test_many_changes_leave_nothing_behind(open_mesh):
     async with open_mesh(3) as networks:
         start = {0: 0, 1: 1, 2: 2}

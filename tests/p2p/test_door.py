@@ -124,6 +124,7 @@ async def test_pings_are_answered_on_two_streams_of_a_peer(make_config, stock_ho
         await until(lambda: network.statistics().refused == {"E505": 1})
 
 
+@pytest.mark.long
 async def test_whoever_takes_no_answer_to_its_pings_is_disconnected(
     make_config, stock_host, make_seed, monkeypatch
 ):

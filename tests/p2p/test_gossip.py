@@ -74,6 +74,7 @@ async def test_a_payload_published_twice_and_by_two_is_delivered_once(
         assert networks[0].statistics().gossip.published == 1
 
 
+@pytest.mark.long
 async def test_many_payloads_reach_everybody(open_mesh, subscribe_all):
     async with open_mesh(4) as networks:
         channels = await subscribe_all(networks)
@@ -124,6 +125,7 @@ async def test_what_is_wrong_is_looked_at_once_and_held_against_whoever_brings_i
         assert [drain(channel) for channel in heard] == [[], []]
 
 
+@pytest.mark.long
 async def test_messages_of_use_cost_their_peer_nothing_and_others_make_it_wait(
     open_star, monkeypatch
 ):
@@ -239,6 +241,7 @@ async def test_what_is_too_large_or_taken_is_refused_at_home(make_config):
             hear(network, TOPIC)
 
 
+@pytest.mark.long
 async def test_a_subscription_while_a_peer_joins_is_heard_of(make_config):
     for pause_ms in range(0, 60, 4):
         first = make_config(0, validators=1)

@@ -1,5 +1,6 @@
 """All logs are found, wherever they are, and silence costs little."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -45,6 +46,7 @@ def test_blocks_after_the_last_log_are_not_read():
 
 
 @given(st.integers(1, 50))
+@pytest.mark.long
 def test_where_there_are_many_logs_looking_for_them_costs_little_more_than_reading(every):
     _, asked, _ = search(list(range(0, 10_000, every)), 10_000, 10)
     assert asked <= 1.5 * 1_000

@@ -47,6 +47,7 @@ def test_the_development_keys_are_those_of_the_present_statements():
     assert development_keys().ceremony == NO_CEREMONY
 
 
+@pytest.mark.process
 def test_another_process_proves_a_payment_without_describing_a_circuit():
     ProvingKeys.development()
     program = (

@@ -32,6 +32,7 @@ def in_g2(data):
     return peer.FQ2(words(data[:64])[::-1]), peer.FQ2(words(data[64:])[::-1]), peer.FQ2.one()
 
 
+@pytest.mark.long
 def test_py_ecc_finds_a_proof_valid():
     key, proof = tiny_key().verifying, groth16.expand(Prover(tiny_key()).prove(CUBE, [27], 3))
     claimed = peer.add(in_g1(key[448:512]), peer.multiply(in_g1(key[512:]), 27))

@@ -149,6 +149,7 @@ async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypat
     assert chain._ledger._cached_from > 0
 
 
+@pytest.mark.long
 async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatch):
     monkeypatch.setattr(_inbox, "ENTRIES_CACHED_MAX", 1)
     monkeypatch.setattr(_inbox, "ENTRIES_VIEW_MAX", 1)

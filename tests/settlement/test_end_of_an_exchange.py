@@ -1,5 +1,7 @@
 """A whole exchange ends: with its orders, stakes, subaccounts and waiting withdrawals."""
 
+import pytest
+
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.primitives.anchors import data_hash
@@ -44,6 +46,7 @@ class Settled(StakingWorld):
         self.bench.send("commit", *self.bench.arguments(statement, parts))
 
 
+@pytest.mark.long
 def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(make_bench):
     bench = make_bench(silence_s=SILENCE_S)
     bench.fund()

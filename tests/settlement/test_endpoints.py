@@ -222,7 +222,7 @@ def mine(bench, blocks):
 
 
 @pytest.mark.parametrize("confirmations", ["finalized", LONG])
-@pytest.mark.exhaustive
+@pytest.mark.long
 async def test_what_is_final_counts_where_its_state_is_forgotten(served, bench, confirmations):
     for units in (5, 6):
         bench.send("deposit", 0, units, bench.vault.address)
@@ -243,6 +243,7 @@ async def test_what_is_final_counts_where_its_state_is_forgotten(served, bench, 
         assert [entry.units for entry in view.entries] == [7]
 
 
+@pytest.mark.long
 async def test_logs_left_out_are_noticed_where_the_state_is_forgotten(served, bench):
     for units in (5, 6):
         bench.send("deposit", 0, units, bench.vault.address)

@@ -19,6 +19,7 @@ def start(command):
     return subprocess.Popen(command, cwd=ROOT)
 
 
+@pytest.mark.process
 async def test_the_embedded_chain_starts_by_its_command(tmp_path, free_port):
     state = tmp_path / "a state with spaces"
     process = start(evm_command("embedded", free_port, state, CHAIN_ID))

@@ -154,6 +154,7 @@ def alone(tmp_path):
     return run
 
 
+@pytest.mark.process
 def test_the_program_that_needs_only_python_finds_the_same(books, alone):
     deposit(books, ALICE, 100, 40)
     leaves = {index: (BOB, (index, 1)) for index in range(9)} | {9: (ALICE, (60, 40))}
@@ -227,6 +228,7 @@ def paid(books):
     return books.bench.deployment.vault, checksum_address(ALICE), owed(books, ALICE)
 
 
+@pytest.mark.process
 def test_the_program_goes_on_where_it_was_stopped(books, paid, alone, served):
     vault, owner, _ = paid
     url = served(manners := Manners())

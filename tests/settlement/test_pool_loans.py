@@ -58,6 +58,7 @@ def end(make_bench):
     return lent(make_bench, [1_000, 10**15, 10**9, 40], [(ALICE, (0, 0, 0, 60))]).open()
 
 
+@pytest.mark.long
 def test_the_vault_is_empty_when_borrowers_and_lenders_have_been_paid(make_bench):
     saver, hider, payer, sleeper = (somebody() for _ in range(4))
     accounts = [(somebody(), (0, 0, 0, 0)), (saver, (0, 0, 0, 60))]
@@ -91,6 +92,7 @@ def test_the_vault_is_empty_when_borrowers_and_lenders_have_been_paid(make_bench
     assert end.refusal(collect_call(saver, DOLLAR)) == "zero units"
 
 
+@pytest.mark.long
 def test_the_pool_takes_real_proofs_of_both_statements(make_bench):
     owner, spending, reading = somebody(), 5, 6
     mine = formulas.owner_of(formulas.authority_of(spending), reading)
@@ -117,6 +119,7 @@ def test_the_pool_takes_real_proofs_of_both_statements(make_bench):
     assert (end.units(owner, DOLLAR), end.units(owner, BITCOIN)) == (70, 9)
 
 
+@pytest.mark.long
 def test_a_debt_in_the_coin_comes_with_the_call_and_other_loans_open_nothing(make_bench):
     end, owner = lent(make_bench, [0, 15, 0, 0], token=COIN, cash=0), somebody()
     told = (*end.annex.hashes(), end.annex.hidden), end.balances.accounts_root
@@ -162,6 +165,7 @@ def test_a_position_that_has_changed_since_is_neither_unlocked_nor_settled(end):
     assert end.refusal(end.unlock(old, 0, ALICE)) == end.refusal(end.settle(old)) == "wrong gap"
 
 
+@pytest.mark.long
 def test_lenders_get_of_a_position_what_a_liquidation_without_penalty_would_take(end):
     dice = Random(5)
     cases = [([7, 9, 0, 0], 10**6), ([0, 0, 0, 0], 1), ([10**12, 1, 0, 0], 1)]

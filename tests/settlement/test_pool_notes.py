@@ -39,6 +39,7 @@ def test_the_pool_opens_once_after_the_end_and_with_the_last_annex_only(make_ben
     assert end.refusal(end.opening()) == "open already"
 
 
+@pytest.mark.long
 def test_false_proofs_take_what_is_hidden_and_leave_accounts_whole(make_bench):
     end, forger, owner = Ending(make_bench, [100, 5]), somebody(), somebody()
     end.commit([60, 0, 0], [(owner, (40, 5, 0))]).stop().open()
@@ -50,6 +51,7 @@ def test_false_proofs_take_what_is_hidden_and_leave_accounts_whole(make_bench):
     assert [end.units(one, DOLLAR) for one in (forger, owner, end.vault)] == [60, 40, 0]
 
 
+@pytest.mark.long
 def test_after_a_dispute_the_annex_before_it_counts(make_bench):
     end, owner = Ending(make_bench, [100], window_s=WINDOW_S), somebody()
     true, before = end.commit([60, 0, 0]).opening(), end.bench.ask("last_rollup")
@@ -107,6 +109,7 @@ def test_a_nullifier_plus_the_order_is_no_new_one(end):
     assert end.refusal(end.taking(disguised, ALICE, proof=forge(claim))) == "no scalar"
 
 
+@pytest.mark.long
 def test_a_proof_for_any_other_input_is_refused(end):
     claim = end.notes(DOLLAR, 1, ALICE)
     for name in TransactionClaim._fields:
@@ -157,6 +160,7 @@ def test_notes_that_a_receiver_refuses_can_go_to_another(end):
     assert end.units(owner, COIN) == 7
 
 
+@pytest.mark.long
 def test_a_receiver_of_the_coin_cannot_call_back(end, odd_contract):
     greedy = end.bench.create(odd_contract("Greedy"))
     address, within = bytes.fromhex(greedy.address[2:]), end.take(DOLLAR, 0, ALICE)

@@ -101,7 +101,7 @@ def test_logs_that_an_endpoint_leaves_out_are_missed(books, make_relay, change):
 
 
 @pytest.mark.parametrize("how", ["with an error", "with a status", "with a flood"])
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_fewer_blocks_are_asked_for_where_an_endpoint_gives_no_more(books, make_relay, how):
     relay, spans = make_relay(), []
     error = {"jsonrpc": "2.0", "id": 1, "error": {"code": -32005, "message": "too much"}}

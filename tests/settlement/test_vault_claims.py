@@ -128,7 +128,7 @@ def test_no_fee_is_more_than_half_whatever_was_signed(bench):
 
 
 @pytest.mark.parametrize("size", [7, 1, 2, 3, 64, 100])
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_all_withdrawals_of_a_block_are_paid_together(bench, size):
     fund(bench)
     made, _ = withdrawals(bench, size)

@@ -64,6 +64,7 @@ def test_what_thieves_signed_is_undone_and_everybody_has_his_money(bench):
     assert held == 0
 
 
+@pytest.mark.long
 def test_later_ones_of_the_thieves_do_not_cover_the_first(bench):
     true = bench.statement()
     before, forged, _ = steal(bench)

@@ -73,6 +73,7 @@ def test_silence_ends_it_and_a_rollup_block_breaks_the_silence(live):
     assert live.ask("stopped") is True
 
 
+@pytest.mark.long
 def test_a_request_that_is_left_out_ends_it(live):
     live.send("deposit", 0, 5, checksum_address(OWNERS[0]))
     live.send("request", 1, 0, 0)
@@ -129,6 +130,7 @@ def test_everybody_is_paid_once_and_nothing_is_left(ended, balances):
     assert [holds(ended, token) for token in (0, 1)] == [0, 0]
 
 
+@pytest.mark.long
 def test_who_sends_an_exit_gets_what_its_owner_signed(make_bench):
     bench, owner = make_bench(silence_s=SILENCE_S), EvmKey(dev_key(7))
     bench.fund()

@@ -24,6 +24,7 @@ requests = st.one_of(
     max_examples=8, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
 )
 @given(made=st.lists(st.one_of(deposits, requests), min_size=1, max_size=4))
+@pytest.mark.long
 def test_the_running_hash_on_chain_is_the_formula(shared, made):
     count, accumulator, number = shared.ask("head")
     for one in made:
@@ -82,6 +83,7 @@ def test_nobody_asks_for_whoever_calls_him(bench, odd_contract):
     assert event["args"]["account"] == caller.address
 
 
+@pytest.mark.long
 def test_a_request_has_more_time_behind_a_flood_of_others(bench):
     for _ in range(11):
         receipt = bench.send("request", 2, 0, 0)

@@ -31,6 +31,7 @@ def only_last(units):
     return [0] * LAST + [units]
 
 
+@pytest.mark.long
 def test_the_last_token_is_deposited_and_leaves_by_every_way(make_bench):
     end = Ending(make_bench, [])
     bench, me, (contract, token) = end.bench, checksum_address(end.me), new_token(end)

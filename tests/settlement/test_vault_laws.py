@@ -268,6 +268,7 @@ def check(bench, artifact, examples, steps):
     )
 
 
+@pytest.mark.long
 def test_the_vault_owes_what_it_holds_until_the_end(bench, vault_artifact):
     check(bench, vault_artifact, examples=3, steps=12)
 

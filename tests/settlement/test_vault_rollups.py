@@ -26,6 +26,7 @@ def refused(bench, statement, *arguments, **changes):
     max_examples=10, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
 )
 @given(st.integers(1, 2**50), words, words, st.lists(st.binary(max_size=100), min_size=1))
+@pytest.mark.long
 def test_the_digest_on_chain_is_the_formula(shared, rise, state_root, withdrawal_root, parts):
     statement = shared.statement(
         height=shared.ask("last_rollup")[1] + rise,

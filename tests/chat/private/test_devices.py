@@ -50,6 +50,7 @@ def test_a_revoked_key_is_out_at_once_and_sees_no_room(world):
     assert alice.device.groups[0].room not in stolen.device.rooms
 
 
+@pytest.mark.long
 def test_a_backup_brings_the_history_to_another_device_which_goes_on(world):
     alice, bob = world.phone("alice"), world.phone("bob")
     group = alice.found()

@@ -3,6 +3,7 @@
 import dataclasses
 from fractions import Fraction
 
+import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
@@ -217,6 +218,7 @@ def test_fifty_sybils_of_minimum_stake_change_nothing_while_the_median_is_high(h
 
 @given(st.integers(1, 20), st.data())
 @settings(max_examples=40)
+@pytest.mark.long
 def test_powers_settle_when_nothing_changes(founders, data):
     count = data.draw(st.integers(founders, 24))
     candidates = [candidate(number, data.draw(full_stakes)) for number in range(count)]

@@ -103,6 +103,7 @@ def test_the_witness_counts_what_a_plain_count_gives(seed):
     assert absent["propose"].hits < absent["propose"].chances
 
 
+@pytest.mark.long
 def test_rounds_that_fail_are_chances_of_those_who_led_them():
     world = SetWorld(5, five, seed=4, epoch_ms=EPOCH_MS)
     world.drop = lambda a, _b, kind: a == 2 and kind == Kind.PROPOSAL
@@ -234,6 +235,7 @@ def test_without_a_set_there_is_nothing_to_measure():
         Witness.first(World(4).committee)
 
 
+@pytest.mark.long
 def test_links_say_who_withheld_shares():
     world = SetWorld(5, five, seed=8, epoch_ms=EPOCH_MS)
     for _ in range(20):

@@ -62,6 +62,7 @@ def test_a_change_cannot_name_an_amount_in_the_slot_without_a_token(fill):
     assert world.refusal(fake(spoiler, prices=(0, 0, 0, 1_000 * COIN))) == PricesMoved.code
 
 
+@pytest.mark.long
 def test_fakes_with_real_proofs_keep_no_loan_from_being_rescued_repaid_and_emptied(fill):
     world = lent(version=6)
     alice, spoiler = world.borrower(2_000, ETH=1), world.person(ETH=0.0001)

@@ -11,6 +11,7 @@ from tests.exchange.loans.history import play
 
 @settings(max_examples=4, deadline=None)
 @given(st.integers(0, 2**64 - 1))
+@pytest.mark.long
 def test_money_is_conserved_and_only_weak_positions_lose_what_is_due(seed):
     play(seed)
 

@@ -44,6 +44,7 @@ def healthy(world):
     return watcher.with_paths(set(known) - set(watcher.positions.weak(world.quote())))[0]
 
 
+@pytest.mark.long
 def test_a_round_takes_the_debt_and_five_percent_and_shows_only_sums():
     world = crashed(proves=True)
     world.liquidate()

@@ -1,5 +1,6 @@
 """The laws of `tests.exchange.notes.history` hold whatever people do."""
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -10,6 +11,7 @@ from tests.exchange.notes.history import play
 
 @settings(max_examples=8, deadline=None)
 @given(st.integers(0, 2**64 - 1))
+@pytest.mark.long
 def test_money_in_notes_is_conserved_limited_and_published(seed):
     play(seed)
 

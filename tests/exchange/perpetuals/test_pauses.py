@@ -76,6 +76,7 @@ def test_after_its_pause_a_market_reopens_as_after_a_halt_and_liquidates(monkeyp
     assert {event.account for event in of(results, Liquidating)} == {network.long.address}
 
 
+@pytest.mark.long
 def test_nobody_is_liquidated_while_nobody_can_add_margin(monkeypatch):
     network = Network()
     traders = [network.trader() for _ in range(6)]

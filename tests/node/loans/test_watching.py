@@ -87,6 +87,7 @@ async def test_a_validator_without_workers_liquidates_by_itself(world):
     assert [len(held.positions) for held in world.entries(Round)] == [2]
 
 
+@pytest.mark.long
 async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price():
     world = lent(version=6)
     for bitcoin in {}, {"BTC": 0.0001}, {"BTC": 0.005}, {"BTC": 0.007}:
@@ -101,6 +102,7 @@ async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price()
     assert [bool(one.position.debt) for one in world.people[1:]] == [False, False, False, True]
 
 
+@pytest.mark.long
 async def test_weak_positions_that_nobody_liquidates_for_ten_minutes_are_exposed(world):
     async with running(world) as node:
         began_ms = world.exchange.time_ms
@@ -111,6 +113,7 @@ async def test_weak_positions_that_nobody_liquidates_for_ten_minutes_are_exposed
     assert [one.wallet.positions()[0].is_exposed for one in world.people[1:]] == [True, True, False]
 
 
+@pytest.mark.process
 async def test_workers_prove_what_the_node_would(world):
     tasks, provers = world.proposal().tasks, Provers(SETUP, SimpleNamespace())
     async with trio.open_nursery() as nursery:

@@ -60,6 +60,7 @@ async def test_no_proof_is_checked_in_the_event_loop(tmp_path, monkeypatch):
     assert threading.current_thread() not in threads
 
 
+@pytest.mark.process
 async def test_workers_start_with_the_first_proof_and_no_accident_changes_a_verdict(
     tmp_path, monkeypatch
 ):

@@ -166,7 +166,7 @@ def test_an_order_that_was_to_be_reported_while_the_signer_was_away_is_reported_
 
 
 @pytest.mark.parametrize("seed", range(6))
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_validators_killed_before_they_had_a_signature_go_on_in_the_same_epoch(guarded, seed):
     chance = random.Random(seed)
     world = guarded(seed=seed)  # an epoch for ever: nothing else can help them
@@ -204,7 +204,7 @@ def test_a_validator_whose_signer_closed_the_epoch_signs_in_the_next_one(guarded
 
 
 @pytest.mark.parametrize("seed", range(5))
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_a_validator_restored_together_with_its_signer_contradicts_nothing(guarded, seed):
     chance = random.Random(seed)
     world = guarded(seed=seed, epoch_ms=EPOCH_MS)

@@ -108,6 +108,7 @@ def is_noticed(bit: int) -> bool:
         return True
 
 
+@pytest.mark.long
 def test_every_flipped_bit_is_noticed():
     assert [bit for bit in range(8 * len(ENCODED)) if not is_noticed(bit)] == []
 

@@ -60,6 +60,7 @@ def test_the_keys_prove_each_statement_and_bear_the_hash_of_the_ceremony():
         assert not groth16.verify(key, proof, [claim[0] + 1])
 
 
+@pytest.mark.long
 def test_the_keys_are_those_that_one_machine_makes_of_the_products_of_all_secrets(monkeypatch):
     secrets = [pow(7, 1_000 + number, ORDER) for number in range(14)]
     monkeypatch.setattr(steps, "fresh_secret", iter(secrets).__next__)
@@ -92,6 +93,7 @@ def test_each_bar_of_progress_rises_to_its_end():
     assert {"checking the powers", "deriving the keys", "checking the keys"} < set(bars)
 
 
+@pytest.mark.long
 def test_one_contributor_in_either_round_gives_keys_for_development_only():
     alone_second = advanced().joined(CIRCUITS, ALICE)
     alone_first = Ceremony.begin(CIRCUITS).joined(CIRCUITS, ALICE).advanced(CIRCUITS)
@@ -227,6 +229,7 @@ def test_a_point_for_b_outside_its_group_is_refused():
         with_key(b=points).check(CIRCUITS)
 
 
+@pytest.mark.long
 def test_each_point_of_a_verifying_key_is_checked():
     key, start = second_round().keys[-1].verifying, 0
     wrong = [key[: -G1.point_bytes], key + G1.generator, key[:400], b""]

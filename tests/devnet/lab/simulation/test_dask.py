@@ -206,6 +206,7 @@ def test_a_scheduler_that_dies_ends_the_run(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("listening", [False, True])
+@pytest.mark.process
 def test_a_scheduler_that_does_not_answer_is_refused_in_time(
     listening: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:

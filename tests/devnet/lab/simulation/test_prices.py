@@ -1,5 +1,7 @@
 """Prices get from validators' links through committed blocks into every exchange."""
 
+import pytest
+
 from outcry.consensus import Priced
 from outcry.node.execution.upgrading import KNOWN
 from outcry.primitives import codec
@@ -18,6 +20,7 @@ def report(cluster, ticks_by_index, ms):
         cluster.run_for(100)
 
 
+@pytest.mark.long
 def test_after_an_upgrade_reports_make_the_same_index_everywhere_also_after_a_restart():
     cluster = Cluster(5, epoch_ms=EPOCH_MS, staking=True, known=KNOWN)
     cluster.run_until(lambda: all(node.exchange.perpetuals for node in cluster.nodes))

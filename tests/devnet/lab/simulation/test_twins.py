@@ -138,17 +138,20 @@ def test_without_faults_every_round_is_decided():
         assert [round_ for round_, _, _ in history][:5] == [1, 2, 3, 4, 5]
 
 
+@pytest.mark.long
 def test_a_case_is_its_own_replay():
     for case in Plan(4, scenarios=20, seed=11).cases():
         assert play(case, traced=True) == play(case, traced=True)
 
 
+@pytest.mark.long
 def test_twins_contradict_themselves_and_are_convicted():
     outcomes = [play(case) for case in Plan(4, scenarios=60, seed=2).cases()]
     convicted = sum(any(outcome.evidence[1:4]) for outcome in outcomes)
     assert convicted > 10, "scenarios in which nobody lies test little"
 
 
+@pytest.mark.long
 def test_envelopes_are_ordered_alike_by_all_honest_replicas():
     for case in Plan(4, scenarios=10, seed=4, envelopes_every=1).cases():
         outcome = play(case)
@@ -343,6 +346,7 @@ def test_a_crash_of_a_replica_is_a_violation(monkeypatch):
     assert guarded(Case(4, 6, 0)).violations[0].check == "crash"
 
 
+@pytest.mark.long
 def test_the_command_sweeps_tells_and_writes(tmp_path):
     report = tmp_path / "report.json"
     arguments = ["twins", "--n", "4", "--scenarios", "40", "--seed", "3", "--json", str(report)]

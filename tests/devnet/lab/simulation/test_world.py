@@ -64,6 +64,7 @@ def test_the_same_seed_gives_the_same_trace(seed: int) -> None:
     assert one.trace_lines > 100
 
 
+@pytest.mark.long
 def test_another_seed_gives_another_trace() -> None:
     hashes = {World(generate(seed, count=4)).run().trace_hash for seed in SOME_SEEDS}
     assert len(hashes) == len(SOME_SEEDS)
@@ -92,6 +93,7 @@ def test_a_trace_does_not_depend_on_the_process(nodes: str) -> None:
     assert len(seen) == 1
 
 
+@pytest.mark.long
 def test_the_signature_scheme_changes_only_bytes() -> None:
     scenario = calm(4)
     one = World(scenario)
