@@ -1,17 +1,16 @@
 """`outcry devnet` as a person uses it: the demo, its check, Ctrl-C, and wrong use."""
 
 import json
-import os
 import signal
 import subprocess
 import sys
-import time
 
 import httpx
 import psutil
 import pytest
 
 from outcry.devnet.outcomes import TROUBLE_S_MAX
+from tests.waiting import wait_until
 
 OUTCRY = [sys.executable, "-m", "outcry.cli.main", "devnet"]
 DEMO_S_MAX = 240
@@ -128,43 +127,6 @@ def test_the_demo_ends_with_a_report_that_the_checker_confirms(tmp_path):
     assert processes_below(where) == []
 
 
-@pytest.mark.cluster
-def test_ctrl_c_stops_everything_and_up_continues_the_history(tmp_path):
-    def start():
-        running = subprocess.Popen(
-            [*OUTCRY, "up", "--validators", "2", "--json", "net.json"],
-            cwd=tmp_path,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-        )
-        for line in running.stdout:
-            if "Ctrl-C stops it" in line:
-                return running
-        raise AssertionError("it ended before it ran")
-
-    def first_block():
-        """Its id; it takes a moment."""
-        api = json.loads((tmp_path / "net.json").read_text())["nodes"][0]["api"]
-        deadline = time.monotonic() + STOP_S_MAX
-        while (answer := httpx.get(f"{api}/v1/blocks/1", trust_env=False)).is_error:
-            assert time.monotonic() < deadline
-            time.sleep(0.05)
-        return answer.json()["cid"]
-
-    blocks = []
-    for _ in range(2):
-        running = start()
-        blocks.append(first_block())
-        assert " v0 " in devnet("status", cwd=tmp_path).stdout
-        os.kill(running.pid, signal.SIGINT)
-        assert running.wait(STOP_S_MAX) == 0
-        assert processes_below(tmp_path) == []
-    assert blocks[0] == blocks[1]
-    state = json.loads((tmp_path / "net.json").read_text())
-    assert [node["name"] for node in state["nodes"]] == ["v0", "v1"]
-
-
 def begin(*arguments, cwd, until):
     """A process of the command, once it has said `until`; with all that it said so far."""
     running = subprocess.Popen(
@@ -186,13 +148,28 @@ def terminated(running):
 
 
 @pytest.mark.cluster
-def test_sigterm_ends_load_and_up_cleanly(tmp_path):
-    up, _ = begin("up", "--validators", "2", cwd=tmp_path, until="Ctrl-C stops it")
+def test_ctrl_c_and_sigterm_stop_everything_and_up_continues_the_history(tmp_path):
+    def start():
+        """The command, and the id of the first block."""
+        words = "up", "--validators", "2", "--json", "net.json"
+        up, _ = begin(*words, cwd=tmp_path, until="Ctrl-C stops it")
+        nodes = json.loads((tmp_path / "net.json").read_text())["nodes"]
+        assert [node["name"] for node in nodes] == ["v0", "v1"]
+        url = f"{nodes[0]['api']}/v1/blocks/1"
+        return up, wait_until(lambda: httpx.get(url, trust_env=False).json().get("cid"))
+
+    up, first = start()
+    assert " v0 " in devnet("status", cwd=tmp_path).stdout
+    up.send_signal(signal.SIGINT)
+    assert up.wait(STOP_S_MAX) == 0
+    assert processes_below(tmp_path) == []
+
+    up, again = start()
+    assert again == first
     load, _ = begin("load", "--seconds", "600", cwd=tmp_path, until="sending")
-    code, rest = terminated(load)
-    assert (code, "Traceback" in rest) == (130, False), rest
-    code, rest = terminated(up)
-    assert (code, "Traceback" in rest) == (0, False), rest
+    for running, wanted in ((load, 130), (up, 0)):
+        code, rest = terminated(running)
+        assert (code, "Traceback" in rest) == (wanted, False), rest
     assert processes_below(tmp_path) == []
 
 

@@ -120,7 +120,7 @@ def test_unknown_arguments_are_refused():
 
 
 @pytest.mark.long
-def test_compiled_modules_pass_every_test_of_the_exchange():
+def test_compiled_modules_pass_the_quick_tests_of_the_exchange():
     environment = {**os.environ, "OUTCRY_TEST_COMPILED": "1", "OUTCRY_PURE": ""}
     is_compiled = f"import tests.pure, {ENGINE} as e; assert e.__file__[-3:] == '.so'"
     for command in (

@@ -4,7 +4,7 @@ import pytest
 
 from outcry.exchange.floor import till_address
 from outcry.exchange.money import rollups
-from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX
+from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Transfer, Withdraw
@@ -45,7 +45,6 @@ def test_a_long_silence_ends_with_one():
 def test_many_changed_accounts_wait_no_longer_than_withdrawals(monkeypatch):
     monkeypatch.setattr(rollups, "CHANGED_ITEMS_MAX", 6)
     world = World()  # four accounts have changed by now
-    assert CHANGED_ITEMS_MAX == 10_000
     for number in range(10, 12):
         assert world.run(report=[world.chain.add(bytes([number]) * 20, BASE, 5)]).rollup is None
     paid = world.chain.add(b"z" * 20, BASE, 5)

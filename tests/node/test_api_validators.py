@@ -394,10 +394,9 @@ async def test_looking_again_leaves_executions_own_leaders_alone(world):
     await epoch(world)
     await world.block()
     opening = world.node.participation.opening(1)
-    before = len(opening.committee.leaders._rotations)
     opening.committee.leaders._rotations.clear()
     await world.node.validators.score("v0", 1)
-    assert before >= len(opening.committee.leaders._rotations) == 0
+    assert not opening.committee.leaders._rotations
 
 
 @pytest.mark.parametrize("number", [0, 3, 2**63 - 1])

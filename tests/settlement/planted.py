@@ -23,6 +23,7 @@ from tests.settlement.conftest import PLANTED, ROOT
 from tests.settlement.planted_pool import BY_TESTS
 
 TESTS = ("claims", "inbox", "exits", "tokens", "rollups", "disputes", "laws")
+NOT_SEARCHES = "not long_histories and not another_chain"
 POOL_SOURCES = ("Pool.vy", "groth16.vy", "lending.vy")
 TIMEOUT_S = 600
 
@@ -305,7 +306,7 @@ def plant(mistake: Mistake) -> str:
         parts = [mistake.part] if mistake.part in BY_TESTS else parts
         files = [f"tests/settlement/test_{part}.py" for part in parts]
         ran = subprocess.run(
-            [sys.executable, "-m", "pytest", "-x", "-q", "-m", "not long", *files],
+            [sys.executable, "-m", "pytest", "-x", "-q", "-k", NOT_SEARCHES, *files],
             cwd=ROOT,
             env=os.environ | {PLANTED: str(made)},
             capture_output=True,

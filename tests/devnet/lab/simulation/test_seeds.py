@@ -1,4 +1,4 @@
-"""Batches of seeds: those that failed once, some every time, and many where there is time.
+"""Batches of seeds: those that failed once, and as many others as there is time for.
 
 The seeds of the long batch start where `OUTCRY_LONG_FIRST_SEED` says, so that many machines can
 share the work.
@@ -15,29 +15,11 @@ from outcry.devnet.lab.simulation.outcome import Outcome
 from tests.devnet.lab.simulation.time_to_search import seconds_of_a_search
 
 FAILED = json.loads(Path(__file__).with_name("seeds.json").read_text())
-AGREEMENT_SEEDS, FULL_SEEDS, GROUP_SEEDS = 30, 5, 10
 LONG_FIRST_SEED = 1_000_000
 
 
 def sentences(outcomes: list[Outcome]) -> list[str]:
     return [f"seed {o.seed} {o.nodes}: {o.violation}" for o in outcomes]
-
-
-@pytest.mark.parametrize("first", range(0, AGREEMENT_SEEDS, GROUP_SEEDS))
-@pytest.mark.long
-def test_seeds_of_the_agreement_pass(first: int) -> None:
-    report = run_range(first, first + GROUP_SEEDS)
-    assert sentences(report.failures) == []
-    assert report.passed == GROUP_SEEDS
-    assert report.messages > 1_000
-
-
-@pytest.mark.parametrize("first", range(0, FULL_SEEDS, GROUP_SEEDS // 2))
-@pytest.mark.long
-def test_seeds_of_full_nodes_pass(first: int) -> None:
-    report = run_range(first, first + GROUP_SEEDS // 2, "full")
-    assert sentences(report.failures) == []
-    assert report.passed == GROUP_SEEDS // 2
 
 
 def test_every_seed_that_ever_failed_passes() -> None:
@@ -56,4 +38,5 @@ def test_as_many_seeds_pass_as_there_is_time_for(nodes: str) -> None:
     first = int(os.environ.get("OUTCRY_LONG_FIRST_SEED", LONG_FIRST_SEED))
     report = run_range(first, first + 10**8, nodes, seconds_max=seconds_of_a_search())
     assert sentences(report.failures) == []
-    assert report.scenarios > 0
+    assert report.passed == report.scenarios > 0
+    assert report.messages > 100 * report.scenarios

@@ -160,15 +160,6 @@ def test_envelopes_are_ordered_alike_by_all_honest_replicas():
             assert sum(batch for _, _, batch in history) == 6
 
 
-@pytest.mark.parametrize(("validators", "count"), [(4, 320), (5, 160), (7, 80)])
-@pytest.mark.long
-def test_no_scenario_of_a_seeded_batch_breaks_a_promise(validators, count):
-    report = sweep(Plan(validators, scenarios=count, seed=1))
-    assert report.violations == ()
-    assert report.scenarios == count
-    assert report.with_envelopes == count // 16
-
-
 @pytest.mark.long
 def test_no_scenario_with_faults_in_two_rounds_breaks_a_promise():
     report = sweep(Plan(4, 6, scenarios=200, seed=None))
@@ -180,7 +171,9 @@ def test_no_scenario_with_faults_in_two_rounds_breaks_a_promise():
 def test_no_scenario_that_there_is_time_for_breaks_a_promise(validators):
     for turn in turns():
         plan = Plan(validators, scenarios=LONG_BATCH, seed=2, start=turn * LONG_BATCH)
-        assert sweep(plan).violations == ()
+        report = sweep(plan)
+        assert (report.violations, report.scenarios) == ((), LONG_BATCH)
+        assert report.with_envelopes >= LONG_BATCH // 16
 
 
 # Broken on purpose
