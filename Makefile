@@ -41,13 +41,13 @@ demo: setup-run ## five validators, a chain, two traders: deposit, trade, talk, 
 devnet: setup-run ## a network on this machine, until Ctrl-C
 	@.venv/bin/outcry devnet up $(ARGS)
 
-test: setup ## what runs in one process, and one order from deposit to withdrawal on real validators
+test: setup ## what runs quickly in one process, and one order from deposit to withdrawal on real validators
 	@$(PYTEST) -m "not (cluster or process or long)" $(ARGS)
 
 test-cluster: setup ## real processes: validators, programs, Chromium, Kubo and anvil
 	@$(PYTEST) -m "(cluster or process) and not long" $(ARGS)
 
-test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, long scenarios, more examples
+test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, slow tests; OUTCRY_TEST_FULL=1 for full sizes
 	@$(PYTEST) --hypothesis-profile=long -m "long or hypothesis" $(ARGS)
 
 mutants: tools ## plant every known mistake; a table of what caught it (--json F, --only NAME, --list)
