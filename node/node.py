@@ -291,7 +291,7 @@ class Node:
     async def _start_execution(self, nursery: trio.Nursery, driver: Driver) -> None:
         """What needs the exchange as storage left it."""
         if self.config.evm.endpoints:  # `outcry.testing` can do without a chain
-            self.anchor, self.observer, self.purse = await open_bridge(self, self._keys)
+            self.anchor, self.observer, self.purse = await open_bridge(self, self._keys, nursery)
         await nursery.start(self.pool.run)
         self._recovered = True
         await self.talk.open()

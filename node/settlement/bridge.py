@@ -1,12 +1,13 @@
 """Both ways between the exchange and its vault, put together for one node.
 
-    bridge = await open_bridge(node, keys)
+    bridge = await open_bridge(node, keys, nursery)
     nursery.start_soon(bridge.observer.run)         # deposits and requests come in
     nursery.start_soon(bridge.anchor.run)           # rollup blocks go out
 
 Every node watches the chain; a validator also reports what it sees, and sends.
 """
 
+from contextlib import closing
 from functools import partial
 from importlib import import_module
 from typing import TYPE_CHECKING, NamedTuple
@@ -22,6 +23,7 @@ from outcry.node.settlement.purse import Purse
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.node.node import Node
     from outcry.node.settlement.anchor import Anchor
+    from outcry.settlement import Chain
 
 
 class Bridge(NamedTuple):
@@ -32,11 +34,12 @@ class Bridge(NamedTuple):
     purse: Purse | None
 
 
-async def open_bridge(node: "Node", keys: NodeKeys) -> Bridge:
-    """Nothing of it runs yet."""
+async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Bridge:
+    """Nothing of it runs yet. Its connections to the chain end with the `nursery`."""
     module = await trio.to_thread.run_sync(import_module, "outcry.node.settlement.anchor")
     votes, evm = node.role == "validator", node.config.evm
     chain = module.open_chain(evm, node.genesis, keys.evm if votes else None)
+    nursery.start_soon(_close_when_cancelled, chain)
     node.rollups.recalled.is_reused = partial(_is_reused, node)
     observer = Observer(
         chain,
@@ -57,6 +60,11 @@ async def open_bridge(node: "Node", keys: NodeKeys) -> Bridge:
         may_send=votes,
     )
     return Bridge(anchor, observer, Purse(chain, chain.address) if votes else None)
+
+
+async def _close_when_cancelled(chain: "Chain") -> None:
+    with closing(chain):
+        await trio.sleep_forever()
 
 
 def _is_reused(node: "Node", number: int) -> bool:
