@@ -48,8 +48,6 @@ async def test_no_order_is_lost_and_money_comes_out_while_the_set_changes(outcry
     cluster = outcry_clusters(validators=len(FOUNDERS), traders=2, epoch_ms=EPOCH_S * 1_000)
     genesis = load_genesis(cluster.layout.genesis)
     passphrase = cluster.layout.passphrase.read_text()
-    keys = cluster.layout.node("v2") / "keys.json"
-    before = load_keys(keys, passphrase)
     plan = LoadPlan(rate=sized(10, 30), seconds=sized(80, 110), accounts=6, spare="v1", sealed=True)
     reports, members = [], set(FOUNDERS)
 
@@ -63,9 +61,11 @@ async def test_no_order_is_lost_and_money_comes_out_while_the_set_changes(outcry
             await become_validator(cluster, node, quiet)
             members.add(node.name)
         await become_validator(cluster, node, quiet)  # as after an interruption: nothing is left
-        await rotate_keys(cluster, "v2")
         await wait_set(cluster, members)
         await trio.to_thread.run_sync(cluster.kill, "v1")
+        keys = cluster.layout.node(node.name) / "keys.json"
+        before = load_keys(keys, passphrase)
+        await rotate_keys(cluster, node.name)
         jailed = await wait_set(cluster, members - {"v1"})
         with pytest.raises(NotRunning, match="outcry devnet start v1") as refused:
             await ask_release(cluster, "v1")

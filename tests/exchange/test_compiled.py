@@ -12,6 +12,7 @@ import pytest
 from outcry.exchange.matching import engine
 from outcry.primitives.compiled import FOLDER, MODULES, CompiledFinder, digest_of_sources
 from tests.exchange.everything import Everything
+from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 COMPILE = ROOT / "scripts" / "compile"
@@ -120,14 +121,15 @@ def test_unknown_arguments_are_refused():
 
 
 @pytest.mark.long
-def test_compiled_modules_pass_the_quick_tests_of_the_exchange():
+def test_compiled_modules_pass_the_tests_of_the_exchange():
     environment = {**os.environ, "OUTCRY_TEST_COMPILED": "1", "OUTCRY_PURE": ""}
     is_compiled = f"import tests.pure, {ENGINE} as e; assert e.__file__[-3:] == '.so'"
     for command in (
         [COMPILE],  # returns at once after make setup
         ["-c", is_compiled],
         [
-            *("-m", "pytest", "-q", "-p", "no:cacheprovider", "-m", "not long"),
+            *("-m", "pytest", "-q", "-p", "no:cacheprovider"),
+            *sized(["-m", "not long or hypothesis"], []),
             "--ignore=tests/exchange/test_compiled.py",  # it chooses for itself what is compiled
             "tests/exchange",
         ],
