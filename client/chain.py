@@ -101,7 +101,8 @@ class Chain:
     """A wallet on the EVM chain that holds a network's money.
 
     Each call raises `ChainUnreachable` if no endpoint answers, and `ChainRefused` if they refuse.
-    `units` are those of the exchange, unless a method says otherwise.
+    A `token` is its number in the genesis, not its symbol. `units` are those of the exchange,
+    unless a method says otherwise.
     """
 
     def __init__(self, rpc: Rpc, wallet: Wallet, genesis: NetworkGenesis) -> None:

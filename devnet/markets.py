@@ -66,7 +66,9 @@ def _read(text: str) -> Market:
         why = mismatch(error, Market).sentence
         raise MarketUnreadable(f"{text!r} is not a valid market ({why})") from None
     if given:
-        raise MarketUnreadable(f"{', '.join(given)} is not a rule of markets")
+        raise MarketUnreadable(
+            f"{', '.join(given)} is not a rule of markets; choose from {', '.join(_RULES)}"
+        )
     if market.rules.contradiction:
         raise MarketUnreadable(
             f"a market {market.rules.contradiction}; change the rules of {market.symbol}"

@@ -21,7 +21,7 @@ OPENING_S = 4  # perpetual markets open after three good prices
 
 @contextmanager
 def local_node(
-    folder: Path | None = None,
+    folder: Path | str | None = None,
     *,
     markets: Sequence[str] = (),
     version: int = NEWEST,
@@ -35,6 +35,11 @@ def local_node(
     chain runs too. If `realtime`, the clock moves as the machine's does.
     Errors: `LocalNodeMisused`, `MarketUnreadable`, `GenesisInvalid`.
     """
+    if isinstance(markets, str):
+        raise LocalNodeMisused(f"markets is a list; write markets=[{markets!r}]")
+    if not (isinstance(vault, bool) and isinstance(realtime, bool)):
+        raise LocalNodeMisused("vault and realtime are switches; give True or False")
+    folder = None if folder is None else Path(folder)
     plan = Plan(
         1, traders=0, epoch_ms=DAY_S * 1_000, markets=read_markets(markets), version=version
     )

@@ -1,6 +1,7 @@
 """A node in a thread of this process, and what a test can do with it from any other thread."""
 
 import math
+import sys
 import threading
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from concurrent.futures import FIRST_COMPLETED, Future, wait
@@ -30,6 +31,9 @@ STALLED_S_MAX = 60  # a call is given up if no block comes for so long
 STEPS_MAX = 100_000  # of one `advance`, which is minutes of work; more are refused
 POLL_MS = 100  # the node reads the vault this often
 GAS_WEI = 10**18  # what `mint` gives an account
+# py_ecc raises Python's limit to 100,000 when it is imported. A stack does not hold that many
+# frames, so an endless recursion in a test would end pytest. The embedded chain needs this many.
+RECURSION_FRAMES_MAX = 10_240
 
 
 class LocalNodeMisused(DevnetFault):
@@ -75,6 +79,7 @@ class LocalNode:
         wait([self._started, self._ended], return_when=FIRST_COMPLETED)
         if self._ended.done():
             self._ended.result()
+        sys.setrecursionlimit(min(sys.getrecursionlimit(), RECURSION_FRAMES_MAX))
         return self
 
     def __exit__(
@@ -112,12 +117,12 @@ class LocalNode:
         self.deposit(wallet.address, **balances)
         return wallet
 
-    def deposit(self, address: str, /, **amounts: Amount) -> None:
+    def deposit(self, address: str | bytes, /, **amounts: Amount) -> None:
         """Credit an account in the exchange with new tokens.
 
         Errors: `UnknownSymbol`, `AmountOffGrid`, `InvalidKey`.
         """
-        account, wanted = parse_address(address), self._units(amounts)
+        account, wanted = _account(address), self._units(amounts)
         if not self.evm:
             deposits = [(account, token, amount) for token, amount in wanted.items()]
             self._call(lambda: self._validator.report_deposits(deposits))
@@ -127,12 +132,12 @@ class LocalNode:
                 deployer.fund(deployment_of(self.genesis), token, [(account, amount)])
         self.wait_for_vault()
 
-    def mint(self, address: str, /, **amounts: Amount) -> None:
+    def mint(self, address: str | bytes, /, **amounts: Amount) -> None:
         """Give an account gas and new tokens on the chain, which it can deposit itself.
 
         Errors: `LocalNodeMisused` without a vault, and those of `deposit`.
         """
-        account, wanted = parse_address(address), self._units(amounts)
+        account, wanted = _account(address), self._units(amounts)
         with self._deployer() as deployer:
             deployer.send_gas([account], GAS_WEI)
             for token, amount in wanted.items():
@@ -148,10 +153,11 @@ class LocalNode:
 
         Errors: `LocalNodeMisused`.
         """
-        if not (0 <= seconds < math.inf and 0.001 <= step < math.inf):
+        are_numbers = isinstance(seconds, int | float) and isinstance(step, int | float)
+        if not (are_numbers and 0 <= seconds < math.inf and 0.001 <= step < math.inf):
             raise LocalNodeMisused(
-                f"time cannot pass by {seconds} seconds in steps of {step}; give 0 or more "
-                "seconds, and a step of 0.001 or more"
+                f"time cannot pass by {seconds!r} seconds in steps of {step!r}; give numbers: 0 "
+                "or more seconds, and a step of 0.001 or more"
             )
         if seconds > step * STEPS_MAX:
             raise LocalNodeMisused(
@@ -204,7 +210,7 @@ class LocalNode:
             height = self.height
         if not done.done():
             self._ended.result()
-            raise LocalNodeMisused("this node has stopped; use it inside its `with` block")
+            raise LocalNodeMisused("this node has stopped; use it within its test or `with` block")
 
     def _run(self) -> None:
         try:
@@ -226,3 +232,8 @@ class LocalNode:
                 self._nursery.start_soon(self._validator.follow_machine)
             self._started.set_result(None)
             await trio.sleep_forever()
+
+
+def _account(address: str | bytes) -> bytes:
+    """The 20 bytes of an address in either form. Errors: `InvalidKey`."""
+    return parse_address(f"0x{address.hex()}" if isinstance(address, bytes) else str(address))

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from outcry.testing import LocalNode
 
 LOG_LINES_MAX = 20  # of the node's log, in the report of a failure
+OPTIONS = ("markets", "version", "vault", "realtime")
 _NODE = pytest.StashKey["LocalNode"]()
 
 
@@ -26,6 +27,12 @@ def outcry_node(
     """A new Outcry network of one validator in this process; `@pytest.mark.outcry` has options."""
     options = {}
     for mark in reversed(list(request.node.iter_markers("outcry"))):
+        if mark.args or mark.kwargs.keys() - set(OPTIONS):
+            from outcry.testing._node import LocalNodeMisused
+
+            raise LocalNodeMisused(
+                f"the mark outcry has an unknown option; give these by name: {', '.join(OPTIONS)}"
+            )
         options.update(mark.kwargs)
     with testing.local_node(tmp_path_factory.mktemp("outcry"), **options) as node:
         request.node.stash[_NODE] = node

@@ -1,11 +1,12 @@
 """A node in the process of a test: blocks on demand, a virtual clock, and a vault if asked for."""
 
 import math
+import sys
 import threading
-import time
 from contextlib import nullcontext
 
 import httpx
+import psutil
 import pytest
 import trio
 
@@ -16,10 +17,10 @@ from outcry.devnet.faults import MarketUnreadable, NotReadyInTime
 from outcry.devnet.steering import SteeringRefused
 from outcry.node.execution.ledger import Ledger
 from outcry.testing import _node, local_node
+from tests.waiting import wait_until
 
 DAY_S = 86_400
 USD = 10**6
-WAIT_S = 60
 
 
 @pytest.fixture
@@ -113,14 +114,38 @@ def test_days_pass_in_large_steps_and_the_network_goes_on(outcry_node, trader):
 
 @pytest.mark.outcry(vault=True, realtime=True)
 def test_with_a_vault_money_comes_from_the_chain_and_returns(outcry_node, trader):
-    outcry_node.mint(trader.wallet.address, USD=70)
+    outcry_node.mint(trader.address, USD=70)
     trader.wait_credited(trader.deposit("USD", "70"))
     assert free(trader)["USD"] == 10_070 * USD
     trader.confirm(trader.withdraw("USD", "30"))
-    deadline = time.monotonic() + WAIT_S
-    while [(one.units, one.state) for one in trader.withdrawals()] != [(30 * USD, "paid")]:
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+    wait_until(lambda: [(w.units, w.state) for w in trader.withdrawals()] == [(30 * USD, "paid")])
+
+
+def test_no_connection_to_its_chain_outlives_it():
+    with local_node(vault=True) as node:
+        port = httpx.URL(node.evm).port
+    connections = psutil.Process().net_connections()
+    assert [one for one in connections if one.raddr and one.raddr.port == port] == []
+
+
+def test_an_endless_recursion_remains_an_error_that_the_stack_holds():
+    sys.setrecursionlimit(100_000)  # as the import of py_ecc leaves it
+    with local_node():
+        assert sys.getrecursionlimit() == _node.RECURSION_FRAMES_MAX
+
+
+def test_its_folder_can_be_named_as_text(tmp_path):
+    with local_node(str(tmp_path)) as node:
+        assert node.log.is_relative_to(tmp_path)
+
+
+@pytest.mark.parametrize(
+    "mark", [pytest.mark.outcry(True), pytest.mark.outcry(valut=True)], ids=["unnamed", "unknown"]
+)
+def test_a_wrong_mark_is_refused_with_the_options(request, mark):
+    request.applymarker(mark)
+    with pytest.raises(_node.LocalNodeMisused, match="markets, version, vault, realtime"):
+        request.getfixturevalue("outcry_node")
 
 
 @pytest.mark.outcry(version=2)
@@ -155,6 +180,8 @@ def test_what_it_cannot_do_is_refused_and_it_goes_on(outcry_node):
         (AmountOffGrid, "not exact", lambda: outcry_node.wallet(USD=0.1)),
         (AmountOffGrid, "not above zero", lambda: outcry_node.wallet(USD=-1)),
         (InvalidKey, "not an address", lambda: outcry_node.deposit("alice", USD=1)),
+        (InvalidKey, "not an address", lambda: outcry_node.deposit(bytes(19), USD=1)),
+        (InvalidKey, "not an address", lambda: outcry_node.deposit(Wallet.create(), USD=1)),
         (SteeringRefused, "no price", lambda: outcry_node.set_price("DOGE", 1)),
         (SteeringRefused, "above 0", lambda: outcry_node.set_price("BTC", 0)),
         (_node.LocalNodeMisused, "vault=True", lambda: outcry_node.mint(address, USD=1)),
@@ -162,7 +189,10 @@ def test_what_it_cannot_do_is_refused_and_it_goes_on(outcry_node):
         (_node.LocalNodeMisused, "0 or more", lambda: outcry_node.advance(math.nan)),
         (_node.LocalNodeMisused, "0.001", lambda: outcry_node.advance(1, step=0)),
         (_node.LocalNodeMisused, "step=2592", lambda: outcry_node.advance(30 * DAY_S)),
-        (MarketUnreadable, "not a rule", local_node(markets=["A:fast"]).__enter__),
+        (_node.LocalNodeMisused, "number", lambda: outcry_node.advance("5")),
+        (MarketUnreadable, "not a rule.*opening", local_node(markets=["A:fast"]).__enter__),
+        (_node.LocalNodeMisused, "a list", local_node(markets="CALL-USD").__enter__),
+        (_node.LocalNodeMisused, "True or False", local_node(vault="no").__enter__),
         (_node.LocalNodeMisused, "not empty", local_node(outcry_node.log.parent).__enter__),
     ]:
         with pytest.raises(fault, match=words):
