@@ -70,12 +70,13 @@ class Ledger:
         self.isolated: set[bytes] = set()
         self.unbooked: Counter[tuple[object, ...]] = Counter()
         self.losses = 0
+        self.understated: set[tuple[bytes, str, int]] = set()  # paid more than an event can say
         self.verdicts: list[VerdictInput] = []
         self.block = BlockInput(0, 0, ())
 
     def check(self, block: BlockInput, result: BlockResult) -> None:
         """Book a block, and compare with the exchange. Errors: `Violation`."""
-        self.block, self.losses = block, 0
+        self.block, self.losses, self.understated = block, 0, set()
         self.verdicts += [] if block.epoch is None else block.epoch.verdicts
         self.mandates.read(block, result)
         for event in result.events:
@@ -89,10 +90,13 @@ class Ledger:
         if self.exchange.staking not in self.exchange.pauses.features:  # else they wait
             self.verdicts = []
         booked, self.balances = self.balances, held_in(self.exchange)
-        for key, _ in sorted(booked.items() ^ self.balances.items()):
+        for key in sorted({key for key, _ in booked.items() ^ self.balances.items()}):
             (account, kind, token), more = key, self.balances.get(key, 0) - booked.get(key, 0)
             collects = kind == WALLET and more > 0 and account in self.collectors
-            if more and not collects and account != self.till:
+            if more < 0 and key in self.understated:
+                self.losses += more
+                require(self.losses >= 0, "margins have paid more than was lost")
+            elif more and not collects and account != self.till:
                 raise Violation(f"{kind} {token} of {account.hex()} has {more:+} without a reason")
 
     def add(self, account: bytes, kind: str, token: int, units: int) -> None:
@@ -421,10 +425,10 @@ def _funded(ledger: Ledger, event: events.Funded) -> None:
 
 @rule(events.FundingSettled)
 def _funding_settled(ledger: Ledger, event: events.FundingSettled) -> None:
-    owed = ledger.funding[event.account, event.market]
-    require(event.units == -owed // SCALE, f"the position owes {-(-owed // SCALE)} units")
-    ledger.funding[event.account, event.market] += event.units * SCALE
-    ledger.add(event.account, MARGIN, ledger.dollars, event.units)
+    units = -ledger.funding[event.account, event.market] // SCALE
+    require(event.units == _as_told(units), f"the position owes {-units} units")
+    ledger.funding[event.account, event.market] += units * SCALE
+    ledger.add(event.account, MARGIN, ledger.dollars, units)
 
 
 @rule(events.CollateralSold)
@@ -440,9 +444,10 @@ def _collateral_sold(ledger: Ledger, event: events.CollateralSold) -> None:
 
 @rule(events.DebtCancelled)
 def _debt_cancelled(ledger: Ledger, event: events.DebtCancelled) -> None:
-    require(ledger.margin_value(event.account) == -event.units, "that is not the margin's debt")
-    ledger.add(event.account, MARGIN, ledger.dollars, event.units)
-    ledger.losses += event.units
+    debt = -ledger.margin_value(event.account)
+    require(event.units == _as_told(debt), "that is not the margin's debt")
+    ledger.add(event.account, MARGIN, ledger.dollars, debt)
+    ledger.losses += debt
 
 
 @rule(events.InsurancePaid, events.LossShared)
@@ -452,3 +457,10 @@ def _loss_paid(ledger: Ledger, event: events.InsurancePaid | events.LossShared) 
     require(event.units >= 0 and ledger.losses >= 0, "it is more than was lost")
     kind = WALLET if isinstance(event, events.InsurancePaid) else MARGIN
     ledger.add(event.account, kind, ledger.dollars, -event.units)
+    if event.units == AMOUNT_MAX:
+        ledger.understated.add((event.account, kind, ledger.dollars))
+
+
+def _as_told(units: int) -> int:
+    """An event has the largest amount in the place of a sum beyond it."""
+    return max(-AMOUNT_MAX, min(units, AMOUNT_MAX))

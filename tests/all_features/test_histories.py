@@ -50,6 +50,14 @@ def test_everything_succeeds_in_some_history_and_no_check_fails():
 
 
 @pytest.mark.long
+def test_a_debt_beyond_what_an_event_can_say_is_paid_to_the_last_unit():
+    """In this history a price rises 200,000-fold against a large short position."""
+    outcome = run_seed(303_763)
+    assert outcome.finding is None, outcome.finding.line
+    assert outcome.seen["event DebtCancelled"]
+
+
+@pytest.mark.long
 def test_as_many_histories_pass_as_there_is_time_for():
     first = int(os.environ.get("OUTCRY_LONG_FIRST_SEED", LONG_FIRST_SEED))
     report = search(range(first, first + 10**8), seconds=seconds_of_a_search())
