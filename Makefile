@@ -8,7 +8,7 @@ MAKEFLAGS += --no-builtin-rules --no-print-directory
 ARGS ?=
 BUILDS := build-compile build-kernel build-page
 # Processes that share the tests. Many tests wait, so two cores need more than two.
-TEST_WORKERS ?= $(if $(filter test,$@),4,3)
+TEST_WORKERS ?= 3
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
@@ -42,7 +42,7 @@ devnet: setup-run ## a network on this machine, until Ctrl-C
 	@.venv/bin/outcry devnet up $(ARGS)
 
 test: setup ## what runs quickly in one process, and one order from deposit to withdrawal on real validators
-	@$(PYTEST) -m "not (cluster or process or long)" $(ARGS)
+	@$(PYTEST) -m "not (cluster or process or long or lint)" $(ARGS)
 
 test-cluster: setup ## real processes: validators, programs, Chromium, Kubo and anvil
 	@$(PYTEST) -m "(cluster or process) and not long" $(ARGS)
@@ -62,7 +62,7 @@ setup-extras: ## bring anvil, Kubo and Prometheus into .extras, for some tests; 
 model: ## check the model of the agreement in docs/model; brings quint by npm into .extras
 	@scripts/model $(ARGS)
 
-lint: tools ## ruff, mypy strict, and the floors between rooms
+lint: tools ## ruff, mypy strict, the floors between rooms, and the project's own rules
 	@scripts/lint
 
 bench: setup ## the engine and the cluster beside others, a market of a million orders: one table, a plot

@@ -49,6 +49,7 @@ def test_two_operators_are_led_from_the_beginning_to_the_vote(ceremony):
     assert told["networks"] == "any"
 
 
+@pytest.mark.long
 def test_one_operator_alone_is_told_what_the_keys_are_worth(ceremony):
     ceremony("begin")
     ceremony("join", "--wallet", "alice")
@@ -59,6 +60,7 @@ def test_one_operator_alone_is_told_what_the_keys_are_worth(ceremony):
     assert "begin again" in done.err
 
 
+@pytest.mark.long
 def test_a_latecomer_is_warned_and_a_repeated_join_changes_nothing(ceremony):
     files.create(Path(FILE), advanced())
     assert "not in the first round" in ceremony("join", "--wallet", "eve").err
@@ -67,6 +69,7 @@ def test_a_latecomer_is_warned_and_a_repeated_join_changes_nothing(ceremony):
     assert Path(FILE).read_bytes() == content
 
 
+@pytest.mark.long
 def test_verify_finds_a_changed_byte_and_a_missing_contributor(ceremony):
     files.create(Path(FILE), second_round())
     assert "E152" in ceremony("verify", "--contributor", "0x" + EVE.address.hex(), code=1).err
@@ -77,6 +80,7 @@ def test_verify_finds_a_changed_byte_and_a_missing_contributor(ceremony):
     assert not Path("pool.keys").exists()
 
 
+@pytest.mark.long
 def test_a_ceremony_is_for_the_statements_of_this_release(outcry):
     files.create(Path(FILE), second_round())
     assert "E148" in outcry("ceremony", "verify", FILE).err

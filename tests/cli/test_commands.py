@@ -148,6 +148,7 @@ def test_help_imports_nothing_heavy(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("command", ["status", "down"])
+@pytest.mark.long
 def test_looking_at_a_network_and_stopping_it_imports_little(tmp_path: Path, command: str) -> None:
     node = NodeState(
         name="v0", role="validator", index=0, api=NOBODY, p2p="", peer_id="", evm_address=""

@@ -26,6 +26,7 @@ def free(trade):
     return tell
 
 
+@pytest.mark.long
 def test_an_endpoint_that_reached_its_limit_does_not_look_like_a_refusal(
     network, trade, make_wallet, free
 ):

@@ -193,6 +193,7 @@ def test_without_the_proving_keys_accounts_are_paid_and_notes_wait(
         pytest.param("keys", "E737", marks=pytest.mark.long),
     ],
 )
+@pytest.mark.long
 def test_nothing_is_sent_to_a_pool_that_has_other_roots_or_keys(exchange, outcry, lie, code):
     exchange.end(**{lie: to_word(7)})
     done = outcry("exit", "--keys", str(kept_at(ProvingKeys.development().verifying)))
@@ -200,6 +201,7 @@ def test_nothing_is_sent_to_a_pool_that_has_other_roots_or_keys(exchange, outcry
     assert exchange.held(ANN.account) == [IN_ACCOUNT, 0]
 
 
+@pytest.mark.long
 def test_notes_are_not_sent_where_they_would_be_lost(exchange, outcry):
     deployment = exchange.bench.deployment
     pool, token = pool_address(deployment.vault_bytes), deployment.tokens[0].address_bytes

@@ -63,6 +63,7 @@ def test_all_balances_are_shown_with_their_root(books, outcry, told):
 
 
 @pytest.mark.usefixtures("books")
+@pytest.mark.long
 def test_until_the_exchange_is_silent_only_withdrawals_are_paid(told, outcry):
     found = told("exit")
     assert not found["stopped"]
@@ -75,6 +76,7 @@ def test_until_the_exchange_is_silent_only_withdrawals_are_paid(told, outcry):
     assert "the exchange is not stopped" in again.out
 
 
+@pytest.mark.long
 def test_who_has_no_coins_has_somebody_else_take_it_out_for_a_part(books, told, outcry, tmp_path):
     books.bench.advance(SILENCE_S + 1)
     books.bench.send("stop", 0)
@@ -100,6 +102,7 @@ def test_who_has_no_coins_has_somebody_else_take_it_out_for_a_part(books, told, 
 
 
 @pytest.mark.usefixtures("books")
+@pytest.mark.long
 def test_only_payments_are_sent_for_somebody_else(outcry, tmp_path):
     for number, text in enumerate(["{}", "", '{"payments": [7]}', '{"payments": ["0xzz"]}']):
         (tmp_path / f"{number}.json").write_text(text)
@@ -108,6 +111,7 @@ def test_only_payments_are_sent_for_somebody_else(outcry, tmp_path):
     assert "E711" in outcry("exit-send", str(tmp_path / "bad.json")).err
 
 
+@pytest.mark.long
 def test_when_it_is_silent_it_is_stopped_and_pays(books, told, outcry):
     books.bench.advance(SILENCE_S + 1)
     found = told("exit")

@@ -154,6 +154,7 @@ async def test_streams_are_merged_without_reading_ahead() -> None:
     assert [entry.time_ms async for entry in merged] == [5, 5, 1]
 
 
+@pytest.mark.long
 def test_money_that_came_and_left_is_in_the_table(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:

@@ -4,11 +4,14 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tests.client.single_node import SingleNode
 
 DAY_MS = 86_400_000
 
 
+@pytest.mark.long
 def test_a_file_is_shared_in_a_room(
     network: SingleNode, trade: Callable[..., Any], make_wallet: Callable[[str], str]
 ) -> None:
@@ -39,6 +42,7 @@ def test_a_file_is_shared_in_a_room(
     assert trade("file", "list", *alice, "--json")["files"] == []
 
 
+@pytest.mark.long
 def test_validators_keep_a_file_for_longer_each_time_it_is_asked_for(
     network: SingleNode, trade: Callable[..., Any], make_wallet: Callable[[str], str]
 ) -> None:

@@ -29,7 +29,7 @@ from tests.devnet.drills import ETH, move, until
 from tests.devnet.test_joining import quiet
 from tests.node.api_promise import LOAN_PATHS, breaches
 
-pytestmark = pytest.mark.cluster
+pytestmark = pytest.mark.process
 
 
 @contextmanager

@@ -11,7 +11,7 @@ from tests.cli import test_loans
 from tests.cli.test_loans import check_shape, one_validator, refused
 from tests.devnet.newer_release import ROOT, in_package
 
-pytestmark = pytest.mark.cluster
+pytestmark = pytest.mark.process
 
 SMALL_LIMITS = """
 from outcry.exchange.loans import spare as _spare

@@ -19,7 +19,7 @@ from tests.client.notes.pool_network import Forger
 from tests.devnet.drills import ETH, move, until
 from tests.devnet.test_joining import quiet
 
-pytestmark = pytest.mark.cluster
+pytestmark = pytest.mark.process
 
 CARRY, CATCH_UP = NodeCarrier.carry, ProvenLog.catch_up
 

@@ -126,6 +126,7 @@ def test_candles_are_shown_from_any_time_that_somebody_may_write(node: str, outc
     assert (refused.code, "is no time" in refused.err) == (2, True)
 
 
+@pytest.mark.long
 def test_a_merged_book_is_followed(node: str) -> None:
     words = ["book", "BTC-USD", "--group", "10", "--follow", "--json"]
     with following(node, words) as process:
@@ -157,6 +158,7 @@ def test_a_book_shows_its_band_and_when_it_reopens(tmp_path: Path, outcry: Outcr
         assert f"halted: trading resumes with the auction at {told['reopens']}" in shown
 
 
+@pytest.mark.long
 def test_trades_are_followed_from_the_last_ones_on(tmp_path: Path) -> None:
     served: list[Any] = []
     alice, bob = Trader(1), Trader(2)

@@ -110,6 +110,7 @@ def test_a_community_has_a_room(
     assert trade("account", "--json", *carol)["balances"][1]["reserved"] == "0"
 
 
+@pytest.mark.long
 def test_a_room_is_opened_through_the_vault(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:

@@ -165,6 +165,7 @@ def test_a_keystore_that_others_may_read_is_found(outcry: Outcry, node: Path) ->
     assert states(examine(outcry, node), "keystore") == {"warn"}
 
 
+@pytest.mark.long
 def test_a_port_in_use_is_found(outcry: Outcry, node: Path) -> None:
     host, _, port = load_config(node).api.listen.rpartition(":")
     with socket.create_server((host, int(port))):
@@ -214,6 +215,7 @@ def test_a_journal_of_another_key_is_found(outcry: Outcry, node: Path) -> None:
     assert states(examine(outcry, node), "journal") == {"fail"}
 
 
+@pytest.mark.long
 def test_a_running_node_explains_its_ports(outcry: Outcry, node: Path) -> None:
     journal = journal_of(node)
     host, _, port = load_config(node).api.listen.rpartition(":")

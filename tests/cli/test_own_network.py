@@ -117,6 +117,7 @@ def test_an_interrupted_deployment_is_finished_by_the_same_command(outcry, found
 
 
 @pytest.mark.usefixtures("founders")
+@pytest.mark.long
 def test_what_the_first_release_has_begun_ends_with_its_vault(outcry, chain):
     plan = load_network_file(Path("network.toml")).with_first_vault()
     with Deployer(chain, dev_key(0)) as deployer:
@@ -134,6 +135,7 @@ def test_what_the_first_release_has_begun_ends_with_its_vault(outcry, chain):
 
 
 @pytest.mark.usefixtures("founders")
+@pytest.mark.long
 def test_a_window_is_long_enough_to_notice_thieves_and_stands_in_the_vault(outcry):
     file = Path("network.toml")
     text = file.read_text()
@@ -146,6 +148,7 @@ def test_a_window_is_long_enough_to_notice_thieves_and_stands_in_the_vault(outcr
 
 
 @pytest.mark.usefixtures("founders")
+@pytest.mark.long
 def test_a_genesis_that_does_not_fit_its_vault_is_found_out(outcry):
     assert outcry(*DEPLOY, "--yes").code == 0
     good = outcry("settlement", "check", "genesis.json", "--json")

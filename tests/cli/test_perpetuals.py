@@ -131,6 +131,7 @@ def test_an_isolated_position_is_warned_of_helped_and_closed(
     assert "their own history: --subaccount 16" in trader("margin history").out
 
 
+@pytest.mark.long
 def test_a_halt_is_shown_beside_the_position_and_closing_waits_for_its_end(
     network: SingleNode, traders: tuple[Outcry, Outcry]
 ) -> None:

@@ -43,6 +43,7 @@ def private(net, outcry, monkeypatch):
     return run
 
 
+@pytest.mark.long
 def test_a_payment_is_made_seen_and_shown(private) -> None:
     Path("bob.txt").write_text(f"{private.bob}\r\n", encoding="utf-16")
     paid = private("pay USD 12.5 bob.txt --json --memo", "[red]invoice\x1b\n17")

@@ -68,6 +68,7 @@ def test_a_group_is_founded_talked_in_and_left(
     assert "E459" in trade("chat", "say", "+friends", "anybody?", *alice, code=1).err
 
 
+@pytest.mark.long
 def test_a_copy_of_a_wallet_gets_a_key_of_its_own(outcry: Do) -> None:
     outcry("wallet", "new", "--light", "--wallet", "alice.json")
     before = Wallet.load("alice.json", "secret")
@@ -105,6 +106,7 @@ class Typist:
                 await trio.sleep(0.02)
 
 
+@pytest.mark.long
 def test_a_talk_with_one_account_in_the_terminal(
     network: SingleNode, trade: Do, alice: tuple[str, str], bob: tuple[str, str]
 ) -> None:

@@ -15,6 +15,7 @@ def away(monkeypatch):
     return lambda name: monkeypatch.setattr(Trader, name, find_nobody)
 
 
+@pytest.mark.long
 def test_nobody_is_told_to_repeat_what_was_executed(trade, make_wallet, away):
     wallet = make_wallet("heidi")
     away("authorize")
@@ -23,6 +24,7 @@ def test_nobody_is_told_to_repeat_what_was_executed(trade, make_wallet, away):
     assert "outcry wallet authorize" in told.err
 
 
+@pytest.mark.long
 def test_an_order_that_cannot_be_shown_is_said_to_be_executed(trade, make_wallet, away):
     wallet = make_wallet("ivan")
     trade("wallet", "deposit", "USD", "100", "--wallet", wallet)

@@ -6,8 +6,11 @@ import subprocess
 import sys
 import termios
 
+import pytest
+
 SESSION = """
 import trio
+import pytest
 from outcry.cli.terminal.screen import Screen
 
 async def work():
@@ -20,6 +23,7 @@ trio.run(work)
 ENDED_S = 30
 
 
+@pytest.mark.long
 def test_a_session_that_ends_by_itself_leaves_the_terminal_as_it_was() -> None:
     ours, theirs = pty.openpty()
     before = termios.tcgetattr(theirs)

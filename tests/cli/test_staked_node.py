@@ -4,12 +4,15 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from outcry.client import Wallet
 from tests.client.single_node import SingleNode
 
 Outcry = Callable[..., Any]
 
 
+@pytest.mark.long
 def test_the_only_validator_of_a_network_is_shown_with_its_score(
     trade: Outcry, network: SingleNode
 ) -> None:
@@ -27,6 +30,7 @@ def test_the_only_validator_of_a_network_is_shown_with_its_score(
     assert trade("evidence", "list", "--json") == {"proofs": []}
 
 
+@pytest.mark.long
 def test_who_joins_by_mistake_leaves_before_the_election_and_is_told_when_the_stake_is_back(
     trade: Outcry, network: SingleNode
 ) -> None:

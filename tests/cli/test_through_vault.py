@@ -17,6 +17,7 @@ def _as_before():
     speak_through_vault("")
 
 
+@pytest.mark.long
 def test_an_owner_trades_without_any_key(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:

@@ -199,6 +199,7 @@ def test_a_refusal_has_a_code_and_a_sentence(
     assert done.out == ""
 
 
+@pytest.mark.long
 def test_a_key_is_authorized_and_revoked(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     wallet = make_wallet("keys")
     trade("wallet", "deposit", "USD", "10", "--wallet", wallet)

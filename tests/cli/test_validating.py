@@ -205,6 +205,7 @@ def test_keys_are_rotated_once_however_often_it_is_asked(told: Outcry, network: 
     assert "E479" in told(*words, code=1).err
 
 
+@pytest.mark.long
 def test_who_leaves_between_election_and_entry_is_not_told_to_stop_too_early(
     told: Outcry, network: Living
 ) -> None:
@@ -343,6 +344,7 @@ def test_a_doctor_finds_nothing_wrong_with_a_newcomers_keys(told: Outcry, networ
     assert (states["keystore"], states["evm"]) == ("ok", "fail")
 
 
+@pytest.mark.long
 def test_a_watch_goes_on_until_it_is_interrupted(network: Living, tmp_path: Path) -> None:
     command = [sys.executable, "-m", "outcry.cli.main", "validator", "status", "--watch", "--json"]
     process = subprocess.Popen(

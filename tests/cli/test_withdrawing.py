@@ -57,6 +57,7 @@ async def no_answers(*_):
     return {}
 
 
+@pytest.mark.long
 def test_it_needs_no_trading_key_and_its_place_can_be_verified(owner, trade):
     told = trade(*WITHDRAW, "--receive", "--json")
     assert (told["received"], dollars(owner)) == (1, 80)
@@ -69,6 +70,7 @@ def test_it_needs_no_trading_key_and_its_place_can_be_verified(owner, trade):
     assert not list(Path().glob("*.under-way/*"))
 
 
+@pytest.mark.long
 def test_a_withdrawal_after_a_lost_answer_is_another_one(owner, monkeypatch):
     deliver = Submitter.deliver
 
@@ -97,6 +99,7 @@ def test_equal_withdrawals_that_draw_the_same_nonce_are_two(owner, monkeypatch):
     assert dollars(owner) == 60
 
 
+@pytest.mark.long
 def test_a_call_that_still_runs_is_not_taken_for_an_interrupted_one(owner, trade):
     with withdrawing(owner) as sent:
         owner.confirm(sent)
@@ -115,6 +118,7 @@ def test_a_call_that_another_program_has_finished_is_over(owner, trade):
     assert told["begun_ms"] > 0
 
 
+@pytest.mark.long
 def test_a_used_nonce_does_not_make_the_next_repetition_withdraw(owner, trade, monkeypatch):
     """The first signature was executed and has expired, and no node shows it."""
     first, status = interrupt(owner), Viewer.status
@@ -134,6 +138,7 @@ def test_a_used_nonce_does_not_make_the_next_repetition_withdraw(owner, trade, m
     assert dollars(owner) == 80
 
 
+@pytest.mark.long
 def test_the_rejection_of_another_action_leaves_it_safe_to_repeat(owner):
     owner.confirm(owner.authorize(Scope.TRANSFER))
     with pytest.raises(OrderRejected), withdrawing(owner):
@@ -184,6 +189,7 @@ def test_a_command_that_was_interrupted_withdraws_once(owner, trade):
 
 
 @pytest.mark.parametrize("lifetime_blocks", [1_000, 0])
+@pytest.mark.long
 def test_a_node_that_refuses_and_keeps_the_bytes_gains_nothing(owner, monkeypatch, lifetime_blocks):
     """The repetition has the same bytes, or the same nonce if they are too old."""
     kept = []
@@ -229,12 +235,14 @@ def test_subaccounts_and_keys_of_programs_withdraw_too(network, owner):
     assert (dollars(owner), dollars(part)) == (65, 10)
 
 
+@pytest.mark.long
 def test_a_key_that_never_expires_is_shown_so_that_it_can_be_revoked(owner, trade):
     owner.confirm(owner.authorize(Scope.TRADE, 9e15, b"k" * 32))
     (key,) = trade("account", "show", "--json")["keys"]
     assert key["expires"].startswith("9999-12-31")
 
 
+@pytest.mark.long
 def test_an_interrupted_withdrawal_of_all_holds_back_no_later_one(owner, trade, monkeypatch):
     async def interrupted(trader, sent, **_):
         await trader.confirm(sent)

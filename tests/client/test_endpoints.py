@@ -86,7 +86,7 @@ async def test_what_one_endpoint_refuses_another_may_answer(bank, rpc):
         FewLogs(logs=1),
     ],
 )
-@pytest.mark.exhaustive
+@pytest.mark.long
 async def test_a_log_is_found_however_few_an_endpoint_gives_at_once(bank, funded, rpc, manners):
     async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
         made = await chain.deposit(0, 5)

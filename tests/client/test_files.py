@@ -33,6 +33,7 @@ def root_of(content: bytes, profile: Profile = UNIXFS_V1) -> str:
     return to_text([*cutter.add(content), *cutter.finish()][-1][0])
 
 
+@pytest.mark.long
 async def test_a_file_is_put_listed_got_and_removed(network: SingleNode, tmp_path: Path) -> None:
     wallet, told = Wallet.create(), []
     network.bank.fund(wallet, 10**10)

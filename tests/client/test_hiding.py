@@ -229,6 +229,7 @@ async def test_a_commitment_is_given_up_once_it_can_have_no_effect(
     assert trader.waited < 100
 
 
+@pytest.mark.long
 async def test_a_network_that_stands_still_costs_no_bonds(
     autojump_clock: MockClock,  # noqa: ARG001
 ) -> None:

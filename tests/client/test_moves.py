@@ -1,9 +1,12 @@
 """The chain tells what came for an account, and nothing else."""
 
+import pytest
+
 from outcry.client import Chain
 from outcry.client.moves import chain_moves
 
 
+@pytest.mark.long
 async def test_deposits_for_an_account_are_told_newest_first(bank, funded):
     mine, other = funded(), funded()
     async with (

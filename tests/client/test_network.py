@@ -248,6 +248,7 @@ async def test_two_programs_with_one_wallet_are_in_nobodys_way(
             await second.wait_executed((await second.cancel_all()).id)
 
 
+@pytest.mark.long
 async def test_the_book_stream_follows_the_real_book(network: SingleNode, wallet: Wallet) -> None:
     seen: list[BookView] = []
     with trio.fail_after(DEADLINE_S):

@@ -39,6 +39,7 @@ class Nodes:
         return "cid"
 
 
+@pytest.mark.long
 async def test_what_has_ended_before_it_could_be_sent_holds_up_nothing(tmp_path, monkeypatch):
     away_ms = 0
     monkeypatch.setattr(_keeper, "now_ms", lambda: time.time_ns() // 1_000_000 + away_ms)

@@ -353,6 +353,7 @@ async def test_another_transaction_in_its_place_ends_the_waiting(
 
 
 @pytest.mark.usefixtures("impatient")
+@pytest.mark.long
 async def test_a_deposit_whose_place_was_taken_is_not_made_anew_unasked(
     bank, funded, deposited, monkeypatch
 ):

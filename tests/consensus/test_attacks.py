@@ -323,6 +323,7 @@ def with_checkpoint(world, epoch, of=None):
 
 
 @pytest.mark.parametrize(("age", "refused"), [(1, False), (2, True), (3, True)])
+@pytest.mark.long
 def test_checkpoints_of_older_epochs_are_judged_alike_by_old_and_restarted_replicas(age, refused):
     world = in_epoch(4)
     block = with_checkpoint(world, 4 - age)
@@ -331,6 +332,7 @@ def test_checkpoints_of_older_epochs_are_judged_alike_by_old_and_restarted_repli
 
 
 @pytest.mark.parametrize(("epoch", "of"), [(3, 4), (4, 3)])
+@pytest.mark.long
 def test_nobody_certifies_a_height_of_another_epoch_than_its_own(epoch, of):
     """Validators of an epoch that is over could have stopped everybody in the present one."""
     world = in_epoch(4)
@@ -339,6 +341,7 @@ def test_nobody_certifies_a_height_of_another_epoch_than_its_own(epoch, of):
         assert isinstance(answer_to(member.replica, block, world.now), WrongEpoch)
 
 
+@pytest.mark.long
 def test_who_has_left_does_not_silence_the_votes_of_its_successor():
     """A vote of the epoch before, for a height of the present one, used to take the slot."""
     world = in_epoch(4)
@@ -358,6 +361,7 @@ def answer_to(replica, block, now_ms):
     return None
 
 
+@pytest.mark.long
 def test_late_signatures_of_the_epoch_before_last_part_nobody_from_the_others():
     world = World(4, seed=5, timing=BRISK, delay_ms=(3, 4), epoch_ms=1_000)
     plain, held = world.send, []

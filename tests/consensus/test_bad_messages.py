@@ -386,6 +386,7 @@ def test_liars_who_report_what_nobody_has_stop_no_votes(count, liars):
     assert world.height() > 5
 
 
+@pytest.mark.long
 def test_a_gap_in_reports_is_asked_for_at_a_bounded_rate():
     world = World(seed=24)
     world.run_for(500)
@@ -403,6 +404,7 @@ def test_a_gap_in_reports_is_asked_for_at_a_bounded_rate():
     world.assert_agreement()
 
 
+@pytest.mark.long
 def test_a_batch_is_bounded_and_the_rest_comes_with_the_next_block():
     world = World(seed=25)
     names = {world.submit(b"many %d" % number) for number in range(1_200)}

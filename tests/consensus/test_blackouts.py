@@ -103,6 +103,7 @@ def distances_of_links(member):
     return found
 
 
+@pytest.mark.long
 def test_own_links_beyond_the_bound_are_not_made(monkeypatch):
     world = halted(monkeypatch)
     black_out(world, lag=2)
@@ -113,6 +114,7 @@ def test_own_links_beyond_the_bound_are_not_made(monkeypatch):
     assert max(map(max, found)) <= LINKS_MAX
 
 
+@pytest.mark.long
 def test_after_a_halt_as_long_as_the_bound_on_links_everybody_returns_whole(monkeypatch):
     world = halted(monkeypatch)
     black_out(world, lag=2)
@@ -145,6 +147,7 @@ def test_a_duty_that_fails_after_a_commit_loses_no_block():
     assert_whole(world)
 
 
+@pytest.mark.long
 def test_a_duty_that_fails_after_a_vote_loses_no_vote():
     world = World(4, seed=8, timing=BRISK, delay_ms=(3, 4))
     for member in world.members:

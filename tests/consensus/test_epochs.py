@@ -109,6 +109,7 @@ def test_a_blackout_of_everybody_around_an_epochs_end_loses_nothing(seed):
     assert min(epochs(world)) >= 2
 
 
+@pytest.mark.long
 def test_validators_that_agreed_on_more_epochs_than_their_journals_have_proofs_for_go_on():
     world = World(4, seed=34, epoch_ms=EPOCH_MS)
     world.run_until(lambda: min(epochs(world)) >= 4)
@@ -237,7 +238,7 @@ def inner(replica):
 
 
 @pytest.mark.parametrize("seed", range(4))
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_beginning_at_an_epochs_start_gives_what_the_whole_history_gives(seed):
     world = World(4, seed=50 + seed, epoch_ms=EPOCH_MS)
     world.run_for(600)

@@ -120,6 +120,7 @@ def test_a_late_vote_with_a_wrong_signature_proves_nothing(world):
     assert world.members[0].replica.evidence == []
 
 
+@pytest.mark.long
 def test_old_certificates_do_not_bring_forgotten_votes_back(world):
     """Without a quorum no round goes on, and nothing would be forgotten any more."""
     replica = world.members[0].replica

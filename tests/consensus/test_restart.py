@@ -86,6 +86,7 @@ def on_tip(world, index=0):
 # ---- going on ---------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_copies_of_different_moments_stand_still_until_a_joint_restart():
     world = restored(World(4, seed=3, epoch_ms=EPOCH_MS))
     height = max(len(member.stored) for member in world.members)
@@ -162,6 +163,7 @@ def test_a_validator_that_did_not_sign_follows_and_signs_in_a_later_epoch(world)
     assert contradictions(world) == []
 
 
+@pytest.mark.long
 def test_a_node_that_begins_with_the_start_of_the_new_epoch_goes_on():
     """As one does that has joined by a snapshot."""
     world = restored(SetWorld(5, changing, seed=8, epoch_ms=EPOCH_MS), (900,) * 5, lost_ms=500)
@@ -211,6 +213,7 @@ def test_a_node_follows_a_second_restart_on_the_first_block_of_the_first(world):
     goes_on(world, second)
 
 
+@pytest.mark.long
 def test_a_reader_and_a_new_node_follow_the_restart_from_the_genesis():
     world = restored(SetWorld(5, changing, seed=5, epoch_ms=EPOCH_MS), (900,) * 5, lost_ms=500)
     restart = restart_jointly(world, range(5))

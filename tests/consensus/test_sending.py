@@ -180,6 +180,7 @@ def test_a_leader_that_hears_no_votes_is_told_soon(deaf):
     assert world.height() > 1_200 // ROUND_MS
 
 
+@pytest.mark.long
 def test_a_leader_that_lacks_votes_is_told_soon_when_many_orders_begin_to_come():
     world = World(5, seed=19)
     world.drop = lambda a, to, kind: to == 4 and a in (0, 1) and kind == Kind.VOTE

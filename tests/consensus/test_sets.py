@@ -80,6 +80,7 @@ def test_a_set_comes_in_force_by_the_block_that_carries_it_and_not_before():
     }
 
 
+@pytest.mark.long
 def test_without_a_quorum_for_a_new_set_the_old_one_stays():
     world = SetWorld(6, growing, seed=3, epoch_ms=EPOCH_MS)
     world.computes = lambda index, epoch: index < 2 or epoch != 2
@@ -109,6 +110,7 @@ def test_a_restart_in_any_epoch_finds_the_set_in_force():
     world.assert_agreement()
 
 
+@pytest.mark.long
 def test_one_that_slept_through_changes_of_the_set_comes_back_to_the_present_one():
     world = SetWorld(6, growing, seed=5, epoch_ms=EPOCH_MS)
     world.run_until(lambda: min(world.epochs()) >= 2)
@@ -372,6 +374,7 @@ def chain_tip_of(world):
     return chain_of(world)[-1].cid
 
 
+@pytest.mark.long
 def test_two_votes_that_both_come_late_are_evidence_too():
     world = World(5, seed=16)
     for number in range(20):

@@ -3,6 +3,7 @@
 from contextlib import AsyncExitStack
 
 import httpx
+import pytest
 import trio
 
 from outcry.devnet.funding import load_accounts
@@ -63,6 +64,7 @@ def test_a_batch_of_orders_is_signed_once_and_keeps_the_rate_of_orders():
     assert 1.9 < packs[-1].due_s < 2
 
 
+@pytest.mark.long
 def test_no_pack_is_larger_than_one_request_takes():
     packs = packs_of(LoadPlan(rate=PACK_ITEMS_MAX * 100, seconds=1, accounts=2))
     assert max(len(pack.ids) for pack in packs) == PACK_ITEMS_MAX

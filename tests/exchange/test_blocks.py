@@ -230,6 +230,7 @@ def play(history, **genesis) -> World:
 
 @given(histories, st.sampled_from(RULES))
 @settings(max_examples=60)
+@pytest.mark.long
 def test_the_same_blocks_give_the_same_roots_and_events(history, rules):
     markets = [Market("BASE-QUOTE", 0, 1, 10, 2, 1_000, 2_000, rules)]
     world = play(history, markets=markets)
@@ -242,6 +243,7 @@ def test_the_same_blocks_give_the_same_roots_and_events(history, rules):
 
 @given(histories, st.data())
 @settings(max_examples=50)
+@pytest.mark.long
 def test_any_other_input_gives_another_root(history, data):
     world = play(history)
     changed = list(world.blocks)

@@ -3,6 +3,7 @@
 from random import Random
 from unittest.mock import patch
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -88,11 +89,13 @@ def brought(events: list[Event], number: int) -> int:
 
 
 @given(seeds)
+@pytest.mark.long
 def test_exits_trade_no_more_than_their_entry_and_every_one_ends_once(seed):
     assert wrong(with_brackets(seed)) == ""
 
 
 @given(seeds)
+@pytest.mark.long
 def test_the_same_blocks_give_the_same_root(seed):
     world, again = World(markets=[MARKET]), World(markets=[MARKET], funded=False)
     play(world, with_brackets(seed))

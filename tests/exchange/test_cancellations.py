@@ -124,6 +124,7 @@ batches = st.lists(st.tuples(st.booleans(), st.lists(steps, min_size=1, max_size
 
 @given(batches, batches)
 @settings(max_examples=60, deadline=None)
+@pytest.mark.long
 def test_nobody_trades_what_its_owner_cancels_and_each_action_is_answered_once(before, batch):
     world = World(markets=MARKETS)
 

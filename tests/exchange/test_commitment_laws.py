@@ -41,6 +41,7 @@ def test_an_auction_comes_out_as_if_all_revealed_orders_had_been_in_the_book(flo
 
 
 @given(flows)
+@pytest.mark.long
 def test_bonds_come_back_or_are_lost_and_nothing_else_differs(flow):
     run, known = run_hidden(flow), run_known(flow)
     for number, name in enumerate(("alice", "bob")):
@@ -54,6 +55,7 @@ def test_bonds_come_back_or_are_lost_and_nothing_else_differs(flow):
 
 
 @given(offers, st.data())
+@pytest.mark.long
 def test_whoever_withholds_an_order_moves_no_more_lots_than_it_has(offered, data):
     """So its bond, a part of its worth, is one of all that it decides over; but for the price."""
     withheld = data.draw(st.integers(0, len(offered) - 1))

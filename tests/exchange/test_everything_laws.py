@@ -49,6 +49,7 @@ def test_every_account_owns_what_events_say(seed):
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_what_is_asked_together_is_done_whole_or_not_at_all(seed):
     flow = Everything(seed)
     for _ in range(BLOCKS):
@@ -82,6 +83,7 @@ def test_admission_says_whether_a_block_will_refuse_an_envelope(seed):
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_no_broker_gives_anything_away(seed):
     flow = Everything(seed)
     keys = {key_of(trader, BROKER).public for trader in flow.traders}
@@ -124,6 +126,7 @@ def test_whoever_reads_the_rollup_blocks_knows_what_everybody_owns(seed):
 
 @few
 @given(seeds)
+@pytest.mark.long
 def test_a_name_is_that_of_one_owner_and_rests_for_him(seed):
     flow, called, resting = Everything(seed), {}, {}
     flow.kinds = SPEAKING

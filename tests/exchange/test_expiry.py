@@ -163,6 +163,7 @@ def cancelling(world: World, ends: dict[int, int], time_ms: int) -> list[object]
 
 
 @given(flows, st.sampled_from([0, 3 * BLOCK_MS]))
+@pytest.mark.long
 def test_an_order_that_ends_is_one_that_is_cancelled_in_time(flow, auction_ms):
     """The slow way knows when each order should end, and cancels it before all others act."""
     market = Market("A-B", BASE, QUOTE, 10, 2, 1_000, 2_000, MarketRules(auction_ms=auction_ms))

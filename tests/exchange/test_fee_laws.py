@@ -2,6 +2,7 @@
 
 from collections import Counter
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -99,6 +100,7 @@ def test_everybody_gets_the_floor_of_what_he_earned(rules, brought, trades):
 
 @settings(max_examples=40)
 @given(rules(), trades)
+@pytest.mark.long
 def test_the_tier_is_that_of_thirty_days_and_sets_the_rate(rules, trades):
     world, told = run(rules, (0, 1, 2), trades)
     makers = rates(MARKET.maker_ppm, [tier.maker_discount_ppm for tier in rules.tiers])
@@ -119,6 +121,7 @@ def test_the_tier_is_that_of_thirty_days_and_sets_the_rate(rules, trades):
 
 @settings(max_examples=40)
 @given(rules(), st.tuples(traders, traders, traders), trades)
+@pytest.mark.long
 def test_no_unit_of_a_fee_is_lost(rules, brought, trades):
     world, _ = run(rules, brought, trades)
     fees = world.exchange.fees.statistics()

@@ -48,6 +48,7 @@ def while_loops(module):
             yield f"{module.relative_to(PACKAGE)} {function.name}"
 
 
+@pytest.mark.long
 def test_a_new_while_loop_needs_a_reason_or_becomes_one_over_steps():
     found = {loop for module in PACKAGE.rglob("*.py") for loop in while_loops(module)}
     assert found == set(WHY_IT_ENDS)

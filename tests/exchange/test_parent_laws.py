@@ -5,6 +5,7 @@ from contextlib import ExitStack
 from random import Random
 from unittest.mock import patch
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
@@ -106,6 +107,7 @@ def test_no_parent_trades_too_much_and_nothing_is_left_of_one_that_ended(seed, m
 
 
 @given(seeds)
+@pytest.mark.long
 def test_the_same_blocks_give_the_same_root(seed):
     world, again = World(markets=[MARKET]), World(markets=[MARKET], funded=False)
     play(world, flow_with_parents(seed))

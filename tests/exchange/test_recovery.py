@@ -151,6 +151,7 @@ def test_actions_that_belong_together_are_refused_together():
 
 
 @pytest.mark.usefixtures("fatal_price")
+@pytest.mark.long
 def test_two_failures_in_one_block_get_a_pause_each(monkeypatch):
     network = Network()
     plant(monkeypatch, Transfers, "act")

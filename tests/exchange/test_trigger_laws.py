@@ -4,6 +4,7 @@ from itertools import zip_longest
 from random import Random
 from unittest.mock import patch
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
@@ -156,11 +157,13 @@ def difference(flow: Flow) -> str:
 
 
 @given(flows)
+@pytest.mark.long
 def test_conditional_orders_do_what_the_slow_model_does(flow):
     assert difference(flow) == ""
 
 
 @given(flows)
+@pytest.mark.long
 def test_no_order_is_placed_before_its_market_has_traded_at_its_price(flow):
     events = play(World(markets=[MARKET]), flow)
     trades = {event.trade: at for at, event in enumerate(events) if isinstance(event, Filled)}
@@ -176,6 +179,7 @@ def test_no_order_is_placed_before_its_market_has_traded_at_its_price(flow):
 
 
 @given(seeds)
+@pytest.mark.long
 def test_money_is_conserved_and_never_negative_whatever_the_rules_of_the_markets(seed):
     rules = MarketRules(), MarketRules(cancels_first=True), MarketRules(auction_ms=30)
     markets = [replace(MARKET, symbol=f"A{n}-B", rules=rule) for n, rule in enumerate(rules)]
@@ -189,6 +193,7 @@ def test_money_is_conserved_and_never_negative_whatever_the_rules_of_the_markets
 
 
 @given(flows)
+@pytest.mark.long
 def test_the_same_blocks_give_the_same_root(flow):
     world, again = World(markets=[MARKET]), World(markets=[MARKET], funded=False)
     play(world, flow)

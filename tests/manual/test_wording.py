@@ -12,6 +12,8 @@ from tests.manual.pages import PAGES, prose
 from tests.manual.wording import habits
 from tests.test_tidy import PRODUCT, ROOMS, ROOT, nodes
 
+pytestmark = pytest.mark.lint
+
 WORDS_MIN = 3  # shorter texts are names and keys
 DOCUMENTED = ast.Module | ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef
 

@@ -112,6 +112,7 @@ def test_another_check_than_the_named_one_does_not_count():
     assert "is caught by evidence-once, not by agreement" in judge(wrong).problem
 
 
+@pytest.mark.long
 def test_a_mutant_that_fails_without_faults_does_not_count():
     both = MUTANTS["block-time-of-the-newest-clock"]
     noisy = replace(both, engine=Noisy(both.engine.script, both.engine.steps))

@@ -162,6 +162,7 @@ def long_inbox(evm, monkeypatch):
     return make
 
 
+@pytest.mark.long
 async def test_a_long_inbox_keeps_no_rollup_waiting(validators, long_inbox):
     houses, anchors = validators()
     with pytest.raises(ChainBehind):
@@ -233,6 +234,7 @@ async def thieves(validators):
     return houses, anchors, anchors[0]._chain
 
 
+@pytest.mark.long
 async def test_validators_dispute_what_was_signed_before_they_did(thieves):
     houses, anchors, chain = thieves
     await steal(chain, stated(chain.deployment.vault_bytes, 1, 5, balance_root=b"?" * 32))
@@ -244,6 +246,7 @@ async def test_validators_dispute_what_was_signed_before_they_did(thieves):
     assert (anchors[1].is_stopped, anchors[1].payable) == (True, 0)
 
 
+@pytest.mark.long
 async def test_a_withdrawal_that_nobody_made_is_disputed_though_all_balances_are_right(thieves):
     houses, anchors, chain = thieves
     await cut(houses, 1, 5)
@@ -254,6 +257,7 @@ async def test_a_withdrawal_that_nobody_made_is_disputed_though_all_balances_are
     await go_on(houses, anchors, chain.is_stopped)
 
 
+@pytest.mark.long
 async def test_a_true_rollup_block_does_not_hide_the_forged_one_before_it(thieves):
     houses, anchors, chain = thieves
     await cut(houses, 1, 5)
@@ -264,6 +268,7 @@ async def test_a_true_rollup_block_does_not_hide_the_forged_one_before_it(thieve
     assert (await chain.last_rollup()).number == 0
 
 
+@pytest.mark.long
 async def test_an_endpoint_that_refuses_to_answer_keeps_nobody_from_disputing(validators, evm):
     question = "0x" + keccak(b"last_rollup()")[:4].hex()
 
@@ -340,6 +345,7 @@ async def test_nothing_is_sent_to_a_vault_that_has_stopped(validators):
     assert anchors[1].committed == 0
 
 
+@pytest.mark.long
 async def test_what_a_single_endpoint_says_stops_nobody(validators, evm):
     """It is asked first, and says that the vault has stopped."""
     question = "0x" + keccak(b"stopped()")[:4].hex()

@@ -105,6 +105,7 @@ async def test_who_asks_only_for_the_head_of_a_file_gets_no_byte_of_it(people):
     assert people.node.index.statistics().blocks.gets <= read + 3
 
 
+@pytest.mark.long
 async def test_the_same_file_can_be_put_again_and_a_name_moves(people):
     for content in (b"first", b"first", b"second"):
         assert (await people.put(people.alice, content, "notes")).status_code == 200
@@ -207,6 +208,7 @@ async def test_who_leaves_in_the_middle_leaves_nothing(people):
     await until(lambda: people.node.index.pins.statistics().loose_bytes == 0)
 
 
+@pytest.mark.long
 async def test_an_account_keeps_no_more_than_its_quota(people):
     people.node.files.bytes_max = 3 * MB
     assert (await people.put(people.alice, content_of(2 * MB), "a")).status_code == 200
@@ -309,6 +311,7 @@ async def test_a_name_that_leads_elsewhere_is_refused(people, name):
         people.alice.keep(people.world.network, b"x", name)
 
 
+@pytest.mark.long
 async def test_what_is_no_file_is_not_served_as_one(people):
     block = people.node.index.newest().block
     assert refusal(await people.get(block), "E653") == 400

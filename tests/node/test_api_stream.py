@@ -410,6 +410,7 @@ async def test_a_stream_that_wants_nothing_is_closed(world, monkeypatch):
         assert (await listening.hear())["type"] == "update"
 
 
+@pytest.mark.long
 async def test_an_oversized_message_closes_the_stream_with_1009(world):
     async with connected(world) as client:
         await client.socket.send_message("x" * 300_000)
@@ -470,6 +471,7 @@ async def test_when_the_feed_is_lost_streams_begin_anew(world):
         assert (await client.hear())["type"] == "update"
 
 
+@pytest.mark.long
 async def test_a_stream_that_does_not_read_is_cut_off(world, monkeypatch):
     monkeypatch.setattr(outbox, "OUTGOING_BYTES_MAX", 300_000)
     port = int(world.url.split(":")[2].partition("/")[0])

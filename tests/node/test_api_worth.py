@@ -45,6 +45,7 @@ async def perpetual(world, buyer, seller, price):
     await world.trade(buyer, seller, 20, price)
 
 
+@pytest.mark.long
 async def test_trades_positions_and_moves_of_margin_are_undone(world):
     await world.next_interval(DAY_MS)
     said = [await world.next_interval()]

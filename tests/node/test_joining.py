@@ -260,6 +260,7 @@ def leaving_soon(world, monkeypatch):
     return wires, here, read
 
 
+@pytest.mark.long
 async def test_a_peer_that_is_away_for_a_while_brings_the_rest_afterwards(world, monkeypatch):
     wires, here, read = leaving_soon(world, monkeypatch)
 

@@ -55,6 +55,7 @@ def with_spoilt_box(admitted, place):
         pytest.param({2, 3, 4}, set(), None, id="three are gone"),
     ],
 )
+@pytest.mark.long
 async def test_it_is_opened_with_the_shares_of_those_who_are_gone(tmp_path, gone, silent, spoilt):
     quiet_libp2p()
     hall = Hall()

@@ -296,6 +296,7 @@ async def test_a_failed_block_is_stored_with_its_pauses_and_replayed_without_tri
 
 
 @pytest.mark.parametrize("has_the_defect", [True, False])
+@pytest.mark.long
 async def test_an_archive_is_not_believed_that_a_block_has_failed(
     house, monkeypatch, has_the_defect
 ):

@@ -91,6 +91,7 @@ def slow_days(monkeypatch):
 
 @pytest.mark.usefixtures("slow_days")
 @pytest.mark.parametrize("seed", range(3))
+@pytest.mark.exhaustive
 async def test_returns_are_those_of_whoever_saw_every_block(tmp_path, seed):
     chance = random.Random(seed)
     alice, bob = Trader(1), Trader(2)

@@ -85,6 +85,6 @@ def test_a_process_tells_by_its_exit_code_that_it_needs_a_newer_release(monkeypa
         if version:
             raise BaseExceptionGroup("", [BaseExceptionGroup("", [VersionUnknown(version, 3, 1)])])
 
-    monkeypatch.setattr(process, "run_node", run)
+    monkeypatch.setattr("outcry.node.process.run_node", run)
     monkeypatch.setattr("sys.argv", ["node", "node.toml"])
     assert process.main() == code

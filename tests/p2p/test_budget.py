@@ -43,6 +43,7 @@ async def test_those_who_want_most_share_equally_and_others_do_not_wait(autojump
     assert sum(spent.values()) <= 100 * (100 + 3 * BURST_S) * 1.2
 
 
+@pytest.mark.long
 async def test_many_who_each_want_less_than_all_there_is_get_no_more_together(autojump_clock):
     pace, spent = SharedPace(100), 0
 

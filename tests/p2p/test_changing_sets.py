@@ -199,6 +199,7 @@ async def test_a_stream_that_comes_too_early_is_refused_and_stands_once_both_kno
         assert early.statistics().dials_failed == 0
 
 
+@pytest.mark.long
 async def test_refused_streams_never_cost_a_newcomer_its_connection(open_mesh, monkeypatch):
     monkeypatch.setattr(BackOff, "next_s", lambda _self: 0.005)
     async with open_mesh(2, validators=1) as networks:
@@ -337,7 +338,7 @@ async def test_a_set_that_cannot_be_is_refused_whole(make_config, garbage):
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
-@pytest.mark.exhaustive
+@pytest.mark.long
 async def test_after_any_walk_of_sets_exactly_the_wanted_links_stand(open_mesh, seed):
     draw = random.Random(seed)
 

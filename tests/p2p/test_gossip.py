@@ -55,6 +55,7 @@ def message(host, payload=b"payload", number=1, **changes):
     return made
 
 
+@pytest.mark.long
 async def test_a_payload_published_twice_and_by_two_is_delivered_once(
     open_mesh, subscribe_all, drain
 ):

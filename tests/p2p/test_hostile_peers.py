@@ -202,6 +202,7 @@ async def test_the_slot_of_an_inbound_connection_is_free_after_its_end(
         await assert_serving(network, stock_host, make_seed(1))
 
 
+@pytest.mark.long
 async def test_a_silent_address_costs_a_deadline_and_no_more(make_config, monkeypatch):
     monkeypatch.setattr("outcry.p2p._dialler.DIAL_MS_MAX", 200)
     silent = socket.create_server(("127.0.0.1", 0))

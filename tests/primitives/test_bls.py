@@ -17,6 +17,7 @@ def keys():
     return [bls.AnchorKey(seed) for seed in SEEDS]
 
 
+@pytest.mark.long
 def test_keys_and_signatures_equal_those_of_the_oracle(keys):
     secret = oracle.KeyGen(SEEDS[0])
     assert oracle.SkToPk(secret) == keys[0].public
@@ -24,6 +25,7 @@ def test_keys_and_signatures_equal_those_of_the_oracle(keys):
     assert oracle.PopProve(secret) == keys[0].prove_possession()
 
 
+@pytest.mark.long
 def test_the_oracle_accepts_our_aggregate(keys):
     signature = bls.aggregate([key.sign(MESSAGE) for key in keys])
     assert bls.verify_aggregate([key.public for key in keys], MESSAGE, signature)

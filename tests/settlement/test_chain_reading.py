@@ -120,6 +120,7 @@ async def test_before_the_vault_is_deep_enough_there_are_no_entries(evm, make_be
     assert (view.count, view.accumulator) == (0, bytes(32))
 
 
+@pytest.mark.long
 async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch):
     monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 2)
     monkeypatch.setattr(_inbox, "SPANS_PER_CALL_MAX", 2)
@@ -134,6 +135,7 @@ async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch
     assert [entry.index for entry in view.entries] == list(range(9))
 
 
+@pytest.mark.long
 async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypatch):
     monkeypatch.setattr(_inbox, "ENTRIES_CACHED_MAX", 2)
     monkeypatch.setattr(_inbox, "ENTRIES_VIEW_MAX", 3)
@@ -164,6 +166,7 @@ async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatc
 
 
 @pytest.mark.parametrize(("runs_creations", "count", "calls"), [(True, 300, 2), (False, 3, 4)])
+@pytest.mark.long
 async def test_the_payments_of_many_rollup_blocks_are_read_in_few_calls(
     bench, make_relay, open_chain, runs_creations, count, calls
 ):
@@ -249,6 +252,7 @@ def test_a_number_that_no_chain_has_is_a_contradiction(number):
         _reading.integer(number)
 
 
+@pytest.mark.long
 async def test_entries_that_a_reorganisation_took_back_are_forgotten(
     bench, make_bench, make_relay, open_chain
 ):
@@ -275,6 +279,7 @@ async def test_entries_that_a_reorganisation_took_back_are_forgotten(
     assert chain.statistics().resets == 1
 
 
+@pytest.mark.long
 async def test_the_block_span_shrinks_to_what_the_endpoint_serves(bench, make_relay, open_chain):
     relay = make_relay()
     chain = open_chain([relay.url], bench.deployment)

@@ -192,6 +192,7 @@ async def test_a_sender_without_money_is_refused(evm, open_chain):
     assert caught.value.code == "E706"
 
 
+@pytest.mark.long
 async def test_money_goes_in_and_comes_out_once(evm, bench, open_chain):
     chain = open_chain(evm.url, bench=bench)
     with Deployer(evm.url, dev_key(0)) as deployer:

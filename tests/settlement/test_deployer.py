@@ -81,6 +81,7 @@ def test_both_versions_of_the_vault_are_known(evm, deployer, order, version):
     assert (found.version, found.is_genuine) == (version, True)
 
 
+@pytest.mark.long
 def test_a_vault_with_another_pool_is_found_out(shared, vault_artifact):
     tokens = shared.deployment.tokens
     told = signers_hash(shared.signers), [one.address for one in tokens], [1, 1], 60, 60, 0
@@ -90,6 +91,7 @@ def test_a_vault_with_another_pool_is_found_out(shared, vault_artifact):
         assert inspect([shared.endpoints.current], address, shared.signers).is_genuine == is_genuine
 
 
+@pytest.mark.long
 def test_a_vault_that_thieves_signed_for_before_its_founders_is_found_out(make_bench, order):
     """It has the right code and the right signers by now, and owes somebody all that comes."""
     bench = make_bench([1])

@@ -138,7 +138,7 @@ async def test_a_chain_that_is_not_there_has_got_nothing(free_port, evm, open_ch
     ],
     ids=["400", "413", "logs", "503"],
 )
-@pytest.mark.exhaustive
+@pytest.mark.long
 async def test_the_inbox_is_read_through_every_limit_of_logs(served, open_chain, bench, manners):
     for units in range(1, 7):
         bench.send("deposit", 0, units, bench.vault.address)
@@ -271,6 +271,7 @@ def ask(bench, method, *params):
     return bench.web3.provider.make_request(method, list(params))["result"]
 
 
+@pytest.mark.long
 def test_a_vault_is_found_where_contracts_see_the_parent_chain(served, bench):
     url, made = served(Arbitrum()), bench.deployment
     with Exits([url], made.vault_bytes) as exits:
@@ -294,6 +295,7 @@ def test_an_endpoint_that_refuses_is_no_token_without_decimals(served, bench):
         Exits([served(Refuses())], bench.deployment.vault_bytes)
 
 
+@pytest.mark.long
 def test_balances_that_were_read_stay_if_an_endpoint_leaves_logs_out(served, bench):
     books = Books(bench)
     with Exits([served(hiding := HidesLogs(0))], bench.deployment.vault_bytes) as exits:

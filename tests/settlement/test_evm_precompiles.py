@@ -91,6 +91,7 @@ def run(precompile, data):
 
 
 @pytest.mark.parametrize("name", GOOD)
+@pytest.mark.exhaustive
 def test_good_inputs_have_the_same_answer_and_price(name):
     address, data = GOOD[name]
     expected = run(PRAGUE_PRECOMPILES[address], data)

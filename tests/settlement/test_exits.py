@@ -106,6 +106,7 @@ def test_withdrawals_are_paid_while_the_exchange_goes_on(books):
         assert owned(books, ALICE)[0] == 30
 
 
+@pytest.mark.long
 def test_many_units_of_one_token_keep_no_withdrawal_of_another_waiting(books):
     deposit(books, ALICE, 100, 1)
     paid = [PublishedWithdrawal(ALICE, 0, units) for units in (7, 9, 8)]
@@ -114,6 +115,7 @@ def test_many_units_of_one_token_keep_no_withdrawal_of_another_waiting(books):
         assert [item.units for item in alice.payments() if item.way == "claim"] == [9, 1, 8, 7]
 
 
+@pytest.mark.long
 def test_a_request_that_is_left_out_ends_the_exchange(books):
     deposit(books, ALICE, 100, 0)
     books.commit({0: (ALICE, (100, 0))})
@@ -129,6 +131,7 @@ def test_a_request_that_is_left_out_ends_the_exchange(books):
         assert alice.standing().stopped
 
 
+@pytest.mark.long
 def test_a_request_that_was_answered_ends_nothing(books):
     books.bench.send("request", 3, 0, 0)
     books.bench.advance(SILENCE_S + 1)
@@ -272,6 +275,7 @@ def test_an_endpoint_is_asked_again_when_it_wants_to_be(paid, alone, served):
     assert time.monotonic() - begun >= 2
 
 
+@pytest.mark.long
 def test_an_endpoint_that_is_overloaded_is_asked_again(paid, alone, served):
     vault, owner, wanted = paid
     assert shown(alone(served(Overloaded("eth_getLogs")), vault, owner)) == wanted
@@ -289,6 +293,7 @@ def test_what_was_saved_is_shown_if_no_endpoint_answers(alone, free_port):
     assert shown(alone(url, vault="0xabc", owner="0xdef", rollup=7, steps=steps)) == [b"\x12\x34"]
 
 
+@pytest.mark.long
 def test_nothing_is_read_if_the_vault_was_told_nothing_since_the_kit_was_saved(
     books, paid, alone, served
 ):

@@ -29,6 +29,7 @@ def leaves(balances):
     return [balances.leaf(index) for index in range(len(balances))]
 
 
+@pytest.mark.long
 def test_balances_follow_from_the_chain_alone(books):
     books.commit({0: (ALICE, (5, 0)), 1: (BOB, (0, 7))})
     books.commit({1: (BOB, (3, 4)), 2: (ALICE, (1, 1))})
@@ -88,7 +89,7 @@ def twisted(make_relay, change):
     [lambda logs: logs[1:], lambda logs: logs[:-1], lambda logs: logs[::-1], lambda _: []],
     ids=["without the first", "without the last", "in another order", "none"],
 )
-@pytest.mark.exhaustive
+@pytest.mark.long
 def test_logs_that_an_endpoint_leaves_out_are_missed(books, make_relay, change):
     account = checksum_address(ALICE)
     books.bench.send("deposit", 0, 5, account)

@@ -24,6 +24,7 @@ def made(bench, odd_contract):
 
 
 @pytest.mark.parametrize("mode", [FEE, LIES, TAKES_MORE])
+@pytest.mark.exhaustive
 def test_a_token_that_takes_something_on_the_way_is_refused(bench, made, mode):
     contract, token = made("CrookedToken")
     assert try_token(bench.web3, token, [bench.sender.address]) == ""
@@ -58,6 +59,7 @@ def test_the_chains_own_coin_needs_no_trial(bench):
     assert try_token(bench.web3, TokenDeployment("ETH", checksum_address(bytes(20)), 18, 1)) == ""
 
 
+@pytest.mark.long
 def test_founders_hear_of_tokens_that_somebody_else_chose(evm, bench, odd_contract, vault_artifact):
     token = bench.create(odd_contract("SharesToken"), 10**9)
     first = anchors.signers_hash(bench.signers)

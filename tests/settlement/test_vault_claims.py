@@ -114,6 +114,7 @@ def test_who_claims_for_himself_gets_it_all(bench):
     assert held(bench, checksum_address(me)) == before + 100
 
 
+@pytest.mark.long
 def test_no_fee_is_more_than_half_whatever_was_signed(bench):
     fund(bench)
     commit(bench, [(ACCOUNT, 0, 100, 99), (ACCOUNT, 0, 9, 2**200)])
@@ -153,6 +154,7 @@ def test_all_withdrawals_of_a_block_are_paid_together(bench, size):
     ]
 
 
+@pytest.mark.long
 def test_only_what_was_chosen_is_paid(bench):
     fund(bench)
     made, leaves = withdrawals(bench, 6)

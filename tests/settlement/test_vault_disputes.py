@@ -74,6 +74,7 @@ def test_later_ones_of_the_thieves_do_not_cover_the_first(bench):
     assert state(bench)[0] == 0
 
 
+@pytest.mark.long
 def test_what_was_undone_is_not_brought_back_by_a_later_dispute(bench):
     first = bench.statement()
     before, forged, _ = steal(bench)
@@ -84,6 +85,7 @@ def test_what_was_undone_is_not_brought_back_by_a_later_dispute(bench):
     assert state(bench)[0] == 0
 
 
+@pytest.mark.long
 def test_a_deposit_that_only_a_disputed_one_consumed_comes_back(bench):
     true = bench.statement(entries=0, accumulator=bytes(32))
     before, forged, _ = steal(bench)
@@ -104,6 +106,7 @@ def test_a_deposit_that_only_a_disputed_one_consumed_comes_back(bench):
         ("too late", "final"),
     ],
 )
+@pytest.mark.exhaustive
 def test_a_dispute_needs_two_signed_contents_in_time(bench, change, reason):
     true = bench.statement()
     before, forged, _ = steal(bench)
@@ -133,6 +136,7 @@ def test_without_a_window_it_pays_at_once_and_nothing_can_be_disputed(make_bench
     bench.send("claim", *claim)
 
 
+@pytest.mark.long
 def test_nobody_leaves_by_a_rollup_block_that_can_be_disputed(bench):
     books = Books(bench)
     books.commit({0: (ALICE, (100, 0))}, [])
@@ -146,6 +150,7 @@ def test_nobody_leaves_by_a_rollup_block_that_can_be_disputed(bench):
     bench.send("exit", *leaving)
 
 
+@pytest.mark.long
 def test_who_reads_the_chain_alone_follows_it_back(bench):
     books = Books(bench)
     books.commit({0: (ALICE, (100, 0))})

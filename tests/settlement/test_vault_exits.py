@@ -174,6 +174,7 @@ def test_a_wrong_exit_is_refused(ended, balances):
     assert ended.refusal("exit", index, owner, units, 2, proof) == ""  # there is no third token
 
 
+@pytest.mark.long
 def test_withdrawals_of_rollup_blocks_are_paid_after_the_end_too(live):
     live.send("deposit", 0, 5, checksum_address(OWNERS[0]))
     leaves = [anchors.withdrawal_leaf(1, i, OWNERS[i], 0, i + 1) for i in range(2)]
@@ -185,6 +186,7 @@ def test_withdrawals_of_rollup_blocks_are_paid_after_the_end_too(live):
     assert holds(live, 0) == 3
 
 
+@pytest.mark.long
 def test_without_any_rollup_block_every_deposit_goes_back(live):
     sender = checksum_address(live.sender.address)
     live.send("deposit", 0, 5, sender)

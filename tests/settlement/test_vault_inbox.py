@@ -163,6 +163,7 @@ def test_a_wrong_deposit_is_refused_with_its_reason(shared, arguments, reason):
     assert shared.refusal("deposit", *arguments) == reason
 
 
+@pytest.mark.long
 def test_more_than_the_exchange_can_count_is_refused(bench):
     """It would consume such a deposit without credit."""
     bench.fund(2**63 + 5)

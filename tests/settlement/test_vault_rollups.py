@@ -148,6 +148,7 @@ def test_a_rollup_block_may_publish_any_number_of_parts(bench):
     bench.send("commit", *bench.arguments(statement, parts))
 
 
+@pytest.mark.long
 def test_each_set_signs_the_rollup_block_after_the_one_that_names_it(bench):
     old_keys, old_signers = bench.keys, bench.signers
     new_keys = [bls.AnchorKey(anchors.keccak(b"new %d" % i)) for i in range(3)]
@@ -248,6 +249,7 @@ def chain_without_bls(tmp_path, monkeypatch):
     chain.close()
 
 
+@pytest.mark.long
 def test_a_chain_that_cannot_check_signatures_takes_no_rollup_block(chain_without_bls, bench):
     elsewhere = type(bench)(chain_without_bls, [1])
     assert refused(elsewhere, elsewhere.statement()) == "bad signature"

@@ -48,6 +48,7 @@ def crooked(bench, odd):
     return token
 
 
+@pytest.mark.long
 def test_a_token_that_returns_nothing_is_served(bench, odd):
     token = odd("SilentToken")
     bench.send("deposit", 0, 5, OWNER)
@@ -95,6 +96,7 @@ def test_a_crooked_payment_is_undone_and_may_be_repeated(bench, crooked, mode, r
     assert crooked.functions.balanceOf(OWNER).call() == 5
 
 
+@pytest.mark.long
 def test_what_a_token_keeps_from_its_receiver_is_not_the_vaults(bench, crooked):
     """As with tokens that turn a fee on later: withdrawals go on, and cost the vault no more."""
     bench.send("behave", FEE, contract=crooked)
@@ -133,6 +135,7 @@ def test_the_coin_that_comes_is_the_coin_that_is_told(coin):
     assert coin.refusal("deposit", 1, 5, OWNER, wei=5) == "amount differs"
 
 
+@pytest.mark.long
 def test_a_receiver_that_refuses_the_coin_costs_nobody_else_anything(coin, odd_contract):
     receiver = coin.create(odd_contract("OddReceiver"))
     claim = owe(coin, bytes.fromhex(receiver.address[2:]))
@@ -143,6 +146,7 @@ def test_a_receiver_that_refuses_the_coin_costs_nobody_else_anything(coin, odd_c
     assert coin.web3.eth.get_balance(receiver.address) == 5
 
 
+@pytest.mark.long
 def test_a_receiver_cannot_call_back_into_the_vault(coin, odd_contract):
     receiver = coin.create(odd_contract("OddReceiver"))
     claim = owe(coin, bytes.fromhex(receiver.address[2:]))

@@ -93,6 +93,7 @@ def test_a_beginning_that_was_cut_short_is_made_again(tmp_path, network, monkeyp
 
 
 @pytest.mark.parametrize("seed", range(8))
+@pytest.mark.exhaustive
 def test_the_copy_is_right_after_any_history(tmp_path, network, seed):
     rng = random.Random(seed)
     path = tmp_path / "index.db"

@@ -6,6 +6,7 @@ from tests.storage.keeping import ONE_AFTER_THE_OTHER, keep
 
 
 @pytest.mark.parametrize("seed", range(6))
+@pytest.mark.exhaustive
 def test_exactly_what_somebody_wants_is_kept(tmp_path, seed):
     keep(tmp_path / "index.db", seed)
 

@@ -174,6 +174,7 @@ def test_a_node_may_die_at_any_point_of_it(tmp_path, network, record_of, monkeyp
     assert left >= {0, 3}
 
 
+@pytest.mark.long
 def test_the_file_does_not_grow_when_as_much_goes_as_comes(index, record_of):
     def passing(height):
         """A block of which nothing has to stay."""

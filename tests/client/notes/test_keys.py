@@ -18,6 +18,7 @@ def as_after_a_ceremony(monkeypatch):
         monkeypatch.setattr(module, "development_keys", lambda: None)
 
 
+@pytest.mark.long
 async def test_keys_are_fetched_checked_kept_and_prove(
     net, viewer, payee, monkeypatch, tmp_path
 ) -> None:

@@ -207,6 +207,7 @@ def test_the_order_of_candidates_and_standings_does_not_matter(history, random):
 
 @given(histories())
 @settings(max_examples=HISTORIES)
+@pytest.mark.long
 def test_fifty_sybils_of_minimum_stake_change_nothing_while_the_median_is_high(history):
     sybils = [candidate(100 + number, RULES.stake_min) for number in range(50)]
     for in_force, known, candidates, election in walk(history):

@@ -1,6 +1,7 @@
 """The duty "oracle": prices near those of the others, counted from committed blocks."""
 
 import msgspec
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -111,6 +112,7 @@ def test_an_epoch_without_prices_is_measured_as_before():
     assert witness.record().duties.oracle is None
 
 
+@pytest.mark.long
 def test_prices_make_no_block_and_no_link_of_their_own():
     idle, priced = (lived(is_priced=is_priced)[1] for is_priced in (False, True))
     assert [len(item.links) for item in priced] == [len(item.links) for item in idle]

@@ -55,6 +55,7 @@ def fake(person, fee=FEE, *, gains=False, prices=NO_PLEDGES):
     return without_position(person, Intent(ETH_TOKEN, 0, change, ETH_TOKEN), fee)
 
 
+@pytest.mark.long
 def test_a_change_cannot_name_an_amount_in_the_slot_without_a_token(fill):
     world = lent(version=6)
     spoiler = world.person(ETH=0.0001)

@@ -20,6 +20,7 @@ class Network(LoanWorld, Recovering):
     ("kind", "method", "paused"),
     [(Loans, "act", "loans"), (Loans, "begin_block", "loans"), (Notes, "end_block", "notes")],
 )
+@pytest.mark.long
 def test_collateral_stays_and_nobody_is_liquidated(monkeypatch, kind, method, paused):
     monkeypatch.setattr(loan_world, "LoanWorld", Network)
     network = lent(10_000)

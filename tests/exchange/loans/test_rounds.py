@@ -80,6 +80,7 @@ def test_the_rest_of_a_position_goes_on():
 
 
 @pytest.mark.parametrize("attack", attacks.ALL, ids=lambda attack: attack.__name__)
+@pytest.mark.exhaustive
 def test_an_attack_is_refused(attack):
     world = crashed()
     finder = world.validators[0]

@@ -16,6 +16,7 @@ def test_money_in_notes_is_conserved_limited_and_published(seed):
     play(seed)
 
 
+@pytest.mark.long
 def test_nothing_is_rare_in_these_histories():
     histories = [play(seed) for seed in range(3)]
     refusals = set().union(*(history.refusals for history in histories))

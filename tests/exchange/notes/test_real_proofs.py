@@ -1,5 +1,6 @@
 """Wallets, the prover and the exchange agree: with the true statement, and no verdict handed in."""
 
+import pytest
 from msgspec.structs import replace
 
 from outcry.exchange.types.faults import NoteSpent, ProofWrong
@@ -29,6 +30,7 @@ def proved(world, key, transfer):
     return made.spend(prove(TRANSACTION, made.claim, made.secrets))
 
 
+@pytest.mark.long
 def test_money_is_shielded_paid_and_withdrawn_to_the_last_unit():
     world = PoolWorld(pool=replace(TERMS, keys=development_keys()))
     world.run(world.alice.envelope(shield(PAYER.viewing, BASE, 900)))

@@ -85,6 +85,7 @@ def test_nobody_is_liquidated_while_nobody_can_add_margin(monkeypatch):
     assert network.paused == ["feature perpetuals"]
 
 
+@pytest.mark.long
 def test_margin_is_not_traded_away_in_another_market_while_the_index_falls(monkeypatch):
     monkeypatch.setattr(Network, "version", 6)  # earlier ones allow this in any halt
     network = Network()

@@ -80,6 +80,7 @@ def world():
     return made
 
 
+@pytest.mark.long
 async def test_a_validator_without_workers_liquidates_by_itself(world):
     async with running(world) as node:
         node.proposer.provers = Provers(SETUP, SETUP.load())

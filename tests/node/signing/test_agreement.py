@@ -133,6 +133,7 @@ def orders(world, count=100, every_ms=30):
             world._later(number * every_ms, index, ("envelope", envelope, b"order"))
 
 
+@pytest.mark.long
 def test_the_agreement_goes_on_without_a_signer_and_its_validator_with_it(guarded):
     world = guarded(seed=3)
     orders(world)

@@ -183,6 +183,7 @@ def test_powers_with_a_factor_that_nobody_has_signed_are_refused(secrets):
 
 
 @pytest.mark.parametrize("name", Powers.__struct_fields__)
+@pytest.mark.exhaustive
 def test_each_series_of_powers_is_checked_from_end_to_end(name):
     ceremony, group = first_round(), G2 if name.endswith("g2") else G1
     points = getattr(ceremony.powers, name)

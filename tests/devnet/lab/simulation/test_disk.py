@@ -105,6 +105,7 @@ def test_a_block_is_recorded_whole_or_not_at_all(seed, operations):
     operations=st.integers(1, 900),
     block_ms=st.sampled_from([1, 40, 300, 2_000]),
 )
+@pytest.mark.long
 def test_a_power_cut_takes_away_only_the_newest_executed_blocks(seed, operations, block_ms):
     disk = Disk(random.Random(seed))
     index = Index.open(INDEX, NETWORK, medium=disk)

@@ -44,6 +44,7 @@ def test_a_range_is_the_same_however_it_is_spread() -> None:
     assert one.blocks > SEEDS
 
 
+@pytest.mark.long
 def test_progress_is_told_for_every_seed() -> None:
     seen: list[Outcome] = []
     run_range(3, 5, count=4, progress=seen.append)
