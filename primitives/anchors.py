@@ -35,7 +35,7 @@ def _hasher() -> "Keccak256":
 
     # eth-hash prefers pycryptodome, which takes ten times as long for a short input. web3 and the
     # embedded chain hash with this object, too.
-    keccak.hasher = backend.keccak256
+    keccak.hasher = backend.keccak256  # type: ignore[assignment]
     return keccak
 
 
