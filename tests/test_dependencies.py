@@ -34,22 +34,20 @@ def rows(section: str) -> set[str]:
     return {canonicalize_name(cell) for cell in cells if cell != "package"}
 
 
-def in_turn(roots: set[str]) -> set[str]:
-    """These packages and all that they require on this machine, extras included where asked."""
-    seen: set[str] = set()
-    waiting = [Requirement(name) for name in roots]
+def in_turn(lines: Iterable[str]) -> set[str]:
+    """These requirements and all that they require on this machine, extras included where asked."""
+    seen: set[tuple[str, str]] = set()
+    waiting = [Requirement(line) for line in lines]
     while waiting:
         wanted = waiting.pop()
         name = canonicalize_name(wanted.name)
-        if name in seen:
-            continue
-        seen.add(name)
-        for line in metadata.requires(name) or []:
-            needed = Requirement(line)
-            extras = [{"extra": extra} for extra in ["", *wanted.extras]]
-            if needed.marker is None or any(needed.marker.evaluate(extra) for extra in extras):
+        extras = [extra for extra in ["", *wanted.extras] if (name, extra) not in seen]
+        seen.update((name, extra) for extra in extras)
+        for needed in map(Requirement, metadata.requires(name) or []):
+            marker = needed.marker
+            if any(marker is None or marker.evaluate({"extra": extra}) for extra in extras):
                 waiting.append(needed)
-    return seen
+    return {name for name, _ in seen}
 
 
 def licence(name: str) -> str:
@@ -75,7 +73,7 @@ def test_every_development_dependency_has_a_row() -> None:
 
 
 def test_copyleft_in_what_ships_is_named_on_the_page() -> None:
-    shipped = in_turn(names(PYPROJECT["project"]["dependencies"]))
+    shipped = in_turn(PYPROJECT["project"]["dependencies"])
     assert len(shipped) > len(PYPROJECT["project"]["dependencies"])
     assert {name for name in shipped if COPYLEFT.search(licence(name))} == rows("Licences")
 

@@ -7,7 +7,6 @@ import tomllib
 from importlib import metadata
 
 import pytest
-from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from tests.client.nobody import NOBODY
@@ -49,8 +48,7 @@ COMMAND = "from outcry.cli.main import main; main()"
 
 def run_alone(program: str, *words: str, **environment: str) -> subprocess.CompletedProcess[str]:
     """Run a program that finds the listed packages only, and those that these need."""
-    roots = {canonicalize_name(Requirement(line).name) for line in LISTED}
-    installed = in_turn(roots) | {"outcry"}
+    installed = in_turn(LISTED) | {"outcry"}
     missing = {
         module
         for module, names in metadata.packages_distributions().items()
