@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -100,7 +101,7 @@ def status(network):
 
 @pytest.fixture
 def split(tmp_path):
-    with split_network(tmp_path) as found:
+    with split_network(tmp_path, epoch_ms=10_000) as found:
         yield found
 
 
@@ -130,4 +131,5 @@ def test_a_node_votes_and_pays_through_signers_and_waits_for_that_of_its_votes(s
     assert status(network)["height"] > height
     assert signer.stop() == 0
     log = network.config.with_name("node.log").read_text()
-    assert log.count('"signer_away"') <= 2
+    told = " ".join(re.findall(r'"signer_(away|is_back)"', log))
+    assert re.fullmatch("(away is_back ?)+(away)?", told), "each absence is told once"
