@@ -48,7 +48,7 @@ test-cluster: setup ## real processes: validators, programs, Chromium, Kubo and 
 	@$(PYTEST) -m "(cluster or process) and not long" $(ARGS)
 
 test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, slow tests; OUTCRY_TEST_FULL=1 for full sizes
-	@$(PYTEST) --hypothesis-profile=long -m "long or hypothesis" $(ARGS)
+	@$(PYTEST) --hypothesis-profile=long -m "(long or hypothesis) $(if $(OUTCRY_TEST_FULL),,and not full)" $(ARGS)
 
 mutants: tools ## plant every known mistake; a table of what caught it (--json F, --only NAME, --list)
 	@.venv/bin/python -m tests.mutants $(ARGS)

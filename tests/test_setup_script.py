@@ -295,7 +295,9 @@ def test_the_whole_set_up_works_below_a_path_with_spaces(tmp_path: Path) -> None
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, root / name, follow_symlinks=False)
     environment = {name: text for name, text in os.environ.items() if name != "VIRTUAL_ENV"}
-    set_up = ["make", sized("setup-run", "setup")]  # CI itself begins with the larger one
+    set_up = sized(
+        ["scripts/setup", "--run"], ["make", "setup"]
+    )  # CI itself begins with the latter
     for command in (set_up, [".venv/bin/outcry", "--help"], set_up):
         done = subprocess.run(
             command,

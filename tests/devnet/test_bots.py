@@ -88,6 +88,7 @@ class Maker:
 
 
 @pytest.mark.long
+@pytest.mark.full
 async def test_a_market_maker_outlives_its_node_and_its_owners_commands(
     outcry_cluster, funded, tmp_path
 ):

@@ -10,12 +10,10 @@ import trio
 
 from outcry.devnet.load import LoadPlan, run_load
 from outcry.node.founding.genesis import load_genesis
-from tests.sizes import sized
 
 pytestmark = pytest.mark.cluster
 
 EPOCH_S = 10
-ORDERS_PER_S = sized(40, 200)  # they rest, and fill the snapshot
 KILLED_AFTER_S = (1.0, 2.0, 3.0)  # importing takes a second or two, the snapshot a moment
 
 
@@ -35,14 +33,13 @@ def get(cluster, name, path):
 
 
 @pytest.mark.long
+@pytest.mark.full
 async def test_a_node_without_anything_joins_by_a_snapshot_however_often_it_is_killed(
     outcry_clusters,
 ):
     cluster = outcry_clusters(validators=4, gateways=1, traders=2, epoch_ms=EPOCH_S * 1_000)
     genesis = load_genesis(cluster.layout.genesis)
-    plan = LoadPlan(
-        rate=ORDERS_PER_S, seconds=3 * EPOCH_S, accounts=4, spare="g0", batch=10, resting=True
-    )
+    plan = LoadPlan(rate=200, seconds=3 * EPOCH_S, accounts=4, spare="g0", batch=10, resting=True)
     await run_load(cluster.state, genesis, plan, quiet)
 
     def join():

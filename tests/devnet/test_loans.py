@@ -146,6 +146,7 @@ async def test_real_validators_refuse_attacks_and_anybody_takes_what_is_exposed(
         assert agreed(await roots_at(cluster, height), height).holds
 
 
+@pytest.mark.full
 async def test_a_validator_that_joins_reads_older_positions_and_one_that_left_no_new_ones(
     outcry_clusters,
 ):

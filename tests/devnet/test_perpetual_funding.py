@@ -110,6 +110,7 @@ async def crash_without_enough_reports(cluster, seller, buyer, file):
     assert (report["markets"][0]["after"], report["markets"][0]["resting"]) == ("38880", 0)
 
 
+@pytest.mark.full
 async def test_funding_is_exact_and_liquidations_need_two_thirds_to_report(
     outcry_clusters, tmp_path
 ):

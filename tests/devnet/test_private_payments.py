@@ -16,10 +16,9 @@ from outcry.devnet.payments.drill import Drill, punished, run_drill
 from outcry.devnet.traders import wallet_of
 from tests.devnet.drills import says, until
 from tests.devnet.test_joining import events, quiet
-from tests.sizes import sized
 
 EPOCH_MS = 10_000
-PAYMENTS = sized(10, 20)  # `outcry devnet payments` makes 200, which takes minutes
+PAYMENTS = 20  # `outcry devnet payments` makes 200, which takes minutes
 BOND = ForfeitedView("0x", 0, 0, TOKENS[0].void_bond_units, "proof")
 
 
@@ -57,9 +56,10 @@ async def entry_of_a_payment(cluster, name):
 
 @pytest.mark.cluster
 @pytest.mark.long
+@pytest.mark.full
 async def test_nothing_stops_the_payments_and_nodes_that_come_back_have_them_all(outcry_clusters):
     cluster = outcry_clusters(validators=5, gateways=1, traders=0, epoch_ms=EPOCH_MS)
-    report = await run_drill(cluster, Drill(payments=PAYMENTS, wrong=sized(2, 5)), quiet)
+    report = await run_drill(cluster, Drill(payments=PAYMENTS, wrong=5), quiet)
     print(report)
     assert (report.payments, failed(report.checks), cluster.dead()) == (PAYMENTS, [], [])
     assert len(report.carried) > 1

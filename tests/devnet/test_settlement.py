@@ -45,6 +45,7 @@ async def come_and_go(cluster, through):
         assert len(await trader.receive()) == 1
 
 
+@pytest.mark.full
 async def test_rollups_of_many_epochs_are_settled_when_the_chain_is_back(outcry_clusters):
     cluster = outcry_clusters(validators=4, epoch_ms=EPOCH_S * 1_000)
     before = await wait_settled(cluster, "v0")
