@@ -12,6 +12,7 @@ from outcry.devnet.membership import (
     become_validator,
     rotate_keys,
     stop_validating,
+    wait_membership,
 )
 from outcry.node.founding.genesis import load_genesis
 from outcry.node.keys import load_keys
@@ -84,6 +85,7 @@ async def test_no_order_is_lost_and_money_comes_out_while_the_set_changes(outcry
     assert after.evm == before.evm
     await assert_all_alike(cluster)
     for name in LEAVING:
+        await wait_membership(cluster, name, member=False)  # it has signed its last rollup block
         await trio.to_thread.run_sync(cluster.kill, name)
     await come_and_go(cluster, node.name)
 
