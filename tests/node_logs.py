@@ -8,6 +8,7 @@ import pytest
 
 LINES_MAX = 15  # of each log
 LOGS_MAX = 12
+COARSE_S = 0.05  # the times of files can be so much behind the clock
 _BEGAN = pytest.StashKey[float]()
 
 
@@ -30,8 +31,8 @@ def pytest_runtest_makereport(
 def logs_of(item: pytest.Item) -> list[Path]:
     """The logs of the test's networks, and those that were written while it ran."""
     temporary = item.config._tmp_path_factory.getbasetemp()
-    began = item.stash.get(_BEGAN, time.time())
-    found = {log for log in temporary.rglob("node.log") if log.stat().st_mtime >= began - 1}
+    began = item.stash.get(_BEGAN, time.time()) - COARSE_S
+    found = {log for log in temporary.rglob("node.log") if log.stat().st_mtime >= began}
     for value in getattr(item, "funcargs", {}).values():
         if layout := getattr(value, "layout", None):
             found.update(layout.root.glob("nodes/*/node.log"))
