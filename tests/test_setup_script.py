@@ -295,9 +295,8 @@ def test_the_whole_set_up_works_below_a_path_with_spaces(tmp_path: Path) -> None
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, root / name, follow_symlinks=False)
     environment = {name: text for name, text in os.environ.items() if name != "VIRTUAL_ENV"}
-    set_up = sized(
-        ["scripts/setup", "--run"], ["make", "setup"]
-    )  # CI itself begins with the latter
+    # The small size leaves out `make setup`, with which CI itself begins.
+    set_up = sized(["scripts/setup", "--run"], ["make", "setup"])
     for command in (set_up, [".venv/bin/outcry", "--help"], set_up):
         done = subprocess.run(
             command,

@@ -385,7 +385,7 @@ def _margin_moved(ledger: Ledger, event: events.MarginMoved) -> None:
 @rule(events.Liquidating)
 def _liquidating(ledger: Ledger, event: events.Liquidating) -> None:
     """Rule: the exchange gives an order for an account that lacks its maintenance margin."""
-    value = min(ledger.margin_value(event.account), AMOUNT_MAX)
+    value = _as_told(ledger.margin_value(event.account))
     require(value <= event.equity < event.maintenance, f"a margin of {value} is enough")
     terms = event.market, event.side, event.price, event.size
     ledger.orders[event.order] = Order(None, event.account, *terms)

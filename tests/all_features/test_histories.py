@@ -50,7 +50,7 @@ def test_everything_succeeds_in_some_history_and_no_check_fails():
 
 
 @pytest.mark.long
-def test_a_debt_beyond_what_an_event_can_say_is_paid_to_the_last_unit():
+def test_a_debt_beyond_what_an_event_can_say_costs_others_no_more_than_was_lost():
     """In this history a price rises 200,000-fold against a large short position."""
     outcome = run_seed(303_763)
     assert outcome.finding is None, outcome.finding.line

@@ -166,6 +166,7 @@ def test_ctrl_c_and_sigterm_stop_everything_and_up_continues_the_history(tmp_pat
 
     up, again = start()
     assert again == first
+    assert " v0 " in devnet("status", cwd=tmp_path).stdout
     load, _ = begin("load", "--seconds", "600", cwd=tmp_path, until="sending")
     for running, wanted in ((load, 130), (up, 0)):
         code, rest = terminated(running)

@@ -21,9 +21,9 @@ from tests.exchange.reference_book import ReferenceBook
 from tests.exchange.test_engine_laws import ACCOUNTS, BothBooks
 from tests.sizes import sized
 
-SEEDS = range(sized(4, 20))  # 20 have a million messages
 BOOKS = 200  # a seed; each begins anew, before fees have eaten all money
 MESSAGES = 250  # a book
+SEEDS = range(sized(200_000, 1_000_000) // (BOOKS * MESSAGES))
 RARE = BOOKS * MESSAGES // 1_000  # what happens less often a seed is hardly tried
 
 OUTCOMES = {

@@ -205,6 +205,7 @@ async def test_the_slot_of_an_inbound_connection_is_free_after_its_end(
 @pytest.mark.long
 async def test_a_silent_address_costs_a_deadline_and_no_more(make_config, monkeypatch):
     monkeypatch.setattr("outcry.p2p._dialler.DIAL_MS_MAX", 200)
+    assert DIAL_MS_MAX == 5_000
     silent = socket.create_server(("127.0.0.1", 0))
     with silent:
         peer = make_config(5, validators=1)

@@ -173,7 +173,7 @@ def test_no_scenario_that_there_is_time_for_breaks_a_promise(validators):
         plan = Plan(validators, scenarios=LONG_BATCH, seed=2, start=turn * LONG_BATCH)
         report = sweep(plan)
         assert (report.violations, report.scenarios) == ((), LONG_BATCH)
-        assert report.with_envelopes >= LONG_BATCH // 16
+        assert report.with_envelopes == (plan.start + LONG_BATCH) // 16 - plan.start // 16
 
 
 # Broken on purpose
