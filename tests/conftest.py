@@ -155,8 +155,15 @@ def group_of(item: pytest.Item, files: dict[Path, str]) -> str:
     return files.setdefault(item.path, CLUSTERS[len(files) % len(CLUSTERS)])
 
 
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+@pytest.hookimpl(wrapper=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> Iterator[None]:
+    """Mark all tests, let pytest select by the marks, and order what is left."""
+    add_marks(items)
+    yield
+    items[:] = longest_first(items)
+
+
+def add_marks(items: list[pytest.Item]) -> None:
     begun, files = set(), {False: {}, True: {}}
     for item in items:
         function = item.nodeid.partition("[")[0]
@@ -171,11 +178,16 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
             if not EXTRAS[name].exists():
                 reason = f"needs {name}; make setup-extras brings it"
                 item.add_marker(pytest.mark.skip(reason=reason))
-    items.sort(key=place)
+
+
+def longest_first(items: list[pytest.Item]) -> list[pytest.Item]:
+    """Quick files fill the time beside slow ones. The tests of a file keep their order, since they
+    share what its fixtures made."""
+    places = {item.path: place(item) for item in sorted(items, key=place, reverse=True)}
+    return sorted(items, key=lambda item: places[item.path])
 
 
 def place(item: pytest.Item) -> int:
-    """What takes longest begins first; everything else fills the time beside it."""
     if item.get_closest_marker("cluster"):
         return 0
     return 1 if any(map(item.get_closest_marker, ("process", "long", "smoke"))) else 2
