@@ -279,6 +279,10 @@ def main() -> int:
     parser.add_argument("--only", action="append", metavar="NAME")
     wanted = parser.parse_args().only
     chosen = [item for item in MISTAKES if not wanted or item.name in wanted]
+    files = sorted({file for mistake in chosen for file in files_of(mistake)})
+    if files and (failed := first_failure(files, {})):
+        print(f"{failed} fails without a mistake, so it would seem to catch every one")
+        return 1
     escaped = 0
     for mistake in chosen:
         began = time.monotonic()
@@ -302,18 +306,27 @@ def plant(mistake: Mistake) -> str:
         found[0].write_text(source.replace(mistake.old, mistake.new))
         contract = "Pool.vy" if found[0].name in POOL_SOURCES else "Vault.vy"
         made.write_bytes(artifacts.encode(compile_contract(folder / contract)))
-        parts = [f"vault_{part}" for part in dict.fromkeys([mistake.part, *TESTS])]
-        parts = [mistake.part] if mistake.part in BY_TESTS else parts
-        files = [f"tests/settlement/test_{part}.py" for part in parts]
-        ran = subprocess.run(
-            [sys.executable, "-m", "pytest", "-x", "-q", "-k", NOT_SEARCHES, *files],
-            cwd=ROOT,
-            env=os.environ | {PLANTED: str(made)},
-            capture_output=True,
-            text=True,
-            timeout=TIMEOUT_S,
-            check=False,
-        )
+        return first_failure(files_of(mistake), {PLANTED: str(made)})
+
+
+def files_of(mistake: Mistake) -> list[str]:
+    """The tests that may notice it, the likeliest first."""
+    parts = [f"vault_{part}" for part in dict.fromkeys([mistake.part, *TESTS])]
+    parts = [mistake.part] if mistake.part in BY_TESTS else parts
+    return [f"tests/settlement/test_{part}.py" for part in parts]
+
+
+def first_failure(files: list[str], environment: dict[str, str]) -> str:
+    """The name of the test, empty if all pass."""
+    ran = subprocess.run(
+        [sys.executable, "-m", "pytest", "-x", "-q", "-k", NOT_SEARCHES, *files],
+        cwd=ROOT,
+        env=os.environ | environment,
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT_S,
+        check=False,
+    )
     found = [line for line in ran.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
     return found[0].split("::")[1].split(" ")[0] if found else ""
 
