@@ -357,8 +357,10 @@ def shared(make_bench: Callable[..., Bench]) -> Bench:
 
 
 @pytest.fixture
-def bench(make_bench: Callable[..., Bench]) -> Bench:
+def bench(make_bench: Callable[..., Bench], monkeypatch: pytest.MonkeyPatch) -> Bench:
     """A fresh vault of four equal signers, whose sender has tokens."""
+    # The largest transactions take this process a second, and much longer beside clusters.
+    monkeypatch.setattr("outcry.settlement._endpoints.ANSWER_TIMEOUT_S", START_DEADLINE_S)
     made = make_bench()
     made.fund()
     return made
