@@ -280,8 +280,9 @@ def main() -> int:
     wanted = parser.parse_args().only
     chosen = [item for item in MISTAKES if not wanted or item.name in wanted]
     files = sorted({file for mistake in chosen for file in files_of(mistake)})
-    if files and (failed := first_failure(files, {})):
-        print(f"{failed} fails without a mistake, so it would seem to catch every one")
+    if files and (control := run_tests(files, {})).returncode:
+        print(control.stdout + control.stderr)
+        print("a test fails without a mistake, so it would seem to catch every one")
         return 1
     escaped = 0
     for mistake in chosen:
@@ -306,7 +307,9 @@ def plant(mistake: Mistake) -> str:
         found[0].write_text(source.replace(mistake.old, mistake.new))
         contract = "Pool.vy" if found[0].name in POOL_SOURCES else "Vault.vy"
         made.write_bytes(artifacts.encode(compile_contract(folder / contract)))
-        return first_failure(files_of(mistake), {PLANTED: str(made)})
+        ran = run_tests(files_of(mistake), {PLANTED: str(made)})
+    found = [line for line in ran.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
+    return found[0].split("::")[1].split(" ")[0] if found else ""
 
 
 def files_of(mistake: Mistake) -> list[str]:
@@ -316,9 +319,9 @@ def files_of(mistake: Mistake) -> list[str]:
     return [f"tests/settlement/test_{part}.py" for part in parts]
 
 
-def first_failure(files: list[str], environment: dict[str, str]) -> str:
-    """The name of the test, empty if all pass."""
-    ran = subprocess.run(
+def run_tests(files: list[str], environment: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    """Up to the first failure."""
+    return subprocess.run(
         [sys.executable, "-m", "pytest", "-x", "-q", "-k", NOT_SEARCHES, *files],
         cwd=ROOT,
         env=os.environ | environment,
@@ -327,8 +330,6 @@ def first_failure(files: list[str], environment: dict[str, str]) -> str:
         timeout=TIMEOUT_S,
         check=False,
     )
-    found = [line for line in ran.stdout.splitlines() if line.startswith(("FAILED", "ERROR"))]
-    return found[0].split("::")[1].split(" ")[0] if found else ""
 
 
 if __name__ == "__main__":
