@@ -4,7 +4,6 @@ import json
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -24,7 +23,24 @@ Outcry = Callable[..., Any]
 HEIGHTS = 8
 LEAF = cid_of(b"leaf", RAW), b"leaf"
 ROOT = (lambda data: (cid_of(data), data))(dagcbor.encode([Link(LEAF[0])]))
-KILLS_MAX = 20
+# The command, in the smallest steps. It gets SIGKILL before it commits so many transactions.
+KILLED_IN_A_TRANSACTION = """
+import contextlib, itertools, os, signal, sys
+from outcry.cli.main import main
+from outcry.storage import _database, _steps
+
+fatal, numbers, real = int(sys.argv.pop(1)), itertools.count(1), _database.Writer.transaction
+
+@contextlib.contextmanager
+def transaction(writer, **options):
+    with real(writer, **options) as connection:
+        yield connection
+        if next(numbers) == fatal:
+            os.kill(os.getpid(), signal.SIGKILL)
+
+_database.Writer.transaction, _steps.STEP_MS_MAX = transaction, 0
+main()
+"""
 
 
 @pytest.fixture
@@ -202,19 +218,13 @@ def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
     words = ["storage", command, "--config", str(node.config)]
     if command == "import":
         words += ["--from", "big.car", "--pin", "big"]
-    partly, whole_s = 0, 0.0
-    for kill in range(KILLS_MAX):
-        if partly == 2:
-            break
+    partly = 0
+    for fatal in (1, 2, 3, 5, 100_000):
         if command == "gc":
             with_index(node, lambda index: index.blocks.put_many(leaves))
-        child = subprocess.Popen([sys.executable, "-m", "outcry.cli.main", *words], cwd=tmp_path)
-        begun = wait_for_lock(node, child)
-        if kill:  # the first one gets through, and tells how long that takes
-            time.sleep(whole_s * (kill % 5) / 5)
-            child.send_signal(signal.SIGKILL)
-        assert child.wait() in (0, -signal.SIGKILL)
-        whole_s = whole_s or time.monotonic() - begun
+        program = [sys.executable, "-c", KILLED_IN_A_TRANSACTION, str(fatal), *words]
+        ended = subprocess.run(program, cwd=tmp_path, check=False).returncode
+        assert ended in (0, -signal.SIGKILL)
         found = storage("verify", "--json")
         assert found["ok"]
         names = [pin["name"] for pin in storage("stat", "--json")["pins"]]
@@ -225,13 +235,5 @@ def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
             storage("unpin", name)
         with_index(node, lambda index: sum(index.pins.collect(), Freed()))
         assert storage("verify", "--json")["blocks"] == 2 * HEIGHTS
+    assert ended == 0
     assert partly, "no kill came in the middle"
-
-
-def wait_for_lock(node: Validator, child: "subprocess.Popen[bytes]") -> float:
-    """When the command has begun to work on the index."""
-    lock = node.data / "index.db.lock"
-    while lock.read_text().strip() != str(child.pid):
-        assert child.poll() is None
-        time.sleep(0.005)
-    return time.monotonic()
