@@ -191,6 +191,6 @@ def test_a_clone_can_be_installed_by_its_address(tmp_path: Path) -> None:
     assert found <= {"outcry", "bin"}
     assert (tmp_path / "site" / "outcry" / "client" / "trader.py").is_file()
     assert not (tmp_path / "site" / "outcry" / "node" / "page").exists()  # it needs a registry
-    told = run("sh", "-c", f"{sys.executable} scripts/page 2>&1", cwd=tmp_path / "clone")
+    told = run("sh", "-c", '"$0" scripts/page 2>&1', sys.executable, cwd=tmp_path / "clone")
     assert "this goes on without the trading page" in told
     assert "next: repeat this where the npm registry can be reached" in told
