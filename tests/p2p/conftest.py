@@ -137,6 +137,10 @@ def stock_host() -> Callable[..., AbstractAsyncContextManager[Any]]:
     return _stock_host
 
 
+def _mesh_size(network: Network) -> int:
+    return sum(network.statistics().gossip.mesh.values())
+
+
 @pytest.fixture
 def open_star() -> Callable[..., AbstractAsyncContextManager[Any]]:
     """Two members that hear everything, and know only the one in the middle, which `take`s."""
@@ -148,7 +152,8 @@ def open_star() -> Callable[..., AbstractAsyncContextManager[Any]]:
             async with open_network(known[0]) as first, open_network(known[1]) as second:
                 middle.subscribe(topic, take)
                 heard = [hear(network, topic) for network in (first, second)]
-                await until(lambda: sum(middle.statistics().gossip.mesh.values()) == 2)
+                # Each end learns of the other by itself, and publishes only to those it knows.
+                await until(lambda: list(map(_mesh_size, (middle, first, second))) == [2, 1, 1])
                 yield middle, first, second, heard
 
     return start
