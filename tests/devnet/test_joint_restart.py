@@ -58,6 +58,7 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
     await blocking(cluster.start_nodes)
 
     await until(lambda: status(cluster, GATEWAY), lambda told: told["epoch"] > best["epoch"])
+    await wait_height(cluster, [GATEWAY], best["height"])  # it executes later than it follows
     async with trader_of(cluster, GATEWAY) as trader:
         await trader.wait_executed((await trader.authorize()).id)
         await trader.wait_executed((await trader.withdraw("USD", "6")).id)
