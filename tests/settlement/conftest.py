@@ -43,6 +43,7 @@ from tests.providers import Manners, provider
 Twist = Callable[[dict[str, Any], Callable[[bytes], bytes]], bytes | None]
 CHAIN_ID = 31_337
 START_DEADLINE_S = 60.0
+REQUEST_DEADLINE_S = 60.0
 PLANTED = "OUTCRY_PLANTED_VAULT"  # an artifact with a mistake, see `planted`
 ROOT = Path(__file__).parents[2]
 USD = TokenPlan("USD", "Test dollar", 6, 100)
@@ -360,7 +361,7 @@ def shared(make_bench: Callable[..., Bench]) -> Bench:
 def bench(make_bench: Callable[..., Bench], monkeypatch: pytest.MonkeyPatch) -> Bench:
     """A fresh vault of four equal signers, whose sender has tokens."""
     # The largest transactions take this process a second, and much longer beside clusters.
-    monkeypatch.setattr("outcry.settlement._endpoints.ANSWER_TIMEOUT_S", START_DEADLINE_S)
+    monkeypatch.setattr("outcry.settlement._endpoints.ANSWER_TIMEOUT_S", REQUEST_DEADLINE_S)
     made = make_bench()
     made.fund()
     return made
