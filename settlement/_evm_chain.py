@@ -16,7 +16,9 @@ from eth.db.atomic import AtomicDB
 from eth.db.backends.base import BaseDB
 from eth.exceptions import PyEVMError
 from eth.vm.forks.london.headers import calculate_expected_base_fee_per_gas
-from eth.vm.forks.prague.state import PragueTransactionExecutor
+from eth.vm.forks.prague import PragueVM
+from eth.vm.forks.prague.computation import PRAGUE_PRECOMPILES, PragueComputation
+from eth.vm.forks.prague.state import PragueState, PragueTransactionExecutor
 from eth.vm.spoof import SpoofTransaction
 from eth_tester.backends.pyevm.main import PyEVMBackend
 from eth_utils.exceptions import ValidationError
@@ -100,6 +102,13 @@ class _StoreDB(BaseDB):
         return self._store.get(key) is not None
 
 
+def _fast_prague() -> type[PragueVM]:
+    """A subclass with our precompiles: py-evm's own classes are shared by the whole process."""
+    precompiles = {**PRAGUE_PRECOMPILES, **PRECOMPILES, **BN254_PRECOMPILES}
+    computation = PragueComputation.configure(_precompiles=precompiles)
+    return PragueVM.configure(_state_class=PragueState.configure(computation_class=computation))
+
+
 class EmbeddedChain:
     """The chain in one directory. Every method may be called from any thread."""
 
@@ -126,9 +135,7 @@ class EmbeddedChain:
         self.accounts: tuple[bytes, ...] = backend.get_accounts()
         self._chain_class: Any = type(backend.chain)
         self._chain_class.chain_id = chain_id
-        vm_class = self._chain_class.get_vm_class_for_block_number(0)
-        computation = vm_class.get_state_class().computation_class
-        computation._precompiles = {**computation._precompiles, **PRECOMPILES, **BN254_PRECOMPILES}
+        self._chain_class.vm_configuration = ((0, _fast_prague()),)
         genesis = backend.chain.get_canonical_block_by_number(0)
         self._lock = threading.Lock()
         self._ahead_s = 0

@@ -4,10 +4,11 @@ from types import SimpleNamespace
 
 import pytest
 from eth.exceptions import VMError
-from eth.vm.forks.prague.computation import PRAGUE_PRECOMPILES
+from eth.vm.forks.prague.computation import PRAGUE_PRECOMPILES, PragueComputation
 from py_arkworks_bls12381 import G1Point, G2Point
 
 from outcry.primitives import bls
+from outcry.settlement._evm_chain import EmbeddedChain
 from outcry.settlement._evm_precompiles import PRECOMPILES
 
 MODULUS = (
@@ -104,3 +105,8 @@ def test_bad_inputs_are_refused_at_the_same_price(name):
     address, data = BAD[name]
     assert run(PRAGUE_PRECOMPILES[address], data)[1] is None
     assert run(PRECOMPILES[address], data) == run(PRAGUE_PRECOMPILES[address], data)
+
+
+def test_other_users_of_py_evm_in_the_process_keep_its_own_precompiles(tmp_path):
+    EmbeddedChain(tmp_path, 31_337).close()
+    assert PragueComputation.get_precompiles() == PRAGUE_PRECOMPILES

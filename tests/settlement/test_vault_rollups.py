@@ -236,11 +236,10 @@ def test_nobody_signs_for_no_power(with_signers):
 @pytest.fixture
 def chain_without_bls(tmp_path, monkeypatch):
     """A chain of before Prague: the vault's precompiles are addresses where nobody answers."""
-    chain = _evm_chain.EmbeddedChain(tmp_path / "state", 31_337)
-    # All chains of this process share the table, so it has to be put back.
-    state = chain._chain_class.get_vm_class_for_block_number(0).get_state_class()
-    for address in _evm_chain.PRECOMPILES:
-        monkeypatch.setitem(state.computation_class._precompiles, address, lambda _: None)
+    nobody = dict.fromkeys(_evm_chain.PRECOMPILES, lambda _: None)
+    with monkeypatch.context() as patch:
+        patch.setattr(_evm_chain, "PRECOMPILES", nobody)
+        chain = _evm_chain.EmbeddedChain(tmp_path / "state", 31_337)
     server = EvmServer(Rpc(chain), 0)
     thread = threading.Thread(target=server.serve_forever, args=(0.02,))
     thread.start()
