@@ -12,7 +12,7 @@ grid is refused before anything is signed. Everything that can go wrong is in `c
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.front_door import as_written
+from outcry.primitives.lazy_exports import as_written
 
 if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.accounts import AccountDayView as AccountDayView

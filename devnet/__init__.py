@@ -8,7 +8,7 @@ with Cluster(Path("devnet-state")) as cluster:
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.front_door import on_demand
+from outcry.primitives.lazy_exports import on_demand
 
 if TYPE_CHECKING:  # showing a cluster needs few imports, making one many
     from outcry.devnet.cluster import Cluster as Cluster

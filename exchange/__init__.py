@@ -10,7 +10,7 @@ No clock, no randomness, no I/O: the same blocks give the same events and roots 
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.front_door import as_written
+from outcry.primitives.lazy_exports import as_written
 
 if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.exchange.admission import Unproved as Unproved

@@ -9,7 +9,7 @@ The parts are introduced to each other in `node.node`; `node.config` shows the c
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.front_door import on_demand
+from outcry.primitives.lazy_exports import on_demand
 
 if TYPE_CHECKING:  # keys and configuration need half of the house, other parts less
     from outcry.node.config import Config as Config

@@ -17,7 +17,7 @@ docs/examples has more.
 from typing import TYPE_CHECKING
 
 from outcry.primitives.compiled import prefer_compiled
-from outcry.primitives.front_door import face_of
+from outcry.primitives.lazy_exports import face_of
 
 prefer_compiled()
 

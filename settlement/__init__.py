@@ -14,7 +14,7 @@ otherwise.
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.front_door import on_demand
+from outcry.primitives.lazy_exports import on_demand
 
 if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement._inbox import ChainEntry as ChainEntry

@@ -13,7 +13,7 @@ Without pytest, write `with local_node() as node:`. See docs/testing.md.
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.front_door import on_demand
+from outcry.primitives.lazy_exports import on_demand
 
 pytest_plugins = ["outcry.testing._plugin"]
 

@@ -5,7 +5,7 @@ report = await run_crash(cluster, CrashPlan(factor=Fraction(60, 100)), progress,
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.front_door import on_demand
+from outcry.primitives.lazy_exports import on_demand
 
 if TYPE_CHECKING:  # they take a while to import, and `sizes` must not
     from outcry.devnet.crash.report import CrashReport as CrashReport
