@@ -18,14 +18,14 @@ repos:
         language: system
         types: [python]
         pass_filenames: false
-      - id: floors
-        name: import floors
+      - id: layers
+        name: import layers
         entry: .venv/bin/lint-imports
         language: system
         types: [python]
         pass_filenames: false
       - id: tidy
-        name: tidy, front doors, lock
+        name: tidy, public API, lock
         entry: .venv/bin/python -m pytest -q tests/test_tidy.py tests/test_public_api.py tests/test_lock.py
         language: system
         pass_filenames: false

@@ -12,7 +12,7 @@ grid is refused before anything is signed. Everything that can go wrong is in `c
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.lazy_exports import as_written
+from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.accounts import AccountDayView as AccountDayView
@@ -62,6 +62,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.validators import ScoreView as ScoreView
     from outcry.answers.validators import ValidatorView as ValidatorView
     from outcry.client._submission import Submission as Submission
+    from outcry.client.aliases import as_written as as_written
     from outcry.client.amounts import Amount as Amount
     from outcry.client.amounts import Grid as Grid
     from outcry.client.amounts import plain as plain
@@ -200,4 +201,4 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.privacy.wallet.association import AssociationSet as AssociationSet
     from outcry.privacy.wallet.records import Movement as Movement
 else:
-    __getattr__, __dir__ = as_written(__name__)
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -107,7 +107,7 @@ def sign_talk(
 
     Errors: the `ChatFault` with which every node would refuse it.
     """
-    # The room's front door brings what nodes need too; only who talks loads it.
+    # That package also imports what nodes need, so only a program that chats loads it.
     from outcry.chat import HEADS_ITEMS_MAX, sign_message
     from outcry.chat.bodies import as_sent
 

@@ -8,7 +8,7 @@ with Cluster(Path("devnet-state")) as cluster:
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.lazy_exports import on_demand
+from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # showing a cluster needs few imports, making one many
     from outcry.devnet.cluster import Cluster as Cluster
@@ -16,9 +16,4 @@ if TYPE_CHECKING:  # showing a cluster needs few imports, making one many
     from outcry.devnet.layout import Layout as Layout
     from outcry.devnet.plan import Plan as Plan
 else:
-    __getattr__ = on_demand(
-        __name__,
-        cluster=["Cluster"],
-        plan=["Plan"],
-        layout=["ClusterState", "Layout"],
-    )
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -10,7 +10,7 @@ No clock, no randomness, no I/O: the same blocks give the same events and roots 
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.lazy_exports import as_written
+from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.exchange.admission import Unproved as Unproved
@@ -54,4 +54,4 @@ if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.exchange.views import RoomView as RoomView
     from outcry.exchange.views import WaitingView as WaitingView
 else:
-    __getattr__, __dir__ = as_written(__name__)
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -9,16 +9,12 @@ The parts are introduced to each other in `node.node`; `node.config` shows the c
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.lazy_exports import on_demand
+from outcry.primitives import lazy_exports
 
-if TYPE_CHECKING:  # keys and configuration need half of the house, other parts less
+if TYPE_CHECKING:  # keys and configuration need most packages, other parts fewer
     from outcry.node.config import Config as Config
     from outcry.node.config import load_config as load_config
     from outcry.node.keys import NodeKeys as NodeKeys
     from outcry.node.keys import create_keys as create_keys
 else:
-    __getattr__ = on_demand(
-        __name__,
-        config=["Config", "load_config"],
-        keys=["NodeKeys", "create_keys"],
-    )
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -14,7 +14,7 @@ otherwise.
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.lazy_exports import on_demand
+from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement._inbox import ChainEntry as ChainEntry
@@ -50,21 +50,4 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement.rollups import VaultRollup as VaultRollup
     from outcry.settlement.web3signer import Web3Signer as Web3Signer
 else:
-    __getattr__ = on_demand(
-        __name__,
-        _inbox=["ChainEntry", "ChainView"],
-        _reading=["BlockId"],
-        _sender=["Receipt"],
-        chain=["Chain", "ChainStatistics", "Payouts"],
-        deployer=["Deployer"],
-        deployment=["Deployment", "TokenDeployment", "TokenPlan"],
-        dev_accounts=["dev_key"],
-        evm_process=["EvmKind", "evm_command", "wait_ready"],
-        exits=["Exits", "Payment", "Standing", "read_payment"],
-        faults=["ChainFault", "TransactionReverted"],
-        inspection=["Inspection", "inspect"],
-        preparation=["Gift", "Order", "Prepared", "Quote"],
-        publication=["PublishedWithdrawal"],
-        rollups=["RollupStatement", "Signer", "VaultRollup"],
-        web3signer=["Web3Signer"],
-    )
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -13,7 +13,7 @@ Without pytest, write `with local_node() as node:`. See docs/testing.md.
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.lazy_exports import on_demand
+from outcry.primitives import lazy_exports
 
 pytest_plugins = ["outcry.testing._plugin"]
 
@@ -21,4 +21,5 @@ if TYPE_CHECKING:  # only a test that starts a node waits for its imports
     from outcry.testing._founding import local_node as local_node
     from outcry.testing._node import LocalNode as LocalNode
 else:
-    __getattr__ = on_demand(__name__, _founding=["local_node"], _node=["LocalNode"])
+    # Without `__dir__`: pytest looks for fixtures in all that it lists, which would import it.
+    __getattr__, _ = lazy_exports.as_imported(__name__)

@@ -1,58 +1,31 @@
-"""What a room shows to others is pinned, explained and really there.
+"""Each package has an example, and the names that it exports lazily exist."""
 
-After a wanted change: `.venv/bin/python scripts/front_doors.py`, and commit what it writes.
-"""
-
-import ast
 import importlib
-import importlib.util
-import json
+import tomllib
 from pathlib import Path
-from types import ModuleType
 
 import pytest
 
 ROOT = Path(__file__).resolve().parent.parent
-PINNED: dict[str, list[str]] = json.loads(Path(__file__).with_name("front_doors.json").read_text())
+WHEEL = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]
+PACKAGES = ["outcry", *(f"outcry.{name}" for name in WHEEL["wheel"]["sources"])]
 
 
-def script() -> ModuleType:
-    spec = importlib.util.spec_from_file_location("_doors", ROOT / "scripts" / "front_doors.py")
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
+@pytest.mark.parametrize("name", [*PACKAGES, "outcry.devnet.crash"])
+def test_every_exported_name_exists(name):
+    package = importlib.import_module(name)
+    exported = getattr(package, "__all__", [])
+    assert bool(exported) == ("__getattr__" in vars(package))
+    assert [item for item in exported if not hasattr(package, item)] == []
+    assert not hasattr(package, "no_such_name")
 
 
-def test_front_doors_show_what_is_pinned() -> None:
-    assert script().front_doors() == PINNED, "wanted? run scripts/front_doors.py"
-
-
-@pytest.mark.parametrize("room", PINNED)
-def test_every_public_name_exists(room: str) -> None:
-    package = importlib.import_module("outcry" if room == "outcry" else f"outcry.{room}")
-    assert [name for name in PINNED[room] if not hasattr(package, name)] == []
-
-
-@pytest.mark.parametrize("room", PINNED)
-def test_a_front_door_explains_itself_with_an_example(room: str) -> None:
-    docstring = ast.get_docstring(ast.parse((ROOT / room / "__init__.py").read_text())) or ""
+@pytest.mark.parametrize("name", PACKAGES)
+def test_a_package_explains_itself_with_an_example(name):
+    docstring = importlib.import_module(name).__doc__
     assert any(line.startswith("    ") for line in docstring.splitlines()), docstring
 
 
-def test_public_names_are_re_exports_and_own_definitions() -> None:
-    source = """
-import json
-from a.b import C as C, D, E as F
-from . import g as g
-if TYPE_CHECKING:
-    from a.b import H as H, I
-else:
-    __getattr__ = on_demand(__name__, b=["H"])
-LIMIT: int = 3
-_hidden = 1
-def make(): ...
-class Thing: ...
-"""
-    assert script().public_names(source) == ["C", "H", "LIMIT", "Thing", "g", "make"]
+def test_the_top_package_exports_all_of_the_sdk():
+    top, client = map(importlib.import_module, ("outcry", "outcry.client"))
+    assert [name for name in client.__all__ if getattr(top, name) != getattr(client, name)] == []

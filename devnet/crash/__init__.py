@@ -5,7 +5,7 @@ report = await run_crash(cluster, CrashPlan(factor=Fraction(60, 100)), progress,
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.lazy_exports import on_demand
+from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # they take a while to import, and `sizes` must not
     from outcry.devnet.crash.report import CrashReport as CrashReport
@@ -14,8 +14,4 @@ if TYPE_CHECKING:  # they take a while to import, and `sizes` must not
     from outcry.devnet.crash.session import CrashPlan as CrashPlan
     from outcry.devnet.crash.session import run_crash as run_crash
 else:
-    __getattr__ = on_demand(
-        __name__,
-        report=["CrashReport", "Liquidated", "LoanReport"],
-        session=["CrashPlan", "run_crash"],
-    )
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -18,37 +18,6 @@ def every_fault() -> list[type[Fault]]:
     ]
 
 
-def test_the_front_door_shows_what_others_may_use():
-    public = {
-        name
-        for name, value in vars(p2p).items()
-        if not name.startswith("_") and not inspect.ismodule(value)
-    }
-    assert public == {
-        "FRAME_BYTES_MAX",
-        "GOSSIP_BYTES_MAX",
-        "GossipMessage",
-        "Limits",
-        "LinkUp",
-        "MESSAGE_BYTES_MAX",
-        "MessageKind",
-        "Network",
-        "NetworkConfig",
-        "NetworkStatistics",
-        "PeerAddress",
-        "PeerFrame",
-        "PeerStatus",
-        "PeerUnreachable",
-        "RequestRefused",
-        "RequestTimeout",
-        "open_network",
-        "parse_address",
-        "peer_id_of_public_key",
-        "peer_id_of_seed",
-        "quiet_libp2p",
-    }
-
-
 def test_every_fault_has_a_code_of_its_own_and_a_line_in_the_tree():
     codes = {each.code: each.__name__ for each in every_fault() if each.code != Fault.code}
     assert len(codes) == 34
