@@ -31,26 +31,22 @@ from outcry.primitives.cid import to_text
 from outcry.primitives.faults import LocalFault, RemoteFault
 
 
-class ChatFault(RemoteFault):
+class ChatFault(RemoteFault, code="E800"):
     """A chat message or question was refused for a reason without its own code."""
 
-    code = "E800"
     advice = "correct what the message names, then send it again"
 
 
-class MalformedMessage(ChatFault):
+class MalformedMessage(ChatFault, code="E801"):
     """The chat message is malformed."""
 
-    code = "E801"
     advice = (
         "install the newest release, then send it again. For your own client, see docs/formats.md"
     )
 
 
-class WrongNetwork(ChatFault):
+class WrongNetwork(ChatFault, code="E802"):
     """The chat message is signed for another network."""
-
-    code = "E802"
 
     def __init__(self, found: bytes, expected: bytes) -> None:
         super().__init__(
@@ -59,10 +55,8 @@ class WrongNetwork(ChatFault):
         )
 
 
-class MessageTooLong(ChatFault):
+class MessageTooLong(ChatFault, code="E803"):
     """A chat text has more than 2,048 bytes, or another part is too long."""
-
-    code = "E803"
 
     def __init__(self, size: int, size_max: int) -> None:
         super().__init__(
@@ -71,46 +65,39 @@ class MessageTooLong(ChatFault):
         )
 
 
-class TextRefused(ChatFault):
+class TextRefused(ChatFault, code="E804"):
     """A text is empty, or has characters that are not allowed there.
 
     Control characters are never allowed, line breaks not in a name, and spaces not in a reaction.
     """
 
-    code = "E804"
     advice = "correct what the message names, then send it again"
 
 
-class BadSignature(ChatFault):
+class BadSignature(ChatFault, code="E805"):
     """A chat message, invitation or card is not signed by the key that it names."""
 
-    code = "E805"
     advice = "sign it again with your wallet. If it is not yours, ignore it: it may be forged"
 
 
-class UnknownRoom(ChatFault):
+class UnknownRoom(ChatFault, code="E806"):
     """The network has no room of this name."""
-
-    code = "E806"
 
     def __init__(self, room: str) -> None:
         super().__init__(f"there is no room {room[:32]!r}; choose one of: outcry room list")
 
 
-class KeyNotAuthorized(ChatFault):
+class KeyNotAuthorized(ChatFault, code="E807"):
     """The key may not chat for this account, or the account has no deposit.
 
     The owner has not given the key this scope, or its time is over.
     """
 
-    code = "E807"
     advice = "authorize the key with outcry wallet authorize, after a first deposit"
 
 
-class RateLimited(ChatFault):
+class RateLimited(ChatFault, code="E808"):
     """The account sends more chat messages than it may, or than the room allows."""
-
-    code = "E808"
 
     def __init__(self, retry_ms: int) -> None:
         self.retry_ms = retry_ms
@@ -119,10 +106,8 @@ class RateLimited(ChatFault):
         )
 
 
-class ClockSkew(ChatFault):
+class ClockSkew(ChatFault, code="E809"):
     """The chat message was signed more than 60 seconds before or after the node's time."""
-
-    code = "E809"
 
     def __init__(self, time_ms: int, now_ms: int, skew_ms_max: int) -> None:
         super().__init__(
@@ -132,47 +117,39 @@ class ClockSkew(ChatFault):
         )
 
 
-class UnknownCursor(ChatFault):
+class UnknownCursor(ChatFault, code="E811"):
     """The node lacks the message where the page should continue."""
 
-    code = "E811"
     advice = "begin again with the newest page"
 
 
-class MalformedSync(ChatFault):
+class MalformedSync(ChatFault, code="E812"):
     """A peer's data for comparing rooms is malformed, or of another network."""
 
-    code = "E812"
     advice = "no action is needed"
 
 
-class PageInvalid(ChatFault):
+class PageInvalid(ChatFault, code="E813"):
     """A page of a chat has 1 to 1,000 messages."""
-
-    code = "E813"
 
     def __init__(self, limit: int, messages_max: int) -> None:
         super().__init__(f"a page cannot have {limit} messages; ask for 1 to {messages_max}")
 
 
-class TooOld(ChatFault):
+class TooOld(ChatFault, code="E814"):
     """The message is older than the room, or than all that it stores."""
 
-    code = "E814"
     advice = "write the message again"
 
 
-class MessageGone(ChatFault):
+class MessageGone(ChatFault, code="E815"):
     """The message was taken back by its author, or its time is over."""
 
-    code = "E815"
     advice = "no action is needed"
 
 
-class NotModerator(ChatFault):
+class NotModerator(ChatFault, code="E816"):
     """Only a room's owner and moderators may pin, hide and ban."""
-
-    code = "E816"
 
     def __init__(self, room: str) -> None:
         super().__init__(
@@ -181,24 +158,20 @@ class NotModerator(ChatFault):
         )
 
 
-class BadStamp(ChatFault):
+class BadStamp(ChatFault, code="E830"):
     """A private message lacks its stamp, the work that each one costs."""
 
-    code = "E830"
     advice = "send the message again"
 
 
-class NotPermitted(ChatFault):
+class NotPermitted(ChatFault, code="E831"):
     """Only the founder of a private group decides, and only members write."""
 
-    code = "E831"
     advice = "ask the founder: outcry chat group list names the owner"
 
 
-class UnknownGroup(ChatFault):
+class UnknownGroup(ChatFault, code="E832"):
     """This device does not belong to the private group."""
-
-    code = "E832"
 
     def __init__(self, group: bytes) -> None:
         super().__init__(
@@ -207,24 +180,20 @@ class UnknownGroup(ChatFault):
         )
 
 
-class GroupFull(ChatFault):
+class GroupFull(ChatFault, code="E833"):
     """A private group has at most 64 accounts at a time, and 96 in its life."""
 
-    code = "E833"
     advice = "remove an account, or found another group"
 
 
-class Unreadable(ChatFault):
+class Unreadable(ChatFault, code="E834"):
     """An encrypted message or file is damaged, or encrypted under another key."""
 
-    code = "E834"
     advice = "get it from another node, or ask its author to send it again"
 
 
-class HistoryDamaged(LocalFault):
+class HistoryDamaged(LocalFault, code="E820"):
     """A stored chat message cannot be read any more."""
-
-    code = "E820"
 
     def __init__(self, cid: bytes, what: str) -> None:
         super().__init__(
@@ -233,10 +202,9 @@ class HistoryDamaged(LocalFault):
         )
 
 
-class DeviceDamaged(LocalFault):
+class DeviceDamaged(LocalFault, code="E840"):
     """The keys of private rooms, or their backup, are damaged or another account's."""
 
-    code = "E840"
     advice = (
         "if you restore a backup, give the right file. Otherwise move the .private file beside "
         "your wallet away, and run: outcry chat group restore"

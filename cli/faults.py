@@ -17,54 +17,45 @@ LocalFault
 from outcry.primitives.faults import LocalFault, RemoteFault
 
 
-class EvidenceInvalid(RemoteFault):
+class EvidenceInvalid(RemoteFault, code="E475"):
     """The evidence file is damaged, or does not prove a contradiction."""
 
-    code = "E475"
     advice = "export the proof again with: outcry evidence export --out FILE --node URL"
 
 
-class EvidenceUnknown(RemoteFault):
+class EvidenceUnknown(RemoteFault, code="E476"):
     """The proof is unknown, or does not accuse a known validator."""
 
-    code = "E476"
     advice = "ask another node: outcry evidence list --node URL"
 
 
-class WaitedInVain(RemoteFault):
+class WaitedInVain(RemoteFault, code="E477"):
     """The request was executed, but the validator has not reached the expected state."""
 
-    code = "E477"
     advice = "do not repeat it, but see what the validator waits for: outcry validator status NAME"
 
 
-class NodeExists(LocalFault):
+class NodeExists(LocalFault, code="E467"):
     """The command would overwrite keys, a configuration or a genesis."""
-
-    code = "E467"
 
     def __init__(self, path: object, option: str = "--directory") -> None:
         super().__init__(f"{path} exists; move it away, or choose another place with {option}")
 
 
-class NotAValidator(LocalFault):
+class NotAValidator(LocalFault, code="E478"):
     """The configuration is not that of a validator."""
 
-    code = "E478"
     advice = "name a validator's configuration, or make one: outcry validator init"
 
 
-class NextKeysInUse(LocalFault):
+class NextKeysInUse(LocalFault, code="E479"):
     """The file with the validator's next keys holds its present keys."""
 
-    code = "E479"
     advice = "move that file away, then repeat the command"
 
 
-class NodeDown(LocalFault):
+class NodeDown(LocalFault, code="E480"):
     """The validator's own node does not run."""
-
-    code = "E480"
 
     def __init__(self, listen: str, config: object) -> None:
         super().__init__(
@@ -75,10 +66,8 @@ class NodeDown(LocalFault):
         )
 
 
-class NodeBehind(LocalFault):
+class NodeBehind(LocalFault, code="E489"):
     """The validator's own node has not caught up with the network."""
-
-    code = "E489"
 
     def __init__(self, height: int, wanted: int) -> None:
         super().__init__(
@@ -87,20 +76,18 @@ class NodeBehind(LocalFault):
         )
 
 
-class NoPage(LocalFault):
+class NoPage(LocalFault, code="E428"):
     """This installation was made without the trading page."""
 
-    code = "E428"
     advice = "run make setup, or install Outcry again, where the npm registry can be reached"
 
     def __init__(self) -> None:
         super().__init__("this installation was made without the trading page")
 
 
-class PagePortTaken(LocalFault):
+class PagePortTaken(LocalFault, code="E427"):
     """The port for the trading page cannot be used."""
 
-    code = "E427"
     advice = "stop the program that uses the port, or choose another one with --port"
 
     def __init__(self, port: int, reason: str) -> None:

@@ -50,10 +50,9 @@ def _where(endpoints: str) -> str:
     return ", ".join(shown(one) if "://" in one else one for one in endpoints.split(", "))
 
 
-class ClientFault(RemoteFault):
+class ClientFault(RemoteFault, code="E440"):
     """The base class of the SDK's errors, which is never raised itself."""
 
-    code = "E440"
     advice = "look up the code of the raised error"
 
     def __str__(self) -> str:
@@ -61,10 +60,9 @@ class ClientFault(RemoteFault):
         return "; ".join(filter(None, self.told()))
 
 
-class RefusedByNode(ClientFault):
+class RefusedByNode(ClientFault, code="E441"):
     """A node refused the request, with a code, message and next step of its own."""
 
-    code = "E441"
     advice = "look up that code"
 
     def __init__(self, code: str, message: str, advice: str = "", status: int = 400) -> None:
@@ -77,14 +75,13 @@ class RefusedByNode(ClientFault):
         self.retry_after_s = 0.0  # how long the node asks to wait
 
 
-class OrderRejected(RefusedByNode):
+class OrderRejected(RefusedByNode, code="E423"):
     """An action was rejected at execution, for the reason that its code names.
 
     `rejections` has all rejected actions as (position in the envelope, code); the message is about
     the first.
     """
 
-    code = "E423"
     advice = "look up that code, and see which other actions were executed"
 
     def __init__(
@@ -94,10 +91,8 @@ class OrderRejected(RefusedByNode):
         self.rejections = list(rejections)
 
 
-class NodeUnreachable(ClientFault):
+class NodeUnreachable(ClientFault, code="E442"):
     """No node answered."""
-
-    code = "E442"
 
     def __init__(self, endpoints: str, reason: str) -> None:
         super().__init__(
@@ -106,10 +101,8 @@ class NodeUnreachable(ClientFault):
         )
 
 
-class Unanswered(ClientFault):
+class Unanswered(ClientFault, code="E455"):
     """A request may have been carried out, but no node answered it."""
-
-    code = "E455"
 
     def __init__(self, reason: str) -> None:
         super().__init__(
@@ -119,14 +112,13 @@ class Unanswered(ClientFault):
         self.reason = reason
 
 
-class NodeMisbehaved(ClientFault):
+class NodeMisbehaved(ClientFault, code="E443"):
     """The answer of a node or EVM endpoint does not follow its API.
 
     `envelope` is the id of an envelope that may be executed all the same, if it was the answer to
     one.
     """
 
-    code = "E443"
     envelope = b""
 
     def __init__(self, endpoint: str, what: str) -> None:
@@ -136,10 +128,8 @@ class NodeMisbehaved(ClientFault):
         )
 
 
-class NetworkMismatch(ClientFault):
+class NetworkMismatch(ClientFault, code="E444"):
     """The node belongs to another network than the expected one."""
-
-    code = "E444"
 
     def __init__(self, endpoint: str, found: bytes, expected: bytes) -> None:
         super().__init__(
@@ -148,10 +138,8 @@ class NetworkMismatch(ClientFault):
         )
 
 
-class ReceiptInvalid(ClientFault):
+class ReceiptInvalid(ClientFault, code="E445"):
     """A node's receipt for an envelope is invalid."""
-
-    code = "E445"
 
     def __init__(self, endpoint: str, what: str, envelope: bytes = b"") -> None:
         super().__init__(
@@ -161,10 +149,8 @@ class ReceiptInvalid(ClientFault):
         self.envelope = envelope
 
 
-class OutcomeUnknown(ClientFault):
+class OutcomeUnknown(ClientFault, code="E446"):
     """An envelope was sent without confirmation, and may be executed."""
-
-    code = "E446"
 
     def __init__(self, envelope: bytes, reason: str) -> None:
         super().__init__(
@@ -174,10 +160,8 @@ class OutcomeUnknown(ClientFault):
         self.envelope = envelope
 
 
-class NotExecuted(ClientFault):
+class NotExecuted(ClientFault, code="E447"):
     """An envelope was not executed in time, and may be executed later."""
-
-    code = "E447"
 
     def __init__(self, envelope: bytes, state: str) -> None:
         super().__init__(
@@ -187,10 +171,8 @@ class NotExecuted(ClientFault):
         self.envelope = envelope
 
 
-class NotCredited(ClientFault):
+class NotCredited(ClientFault, code="E456"):
     """A deposit is on the chain, but was not credited in time."""
-
-    code = "E456"
 
     def __init__(self, number: int, deadline_s: float) -> None:
         super().__init__(
@@ -200,10 +182,8 @@ class NotCredited(ClientFault):
         )
 
 
-class ForgedMessage(ClientFault):
+class ForgedMessage(ClientFault, code="E457"):
     """A node shows a chat message without its author's valid signature."""
-
-    code = "E457"
 
     def __init__(self, endpoint: str, cid: str) -> None:
         super().__init__(
@@ -212,13 +192,11 @@ class ForgedMessage(ClientFault):
         )
 
 
-class AccountUnproven(ClientFault):
+class AccountUnproven(ClientFault, code="E458"):
     """A node does not prove which keys an account has.
 
     Nothing was encrypted for them.
     """
-
-    code = "E458"
 
     def __init__(self, endpoint: str, account: bytes, reason: str) -> None:
         super().__init__(
@@ -228,19 +206,15 @@ class AccountUnproven(ClientFault):
         )
 
 
-class NoSuchGroup(ClientFault):
+class NoSuchGroup(ClientFault, code="E459"):
     """This device has no private room of that name."""
-
-    code = "E459"
 
     def __init__(self, room: str) -> None:
         super().__init__(f"no private room {room[:80]} here; choose one of: outcry chat group list")
 
 
-class StreamBroken(ClientFault):
+class StreamBroken(ClientFault, code="E448"):
     """A subscription could not be resumed."""
-
-    code = "E448"
 
     def __init__(self, channel: str, attempts: int, reason: str) -> None:
         super().__init__(
@@ -250,10 +224,8 @@ class StreamBroken(ClientFault):
         )
 
 
-class BookDiverged(ClientFault):
+class BookDiverged(ClientFault, code="E449"):
     """The local copy of a book differs from the node's."""
-
-    code = "E449"
 
     def __init__(self, market: str, sequence: int) -> None:
         super().__init__(
@@ -262,13 +234,12 @@ class BookDiverged(ClientFault):
         )
 
 
-class ChainUnreachable(ClientFault):
+class ChainUnreachable(ClientFault, code="E450"):
     """No EVM endpoint answered.
 
     `may_have_arrived` says whether a transaction may be mined all the same.
     """
 
-    code = "E450"
     may_have_arrived = False
 
     def __init__(self, endpoints: str, reason: str) -> None:
@@ -278,7 +249,7 @@ class ChainUnreachable(ClientFault):
         )
 
 
-class ChainRefused(ClientFault):
+class ChainRefused(ClientFault, code="E451"):
     """The EVM endpoint refused a call or transaction.
 
     The reason may be too little of the coin that pays for gas.
@@ -286,15 +257,13 @@ class ChainRefused(ClientFault):
     `may_have_arrived` is that of `ChainUnreachable`.
     """
 
-    code = "E451"
     advice = "correct what its reason names, or use another endpoint"
     may_have_arrived = False
 
 
-class Reverted(ClientFault):
+class Reverted(ClientFault, code="E452"):
     """A contract reverted a call or transaction, so no money has moved."""
 
-    code = "E452"
     advice = "correct what the reason names, or check the wallet's tokens and chain"
 
     def __init__(self, what: str, reason: str) -> None:
@@ -302,10 +271,8 @@ class Reverted(ClientFault):
         self.reason = reason
 
 
-class Unmined(ClientFault):
+class Unmined(ClientFault, code="E453"):
     """A transaction was not mined in time, and may be mined later."""
-
-    code = "E453"
 
     def __init__(self, tx: bytes, deadline_s: float, *, is_noted: bool = True) -> None:
         """`is_noted` is false if the next program would not know of it."""
@@ -322,10 +289,8 @@ class Unmined(ClientFault):
         self.tx = tx
 
 
-class Replaced(ClientFault):
+class Replaced(ClientFault, code="E414"):
     """Another transaction of the same key was mined instead of this one."""
-
-    code = "E414"
 
     def __init__(self, tx: bytes) -> None:
         super().__init__(
@@ -335,10 +300,8 @@ class Replaced(ClientFault):
         self.tx = tx
 
 
-class PaidToNobody(ClientFault):
+class PaidToNobody(ClientFault, code="E426"):
     """Nobody has the key of the address that would be paid."""
-
-    code = "E426"
 
     def __init__(self, address: str, whose: str) -> None:
         super().__init__(
@@ -347,10 +310,8 @@ class PaidToNobody(ClientFault):
         )
 
 
-class WrongChain(ClientFault):
+class WrongChain(ClientFault, code="E454"):
     """The EVM endpoint serves another chain than the network's."""
-
-    code = "E454"
 
     def __init__(self, found: int, expected: int) -> None:
         super().__init__(
@@ -359,13 +320,11 @@ class WrongChain(ClientFault):
         )
 
 
-class KeysUnproven(ClientFault):
+class KeysUnproven(ClientFault, code="E492"):
     """A node does not prove which validators open sealed orders.
 
     Nothing was sealed to them.
     """
-
-    code = "E492"
 
     def __init__(self, endpoint: str, epoch: int, reason: str) -> None:
         super().__init__(
@@ -375,10 +334,8 @@ class KeysUnproven(ClientFault):
         )
 
 
-class NoPrice(ClientFault):
+class NoPrice(ClientFault, code="E469"):
     """The market has no offer whose price a trailing stop could follow."""
-
-    code = "E469"
 
     def __init__(self, market: str) -> None:
         super().__init__(
@@ -387,41 +344,34 @@ class NoPrice(ClientFault):
         )
 
 
-class AmountOffGrid(ClientFault):
+class AmountOffGrid(ClientFault, code="E460"):
     """The price, size or amount does not fit its market or token."""
 
-    code = "E460"
     advice = "change the number as the message says: nothing was sent"
 
 
-class UnknownSymbol(ClientFault):
+class UnknownSymbol(ClientFault, code="E461"):
     """The network has no such token or market."""
-
-    code = "E461"
 
     def __init__(self, kind: str, symbol: str, known: list[str]) -> None:
         advice = f"choose one of {', '.join(known)}" if known else "this network has none so far"
         super().__init__(f"no {kind} {symbol!r} here; {advice}")
 
 
-class InvalidKey(ClientFault):
+class InvalidKey(ClientFault, code="E463"):
     """The text is not a private key, or not an address."""
 
-    code = "E463"
     advice = "copy it again: a key has 64 hex digits, an address 0x and 40"
 
 
-class InvalidPhrase(ClientFault):
+class InvalidPhrase(ClientFault, code="E180"):
     """The text is not a recovery phrase."""
 
-    code = "E180"
     advice = "compare it word by word with what you wrote down"
 
 
-class FileUnproven(ClientFault):
+class FileUnproven(ClientFault, code="E466"):
     """A node sent another file, or one cut into blocks in an unknown way."""
-
-    code = "E466"
 
     def __init__(self, endpoint: str, cid: str) -> None:
         super().__init__(
@@ -430,10 +380,8 @@ class FileUnproven(ClientFault):
         )
 
 
-class NoChain(ClientFault):
+class NoChain(ClientFault, code="E464"):
     """This needs an EVM endpoint, and none was named."""
-
-    code = "E464"
 
     def __init__(self) -> None:
         super().__init__(
@@ -441,17 +389,14 @@ class NoChain(ClientFault):
         )
 
 
-class WalletInvalid(LocalFault):
+class WalletInvalid(LocalFault, code="E462"):
     """The file holds no wallet."""
 
-    code = "E462"
     advice = "name the wallet's file in --wallet or OUTCRY_WALLET, or make one: outcry wallet new"
 
 
-class WalletExists(LocalFault):
+class WalletExists(LocalFault, code="E465"):
     """A wallet would be overwritten."""
-
-    code = "E465"
 
     def __init__(self, path: object) -> None:
         super().__init__(
@@ -460,10 +405,8 @@ class WalletExists(LocalFault):
         )
 
 
-class AuthoritiesUnreadable(LocalFault):
+class AuthoritiesUnreadable(LocalFault, code="E495"):
     """The file in `SSL_CERT_FILE` cannot be read, or has no certificates."""
-
-    code = "E495"
 
     def __init__(self, path: object, reason: str) -> None:
         super().__init__(
@@ -472,10 +415,8 @@ class AuthoritiesUnreadable(LocalFault):
         )
 
 
-class DeviceInUse(LocalFault):
+class DeviceInUse(LocalFault, code="E468"):
     """Another program has the file of private rooms open."""
-
-    code = "E468"
 
     def __init__(self, path: object, process: str) -> None:
         super().__init__(

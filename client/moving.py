@@ -40,24 +40,21 @@ from outcry.primitives.faults import Fault, LocalFault
 PAID_DEADLINE_S: Final = 900.0  # then E198, and the same call goes on later
 
 
-class NoSuccessor(ClientFault):
+class NoSuccessor(ClientFault, code="E197"):
     """The node does not prove that the validators have named this successor."""
 
-    code = "E197"
     advice = "send no money there, and ask another node: outcry vote list --node URL"
 
 
-class MoveUnpaid(ClientFault):
+class MoveUnpaid(ClientFault, code="E198"):
     """The account is closed, and the old vault has not paid for it yet."""
 
-    code = "E198"
     advice = "repeat the command after the next rollup block and its dispute window"
 
 
-class MoveUnreadable(LocalFault):
+class MoveUnreadable(LocalFault, code="E199"):
     """The file of an interrupted move is damaged, or belongs to another move."""
 
-    code = "E199"
     advice = "delete it, and deposit what outcry wallet withdrawals shows: outcry wallet deposit"
 
 

@@ -40,76 +40,65 @@ if TYPE_CHECKING:
     from outcry.consensus.evidence import Evidence
 
 
-class ConsensusFault(RemoteFault):
+class ConsensusFault(RemoteFault, code="E300"):
     """Another validator's message is of an unknown kind."""
 
-    code = "E300"
     advice = "no action is needed. If it happens often, install the newest release"
 
 
-class UnknownValidator(ConsensusFault):
+class UnknownValidator(ConsensusFault, code="E301"):
     """The signer of a message is not a validator of this epoch."""
 
-    code = "E301"
     advice = "no action is needed"
 
 
-class BadVoteSignature(ConsensusFault):
+class BadVoteSignature(ConsensusFault, code="E302"):
     """A vote, timeout, report link or proposal lacks its validator's signature."""
 
-    code = "E302"
     advice = "no action is needed"
 
 
-class WrongEpoch(ConsensusFault):
+class WrongEpoch(ConsensusFault, code="E303"):
     """The message belongs to another epoch or network.
 
     This is normal when an epoch begins.
     """
 
-    code = "E303"
     advice = "no action is needed. If it lasts, see whether your node is behind: outcry status"
 
 
-class RoundTooFar(ConsensusFault):
+class RoundTooFar(ConsensusFault, code="E304"):
     """The message is for a round or height too far ahead."""
 
-    code = "E304"
     advice = "no action is needed"
 
 
-class NotTheLeader(ConsensusFault):
+class NotTheLeader(ConsensusFault, code="E305"):
     """The block's proposer does not lead its round."""
 
-    code = "E305"
     advice = "no action is needed"
 
 
-class BadCertificate(ConsensusFault):
+class BadCertificate(ConsensusFault, code="E306"):
     """The certificate lacks a quorum, names a signer twice, or belongs to another block."""
 
-    code = "E306"
     advice = "no action is needed"
 
 
-class BadBlock(ConsensusFault):
+class BadBlock(ConsensusFault, code="E307"):
     """The proposed block breaks a rule."""
 
-    code = "E307"
     advice = "no action is needed. If it happens often, install the newest release"
 
 
-class BadReport(ConsensusFault):
+class BadReport(ConsensusFault, code="E308"):
     """A validator's report does not follow its last one, or too many wait."""
 
-    code = "E308"
     advice = "no action is needed"
 
 
-class Equivocation(ConsensusFault):
+class Equivocation(ConsensusFault, code="E309"):
     """A validator signed two statements where it may sign one."""
-
-    code = "E309"
 
     advice = "no action is needed. If it is yours, stop the second process with its key"
 
@@ -119,111 +108,97 @@ class Equivocation(ConsensusFault):
         self.evidence = evidence
 
 
-class BadChain(ConsensusFault):
+class BadChain(ConsensusFault, code="E310"):
     """The blocks that a peer sent do not form a certified chain."""
 
-    code = "E310"
     advice = "no action is needed"
 
 
-class BadEvidence(ConsensusFault):
+class BadEvidence(ConsensusFault, code="E311"):
     """The evidence does not prove a validator's contradiction."""
 
-    code = "E311"
     advice = "no action is needed"
 
 
-class BadHandover(ConsensusFault):
+class BadHandover(ConsensusFault, code="E312"):
     """The proof that an epoch has ended is invalid."""
 
-    code = "E312"
     advice = "no action is needed"
 
 
-class BadRestart(ConsensusFault):
+class BadRestart(ConsensusFault, code="E354"):
     """The signatures for a joint restart are invalid, or differ in block or epoch."""
 
-    code = "E354"
     advice = "leave out the wrong file, and ask its operator to repeat outcry restart sign"
 
 
-class RestartLacksQuorum(ConsensusFault):
+class RestartLacksQuorum(ConsensusFault, code="E355"):
     """The signers of a joint restart have no more than two thirds of the power."""
 
-    code = "E355"
     advice = "collect the files of more validators, then repeat the command with all of them"
 
 
-class RootMismatch(LocalFault):
+class RootMismatch(LocalFault, code="E350"):
     """Two thirds of the power computed another state than this validator."""
 
-    code = "E350"
     advice = (
         "keep the data directory, and upgrade (docs/upgrading.md). Without a newer release, "
         "report this with the log"
     )
 
 
-class JournalContradiction(LocalFault):
+class JournalContradiction(LocalFault, code="E351"):
     """The journal or stored blocks do not fit this validator or its network."""
 
-    code = "E351"
     advice = "do what the message says, but never remove journal.db or the keystore"
 
 
-class DoppelgangerSeen(LocalFault):
+class DoppelgangerSeen(LocalFault, code="E352"):
     """Another process signs with this validator's key.
 
     This one signs again in the next epoch.
     """
 
-    code = "E352"
     advice = "stop the other process for good, then start this one"
 
 
-class ForbiddenStep(LocalFault):
+class ForbiddenStep(LocalFault, code="E353"):
     """This validator was about to break its own signing rules."""
 
-    code = "E353"
     advice = "leave the node stopped, keep its data directory, and report this with its log"
 
 
-class RestartBlockUnknown(LocalFault):
+class RestartBlockUnknown(LocalFault, code="E356"):
     """This node lacks the block on which a joint restart would begin."""
 
-    code = "E356"
     advice = "run the node beside one that has the block, stop it, and repeat the command"
 
 
-class RestartBelowOwnBlock(LocalFault):
+class RestartBelowOwnBlock(LocalFault, code="E357"):
     """This node has a higher certified block than that of the joint restart."""
 
-    code = "E357"
     advice = (
         "send the others the output of outcry restart plan. If they have restarted already, see "
         "docs/backup.md, Nodes that did not sign"
     )
 
 
-class RestartBelowRollup(LocalFault):
+class RestartBelowRollup(LocalFault, code="E358"):
     """The block of a joint restart is below the vault's last rollup block."""
 
-    code = "E358"
     advice = (
         "start a gateway or a newer copy that has the missing blocks, and let the validators fetch "
         "them. If there is none, traders leave with outcry exit"
     )
 
 
-class RestartEpochUnsafe(LocalFault):
+class RestartEpochUnsafe(LocalFault, code="E359"):
     """The epoch of a joint restart may have been used, or is too far ahead."""
 
-    code = "E359"
     advice = "check the clock, then agree on the epoch that outcry restart plan shows now"
 
 
-class RestartKeyUnknown(LocalFault):
+class RestartKeyUnknown(LocalFault, code="E360"):
     """This node's key has no power in a joint restart."""
 
-    code = "E360"
     advice = "do not sign here, and start the node when the validators have restarted"

@@ -47,31 +47,27 @@ from pathlib import Path
 from outcry.primitives.faults import RemoteFault
 
 
-class DevnetFault(RemoteFault):
+class DevnetFault(RemoteFault, code="E900"):
     """No node of the development network runs."""
 
-    code = "E900"
     advice = "start the network: outcry devnet up --dir DIR"
 
 
-class NoCluster(DevnetFault):
+class NoCluster(DevnetFault, code="E901"):
     """The directory holds no usable development network, or none that runs."""
 
-    code = "E901"
     advice = "name a running network with --dir, or start one: outcry devnet up --dir DIR"
 
 
-class ClusterRunning(DevnetFault):
+class ClusterRunning(DevnetFault, code="E902"):
     """The development network or the node is already running."""
 
-    code = "E902"
     advice = "use it, or stop the network: outcry devnet down --dir DIR"
 
 
-class ProcessDied(DevnetFault):
+class ProcessDied(DevnetFault, code="E903"):
     """A process of the development network ended unexpectedly."""
 
-    code = "E903"
     advice = "remove the cause that its log names, then start the network again"
 
     def __init__(self, what: str, log: Path, tail: str) -> None:
@@ -79,10 +75,9 @@ class ProcessDied(DevnetFault):
         self.advice = type(self).advice  # the log may have semicolons
 
 
-class NotReadyInTime(DevnetFault):
+class NotReadyInTime(DevnetFault, code="E904"):
     """A process or an account was not ready in time."""
 
-    code = "E904"
     advice = "use fewer validators, or read the network's nodes/*/node.log for the cause"
 
     def __init__(self, sentence: str) -> None:
@@ -90,38 +85,32 @@ class NotReadyInTime(DevnetFault):
         self.advice = type(self).advice  # the sentence may quote a log with semicolons
 
 
-class DemoFailed(DevnetFault):
+class DemoFailed(DevnetFault, code="E905"):
     """An order, message or payment of the demo or load failed."""
 
-    code = "E905"
     advice = "repeat the command. If it fails again, report it with the network's nodes/*/node.log"
 
 
-class CheckFailed(DevnetFault):
+class CheckFailed(DevnetFault, code="E906"):
     """Blocks, a report or an archive failed a check."""
 
-    code = "E906"
     advice = "repeat the check with another node's blocks. If it fails again, report it"
 
 
-class UnknownNode(DevnetFault):
+class UnknownNode(DevnetFault, code="E907"):
     """No node has this name, or a new node needs another one."""
 
-    code = "E907"
     advice = "choose another name: outcry devnet status shows the existing ones"
 
 
-class ReportUnreadable(DevnetFault):
+class ReportUnreadable(DevnetFault, code="E908"):
     """The file is not a report of the demo."""
 
-    code = "E908"
     advice = "make one: outcry devnet demo --json report.json"
 
 
-class SeedFailed(DevnetFault):
+class SeedFailed(DevnetFault, code="E910"):
     """A simulated network failed a check: an error in Outcry."""
-
-    code = "E910"
 
     def __init__(self, sentence: str, command: str) -> None:
         super().__init__(
@@ -129,17 +118,14 @@ class SeedFailed(DevnetFault):
         )
 
 
-class FailureUnreadable(DevnetFault):
+class FailureUnreadable(DevnetFault, code="E911"):
     """The file does not hold the failure of a simulation."""
 
-    code = "E911"
     advice = "give a file that outcry devnet simulate wrote"
 
 
-class DaskMissing(DevnetFault):
+class DaskMissing(DevnetFault, code="E912"):
     """Dask is not installed."""
-
-    code = "E912"
 
     def __init__(self) -> None:
         super().__init__(
@@ -147,10 +133,8 @@ class DaskMissing(DevnetFault):
         )
 
 
-class DaskUnreachable(DevnetFault):
+class DaskUnreachable(DevnetFault, code="E913"):
     """No Dask scheduler answers at this address."""
-
-    code = "E913"
 
     def __init__(self, address: str) -> None:
         super().__init__(
@@ -159,41 +143,35 @@ class DaskUnreachable(DevnetFault):
         )
 
 
-class ReplayDiffers(DevnetFault):
+class ReplayDiffers(DevnetFault, code="E914"):
     """The replay of a failure differs from what was recorded."""
 
-    code = "E914"
     advice = "replay the file with the version of Outcry that wrote it"
 
 
-class TwinsFailed(DevnetFault):
+class TwinsFailed(DevnetFault, code="E915"):
     """A Twins scenario failed a check: an error in Outcry."""
 
-    code = "E915"
     advice = (
         "report it with the command that replays it: outcry devnet twins --replay FILE, or "
         "--index NUMBER"
     )
 
 
-class TwinsFileUnreadable(DevnetFault):
+class TwinsFileUnreadable(DevnetFault, code="E916"):
     """The file does not hold the failure of a Twins scenario."""
 
-    code = "E916"
     advice = "give a file that outcry devnet twins wrote"
 
 
-class NoSuchScenario(DevnetFault):
+class NoSuchScenario(DevnetFault, code="E917"):
     """No Twins scenario has this number or size."""
 
-    code = "E917"
     advice = "choose smaller values for --index, --start, --scenarios, --n or --rounds"
 
 
-class DaskWorkerUnfit(DevnetFault):
+class DaskWorkerUnfit(DevnetFault, code="E918"):
     """A Dask worker lacks this version of Outcry."""
-
-    code = "E918"
 
     def __init__(self, address: str, why: str) -> None:
         super().__init__(
@@ -202,10 +180,8 @@ class DaskWorkerUnfit(DevnetFault):
         )
 
 
-class DaskStalled(DevnetFault):
+class DaskStalled(DevnetFault, code="E919"):
     """No Dask worker has done the work in time."""
-
-    code = "E919"
 
     def __init__(self, address: str, what: str) -> None:
         super().__init__(
@@ -214,48 +190,41 @@ class DaskStalled(DevnetFault):
         )
 
 
-class ChaosFailed(DevnetFault):
+class ChaosFailed(DevnetFault, code="E920"):
     """A network with killed, paused and disconnected validators failed a check."""
 
-    code = "E920"
     advice = (
         "repeat the command with the same --seed. If it fails again, report it with the network's "
         "nodes/*/node.log"
     )
 
 
-class NamespacesForbidden(DevnetFault):
+class NamespacesForbidden(DevnetFault, code="E921"):
     """Network namespaces are not available here, or to this user."""
 
-    code = "E921"
     advice = "install iproute2 and run the command as root, or omit --network"
 
 
-class PacketDeviceMissing(DevnetFault):
+class PacketDeviceMissing(DevnetFault, code="E922"):
     """The kernel's TUN device cannot be opened."""
 
-    code = "E922"
     advice = "run modprobe tun, or omit --network"
 
 
-class WiresEnded(DevnetFault):
+class WiresEnded(DevnetFault, code="E923"):
     """The process that links the nodes ended or did not answer."""
 
-    code = "E923"
     advice = "read its error, then start the run again"
 
 
-class TooFewValidators(DevnetFault):
+class TooFewValidators(DevnetFault, code="E924"):
     """The network is too small to agree without one of its validators."""
 
-    code = "E924"
     advice = "start a network with 4 validators or more, in another --dir"
 
 
-class ParticipationStalled(DevnetFault):
+class ParticipationStalled(DevnetFault, code="E925"):
     """A simulated network began no new epoch."""
-
-    code = "E925"
 
     def __init__(self, epoch: int, height: int) -> None:
         super().__init__(
@@ -264,17 +233,14 @@ class ParticipationStalled(DevnetFault):
         )
 
 
-class ParticipationFailed(DevnetFault):
+class ParticipationFailed(DevnetFault, code="E926"):
     """A simulation of participation failed a check: an error in Outcry."""
 
-    code = "E926"
     advice = "report it with this command"
 
 
-class PlotLibraryMissing(DevnetFault):
+class PlotLibraryMissing(DevnetFault, code="E927"):
     """matplotlib is not installed."""
-
-    code = "E927"
 
     def __init__(self) -> None:
         super().__init__(
@@ -283,10 +249,8 @@ class PlotLibraryMissing(DevnetFault):
         )
 
 
-class AttackersLame(DevnetFault):
+class AttackersLame(DevnetFault, code="E928"):
     """Simulated attacks fail even without protection, so the run proves nothing."""
-
-    code = "E928"
 
     def __init__(self, percent: float, least: int) -> None:
         super().__init__(
@@ -296,47 +260,39 @@ class AttackersLame(DevnetFault):
         )
 
 
-class AttacksSucceeded(DevnetFault):
+class AttacksSucceeded(DevnetFault, code="E929"):
     """Simulated attacks succeed more often than allowed."""
 
-    code = "E929"
     advice = "compare the result with docs/fairness.md. If it is new, report it with this command"
 
 
-class MembershipFailed(DevnetFault):
+class MembershipFailed(DevnetFault, code="E930"):
     """A node cannot join, or the set of validators did not change in time."""
 
-    code = "E930"
     advice = "see all validators: outcry validator status --node URL"
 
 
-class NotRunning(DevnetFault):
+class NotRunning(DevnetFault, code="E931"):
     """The node does not run."""
 
-    code = "E931"
     advice = "start it with: outcry devnet start NAME --dir DIR"
 
 
-class MarketUnreadable(DevnetFault):
+class MarketUnreadable(DevnetFault, code="E932"):
     """A new network's market is malformed, or its rules exclude each other."""
 
-    code = "E932"
     advice = "correct --market NAME:RULE,RULE, as in CALL-USD:auction=1000,cancels-first"
 
 
-class LineUnreadable(DevnetFault):
+class LineUnreadable(DevnetFault, code="E933"):
     """A file with prices or orders, or a line in it, cannot be read."""
-
-    code = "E933"
 
     def __init__(self, path: Path, number: int, why: str) -> None:
         super().__init__(f"{path}, line {number}: {why}; correct the file: see docs/devnet.md")
 
 
-class TooManyTraders(DevnetFault):
+class TooManyTraders(DevnetFault, code="E934"):
     """A file with orders names more traders than one run can have."""
-
-    code = "E934"
 
     def __init__(self, count: int, count_max: int) -> None:
         super().__init__(
@@ -345,10 +301,8 @@ class TooManyTraders(DevnetFault):
         )
 
 
-class NoPerpetuals(DevnetFault):
+class NoPerpetuals(DevnetFault, code="E935"):
     """The network has no perpetual markets."""
-
-    code = "E935"
 
     def __init__(self, version: int) -> None:
         super().__init__(
@@ -357,20 +311,18 @@ class NoPerpetuals(DevnetFault):
         )
 
 
-class PricesNotSimulated(DevnetFault):
+class PricesNotSimulated(DevnetFault, code="E936"):
     """No validator that runs takes its prices from simulated sources."""
 
-    code = "E936"
     advice = (
         "see their sources with outcry oracle status, or start a new network: outcry devnet up "
         "--dir DIR"
     )
 
 
-class PriceNotGood(DevnetFault):
+class PriceNotGood(DevnetFault, code="E937"):
     """A perpetual market had no good price in time."""
 
-    code = "E937"
     advice = (
         "see who does not report with outcry oracle status, then run outcry devnet start NODE or "
         "outcry devnet source NODE ok"
@@ -381,8 +333,7 @@ class PriceNotGood(DevnetFault):
         self.advice = type(self).advice  # the sentence may quote a note with semicolons
 
 
-class MoneyMissing(DevnetFault):
+class MoneyMissing(DevnetFault, code="E938"):
     """The money does not add up, or nodes have different roots: an error in Outcry."""
 
-    code = "E938"
     advice = "report it with the network's nodes/*/node.log"

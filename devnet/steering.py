@@ -28,10 +28,9 @@ from outcry.primitives.text_files import TextUnreadable
 FAULTS: Final[tuple[str, ...]] = get_args(SourceFault)
 
 
-class SteeringRefused(DevnetFault):
+class SteeringRefused(DevnetFault, code="E939"):
     """Simulated prices cannot be steered in this way, or their steering file cannot be read."""
 
-    code = "E939"
     advice = "correct what the message names: see docs/oracle.md"
 
 

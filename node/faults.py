@@ -40,57 +40,51 @@ LocalFault
 from outcry.primitives.faults import LocalFault, RemoteFault
 
 
-class RequestFault(RemoteFault):
+class RequestFault(RemoteFault, code="E400"):
     """The node refused the request for a reason without its own code.
 
     `status` is the HTTP status that goes with it.
     """
 
-    code = "E400"
     advice = "correct what the message names, then repeat the request"
     status = 400
 
 
-class BadRequest(RequestFault):
+class BadRequest(RequestFault, code="E401"):
     """A parameter, a field or the body is missing, malformed or out of range."""
 
-    code = "E401"
     advice = "correct what the message names: see /v1/openapi.json"
 
 
-class WrongActions(RequestFault):
+class WrongActions(RequestFault, code="E402"):
     """The envelope holds actions that this route does not take.
 
     `/v1/withdrawals`, for example, takes only withdrawals.
     """
 
-    code = "E402"
     advice = "send the same envelope to /v1/envelopes, which takes all actions"
 
 
-class NotFound(RequestFault):
+class NotFound(RequestFault, code="E404"):
     """This node has no such route, block, envelope or file."""
 
-    code = "E404"
     advice = "check the name or number, or ask another node"
     status = 404
 
 
-class MethodNotAllowed(RequestFault):
+class MethodNotAllowed(RequestFault, code="E405"):
     """The route does not take this HTTP method."""
 
-    code = "E405"
     advice = "use a method that the answer's header `allow` names"
     status = 405
 
 
-class BodyLate(RequestFault):
+class BodyLate(RequestFault, code="E408"):
     """The body took more than 10 seconds, or a file too long for its size.
 
     A file may take 30 seconds, and one more for each 100 kB.
     """
 
-    code = "E408"
     status = 408
 
     def __init__(self, seconds: float) -> None:
@@ -100,18 +94,16 @@ class BodyLate(RequestFault):
         )
 
 
-class BodyTooLarge(RequestFault):
+class BodyTooLarge(RequestFault, code="E413"):
     """The body is larger than this route accepts."""
 
-    code = "E413"
     advice = "send less at a time"
     status = 413
 
 
-class RequestStale(RequestFault):
+class RequestStale(RequestFault, code="E416"):
     """The request was signed more than 60 seconds before or after the node's time."""
 
-    code = "E416"
     status = 409
 
     def __init__(self, ahead_ms: int, skew_ms_max: int) -> None:
@@ -122,11 +114,10 @@ class RequestStale(RequestFault):
         )
 
 
-class QuotaExceeded(RequestFault):
+class QuotaExceeded(RequestFault, code="E417"):
     """The account would store more than 1,000 files here, or more bytes than the operator
     allows."""
 
-    code = "E417"
     status = 409
 
     def __init__(self, used: int, size: int, bytes_max: int, files_max: int) -> None:
@@ -137,35 +128,31 @@ class QuotaExceeded(RequestFault):
         )
 
 
-class FileDiffers(RequestFault):
+class FileDiffers(RequestFault, code="E418"):
     """The file's bytes are not those that were signed."""
 
-    code = "E418"
     advice = "send the file again, and do not change it meanwhile"
 
 
-class FilesFull(RequestFault):
+class FilesFull(RequestFault, code="E419"):
     """This node has no room for more files."""
 
-    code = "E419"
     status = 507
 
     def __init__(self) -> None:
         super().__init__("this node has no room for the file; store it on another node")
 
 
-class TooManyRequests(RequestFault):
+class TooManyRequests(RequestFault, code="E429"):
     """This client or account sends more than the node takes."""
 
-    code = "E429"
     advice = "wait a second, or as long as the message says, and send less often"
     status = 429
 
 
-class HistoryPruned(RequestFault):
+class HistoryPruned(RequestFault, code="E493"):
     """The peer has removed the blocks that a node asked for."""
 
-    code = "E493"
     advice = (
         'no action is needed. If no peer has them, add a node with keep = "all" to [p2p] bootstrap'
     )
@@ -174,21 +161,19 @@ class HistoryPruned(RequestFault):
         super().__init__(f"this node has blocks from height {oldest} on")
 
 
-class NotReady(RequestFault):
+class NotReady(RequestFault, code="E494"):
     """The node is starting, stopping, catching up, too busy or without its signer.
 
     The same envelope is executed once at most.
     """
 
-    code = "E494"
     advice = "wait or use another node, and send the same signed envelope again, not a new one"
     status = 503
 
 
-class ReceiptMissing(RequestFault):
+class ReceiptMissing(RequestFault, code="E496"):
     """The node took the envelope, but its signer did not sign a receipt: it may be executed."""
 
-    code = "E496"
     status = 503
 
     def __init__(self) -> None:
@@ -198,13 +183,12 @@ class ReceiptMissing(RequestFault):
         )
 
 
-class NetworkBusy(RequestFault):
+class NetworkBusy(RequestFault, code="E497"):
     """Too many envelopes wait for the network to execute them, and the node did not take this one.
 
     After 503 the first releases of the SDK would not know that; after 429 they try again.
     """
 
-    code = "E497"
     status = 429
 
     def __init__(self, wait_ms: int, retry_after_s: int) -> None:
@@ -215,10 +199,9 @@ class NetworkBusy(RequestFault):
         self.retry_after_s = retry_after_s
 
 
-class ShareWaits(RequestFault):
+class ShareWaits(RequestFault, code="E498"):
     """Most envelopes that wait are of this owner, and the rest of the room is for others."""
 
-    code = "E498"
     status = 429
 
     def __init__(self, wait_ms: int, retry_after_s: int, mine: int) -> None:
@@ -230,13 +213,12 @@ class ShareWaits(RequestFault):
         self.retry_after_s = retry_after_s
 
 
-class VaultStopped(RequestFault):
+class VaultStopped(RequestFault, code="E420"):
     """The vault has stopped for good, and new trades do not count.
 
     The vault pays what its last rollup block says.
     """
 
-    code = "E420"
     status = 410
 
     def __init__(self) -> None:
@@ -246,31 +228,26 @@ class VaultStopped(RequestFault):
         )
 
 
-class SnapshotInvalid(RemoteFault):
+class SnapshotInvalid(RemoteFault, code="E437"):
     """A snapshot is damaged, of another network, or from a newer release."""
 
-    code = "E437"
     advice = "no action is needed"
 
 
-class ConfigInvalid(LocalFault):
+class ConfigInvalid(LocalFault, code="E430"):
     """`node.toml` cannot be read, or a setting is unknown or out of range."""
 
-    code = "E430"
     advice = "correct what the message names: see docs/settings.md"
 
 
-class DirectoryInvalid(LocalFault):
+class DirectoryInvalid(LocalFault, code="E439"):
     """`directory.toml` cannot be read, or lists an address that is not for the public."""
 
-    code = "E439"
     advice = "correct what the message names, or remove the file: see docs/settings.md"
 
 
-class PortTaken(LocalFault):
+class PortTaken(LocalFault, code="E422"):
     """The API's port is in use, or its address is not this machine's."""
-
-    code = "E422"
 
     def __init__(self, host: str, port: int, why: str) -> None:
         super().__init__(
@@ -279,37 +256,33 @@ class PortTaken(LocalFault):
         )
 
 
-class GenesisInvalid(LocalFault):
+class GenesisInvalid(LocalFault, code="E431"):
     """The genesis, or the file for founding a network, is unreadable or contradicts itself."""
 
-    code = "E431"
     advice = (
         "correct what the message names (docs/own-network.md), or get genesis.json again from a "
         "node"
     )
 
 
-class KeysMismatch(LocalFault):
+class KeysMismatch(LocalFault, code="E432"):
     """The keystore does not hold the keys that are needed.
 
     It is not that of the validator named in the configuration, is no keystore of a node, or its
     keys are on another machine.
     """
 
-    code = "E432"
     advice = (
         "correct keystore under [node] in node.toml, but never use that of a validator that runs "
         "elsewhere: signing twice costs stake"
     )
 
 
-class OtherHistory(LocalFault):
+class OtherHistory(LocalFault, code="E433"):
     """A rollup block on the chain differs from what this node executed.
 
     The peers of the node may have shown it a forged past.
     """
-
-    code = "E433"
 
     def __init__(self, number: int) -> None:
         super().__init__(
@@ -320,10 +293,9 @@ class OtherHistory(LocalFault):
         )
 
 
-class BlockFailed(LocalFault):
+class BlockFailed(LocalFault, code="E424"):
     """A block has failed to execute, and the state in memory cannot be used any more."""
 
-    code = "E424"
     advice = "no action is needed: the node goes on with a pause. Report this with its log"
 
     def __init__(self, height: int, cause: Exception) -> None:
@@ -331,27 +303,23 @@ class BlockFailed(LocalFault):
         self.height = height
 
 
-class TrialLost(LocalFault):
+class TrialLost(LocalFault, code="E425"):
     """A trial of a failed block has ended without a result, probably for lack of memory."""
 
-    code = "E425"
     advice = "free some memory, and start the node again"
 
 
-class StorageMismatch(LocalFault):
+class StorageMismatch(LocalFault, code="E434"):
     """The stored blocks do not lead to the stored state, or some are missing."""
 
-    code = "E434"
     advice = (
         "move data/snapshots and data/index.db* away (never journal.db or the keystore), and "
         "start the node again"
     )
 
 
-class VersionUnknown(LocalFault):
+class VersionUnknown(LocalFault, code="E438"):
     """The network runs a protocol version that this release does not know."""
-
-    code = "E438"
 
     def __init__(self, version: int, epoch: int, newest: int) -> None:
         super().__init__(

@@ -25,10 +25,8 @@ PASSPHRASE_BYTES_MAX = 4_096  # a larger file is refused with E421: it is anothe
 _READABLE_BY_ALL = 0o004
 
 
-class SecretUnreadable(LocalFault):
+class SecretUnreadable(LocalFault, code="E421"):
     """The passphrase file cannot be read, is no text, or has more than 4,096 bytes."""
-
-    code = "E421"
 
     def __init__(self, path: Path, why: str) -> None:
         super().__init__(

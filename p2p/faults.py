@@ -65,166 +65,152 @@ class PeerFault(RemoteFault):
     """A connected peer broke a rule of the transport."""
 
 
-class FrameTooLarge(PeerFault):
+class FrameTooLarge(PeerFault, code="E501"):
     """A peer's frame is longer than allowed: at most 8 MiB between validators.
 
     A frame is a package of messages or blocks. The node closes the stream.
     """
 
-    code = "E501"
     advice = _SAME_RELEASE
 
     def __init__(self, length: int, limit: int) -> None:
         super().__init__(f"a frame has {length} bytes, at most {limit} are allowed")
 
 
-class FrameMalformed(PeerFault):
+class FrameMalformed(PeerFault, code="E502"):
     """The messages in a peer's frame do not add up to its length."""
 
-    code = "E502"
     advice = _SAME_RELEASE
 
 
-class FrameCrowded(PeerFault):
+class FrameCrowded(PeerFault, code="E503"):
     """A peer's frame has more than 16,384 messages."""
 
-    code = "E503"
     advice = _SAME_RELEASE
 
     def __init__(self, limit: int) -> None:
         super().__init__(f"a frame has more than {limit} messages")
 
 
-class StrangerStream(PeerFault):
+class StrangerStream(PeerFault, code="E504"):
     """Only two validators of the present epoch may open this stream.
 
     This is normal when an epoch begins: the peer tries again.
     """
 
-    code = "E504"
     advice = "no action is needed. If it lasts, see whether your node is behind: outcry status"
 
     def __init__(self) -> None:
         super().__init__("only two validators of the present epoch have such a stream")
 
 
-class StreamsExceeded(PeerFault):
+class StreamsExceeded(PeerFault, code="E505"):
     """A peer has more than 64 open streams, or opens more than 200 a second.
 
     Of the open ones, 32 may be for blocks and 2 for pings. The node closes the newest one.
     """
 
-    code = "E505"
     advice = "no action is needed"
 
     def __init__(self, limit: float, unit: str) -> None:
         super().__init__(f"a peer has more than {limit:g} streams {unit}")
 
 
-class FlowViolated(PeerFault):
+class FlowViolated(PeerFault, code="E506"):
     """Too many bytes of a peer wait to be read.
 
     They are more than it was allowed to send, or the most when those of all peers but validators
     exceed 32 MiB. The node closes the connection.
     """
 
-    code = "E506"
     advice = "no action is needed. If it affects many peers, your machine is overloaded"
 
     def __init__(self, held: int, limit: int) -> None:
         super().__init__(f"{held} bytes of a peer wait to be read, and the limit is {limit}")
 
 
-class PeerSilent(PeerFault):
+class PeerSilent(PeerFault, code="E507"):
     """A validator sent nothing for 10 seconds, or a peer answered no ping within 20 seconds."""
 
-    code = "E507"
     advice = "no action is needed. If all peers are silent, check your network connection"
 
     def __init__(self, limit_ms: int) -> None:
         super().__init__(f"nothing arrived from a peer for {limit_ms} ms")
 
 
-class StrangersExceeded(PeerFault):
+class StrangersExceeded(PeerFault, code="E508"):
     """More peers are connected than `strangers` under `[p2p]` allows.
 
     These are peers that are no validators. The node disconnects one, of the address with most
     connections. Raise `strangers` to serve more.
     """
 
-    code = "E508"
     advice = "no action is needed"
 
     def __init__(self, limit: int) -> None:
         super().__init__(f"peers that are no validators have more than {limit} connections")
 
 
-class StreamBroken(PeerFault):
+class StreamBroken(PeerFault, code="E509"):
     """A stream with a peer ended too early or could not be used.
 
     It may also have been closed because others needed the memory.
     """
 
-    code = "E509"
     advice = "no action is needed. If a validator repeats it, both nodes need the newest release"
 
 
-class WriteStalled(PeerFault):
+class WriteStalled(PeerFault, code="E510"):
     """A peer took no bytes for 6 seconds."""
 
-    code = "E510"
     advice = "no action is needed. If it affects many peers, check your network connection"
 
     def __init__(self, limit_ms: int) -> None:
         super().__init__(f"the peer took no bytes for {limit_ms} ms")
 
 
-class OutboxFull(PeerFault):
+class OutboxFull(PeerFault, code="E511"):
     """A validator reads too slowly: more than 16,384 messages or 32 MiB wait for it.
 
     The node drops them and closes the stream. The validator gets what it missed later.
     """
 
-    code = "E511"
     advice = "no action is needed"
 
     def __init__(self, messages: int, size: int) -> None:
         super().__init__(f"{messages} messages with {size} bytes wait for the peer")
 
 
-class PeerRefused(PeerFault):
+class PeerRefused(PeerFault, code="E512"):
     """A peer broke the rules too often, and is refused for 30 seconds or more.
 
     The time doubles with each repetition, up to an hour. Peers in `bootstrap` are never refused.
     """
 
-    code = "E512"
     advice = "no action is needed. If you trust the peer, add its address to [p2p] bootstrap"
 
     def __init__(self, seconds: float) -> None:
         super().__init__(f"it broke the rules too often, and is refused for {seconds:.0f} s")
 
 
-class HandshakesExceeded(PeerFault):
+class HandshakesExceeded(PeerFault, code="E513"):
     """Unknown peers have more than 256 new connections, or open more than 200 a second.
 
     What each address may always open does not count. The node closes one.
     """
 
-    code = "E513"
     advice = "no action is needed. If it lasts for hours, see the gateways in docs/limits.md"
 
     def __init__(self, limit: float, unit: str) -> None:
         super().__init__(f"there are more than {limit:g} new connections {unit}")
 
 
-class StrangersBusy(PeerFault):
+class StrangersBusy(PeerFault, code="E514"):
     """The node's work for one address is more than 2 seconds behind.
 
     None of its peers is a validator. The node refuses their new streams.
     """
 
-    code = "E514"
     advice = "no action is needed"
 
     def __init__(self, limit_s: float) -> None:
@@ -235,40 +221,36 @@ class GossipFault(RemoteFault):
     """A gossip message that goes no further."""
 
 
-class GossipMalformed(GossipFault):
+class GossipMalformed(GossipFault, code="E521"):
     """A gossip message is malformed, too large or of an unknown topic."""
 
-    code = "E521"
     advice = _SAME_RELEASE
 
 
-class GossipUnsigned(GossipFault):
+class GossipUnsigned(GossipFault, code="E522"):
     """A gossip message is not signed by its author."""
 
-    code = "E522"
     advice = "no action is needed"
 
     def __init__(self) -> None:
         super().__init__("the signature does not belong to the author of the message")
 
 
-class GossipRateExceeded(GossipFault):
+class GossipRateExceeded(GossipFault, code="E523"):
     """A peer forwarded more than 500 gossip messages of one topic in a second."""
 
-    code = "E523"
     advice = "no action is needed"
 
     def __init__(self, per_second: float) -> None:
         super().__init__(f"a peer forwards more than {per_second:g} messages a second and topic")
 
 
-class GossipRefused(GossipFault):
+class GossipRefused(GossipFault, code="E524"):
     """The content of a gossip message is wrong.
 
     An order without a valid signature, for example. The node does not forward it.
     """
 
-    code = "E524"
     advice = "no action is needed"
 
     def __init__(self, why: str = "") -> None:
@@ -280,13 +262,12 @@ class RequestFault(RemoteFault):
     """A request that was not answered."""
 
 
-class RequestRefused(RequestFault):
+class RequestRefused(RequestFault, code="E531"):
     """A peer refused a request without a valid code.
 
     `code` and `sentence` are the peer's own words.
     """
 
-    code = "E531"
     advice = "no action is needed"
 
     def __init__(self, code: str, sentence: str) -> None:
@@ -298,57 +279,51 @@ class RequestRefused(RequestFault):
         return f"refused with {self.code}: {self.sentence}"
 
 
-class RequestTimeout(RequestFault):
+class RequestTimeout(RequestFault, code="E532"):
     """A request between two nodes took too long."""
 
-    code = "E532"
     advice = "no action is needed. If it affects all peers, check your network connection"
 
     def __init__(self, deadline_ms: int) -> None:
         super().__init__(f"it was not finished within {deadline_ms} ms")
 
 
-class RequestTooLarge(RequestFault):
+class RequestTooLarge(RequestFault, code="E533"):
     """A peer's request is too long for its protocol."""
 
-    code = "E533"
     advice = _SAME_RELEASE
 
     def __init__(self, size: int, limit: int) -> None:
         super().__init__(f"a request has {size} bytes, at most {limit} are allowed")
 
 
-class ResponseTooLarge(RequestFault):
+class ResponseTooLarge(RequestFault, code="E534"):
     """A peer's answer is too long for its protocol."""
 
-    code = "E534"
     advice = "no action is needed"
 
     def __init__(self, size: int, limit: int) -> None:
         super().__init__(f"an answer has {size} bytes, at most {limit} are allowed")
 
 
-class ResponseMalformed(RequestFault):
+class ResponseMalformed(RequestFault, code="E535"):
     """A peer sent neither an answer nor a refusal."""
 
-    code = "E535"
     advice = "no action is needed"
 
 
-class RequestRateExceeded(RequestFault):
+class RequestRateExceeded(RequestFault, code="E536"):
     """A peer sends more than 16 requests at a time, or too many a second."""
 
-    code = "E536"
     advice = "no action is needed. If the peer is your program, ask less often"
 
     def __init__(self, limit: float, unit: str) -> None:
         super().__init__(f"a peer sends more than {limit:g} requests {unit}")
 
 
-class RequestUnanswered(RequestFault):
+class RequestUnanswered(RequestFault, code="E537"):
     """The node that was asked failed because of a defect."""
 
-    code = "E537"
     advice = "no action is needed. If it was your node, report request_handler_failed in its log"
 
     def __init__(self) -> None:
@@ -359,17 +334,15 @@ class BlockFault(RemoteFault):
     """An exchange of blocks that goes against the rules of Bitswap."""
 
 
-class BitswapMalformed(BlockFault):
+class BitswapMalformed(BlockFault, code="E538"):
     """A peer's message is not Bitswap 1.2.0, or has more than 1,024 wants."""
 
-    code = "E538"
     advice = "no action is needed. If the peer is your IPFS program, use one with Bitswap 1.2.0"
 
 
-class BlocksUnwanted(BlockFault):
+class BlocksUnwanted(BlockFault, code="E539"):
     """A peer sends blocks that the node did not request."""
 
-    code = "E539"
     advice = "no action is needed"
 
     def __init__(self) -> None:
@@ -380,10 +353,8 @@ class AddressFault(RemoteFault):
     """An address that leads nowhere."""
 
 
-class AddressMalformed(AddressFault):
+class AddressMalformed(AddressFault, code="E541"):
     """A node's address is a TCP multiaddr with a peer id, of at most 256 characters."""
-
-    code = "E541"
 
     def __init__(self, address: str) -> None:
         shown = address[:128]
@@ -392,20 +363,17 @@ class AddressMalformed(AddressFault):
         )
 
 
-class PeerUnreachable(AddressFault):
+class PeerUnreachable(AddressFault, code="E542"):
     """A peer does not answer at any known address."""
 
-    code = "E542"
     advice = "no action is needed. If it stays away, check its address in [p2p] bootstrap"
 
     def __init__(self, peer: str, detail: str) -> None:
         super().__init__(f"peer {peer} does not answer ({detail})")
 
 
-class AddressesExceeded(AddressFault):
+class AddressesExceeded(AddressFault, code="E543"):
     """A node keeps the addresses of at most 256 peers, and 8 for each."""
-
-    code = "E543"
 
     def __init__(self, limit: int, unit: str) -> None:
         super().__init__(
@@ -414,10 +382,8 @@ class AddressesExceeded(AddressFault):
         )
 
 
-class HostFailed(LocalFault):
+class HostFailed(LocalFault, code="E551"):
     """The part of the node that talks to peers (libp2p) stopped."""
-
-    code = "E551"
 
     def __init__(self, detail: str) -> None:
         super().__init__(
@@ -426,10 +392,8 @@ class HostFailed(LocalFault):
         )
 
 
-class ListenFailed(LocalFault):
+class ListenFailed(LocalFault, code="E552"):
     """The port for peers is in use, or the address is not this machine's."""
-
-    code = "E552"
 
     def __init__(self, host: str, port: int, detail: str) -> None:
         super().__init__(
@@ -438,10 +402,8 @@ class ListenFailed(LocalFault):
         )
 
 
-class MessageTooLarge(LocalFault):
+class MessageTooLarge(LocalFault, code="E553"):
     """The node made a message above 8 MiB, or 512 KiB in gossip: a defect of Outcry."""
-
-    code = "E553"
 
     def __init__(self, size: int, limit: int) -> None:
         super().__init__(
@@ -450,10 +412,8 @@ class MessageTooLarge(LocalFault):
         )
 
 
-class NameTaken(LocalFault):
+class NameTaken(LocalFault, code="E554"):
     """A protocol or topic was registered twice in one node."""
-
-    code = "E554"
 
     def __init__(self, kind: str, name: str) -> None:
         super().__init__(

@@ -40,10 +40,9 @@ Leaf: TypeAlias = tuple[bytes, tuple[int, ...]]  # the owner, the units by token
 _LEAF = b"\x00"
 
 
-class ChangesInvalid(RemoteFault):
+class ChangesInvalid(RemoteFault, code="E005"):
     """A rollup block's balance changes do not continue the earlier ones."""
 
-    code = "E005"
     advice = "read all rollup blocks again from another EVM endpoint"
 
 

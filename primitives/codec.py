@@ -43,17 +43,15 @@ class Record(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields
     later: ClassVar[int] = 0
 
 
-class Malformed(RemoteFault):
+class Malformed(RemoteFault, code="E001"):
     """The fields, types or encoding of a record are wrong."""
 
-    code = "E001"
     advice = "correct what the message names: see docs/formats.md"
 
 
-class Oversized(RemoteFault):
+class Oversized(RemoteFault, code="E002"):
     """The data is longer than such a record may be."""
 
-    code = "E002"
     advice = "send less at once, or shorten the texts"
 
     def __init__(self, size: int, size_max: int) -> None:

@@ -32,10 +32,9 @@ _INTEGER_MAX = 2**64 - 1
 _DEPTH_MAX = 32  # deeper nesting is refused: E003
 
 
-class NotDagCbor(RemoteFault):
+class NotDagCbor(RemoteFault, code="E003"):
     """The bytes are not strict DAG-CBOR, or hold an unsupported value."""
 
-    code = "E003"
     advice = "get the block from another peer, or encode yours as strict DAG-CBOR"
 
 

@@ -26,13 +26,12 @@ _LINK: Final = 2
 _HASH, _NAME, _SIZE = 1, 2, 3
 
 
-class NotDagPb(RemoteFault):
+class NotDagPb(RemoteFault, code="E004"):
     """The bytes are not a DAG-PB node with at most 8,192 links.
 
     Files on IPFS consist of such nodes.
     """
 
-    code = "E004"
     advice = "get the block from another peer, or add the file again"
 
 

@@ -16,10 +16,18 @@ class Fault(Exception):
 
     The next step is what follows the last semicolon of the sentence. If there is none, it is the
     class' `advice`, which therefore contains no semicolon.
+
+        class NoLoans(ActionFault, code="E133"):
+            advice = "use a network that has them"
     """
 
     code: str = "E000"
     advice: str = ""
+
+    def __init_subclass__(cls, code: str = "", **options: object) -> None:
+        super().__init_subclass__(**options)
+        if code:
+            cls.code = code
 
     @property
     def sentence(self) -> str:

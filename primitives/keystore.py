@@ -41,17 +41,15 @@ _FORMAT = "outcry/keystore/1"
 _MARK = "\ufeff"
 
 
-class KeystoreUnreadable(LocalFault):
+class KeystoreUnreadable(LocalFault, code="E010"):
     """The keystore file is missing, damaged, or from a newer release."""
 
-    code = "E010"
     advice = "check its path and permissions, or restore it from your backup"
 
 
-class WrongPassphrase(LocalFault):
+class WrongPassphrase(LocalFault, code="E011"):
     """The passphrase does not open the keystore file."""
 
-    code = "E011"
     advice = "type it again, or correct OUTCRY_PASSPHRASE (for a wallet: OUTCRY_WALLET_PASSPHRASE)"
 
 

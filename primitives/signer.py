@@ -30,10 +30,8 @@ class Signer(Protocol):
         """
 
 
-class SignerAway(RemoteFault):
+class SignerAway(RemoteFault, code="E321"):
     """The validator's remote signer does not answer or sign."""
-
-    code = "E321"
 
     def __init__(self, address: str, why: str) -> None:
         super().__init__(
@@ -42,10 +40,8 @@ class SignerAway(RemoteFault):
         )
 
 
-class SlotClosed(RemoteFault):
+class SlotClosed(RemoteFault, code="E322"):
     """The remote signer has, or may have, signed something else for this slot."""
-
-    code = "E322"
 
     def __init__(self, what: str, whole: bytes = b"", signature: bytes = b"") -> None:
         """`whole` is what was signed for the slot, with its `signature`, if the signer has it: a

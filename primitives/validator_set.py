@@ -31,10 +31,9 @@ _DIGEST = "outcry/validator-set/1"
 Place = Annotated[int, msgspec.Meta(ge=0, lt=VALIDATORS_ITEMS_MAX)]
 
 
-class BadValidatorSet(Malformed):
+class BadValidatorSet(Malformed, code="E313"):
     """The set of validators breaks a rule, or nothing proves that it was agreed on."""
 
-    code = "E313"
     advice = "use another node: this one is outdated or dishonest"
 
 

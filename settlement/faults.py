@@ -38,17 +38,15 @@ LocalFault
 from outcry.primitives.faults import LocalFault, RemoteFault
 
 
-class ChainFault(RemoteFault):
+class ChainFault(RemoteFault, code="E700"):
     """The EVM chain or its endpoint failed."""
 
-    code = "E700"
     advice = "check the addresses of the EVM endpoints, then repeat this"
 
 
-class ChainUnreachable(ChainFault):
+class ChainUnreachable(ChainFault, code="E701"):
     """No EVM endpoint answered in time."""
 
-    code = "E701"
     advice = (
         "see whether a sent transaction arrived, check the addresses of the endpoints, then "
         "repeat this"
@@ -64,20 +62,16 @@ class ChainUnreachable(ChainFault):
         super().__init__(told)
 
 
-class ChainMismatch(ChainFault):
+class ChainMismatch(ChainFault, code="E702"):
     """The EVM endpoint serves another chain, or one without the network's vault."""
-
-    code = "E702"
 
     def __init__(self, endpoint: str, what: str) -> None:
         wrong = f"{endpoint} does not serve the network's chain: {what}"
         super().__init__(f"{wrong}; correct the address of the endpoint or the vault")
 
 
-class ChainContradiction(ChainFault):
+class ChainContradiction(ChainFault, code="E703"):
     """The EVM endpoint's answers cannot be used, or contradict the vault."""
-
-    code = "E703"
 
     def __init__(self, what: str) -> None:
         super().__init__(
@@ -86,10 +80,8 @@ class ChainContradiction(ChainFault):
         )
 
 
-class ChainBehind(ChainFault):
+class ChainBehind(ChainFault, code="E704"):
     """The vault's long history is not read to its end yet."""
-
-    code = "E704"
 
     def __init__(self, reached: int, wanted: int) -> None:
         super().__init__(
@@ -98,13 +90,12 @@ class ChainBehind(ChainFault):
         )
 
 
-class TransactionReverted(ChainFault):
+class TransactionReverted(ChainFault, code="E705"):
     """The contract refused the transaction.
 
     Another one was first if the number is wrong, or a withdrawal already claimed.
     """
 
-    code = "E705"
     advice = "correct what the reason names. If another transaction was first, no action is needed"
 
     def __init__(self, reason: str) -> None:
@@ -113,23 +104,21 @@ class TransactionReverted(ChainFault):
         super().__init__(f"the contract refused: {reason or 'it gave no reason'}")
 
 
-class TransactionRefused(ChainFault):
+class TransactionRefused(ChainFault, code="E706"):
     """The account lacks money for gas, gas costs too much, or its key cannot sign."""
 
-    code = "E706"
     advice = "correct what the message names, then repeat this"
 
     def __init__(self, what: str) -> None:
         super().__init__(f"the transaction was not sent: {what}")
 
 
-class TransactionUnmined(ChainFault):
+class TransactionUnmined(ChainFault, code="E707"):
     """The transaction was not mined in time, and may be mined later.
 
     `outcry settlement deploy` can be repeated at once: it sends nothing twice.
     """
 
-    code = "E707"
     advice = "look for it on the chain before you send another one"
 
     def __init__(self, tx: bytes, waited_s: float) -> None:
@@ -137,10 +126,9 @@ class TransactionUnmined(ChainFault):
         super().__init__(f"transaction 0x{tx.hex()} was not mined within {waited_s:.0f} s")
 
 
-class TokenUnfit(ChainFault):
+class TokenUnfit(ChainFault, code="E708"):
     """A token has fewer decimals on the chain than in the network file."""
 
-    code = "E708"
     advice = "give it at most as many decimals as it has on the chain"
 
     def __init__(self, symbol: str, there: int, wanted: int) -> None:
@@ -149,10 +137,8 @@ class TokenUnfit(ChainFault):
         )
 
 
-class TokenUnsound(ChainFault):
+class TokenUnsound(ChainFault, code="E734"):
     """The token keeps a part of each transfer, or changes balances by itself."""
-
-    code = "E734"
 
     def __init__(self, symbol: str, why: str) -> None:
         self.why = why
@@ -162,10 +148,8 @@ class TokenUnsound(ChainFault):
         )
 
 
-class ChainUnfit(ChainFault):
+class ChainUnfit(ChainFault, code="E709"):
     """The chain has no BLS precompiles for the signatures of validators."""
-
-    code = "E709"
 
     def __init__(self) -> None:
         super().__init__(
@@ -174,10 +158,9 @@ class ChainUnfit(ChainFault):
         )
 
 
-class GasMoneyMissing(ChainFault):
+class GasMoneyMissing(ChainFault, code="E710"):
     """The account cannot pay the gas for the deployment."""
 
-    code = "E710"
     advice = "send it as much of the chain's coin as the message names"
 
     def __init__(self, owned_wei: int, wanted_wei: int) -> None:
@@ -188,10 +171,8 @@ class GasMoneyMissing(ChainFault):
         super().__init__(told)
 
 
-class PaymentUnknown(ChainFault):
+class PaymentUnknown(ChainFault, code="E711"):
     """The call is not a payment out of the vault, and could cost you money."""
-
-    code = "E711"
 
     def __init__(self) -> None:
         super().__init__(
@@ -199,13 +180,12 @@ class PaymentUnknown(ChainFault):
         )
 
 
-class TransactionReplaced(ChainFault):
+class TransactionReplaced(ChainFault, code="E712"):
     """Another transaction took the nonce of this one, which will never be mined.
 
     Use a key that no other program uses.
     """
 
-    code = "E712"
     advice = "see on the chain what was mined instead, and repeat this only if it is still missing"
 
     def __init__(self, tx: bytes) -> None:
@@ -215,10 +195,9 @@ class TransactionReplaced(ChainFault):
         )
 
 
-class DebtUncovered(ChainFault):
+class DebtUncovered(ChainFault, code="E713"):
     """The wallet has too few tokens on the chain to pay the debt of a position."""
 
-    code = "E713"
     advice = (
         "send the rest to that address, and repeat the command. Or pay with pledges, once debts "
         "can be settled: outcry exit-settle --own"
@@ -228,10 +207,8 @@ class DebtUncovered(ChainFault):
         super().__init__(f"the debts that are left need {due}, and {address} has {held}")
 
 
-class BadRollupSignature(RemoteFault):
+class BadRollupSignature(RemoteFault, code="E720"):
     """A rollup block's signature is not an aggregate of BLS signatures."""
-
-    code = "E720"
 
     def __init__(self) -> None:
         super().__init__(
@@ -240,10 +217,8 @@ class BadRollupSignature(RemoteFault):
         )
 
 
-class PublicationInvalid(RemoteFault):
+class PublicationInvalid(RemoteFault, code="E750"):
     """The data that a rollup block published cannot be read."""
-
-    code = "E750"
 
     def __init__(self, what: str) -> None:
         super().__init__(
@@ -252,13 +227,11 @@ class PublicationInvalid(RemoteFault):
         )
 
 
-class RootDiffers(RemoteFault):
+class RootDiffers(RemoteFault, code="E751"):
     """A rollup block published other balances or withdrawals than validators signed.
 
     If all endpoints agree, validators hide who owns what.
     """
-
-    code = "E751"
 
     def __init__(self, number: int, what: str) -> None:
         super().__init__(
@@ -267,17 +240,14 @@ class RootDiffers(RemoteFault):
         )
 
 
-class PoolOutdated(RemoteFault):
+class PoolOutdated(RemoteFault, code="E735"):
     """A saved log of the private pool is damaged, or is not that of the last rollup block."""
 
-    code = "E735"
     advice = "repeat the command without --kit, or with a newer kit"
 
 
-class PoolLogDiffers(RemoteFault):
+class PoolLogDiffers(RemoteFault, code="E736"):
     """The published log of the private pool does not give the roots that validators signed."""
-
-    code = "E736"
 
     def __init__(self, what: str) -> None:
         super().__init__(
@@ -286,17 +256,14 @@ class PoolLogDiffers(RemoteFault):
         )
 
 
-class PoolKeysMissing(RemoteFault):
+class PoolKeysMissing(RemoteFault, code="E737"):
     """Private notes leave the vault only with the proving keys of their network."""
 
-    code = "E737"
     advice = "get that file from a validator or any other user, and name it with --keys"
 
 
-class ArtifactUnreadable(LocalFault):
+class ArtifactUnreadable(LocalFault, code="E730"):
     """A compiled contract is missing or damaged."""
-
-    code = "E730"
 
     def __init__(self, name: str, what: str) -> None:
         super().__init__(
@@ -305,22 +272,18 @@ class ArtifactUnreadable(LocalFault):
         )
 
 
-class CompilerMissing(LocalFault):
+class CompilerMissing(LocalFault, code="E731"):
     """The pinned version of vyper is not installed.
 
     Compiling contracts takes it.
     """
 
-    code = "E731"
-
     def __init__(self, what: str) -> None:
         super().__init__(f"{what}; install the test dependencies")
 
 
-class ReadOnlyChain(LocalFault):
+class ReadOnlyChain(LocalFault, code="E732"):
     """The chain was opened without a key, and can only be read."""
-
-    code = "E732"
 
     def __init__(self) -> None:
         super().__init__(
@@ -328,37 +291,32 @@ class ReadOnlyChain(LocalFault):
         )
 
 
-class PreparedUnusable(LocalFault):
+class PreparedUnusable(LocalFault, code="E733"):
     """An interrupted deployment does not fit this chain, network file or nonce."""
 
-    code = "E733"
     advice = "repeat it with its first chain and network file, or move its file away"
 
     def __init__(self, why: str) -> None:
         super().__init__(f"the deployment that was started before cannot go on: {why}")
 
 
-class WatchKeysUnusable(LocalFault):
+class WatchKeysUnusable(LocalFault, code="E738"):
     """The file with a validator's watch keys is missing, damaged, or another node's."""
 
-    code = "E738"
     advice = "restore data/watch.keys from a backup, or ask another validator of the last set"
 
 
-class EvmStateUnusable(LocalFault):
+class EvmStateUnusable(LocalFault, code="E740"):
     """The embedded chain's directory is in use, damaged, or of another chain."""
 
-    code = "E740"
     advice = "stop the process that uses it, or choose another directory"
 
     def __init__(self, directory: str, what: str) -> None:
         super().__init__(f"the embedded chain cannot use {directory}: {what}")
 
 
-class EvmNotReady(LocalFault):
+class EvmNotReady(LocalFault, code="E741"):
     """The embedded chain did not start in time."""
-
-    code = "E741"
 
     def __init__(self, url: str, waited_s: float) -> None:
         super().__init__(
@@ -367,13 +325,11 @@ class EvmNotReady(LocalFault):
         )
 
 
-class AnvilMissing(LocalFault):
+class AnvilMissing(LocalFault, code="E742"):
     """The program anvil is not installed.
 
     Only some tests and networks need it.
     """
-
-    code = "E742"
 
     def __init__(self) -> None:
         super().__init__(

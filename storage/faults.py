@@ -18,17 +18,14 @@ def _name(cid: bytes) -> str:
     return to_text(cid) if is_cid(cid) else cid[:40].hex()
 
 
-class StorageFault(LocalFault):
+class StorageFault(LocalFault, code="E600"):
     """Stored data of this process is lost or at risk."""
 
-    code = "E600"
     advice = "stop the node, keep its data directory, and report this with its log"
 
 
-class BlockDamaged(StorageFault):
+class BlockDamaged(StorageFault, code="E601"):
     """The stored bytes of a block do not match its CID."""
-
-    code = "E601"
 
     def __init__(self, cid: bytes) -> None:
         self.cid = cid
@@ -38,10 +35,8 @@ class BlockDamaged(StorageFault):
         )
 
 
-class BlockMissing(StorageFault):
+class BlockMissing(StorageFault, code="E602"):
     """A needed block is not in the node's store."""
-
-    code = "E602"
 
     def __init__(self, cid: bytes) -> None:
         self.cid = cid
@@ -51,13 +46,11 @@ class BlockMissing(StorageFault):
         )
 
 
-class JournalMismatch(StorageFault):
+class JournalMismatch(StorageFault, code="E610"):
     """The validator's journal belongs to another key or network.
 
     The node then begins a new journal, and signs from the next epoch on.
     """
-
-    code = "E610"
 
     def __init__(self, path: Path, what: str) -> None:
         super().__init__(
@@ -66,10 +59,8 @@ class JournalMismatch(StorageFault):
         )
 
 
-class JournalDamaged(StorageFault):
+class JournalDamaged(StorageFault, code="E611"):
     """The validator's journal is damaged, or the file is not a journal."""
-
-    code = "E611"
 
     def __init__(self, path: Path, what: str) -> None:
         super().__init__(
@@ -78,13 +69,11 @@ class JournalDamaged(StorageFault):
         )
 
 
-class SlotTaken(StorageFault):
+class SlotTaken(StorageFault, code="E612"):
     """The validator was about to sign twice where it may sign once.
 
     Nothing was signed: a second vote, proposal or rollup block would cost the stake.
     """
-
-    code = "E612"
 
     def __init__(self, kind: str, key: bytes, what: str) -> None:
         self.kind = kind
@@ -95,19 +84,15 @@ class SlotTaken(StorageFault):
         )
 
 
-class JournalInUse(StorageFault):
+class JournalInUse(StorageFault, code="E613"):
     """Another process uses the validator's journal."""
-
-    code = "E613"
 
     def __init__(self, path: Path, holder: str) -> None:
         super().__init__(f"{path} is used by process {holder}; stop that process first")
 
 
-class JournalMissing(StorageFault):
+class JournalMissing(StorageFault, code="E614"):
     """The data directory holds no journal of the validator."""
-
-    code = "E614"
 
     def __init__(self, path: Path) -> None:
         super().__init__(
@@ -116,10 +101,8 @@ class JournalMissing(StorageFault):
         )
 
 
-class EntryRefused(StorageFault):
+class EntryRefused(StorageFault, code="E615"):
     """An entry is too long for the validator's journal: a defect of Outcry."""
-
-    code = "E615"
 
     def __init__(self, what: str, size: int, size_max: int) -> None:
         super().__init__(
@@ -128,13 +111,11 @@ class EntryRefused(StorageFault):
         )
 
 
-class JournalExported(StorageFault):
+class JournalExported(StorageFault, code="E616"):
     """The journal was exported to another machine, and is sealed here.
 
     Two copies of it would sign twice, which costs the stake.
     """
-
-    code = "E616"
 
     def __init__(self, path: Path) -> None:
         super().__init__(
@@ -144,10 +125,8 @@ class JournalExported(StorageFault):
         )
 
 
-class ExportDamaged(StorageFault):
+class ExportDamaged(StorageFault, code="E617"):
     """The file is not an intact export of a validator's journal."""
-
-    code = "E617"
 
     def __init__(self, path: Path, what: str) -> None:
         super().__init__(
@@ -156,10 +135,8 @@ class ExportDamaged(StorageFault):
         )
 
 
-class ExportMismatch(StorageFault):
+class ExportMismatch(StorageFault, code="E618"):
     """The exported journal belongs to another key or network."""
-
-    code = "E618"
 
     def __init__(self, path: Path, what: str, found: bytes) -> None:
         super().__init__(
@@ -168,10 +145,8 @@ class ExportMismatch(StorageFault):
         )
 
 
-class ExportNewer(StorageFault):
+class ExportNewer(StorageFault, code="E633"):
     """A newer release of Outcry exported the journal."""
-
-    code = "E633"
 
     def __init__(self, path: Path) -> None:
         super().__init__(
@@ -179,13 +154,11 @@ class ExportNewer(StorageFault):
         )
 
 
-class JournalNewer(StorageFault):
+class JournalNewer(StorageFault, code="E619"):
     """This machine's journal has signed something that the export does not hold.
 
     With the export, the validator could sign twice.
     """
-
-    code = "E619"
 
     def __init__(self, path: Path, what: str) -> None:
         super().__init__(
@@ -194,10 +167,8 @@ class JournalNewer(StorageFault):
         )
 
 
-class SchemaMismatch(StorageFault):
+class SchemaMismatch(StorageFault, code="E620"):
     """A newer release of Outcry wrote the file."""
-
-    code = "E620"
 
     def __init__(self, path: Path, release: str | None) -> None:
         known = release and release[:_RELEASE_CHARACTERS_MAX]
@@ -208,10 +179,8 @@ class SchemaMismatch(StorageFault):
         )
 
 
-class SchemaOutdated(StorageFault):
+class SchemaOutdated(StorageFault, code="E630"):
     """An older release wrote the file, and this command cannot convert it."""
-
-    code = "E630"
 
     def __init__(self, path: Path) -> None:
         super().__init__(
@@ -219,10 +188,8 @@ class SchemaOutdated(StorageFault):
         )
 
 
-class SchemaUnreleased(StorageFault):
+class SchemaUnreleased(StorageFault, code="E631"):
     """The file is older than the first release of Outcry."""
-
-    code = "E631"
 
     def __init__(self, path: Path, found: int) -> None:
         super().__init__(
@@ -231,10 +198,8 @@ class SchemaUnreleased(StorageFault):
         )
 
 
-class MigrationRefused(StorageFault):
+class MigrationRefused(StorageFault, code="E632"):
     """Converting the file would lose data: a defect of Outcry."""
-
-    code = "E632"
 
     def __init__(self, path: Path) -> None:
         super().__init__(
@@ -243,10 +208,8 @@ class MigrationRefused(StorageFault):
         )
 
 
-class IndexDamaged(StorageFault):
+class IndexDamaged(StorageFault, code="E621"):
     """The node's database `index.db` is damaged."""
-
-    code = "E621"
 
     def __init__(self, path: Path, what: str) -> None:
         super().__init__(
@@ -255,10 +218,8 @@ class IndexDamaged(StorageFault):
         )
 
 
-class DiskFull(StorageFault):
+class DiskFull(StorageFault, code="E622"):
     """The disk is full, or the file has its maximum size (1.1 TB for `index.db`)."""
-
-    code = "E622"
 
     def __init__(self, path: Path) -> None:
         super().__init__(
@@ -267,13 +228,11 @@ class DiskFull(StorageFault):
         )
 
 
-class StorageUnusable(StorageFault):
+class StorageUnusable(StorageFault, code="E623"):
     """The operating system refused to read or write a file.
 
     The newest data may be missing.
     """
-
-    code = "E623"
 
     def __init__(self, path: Path, what: str) -> None:
         super().__init__(
@@ -289,10 +248,8 @@ def disk_fault(path: Path, error: OSError) -> DiskFull | StorageUnusable:
     return StorageUnusable(path, error.strerror or str(error))
 
 
-class IndexContradiction(StorageFault):
+class IndexContradiction(StorageFault, code="E624"):
     """New data contradicts the node's database `index.db`."""
-
-    code = "E624"
 
     def __init__(self, what: str) -> None:
         super().__init__(
@@ -301,10 +258,8 @@ class IndexContradiction(StorageFault):
         )
 
 
-class IndexMismatch(StorageFault):
+class IndexMismatch(StorageFault, code="E625"):
     """The database `index.db` belongs to another network than the genesis."""
-
-    code = "E625"
 
     def __init__(self, path: Path, found: bytes) -> None:
         super().__init__(
@@ -313,19 +268,15 @@ class IndexMismatch(StorageFault):
         )
 
 
-class IndexInUse(StorageFault):
+class IndexInUse(StorageFault, code="E626"):
     """Another process uses the node's database `index.db`."""
-
-    code = "E626"
 
     def __init__(self, path: Path, holder: str) -> None:
         super().__init__(f"{path} is used by process {holder}; stop that process first")
 
 
-class IndexMissing(StorageFault):
+class IndexMissing(StorageFault, code="E629"):
     """The data directory holds no database `index.db`."""
-
-    code = "E629"
 
     def __init__(self, path: Path) -> None:
         super().__init__(
@@ -333,19 +284,15 @@ class IndexMissing(StorageFault):
         )
 
 
-class ExportExists(StorageFault):
+class ExportExists(StorageFault, code="E627"):
     """The export of a journal would overwrite a file."""
-
-    code = "E627"
 
     def __init__(self, path: Path) -> None:
         super().__init__(f"{path} exists, and nothing was exported; give another name with --to")
 
 
-class ExportOversized(StorageFault):
+class ExportOversized(StorageFault, code="E628"):
     """The journal exceeds the 512 MiB that an export can have."""
-
-    code = "E628"
 
     def __init__(self, path: Path, size: int, size_max: int) -> None:
         super().__init__(
@@ -354,53 +301,42 @@ class ExportOversized(StorageFault):
         )
 
 
-class BlockMismatch(RemoteFault):
+class BlockMismatch(RemoteFault, code="E640"):
     """The bytes that came for a block do not match its CID."""
-
-    code = "E640"
 
     def __init__(self, cid: bytes) -> None:
         super().__init__(f"these bytes are not {_name(cid)}; get the block from another node")
 
 
-class BlockOversized(RemoteFault):
+class BlockOversized(RemoteFault, code="E641"):
     """A block has more than 8 MiB."""
-
-    code = "E641"
 
     def __init__(self, size: int, size_max: int) -> None:
         super().__init__(f"a block has {size} bytes, at most {size_max}; split it into several")
 
 
-class QueryInvalid(RemoteFault):
+class QueryInvalid(RemoteFault, code="E642"):
     """A limit, cursor, range of heights, interval or pin's name is invalid."""
 
-    code = "E642"
     advice = "choose a value that the message allows"
 
 
-class QueryTooSlow(RemoteFault):
+class QueryTooSlow(RemoteFault, code="E643"):
     """The query took more than 2 seconds, or 30 for a block."""
-
-    code = "E643"
 
     def __init__(self, query_ms_max: int) -> None:
         super().__init__(f"stopped after {query_ms_max} ms; ask for fewer rows or a shorter time")
 
 
-class QueriesBusy(RemoteFault):
+class QueriesBusy(RemoteFault, code="E644"):
     """The node is busy with other queries, and none ended within 2 seconds."""
-
-    code = "E644"
 
     def __init__(self, wait_ms_max: int) -> None:
         super().__init__(f"the node was busy for {wait_ms_max} ms; ask again in a few seconds")
 
 
-class BlocksUnavailable(RemoteFault):
+class BlocksUnavailable(RemoteFault, code="E645"):
     """No peer sends the blocks that this node needs."""
-
-    code = "E645"
 
     def __init__(self, missing: int, patience_ms: int) -> None:
         self.missing = missing
@@ -410,10 +346,8 @@ class BlocksUnavailable(RemoteFault):
         )
 
 
-class PinsFull(RemoteFault):
+class PinsFull(RemoteFault, code="E646"):
     """The node's pins together would exceed `pinned_gb` under `[storage]`."""
-
-    code = "E646"
 
     def __init__(self, bytes_max: int) -> None:
         super().__init__(
@@ -422,19 +356,15 @@ class PinsFull(RemoteFault):
         )
 
 
-class PinUnknown(RemoteFault):
+class PinUnknown(RemoteFault, code="E647"):
     """No pin on this node has this name."""
-
-    code = "E647"
 
     def __init__(self, name: str) -> None:
         super().__init__(f"no pin is called {name[:200]!r}; see all with: outcry storage stat")
 
 
-class DaemonUnusable(RemoteFault):
+class DaemonUnusable(RemoteFault, code="E648"):
     """The IPFS daemon that `node.toml` names does not answer."""
-
-    code = "E648"
 
     def __init__(self, what: str) -> None:
         super().__init__(
@@ -443,10 +373,8 @@ class DaemonUnusable(RemoteFault):
         )
 
 
-class DaemonRefused(RemoteFault):
+class DaemonRefused(RemoteFault, code="E649"):
     """The IPFS daemon refused a command of the node."""
-
-    code = "E649"
 
     def __init__(self, command: str, message: str) -> None:
         self.message = message
@@ -455,19 +383,15 @@ class DaemonRefused(RemoteFault):
         )
 
 
-class ArchiveInvalid(RemoteFault):
+class ArchiveInvalid(RemoteFault, code="E650"):
     """The file is not an intact CAR archive (version 1, with one root)."""
-
-    code = "E650"
 
     def __init__(self, offset: int, what: str) -> None:
         super().__init__(f"at byte {offset}: {what}; copy the archive again, or export it again")
 
 
-class DagInvalid(RemoteFault):
+class DagInvalid(RemoteFault, code="E652"):
     """A block's links cannot be followed, or lead to more than 1,000,000 blocks."""
-
-    code = "E652"
 
     def __init__(self, cid: bytes, what: str) -> None:
         super().__init__(
@@ -476,13 +400,11 @@ class DagInvalid(RemoteFault):
         )
 
 
-class FileInvalid(RemoteFault):
+class FileInvalid(RemoteFault, code="E653"):
     """The CID does not name a readable file of at most 128 GiB.
 
     It may name a directory or other data, or a file that is built in an unusual way.
     """
-
-    code = "E653"
 
     def __init__(self, cid: bytes | None, what: str) -> None:
         name = "the file" if cid is None else _name(cid)
@@ -492,8 +414,7 @@ class FileInvalid(RemoteFault):
         )
 
 
-class SnapshotMalformed(RemoteFault):
+class SnapshotMalformed(RemoteFault, code="E655"):
     """A snapshot of the network's state is damaged or mixed with another."""
 
-    code = "E655"
     advice = "no action is needed"

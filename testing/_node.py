@@ -36,10 +36,9 @@ GAS_WEI = 10**18  # what `mint` gives an account
 RECURSION_FRAMES_MAX = 10_240
 
 
-class LocalNodeMisused(DevnetFault):
+class LocalNodeMisused(DevnetFault, code="E940"):
     """A test asks a node in its own process for what it cannot do."""
 
-    code = "E940"
     advice = "correct what the message names: see docs/testing.md"
 
 

@@ -96,14 +96,12 @@ def test_every_fault_appears_in_a_test(faults: list[type[Fault]]) -> None:
     assert [f"{k.code} {k.__name__}" for k in faults if not {k.code, k.__name__} & words] == []
 
 
-class _Torn(RemoteFault):
+class _Torn(RemoteFault, code="E999"):
     """The page is torn
     in two.
 
     More.
     """
-
-    code = "E999"
 
     def __init__(self, count: int) -> None:
         super().__init__(f"{count} pages; ask for page {count} again")

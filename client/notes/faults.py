@@ -22,23 +22,20 @@ from outcry.client.faults import ClientFault
 from outcry.primitives.endpoints import shown
 
 
-class NoPool(ClientFault):
+class NoPool(ClientFault, code="E181"):
     """The network has no open pool of private notes."""
 
-    code = "E181"
     advice = "use a network that has one, or wait until its validators have opened it"
 
     def __init__(self) -> None:
         super().__init__("this network has no open pool of private notes")
 
 
-class LogUnproven(ClientFault):
+class LogUnproven(ClientFault, code="E182"):
     """A node shows a log of the pool that the validators have not signed.
 
     Nothing of it was believed.
     """
-
-    code = "E182"
 
     def __init__(self, endpoint: str, reason: str) -> None:
         super().__init__(
@@ -47,30 +44,26 @@ class LogUnproven(ClientFault):
         )
 
 
-class OnlyViewing(ClientFault):
+class OnlyViewing(ClientFault, code="E183"):
     """A viewing key reads, and cannot spend."""
 
-    code = "E183"
     advice = "use the wallet itself"
 
     def __init__(self) -> None:
         super().__init__("a viewing key reads, and cannot spend")
 
 
-class NoCarrier(ClientFault):
+class NoCarrier(ClientFault, code="E184"):
     """None of the nodes that you named carries proofs at present."""
 
-    code = "E184"
     advice = "name more nodes in --node, or add --through-account, which shows who pays"
 
     def __init__(self) -> None:
         super().__init__("none of these nodes carries proofs at present, so nothing was sent")
 
 
-class CarrierTooDear(ClientFault):
+class CarrierTooDear(ClientFault, code="E185"):
     """The cheapest carrier asks for a higher fee than you allow."""
-
-    code = "E185"
 
     def __init__(self, asked: str, allowed: str, surcharge: str = "") -> None:
         part = surcharge and f", with the network's surcharge of {surcharge} for a full tree"
@@ -80,17 +73,14 @@ class CarrierTooDear(ClientFault):
         )
 
 
-class Unsettled(ClientFault):
+class Unsettled(ClientFault, code="E186"):
     """A private payment or withdrawal was sent, and may still be executed."""
 
-    code = "E186"
     advice = "repeat exactly the same: it is paid once"
 
 
-class NoProvingKeys(ClientFault):
+class NoProvingKeys(ClientFault, code="E187"):
     """No node that you named serves the keys with which this network's proofs are made."""
-
-    code = "E187"
 
     def __init__(self, reason: str) -> None:
         super().__init__(
@@ -99,10 +89,8 @@ class NoProvingKeys(ClientFault):
         )
 
 
-class NoSuchEntry(ClientFault):
+class NoSuchEntry(ClientFault, code="E188"):
     """The pool's log has no entry with this number."""
-
-    code = "E188"
 
     def __init__(self, entry: int, entries: int) -> None:
         super().__init__(
@@ -111,55 +99,48 @@ class NoSuchEntry(ClientFault):
         )
 
 
-class ShieldedForOther(ClientFault):
+class ShieldedForOther(ClientFault, code="E189"):
     """Only the owner of an account shields from it, because the note is the signing wallet's."""
 
-    code = "E189"
     advice = "use the owner's wallet"
 
     def __init__(self) -> None:
         super().__init__("the note would belong to this wallet, and the money is another owner's")
 
 
-class NotesTooSmall(ClientFault):
+class NotesTooSmall(ClientFault, code="E190"):
     """Your notes do not cover the amount and the fees."""
 
-    code = "E190"
     advice = "send less, or add some with: outcry private shield"
 
 
-class NoSuchPosition(ClientFault):
+class NoSuchPosition(ClientFault, code="E191"):
     """The wallet has no such position, or it has several and you named none."""
 
-    code = "E191"
     advice = "see outcry loan list, and name one with --position"
 
 
-class NotCovered(ClientFault):
+class NotCovered(ClientFault, code="E192"):
     """Afterwards the pledges of the position would not cover its debt."""
 
-    code = "E192"
     advice = "choose another amount: outcry loan list shows what is possible"
 
 
-class NotOpened(ClientFault):
+class NotOpened(ClientFault, code="E193"):
     """Validators have no watch key, or have not vouched for the new position in time."""
 
-    code = "E193"
     advice = "repeat it when outcry lend status shows a watch key"
 
 
-class AmountUnfit(ClientFault):
+class AmountUnfit(ClientFault, code="E194"):
     """A position or a lender does not have so much, or the amount is too small."""
 
-    code = "E194"
     advice = "choose an amount that the message allows"
 
 
-class Overtaken(ClientFault):
+class Overtaken(ClientFault, code="E169"):
     """A liquidation or another program has changed the position or the shares meanwhile."""
 
-    code = "E169"
     advice = "see what was done, and what is left: outcry private history"
 
     def __init__(self) -> None:

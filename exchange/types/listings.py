@@ -74,21 +74,19 @@ class MarketBondFreed(Told, tag=82):
     bond: Unsigned
 
 
-class MarketRefused(ActionFault):
+class MarketRefused(ActionFault, code="E287"):
     """The market's name, tokens, steps or fees are invalid, or the network has had 4,096
     markets."""
 
-    code = "E287"
     advice = "compare it with outcry market list, and choose another name"
 
 
-class MarketInUse(ActionFault):
+class MarketInUse(ActionFault, code="E288"):
     """The market belongs to the genesis, or was opened or traded too recently.
 
     It can be closed after as many whole epochs without a trade as a stake takes to come free.
     """
 
-    code = "E288"
     advice = "close it after some epochs without a trade, unless it is of the genesis"
 
 

@@ -48,15 +48,13 @@ class Resumed(Paused, tag=141):
 _ADVICE: Final = "outcry status shows the pause, which ends by a resolution or the next version"
 
 
-class TransactionPaused(EnvelopeFault):
+class TransactionPaused(EnvelopeFault, code="E166"):
     """Transactions of this kind are paused, because one has made a block fail."""
 
-    code = "E166"
     advice = _ADVICE
 
 
-class ActionPaused(ActionFault):
+class ActionPaused(ActionFault, code="E277"):
     """The action, its market or its feature is paused, because it has made a block fail."""
 
-    code = "E277"
     advice = _ADVICE

@@ -95,15 +95,13 @@ class Abstained(Told, tag=121):
     """An operator is for nothing any more."""
 
 
-class NoVote(ActionFault):
+class NoVote(ActionFault, code="E195"):
     """Only the operators of the present validators vote."""
 
-    code = "E195"
     advice = "use the wallet of an operator whose validator is in the set: outcry validator status"
 
 
-class MotionRefused(ActionFault):
+class MotionRefused(ActionFault, code="E196"):
     """The motion could not be carried out, such as a move without 30 days of notice."""
 
-    code = "E196"
     advice = "correct what the message names: see docs/upgrading.md"

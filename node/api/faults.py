@@ -31,13 +31,12 @@ _READ_OUTCOME: Final = (
 )
 
 
-class StandsStill(RequestFault):
+class StandsStill(RequestFault, code="E411"):
     """No block has come for longer than usual.
 
     The network has stopped, or this node has lost its connection to it.
     """
 
-    code = "E411"
     status = 503
 
     def __init__(self, seconds: int) -> None:
@@ -47,10 +46,9 @@ class StandsStill(RequestFault):
         )
 
 
-class ShareUsed(RequestFault):
+class ShareUsed(RequestFault, code="E412"):
     """Your address uses its full share of the node's streams, answers or memory."""
 
-    code = "E412"
     status = 429
 
     def __init__(self, what: str) -> None:
@@ -60,10 +58,9 @@ class ShareUsed(RequestFault):
         )
 
 
-class UnsupportedMedia(RequestFault):
+class UnsupportedMedia(RequestFault, code="E415"):
     """The body is compressed, or of an unsupported content type."""
 
-    code = "E415"
     status = 415
 
     def __init__(self, accepted: str) -> None:
@@ -72,10 +69,9 @@ class UnsupportedMedia(RequestFault):
         )
 
 
-class NoSuchValidator(RequestFault):
+class NoSuchValidator(RequestFault, code="E470"):
     """No validator has this name or operator."""
 
-    code = "E470"
     status = 404
 
     def __init__(self, who: str) -> None:
@@ -85,13 +81,12 @@ class NoSuchValidator(RequestFault):
         )
 
 
-class EpochNotKept(RequestFault):
+class EpochNotKept(RequestFault, code="E471"):
     """The node has no scores for this epoch.
 
     It has not begun, or is too long ago.
     """
 
-    code = "E471"
     status = 404
 
     def __init__(self, epoch: int, first: int, last: int) -> None:
@@ -100,10 +95,9 @@ class EpochNotKept(RequestFault):
         )
 
 
-class NotInSet(RequestFault):
+class NotInSet(RequestFault, code="E472"):
     """The validator was not in that epoch's set."""
 
-    code = "E472"
     status = 404
 
     def __init__(self, operator: bytes, epoch: int) -> None:
@@ -113,10 +107,9 @@ class NotInSet(RequestFault):
         )
 
 
-class EpochTooLong(RequestFault):
+class EpochTooLong(RequestFault, code="E473"):
     """The present epoch has more than 20,000 blocks, too many for an early score."""
 
-    code = "E473"
     status = 409
 
     def __init__(self, epoch: int, blocks: int, blocks_max: int) -> None:
@@ -127,10 +120,9 @@ class EpochTooLong(RequestFault):
         )
 
 
-class UnknownName(RequestFault):
+class UnknownName(RequestFault, code="E474"):
     """No account has this name."""
 
-    code = "E474"
     status = 404
 
     def __init__(self, name: str) -> None:
@@ -139,10 +131,8 @@ class UnknownName(RequestFault):
         )
 
 
-class TooManySubscriptions(RequestFault):
+class TooManySubscriptions(RequestFault, code="E481"):
     """A stream can have at most 64 subscriptions."""
-
-    code = "E481"
 
     def __init__(self, items_max: int) -> None:
         super().__init__(
@@ -151,10 +141,8 @@ class TooManySubscriptions(RequestFault):
         )
 
 
-class NotSubscribed(RequestFault):
+class NotSubscribed(RequestFault, code="E482"):
     """The stream has no such subscription."""
-
-    code = "E482"
 
     def __init__(self) -> None:
         super().__init__(
@@ -163,10 +151,8 @@ class NotSubscribed(RequestFault):
         )
 
 
-class TooSlow(RequestFault):
+class TooSlow(RequestFault, code="E483"):
     """You read the stream more slowly than updates come."""
-
-    code = "E483"
 
     def __init__(self) -> None:
         super().__init__(
@@ -175,24 +161,21 @@ class TooSlow(RequestFault):
         )
 
 
-class FeedLost(RequestFault):
+class FeedLost(RequestFault, code="E484"):
     """The node missed some updates for this stream.
 
     The node closed the streams that would have lacked them. Each new subscription begins with the
     present state.
     """
 
-    code = "E484"
     status = 503
 
     def __init__(self) -> None:
         super().__init__("the node missed some updates; connect and subscribe again")
 
 
-class StreamIdle(RequestFault):
+class StreamIdle(RequestFault, code="E485"):
     """The stream had no subscriptions and sent nothing for 300 seconds."""
-
-    code = "E485"
 
     def __init__(self, seconds: float) -> None:
         super().__init__(
@@ -201,10 +184,9 @@ class StreamIdle(RequestFault):
         )
 
 
-class TooManyFaults(RequestFault):
+class TooManyFaults(RequestFault, code="E486"):
     """The node refused 50 messages of the stream."""
 
-    code = "E486"
     status = 429
 
     def __init__(self, faults_max: int) -> None:
@@ -214,20 +196,18 @@ class TooManyFaults(RequestFault):
         )
 
 
-class TooManyStreams(RequestFault):
+class TooManyStreams(RequestFault, code="E487"):
     """The node serves its maximum of 256 streams."""
 
-    code = "E487"
     status = 503
 
     def __init__(self, streams_max: int) -> None:
         super().__init__(f"this node serves {streams_max} streams already; use another node")
 
 
-class Unexpected(RequestFault):
+class Unexpected(RequestFault, code="E490"):
     """The node failed, but a write in the request may have taken effect."""
 
-    code = "E490"
     advice = _READ_OUTCOME
     status = 500
 
@@ -235,10 +215,9 @@ class Unexpected(RequestFault):
         super().__init__("the node failed because of a defect, and wrote it to its log")
 
 
-class DeadlinePassed(RequestFault):
+class DeadlinePassed(RequestFault, code="E491"):
     """The node did not answer in time, but a write may have taken effect."""
 
-    code = "E491"
     advice = _READ_OUTCOME
     status = 504
 

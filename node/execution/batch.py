@@ -74,10 +74,9 @@ class Batch:
         )
 
 
-class NotABatch(RemoteFault):
+class NotABatch(RemoteFault, code="E406"):
     """A block's batch of orders is malformed, or from another network."""
 
-    code = "E406"
     advice = "no action is needed. If you replay an archive, export it again"
 
 

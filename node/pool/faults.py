@@ -12,20 +12,18 @@ RequestFault
 from outcry.node.faults import RequestFault
 
 
-class NotCarrying(RequestFault):
+class NotCarrying(RequestFault, code="E160"):
     """This node carries no private payments at present."""
 
-    code = "E160"
     status = 503
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"this node carries no private payments: {reason}; use another node")
 
 
-class CarrierBusy(RequestFault):
+class CarrierBusy(RequestFault, code="E161"):
     """This node cannot send another private payment now."""
 
-    code = "E161"
     status = 503
 
     def __init__(self, reason: str) -> None:
@@ -35,10 +33,9 @@ class CarrierBusy(RequestFault):
         )
 
 
-class CarrierFeeTooLow(RequestFault):
+class CarrierFeeTooLow(RequestFault, code="E162"):
     """The spend offers a lower fee than this node asks for carrying it."""
 
-    code = "E162"
     status = 409
 
     def __init__(self, offered: int, asked: int) -> None:
@@ -48,10 +45,9 @@ class CarrierFeeTooLow(RequestFault):
         )
 
 
-class SpendEndsTooSoon(RequestFault):
+class SpendEndsTooSoon(RequestFault, code="E163"):
     """The spend is valid for fewer than 20 more heights."""
 
-    code = "E163"
     status = 409
 
     def __init__(self, last_valid: int, needed: int) -> None:
@@ -61,10 +57,9 @@ class SpendEndsTooSoon(RequestFault):
         )
 
 
-class SpendUnderWay(RequestFault):
+class SpendUnderWay(RequestFault, code="E164"):
     """This node has sent another spend of the same notes."""
 
-    code = "E164"
     status = 409
 
     def __init__(self) -> None:
@@ -74,10 +69,8 @@ class SpendUnderWay(RequestFault):
         )
 
 
-class ProofRefused(RequestFault):
+class ProofRefused(RequestFault, code="E165"):
     """The proof of a spend does not hold for this node as its carrier."""
-
-    code = "E165"
 
     def __init__(self, carrier: bytes) -> None:
         super().__init__(

@@ -11,21 +11,18 @@ RemoteFault
 from outcry.primitives.faults import LocalFault, RemoteFault
 
 
-class SignerUnusable(LocalFault):
+class SignerUnusable(LocalFault, code="E407"):
     """A signer's key, secret or address is missing, readable by others, or not its own."""
 
-    code = "E407"
     advice = "correct what the message names: see docs/remote-signer.md"
 
 
-class SigningRefused(RemoteFault):
+class SigningRefused(RemoteFault, code="E409"):
     """The signer refuses to sign this for its node.
 
     It signs only what a validator needs, and only after the node has told it what its key signed
     before.
     """
-
-    code = "E409"
 
     def __init__(self, what: str) -> None:
         super().__init__(

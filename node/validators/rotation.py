@@ -64,14 +64,12 @@ signatures of rollup blocks, as their numbers go on: an old key still signs one 
 its time."""
 
 
-class NextKeysUnusable(LocalFault):
+class NextKeysUnusable(LocalFault, code="E435"):
     """The keystore with the validator's next keys cannot be used.
 
     The node looks there when an epoch begins and when it starts. It keeps its present keys, and
     signs nothing once the network has changed to the next ones.
     """
-
-    code = "E435"
 
     def __init__(self, path: Path, why: str) -> None:
         super().__init__(
@@ -80,13 +78,11 @@ class NextKeysUnusable(LocalFault):
         )
 
 
-class RotationUnfinished(LocalFault):
+class RotationUnfinished(LocalFault, code="E436"):
     """A change of keys cannot finish: a file is missing or cannot be moved.
 
     The validator signs nothing until then.
     """
-
-    code = "E436"
 
     def __init__(self, path: Path, why: str) -> None:
         super().__init__(

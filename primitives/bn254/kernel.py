@@ -24,10 +24,9 @@ _PROCESSORS: Final = Path("/proc/cpuinfo")
 Argument = int | bytes | bytearray | mmap
 
 
-class KernelMissing(LocalFault):
+class KernelMissing(LocalFault, code="E030"):
     """The code in C that private payments need is not compiled, and cannot be compiled here."""
 
-    code = "E030"
     advice = "install a C compiler (apt install gcc libc6-dev), then install Outcry again"
 
 

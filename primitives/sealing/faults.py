@@ -15,37 +15,33 @@ class SealFault(RemoteFault):
     """Base of the faults of sealed envelopes and their proofs."""
 
 
-class BadSeal(SealFault):
+class BadSeal(SealFault, code="E020"):
     """The envelope is not sealed to the validators that must open it."""
 
-    code = "E020"
     advice = "seal it to the validators of the present epoch, as the SDK does"
 
     def __init__(self, epoch: int) -> None:
         super().__init__(f"the envelope is not sealed to the validators of epoch {epoch}")
 
 
-class BadBox(SealFault):
+class BadBox(SealFault, code="E021"):
     """A validator's part of the sealed envelope lacks its key shares."""
 
-    code = "E021"
     advice = "seal it again. If this comes back, correct the program that seals"
 
     def __init__(self, place: int) -> None:
         super().__init__(f"the box of the validator at place {place} does not hold its shares")
 
 
-class BadOpening(SealFault):
+class BadOpening(SealFault, code="E022"):
     """The proof does not show how a sealed envelope was opened."""
 
-    code = "E022"
     advice = "get the block's batch from another node"
 
 
-class TooLongToSeal(SealFault):
+class TooLongToSeal(SealFault, code="E023"):
     """The actions exceed the 4,094 bytes of a sealed envelope."""
 
-    code = "E023"
     advice = "send fewer actions in one envelope"
 
     def __init__(self, size: int, size_max: int) -> None:

@@ -20,68 +20,57 @@ from outcry.primitives.faults import LocalFault, RemoteFault
 _GO_BACK = "do not use this file, and go on from the newest copy that passes outcry ceremony verify"
 
 
-class CeremonyUnusable(LocalFault):
+class CeremonyUnusable(LocalFault, code="E145"):
     """A ceremony's file cannot be read or written, is damaged, or is something else."""
 
-    code = "E145"
     advice = "check the path and its permissions, or ask its sender for the file again"
 
 
-class CeremonyExists(LocalFault):
+class CeremonyExists(LocalFault, code="E146"):
     """A ceremony would write over a file that is there."""
-
-    code = "E146"
 
     def __init__(self, path: Path) -> None:
         super().__init__(f"{path} exists already; choose another name")
 
 
-class CeremonyInUse(LocalFault):
+class CeremonyInUse(LocalFault, code="E147"):
     """Another process is changing the ceremony's file."""
-
-    code = "E147"
 
     def __init__(self, path: Path, holder: str) -> None:
         super().__init__(f"process {holder} is changing {path}; wait until it has ended")
 
 
-class OtherStatements(LocalFault):
+class OtherStatements(LocalFault, code="E148"):
     """The ceremony is for other statements than this release has."""
 
-    code = "E148"
     advice = "install the release of Outcry with which the ceremony was begun"
 
 
-class ContributionWrong(RemoteFault):
+class ContributionWrong(RemoteFault, code="E149"):
     """A contribution to a ceremony lacks its signature or its proof of knowledge."""
 
-    code = "E149"
     advice = _GO_BACK
 
 
-class PointsWrong(RemoteFault):
+class PointsWrong(RemoteFault, code="E150"):
     """The points of a ceremony are not those that its contributions give."""
 
-    code = "E150"
     advice = _GO_BACK
 
 
-class OutOfTurn(RemoteFault):
+class OutOfTurn(RemoteFault, code="E151"):
     """The ceremony is not ready for this step, or has passed it."""
 
-    code = "E151"
     advice = "see what comes next with outcry ceremony status"
 
 
-class ContributorMissing(RemoteFault):
+class ContributorMissing(RemoteFault, code="E152"):
     """An expected account has not contributed to both rounds of the ceremony."""
 
-    code = "E152"
     advice = "do not vote for these keys before you know why"
 
 
-class NotItsKeys(RemoteFault):
+class NotItsKeys(RemoteFault, code="E153"):
     """A file of keys is not the result of this ceremony."""
 
-    code = "E153"
     advice = "do not vote for that file, and make the right one with outcry ceremony finish"

@@ -9,10 +9,9 @@ from collections.abc import Sequence
 from outcry.primitives.faults import Fault
 
 
-class Untrue(Fault):
+class Untrue(Fault, code="E155"):
     """The secrets do not make the claim true, so there is no proof of it."""
 
-    code = "E155"
     advice = "nothing was sent: let the wallet read the pool's log again, then repeat"
 
     def __init__(self, statement: str, guards: Sequence[str]) -> None:

@@ -9,22 +9,19 @@ LocalFault
 from outcry.primitives.faults import LocalFault
 
 
-class KeysUnusable(LocalFault):
+class KeysUnusable(LocalFault, code="E140"):
     """A file of proving keys cannot be read, is damaged, or is something else."""
 
-    code = "E140"
     advice = "name the file that the ceremony has made, or get it again from a validator"
 
 
-class KeysDiffer(KeysUnusable):
+class KeysDiffer(KeysUnusable, code="E141"):
     """These proving keys do not belong to the verifying keys of the network."""
 
-    code = "E141"
     advice = "get this network's file of proving keys from one of its validators"
 
 
-class KeyUnfit(LocalFault):
+class KeyUnfit(LocalFault, code="E142"):
     """A proving key gave no valid proof of a true claim, so nothing was sent."""
 
-    code = "E142"
     advice = "try again with OUTCRY_KERNEL=plain, and report this to the network's operators"

@@ -21,24 +21,21 @@ class WalletFault(RemoteFault):
     """Nothing was sent, and the wallet is as it was."""
 
 
-class Mistyped(WalletFault):
+class Mistyped(WalletFault, code="E170"):
     """The text is not the private address, viewing key or proof that is needed here."""
 
-    code = "E170"
     advice = "copy all of it again"
 
 
-class MemoTooLong(WalletFault):
+class MemoTooLong(WalletFault, code="E171"):
     """A memo has at most 60 bytes, or 32 when shielding, and no zero byte."""
 
-    code = "E171"
     advice = "shorten the memo"
 
 
-class NotEnough(WalletFault):
+class NotEnough(WalletFault, code="E172"):
     """The wallet's notes do not cover the amount and the fees for its proofs."""
 
-    code = "E172"
     advice = "send less, or shield more"
 
     def __init__(self, units: int, units_max: int) -> None:
@@ -47,50 +44,43 @@ class NotEnough(WalletFault):
         self.units_max = units_max
 
 
-class NoteGone(WalletFault):
+class NoteGone(WalletFault, code="E173"):
     """A note that was to be spent is spent already, or is not this wallet's."""
 
-    code = "E173"
     advice = "look at the wallet's history before you pay again"
 
 
-class NothingToShow(WalletFault):
+class NothingToShow(WalletFault, code="E174"):
     """This entry of the pool's log is no private payment from or to this wallet."""
 
-    code = "E174"
     advice = "take the number of a payment from the wallet's history"
 
 
-class FalseDisclosure(WalletFault):
+class FalseDisclosure(WalletFault, code="E175"):
     """The pool's log does not bear out the payment or the origin that was shown."""
 
-    code = "E175"
     advice = "check that it is meant for this network, and do not believe it otherwise"
 
 
-class NotAssociated(WalletFault):
+class NotAssociated(WalletFault, code="E176"):
     """This entry is no withdrawal of this wallet whose origin is on the list."""
 
-    code = "E176"
     advice = "use a list with the account that shielded the money"
 
 
-class ListUnusable(WalletFault):
+class ListUnusable(WalletFault, code="E177"):
     """The list of accounts is empty, too long, or has a line that is no address."""
 
-    code = "E177"
     advice = "write one address on each line"
 
 
-class WalletUnreadable(WalletFault):
+class WalletUnreadable(WalletFault, code="E178"):
     """The saved notes of a wallet are damaged, or belong to other keys."""
 
-    code = "E178"
     advice = "read the pool's log again from its start"
 
 
-class NoTransfer(WalletFault):
+class NoTransfer(WalletFault, code="E179"):
     """A private transfer needs an amount above zero, and somebody who gets it."""
 
-    code = "E179"
     advice = "name an amount and a recipient"

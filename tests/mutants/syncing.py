@@ -20,10 +20,8 @@ PEERS = 3
 WAIT_MS = 60_000  # of the mock clock
 
 
-class NoAnswer(RemoteFault):
+class NoAnswer(RemoteFault, code="E499"):
     """A peer is away."""
-
-    code = "E499"
 
 
 class _Peers:

@@ -11,26 +11,23 @@ from outcry.exchange.types.faults.envelopes import EnvelopeFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class KeyRestricted(EnvelopeFault):
+class KeyRestricted(EnvelopeFault, code="E250"):
     """A key's account and owner cannot change, and a broker's key may only trade and chat."""
 
-    code = "E250"
     advice = "authorize another key, or give the broker's key no other scope"
 
 
-class AccountBound(ActionFault):
+class AccountBound(ActionFault, code="E251"):
     """An account with a validator, or with orders in subaccounts or an auction, cannot be
     closed."""
 
-    code = "E251"
     advice = "let the validator leave, close those subaccounts, or wait for the auction"
 
 
-class UnknownRecipient(ActionFault):
+class UnknownRecipient(ActionFault, code="E252"):
     """The recipient has no account, or cannot receive this payment.
 
     An account cannot pay itself, and a withdrawal cannot go to the vault or a subaccount.
     """
 
-    code = "E252"
     advice = "check the address. Another owner must make a deposit before you can pay them"

@@ -11,42 +11,37 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class NoCommitments(ActionFault):
+class NoCommitments(ActionFault, code="E233"):
     """The market takes no commitments to hidden orders."""
 
-    code = "E233"
     advice = "omit --commit: the order is sealed all the same"
 
 
-class BondTooSmall(ActionFault):
+class BondTooSmall(ActionFault, code="E234"):
     """The bonds are below the market's minimum, or below a 20th of the order.
 
     An order beyond its bonds cannot be revealed.
     """
 
-    code = "E234"
     advice = "commit again with larger bonds"
 
 
-class UnknownCommitment(ActionFault):
+class UnknownCommitment(ActionFault, code="E235"):
     """No auction waits for this order to be revealed.
 
     The order was not committed to, was revealed before, or is revealed too early or too late.
     """
 
-    code = "E235"
     advice = "reveal it once, while its auction closes the book, or commit again"
 
 
-class TooManyWaiting(ActionFault):
+class TooManyWaiting(ActionFault, code="E236"):
     """At most 1,000 actions of one owner, and 20,000 in a market, can wait for an auction."""
 
-    code = "E236"
     advice = "repeat this after the auction, or omit --commit"
 
 
-class RepeatedCommitment(ActionFault):
+class RepeatedCommitment(ActionFault, code="E238"):
     """The account has already committed to an order with this hash."""
 
-    code = "E238"
     advice = "if you sent one order twice, the first counts. Otherwise draw a new salt"

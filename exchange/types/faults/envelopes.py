@@ -24,28 +24,25 @@ RemoteFault
 from outcry.primitives.faults import RemoteFault
 
 
-class EnvelopeFault(RemoteFault):
+class EnvelopeFault(RemoteFault, code="E100"):
     """The whole envelope is refused, and none of its actions is executed."""
 
-    code = "E100"
     advice = "correct what the message names, then sign a new envelope"
 
 
-class MalformedEnvelope(EnvelopeFault):
+class MalformedEnvelope(EnvelopeFault, code="E101"):
     """The envelope cannot be decoded, or holds an invalid or unknown action.
 
     An action is invalid if it breaks a limit, and unknown if the network's version of the protocol
     does not have it yet.
     """
 
-    code = "E101"
     advice = "compare its fields with docs/formats.md, and the protocol version with: outcry status"
 
 
-class WrongNetwork(EnvelopeFault):
+class WrongNetwork(EnvelopeFault, code="E102"):
     """The envelope is signed for another network."""
 
-    code = "E102"
     advice = "use a node of that network, or sign it for this one (its id: GET /v1/status)"
 
     def __init__(self, found: bytes, expected: bytes) -> None:
@@ -55,10 +52,9 @@ class WrongNetwork(EnvelopeFault):
         )
 
 
-class Expired(EnvelopeFault):
+class Expired(EnvelopeFault, code="E103"):
     """The envelope's last valid block height has passed."""
 
-    code = "E103"
     advice = (
         "sign it again only if it was not executed: see outcry order history or GET "
         "/v1/envelopes/ID"
@@ -70,10 +66,9 @@ class Expired(EnvelopeFault):
         )
 
 
-class NonceUsed(EnvelopeFault):
+class NonceUsed(EnvelopeFault, code="E104"):
     """The trading key has used this nonce before, or it is outside the open range."""
 
-    code = "E104"
     advice = (
         "sign it again with a new nonce only if it was not executed: see outcry order history or "
         "GET /v1/envelopes/ID"
@@ -85,103 +80,90 @@ class NonceUsed(EnvelopeFault):
         )
 
 
-class OversizedEnvelope(EnvelopeFault):
+class OversizedEnvelope(EnvelopeFault, code="E106"):
     """The envelope has more than 16,384 bytes."""
 
-    code = "E106"
     advice = "send its actions in several envelopes"
 
     def __init__(self, size: int, size_max: int) -> None:
         super().__init__(f"the envelope has {size} bytes, and at most {size_max} are accepted")
 
 
-class BadSignature(EnvelopeFault):
+class BadSignature(EnvelopeFault, code="E107"):
     """The signature is not that of the named key or owner."""
 
-    code = "E107"
     advice = "sign exactly the bytes that docs/signing.md describes, with that key"
 
 
-class UnknownAccount(EnvelopeFault):
+class UnknownAccount(EnvelopeFault, code="E108"):
     """The account has never received a deposit."""
 
-    code = "E108"
     advice = (
         "make a deposit first: outcry wallet deposit. With an API key, name its account: --account"
     )
 
 
-class KeyNotAuthorized(EnvelopeFault):
+class KeyNotAuthorized(EnvelopeFault, code="E109"):
     """The trading key has no valid authorization, or the owner has 32 keys already.
 
     An authorization is not valid if it was revoked, has expired, or lacks the scope.
     """
 
-    code = "E109"
     advice = (
         "have the owner run outcry wallet authorize, after outcry wallet revoke if there are 32 "
         "keys"
     )
 
 
-class LifetimeTooLong(EnvelopeFault):
+class LifetimeTooLong(EnvelopeFault, code="E110"):
     """The envelope would be valid for more than 20,000 blocks."""
 
-    code = "E110"
     advice = "choose a last valid height at most 20,000 above the present one"
 
 
-class StaleAuthorization(EnvelopeFault):
+class StaleAuthorization(EnvelopeFault, code="E111"):
     """The owner's later authorization was executed first."""
 
-    code = "E111"
     advice = "check the keys (outcry account show), and repeat this if needed"
 
 
-class SealedWrongly(EnvelopeFault):
+class SealedWrongly(EnvelopeFault, code="E112"):
     """The sealed envelope held no valid actions, which cost the account a bond."""
 
-    code = "E112"
     advice = "correct the program that sealed it: each such envelope costs a bond"
 
 
-class CounterTooHigh(EnvelopeFault):
+class CounterTooHigh(EnvelopeFault, code="E113"):
     """The authorization's sequence or the withdrawal's nonce jumps too far ahead."""
 
-    code = "E113"
     advice = "sign it again with the next sequence, or with the block time in nanoseconds as nonce"
 
 
-class WithdrawalRepeated(EnvelopeFault):
+class WithdrawalRepeated(EnvelopeFault, code="E114"):
     """A withdrawal with this nonce was executed before, or many with higher nonces."""
 
-    code = "E114"
     advice = "check outcry wallet balance and outcry wallet withdrawals before you withdraw again"
 
 
-class WithdrawalExpired(EnvelopeFault):
+class WithdrawalExpired(EnvelopeFault, code="E115"):
     """The time until which the withdrawal was signed has passed."""
 
-    code = "E115"
     advice = "check your clock, and repeat the withdrawal"
 
 
-class InvalidWithdrawal(EnvelopeFault):
+class InvalidWithdrawal(EnvelopeFault, code="E116"):
     """The signed withdrawal names an unknown token, or an amount that the token cannot have."""
 
-    code = "E116"
     advice = "use a symbol from GET /v1/genesis, and no more decimals than that token has"
 
 
-class BadKeys(EnvelopeFault):
+class BadKeys(EnvelopeFault, code="E221"):
     """The keys do not prove this registration, or the record has more than 512 bytes."""
 
-    code = "E221"
     advice = "repeat outcry validator join or rotate-keys with --config of that node"
 
 
-class VoidBondMissing(EnvelopeFault):
+class VoidBondMissing(EnvelopeFault, code="E237"):
     """The free balance does not cover the bond of another sealed envelope."""
 
-    code = "E237"
     advice = "deposit more, wait for earlier envelopes, or send this one unsealed"

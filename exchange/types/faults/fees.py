@@ -9,22 +9,19 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class NoReferrals(ActionFault):
+class NoReferrals(ActionFault, code="E260"):
     """This network pays nothing for referrals."""
 
-    code = "E260"
     advice = "trade without a referrer"
 
 
-class ReferralFixed(ActionFault):
+class ReferralFixed(ActionFault, code="E261"):
     """Only a main account can name its referrer, once and before its first trade."""
 
-    code = "E261"
     advice = "send it from the main account, unless that has traded or named one"
 
 
-class UnknownReferrer(ActionFault):
+class UnknownReferrer(ActionFault, code="E262"):
     """The referrer's address has no account here, or is your own."""
 
-    code = "E262"
     advice = "ask your referrer for their account's address"

@@ -8,15 +8,13 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class MarketHalted(ActionFault):
+class MarketHalted(ActionFault, code="E280"):
     """The market has halted or is not open yet, and waits for its auction."""
 
-    code = "E280"
     advice = "place a GTC or IOC order with a price, or wait for the auction"
 
 
-class BeyondBand(ActionFault):
+class BeyondBand(ActionFault, code="E281"):
     """The market order could match only too far from the last trades."""
 
-    code = "E281"
     advice = "place an order with a price, or wait"

@@ -9,25 +9,22 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class LeasesFull(ActionFault):
+class LeasesFull(ActionFault, code="E270"):
     """Validators have no room: an owner can lease 500 files, and all together 20,000.
 
     There may also be no room for so long a lease.
     """
 
-    code = "E270"
     advice = "shorten the lease, or end another one: outcry file leases"
 
 
-class UnknownLease(ActionFault):
+class UnknownLease(ActionFault, code="E271"):
     """The account has no lease for this file."""
 
-    code = "E271"
     advice = "see the present leases: outcry file leases"
 
 
-class LeaseDiffers(ActionFault):
+class LeaseDiffers(ActionFault, code="E272"):
     """The account has leased this file with another size or other pieces."""
 
-    code = "E272"
     advice = "lease the identical file, or end the old lease: outcry file end-lease"

@@ -11,36 +11,31 @@ LocalFault
 from outcry.primitives.faults import LocalFault
 
 
-class EpochInvalid(LocalFault):
+class EpochInvalid(LocalFault, code="E239"):
     """The start of an epoch contradicts itself or the epoch before it."""
 
-    code = "E239"
     advice = "start the node again, and report this with its log if it comes back"
 
 
-class StateCorrupt(LocalFault):
+class StateCorrupt(LocalFault, code="E290"):
     """The exchange's balances, orders or stakes contradict each other."""
 
-    code = "E290"
     advice = "leave the node stopped, keep its data directory, and report this with its log"
 
 
-class BlockOutOfOrder(LocalFault):
+class BlockOutOfOrder(LocalFault, code="E291"):
     """The block does not follow the last one, or needs a newer release."""
 
-    code = "E291"
     advice = "start the node again, with the newest release if a version is named"
 
 
-class SnapshotUnreadable(LocalFault):
+class SnapshotUnreadable(LocalFault, code="E293"):
     """The saved state is damaged, or from a newer release."""
 
-    code = "E293"
     advice = "install the newest release, then get a snapshot from another node"
 
 
-class InvalidGenesis(LocalFault):
+class InvalidGenesis(LocalFault, code="E292"):
     """The rules in the genesis contradict each other."""
 
-    code = "E292"
     advice = "if you founded the network, correct what is named. Otherwise get the file again"

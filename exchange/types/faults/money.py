@@ -12,29 +12,25 @@ from outcry.exchange.types.faults.orders import ActionFault
 from outcry.primitives.faults import RemoteFault
 
 
-class UnknownToken(ActionFault):
+class UnknownToken(ActionFault, code="E202"):
     """The network has no such token."""
 
-    code = "E202"
     advice = "choose one that GET /v1/tokens lists"
 
 
-class TooManyWithdrawals(ActionFault):
+class TooManyWithdrawals(ActionFault, code="E210"):
     """An owner can have at most 64 withdrawals waiting for a rollup block."""
 
-    code = "E210"
     advice = "repeat this after the next rollup block"
 
 
-class FeeTooHigh(ActionFault):
+class FeeTooHigh(ActionFault, code="E212"):
     """The fee for the payout is more than half of the withdrawal."""
 
-    code = "E212"
     advice = "offer a smaller fee, or withdraw more at once"
 
 
-class EntryMismatch(RemoteFault):
+class EntryMismatch(RemoteFault, code="E220"):
     """A validator's reported deposits or requests do not continue the known ones."""
 
-    code = "E220"
     advice = "no action is needed. If the validator is yours, check its EVM endpoint"

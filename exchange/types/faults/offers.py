@@ -8,18 +8,16 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class UnknownOffer(ActionFault):
+class UnknownOffer(ActionFault, code="E275"):
     """The account has no such open offer.
 
     It was taken, cancelled or has ended, or is for another account.
     """
 
-    code = "E275"
     advice = "see the open offers: outcry offer list"
 
 
-class OfferTooSmall(ActionFault):
+class OfferTooSmall(ActionFault, code="E276"):
     """Less of the offer is left than you want to take."""
 
-    code = "E276"
     advice = "take no more than outcry offer list shows"

@@ -17,87 +17,76 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class MarginShort(ActionFault):
+class MarginShort(ActionFault, code="E213"):
     """The account's free margin does not cover the order, or the lower leverage."""
 
-    code = "E213"
     advice = "add margin with outcry margin add, make the order smaller, or raise the leverage"
 
 
-class MarginBound(ActionFault):
+class MarginBound(ActionFault, code="E214"):
     """Positions and orders need the margin that was to leave.
 
     Open profits cannot leave, and a tenth of the value of all positions has to stay.
     """
 
-    code = "E214"
     advice = "take out no more than outcry margin status shows, or close positions first"
 
 
-class PriceUncertain(ActionFault):
+class PriceUncertain(ActionFault, code="E215"):
     """The validators do not agree on a recent price of the market, so risk cannot grow now."""
 
-    code = "E215"
     advice = "wait until outcry oracle status shows a good price, or only close positions"
 
 
-class NoPosition(ActionFault):
+class NoPosition(ActionFault, code="E216"):
     """A reduce-only order finds no position that it would make smaller."""
 
-    code = "E216"
     advice = "see what you hold with outcry position list"
 
 
-class CollateralRefused(ActionFault):
+class CollateralRefused(ActionFault, code="E217"):
     """The token cannot be margin, or not so much of it.
 
     Collateral comes in whole lots, and all of it together is worth no more than the insurance has.
     """
 
-    code = "E217"
     advice = "add dollars instead, or a token that docs/perpetuals.md lists"
 
 
-class LeverageTooHigh(ActionFault):
+class LeverageTooHigh(ActionFault, code="E218"):
     """The market does not allow so much leverage."""
 
-    code = "E218"
     advice = "choose no more than outcry market perpetuals shows"
 
 
-class NotPerpetual(ActionFault):
+class NotPerpetual(ActionFault, code="E219"):
     """The action needs a perpetual market."""
 
-    code = "E219"
     advice = "choose one from outcry market perpetuals"
 
 
-class IsolationRefused(ActionFault):
+class IsolationRefused(ActionFault, code="E247"):
     """No subaccount is free for an isolated position, or an isolated one is asked for more.
 
     Only a main account opens isolated positions, and each has one market.
     """
 
-    code = "E247"
     advice = "send it from the main account, and empty a subaccount if all are in use"
 
 
-class PositionTooLarge(ActionFault):
+class PositionTooLarge(ActionFault, code="E248"):
     """The position, or the open interest of its market, would be too large."""
 
-    code = "E248"
     advice = "make the order smaller, or wait until others have closed positions"
 
 
-class BeingLiquidated(ActionFault):
+class BeingLiquidated(ActionFault, code="E249"):
     """The order is that of a liquidation, and its account can neither change nor cancel it."""
 
-    code = "E249"
     advice = "add margin with outcry margin add, which ends the liquidation"
 
 
-class FarFromMark(ActionFault):
+class FarFromMark(ActionFault, code="E253"):
     """The order would rest, or the offer would trade, at a price too much worse than the mark."""
 
-    code = "E253"
     advice = "choose a price nearer to the mark, which outcry market perpetuals shows"

@@ -8,15 +8,13 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class NotYourRoom(ActionFault):
+class NotYourRoom(ActionFault, code="E285"):
     """The room belongs to another account, or does not exist."""
 
-    code = "E285"
     advice = "see its owner with outcry room list, or choose another name"
 
 
-class RoomsFull(ActionFault):
+class RoomsFull(ActionFault, code="E286"):
     """A network can have at most 200 community rooms."""
 
-    code = "E286"
     advice = "use an existing room, or repeat this when one has closed"

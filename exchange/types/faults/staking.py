@@ -15,71 +15,62 @@ ActionFault
 from outcry.exchange.types.faults.orders import ActionFault
 
 
-class AlreadyRegistered(ActionFault):
+class AlreadyRegistered(ActionFault, code="E222"):
     """The account has a validator already."""
 
-    code = "E222"
     advice = (
         "add stake with outcry validator top-up, or replace keys with outcry validator rotate-keys"
     )
 
 
-class StakeTooSmall(ActionFault):
+class StakeTooSmall(ActionFault, code="E223"):
     """The stake is below the network's minimum."""
 
-    code = "E223"
     advice = "stake more: outcry validator status names the minimum"
 
 
-class KeyTaken(ActionFault):
+class KeyTaken(ActionFault, code="E224"):
     """Another validator has this name or one of these keys, or had it recently."""
 
-    code = "E224"
     advice = "choose another name, or make new keys: outcry validator init"
 
 
-class RegistryFull(ActionFault):
+class RegistryFull(ActionFault, code="E225"):
     """The network has 256 registered validators, and none can make way.
 
     One that is neither of the genesis nor in the present set makes way for a larger stake.
     """
 
-    code = "E225"
     advice = "stake more than the smallest: outcry validator status lists the stakes"
 
 
-class NotRegistered(ActionFault):
+class NotRegistered(ActionFault, code="E226"):
     """The account has no validator."""
 
-    code = "E226"
     advice = "use the wallet that registered it, or register one: outcry validator join"
 
 
-class RegistrationLeaving(ActionFault):
+class RegistrationLeaving(ActionFault, code="E227"):
     """The validator is leaving, so its registration cannot change."""
 
-    code = "E227"
     advice = "join again once its stake is free: outcry validator status says when"
 
 
-class NotJailed(ActionFault):
+class NotJailed(ActionFault, code="E228"):
     """The validator is not in jail, or has already asked for its release."""
 
-    code = "E228"
     advice = "no action is needed"
 
 
-class RotatedAlready(ActionFault):
+class RotatedAlready(ActionFault, code="E230"):
     """A validator's keys can change only once an epoch."""
 
-    code = "E230"
     advice = "repeat this in the next epoch, unless you sent one change twice"
 
 
-class NoStaking(ActionFault):
+class NoStaking(ActionFault, code="E231"):
     """The network has no staking, and so no new validators, markets, rooms or file leases."""
 
-    code = "E231"
     advice = "use a network with staking"
 
     def __init__(self) -> None:
