@@ -12,6 +12,8 @@ from typing import Any, get_args
 import typer
 from typer.core import TyperGroup
 
+from outcry.cli._option_groups import App
+
 # By name, in the order of `outcry --help`.
 _MODULES = {
     "page": "outcry.cli.page",
@@ -96,7 +98,7 @@ class Commands(TyperGroup):
 def _made_of(module: str, name: str) -> Any:
     """The command `name` of a module."""
     found = import_module(module)
-    holder = typer.Typer(rich_markup_mode="rich", pretty_exceptions_enable=False)
+    holder = App(rich_markup_mode="rich", pretty_exceptions_enable=False)
     if hasattr(found, "register"):
         found.register(holder)
     else:

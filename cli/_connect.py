@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import typer
 
+from outcry.cli._option_groups import OwnerSendOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
     chain_endpoints,
@@ -172,12 +173,8 @@ def money_may_be_left() -> Iterator[None]:
 def send(
     work: "Callable[[Trader], Awaitable[Submission]]",
     done: str,
-    node: str,
-    wallet: Path,
-    account: str = MAIN_ACCOUNT,
+    options: OwnerSendOptions,
     *,
-    wait: bool,
-    as_json: bool,
     is_urgent: bool = False,
 ) -> None:
     """Open the wallet, send what `work` makes, and print `done`, a few words about the result.
@@ -188,21 +185,21 @@ def send(
     from outcry.cli._run import run
     from outcry.client.faults import NotExecuted, OutcomeUnknown, RefusedByNode
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def sending() -> dict[str, Any]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             try:
-                return await finish(trader, await work(trader), wait=wait)
+                return await finish(trader, await work(trader), wait=options.wait)
             except (NotExecuted, OutcomeUnknown, RefusedByNode) as fault:
                 if not is_urgent:
                     raise
                 say(f"{fault.code}: {fault.sentence}; sending it once more")
-            return await finish(trader, await work(trader), wait=wait)
+            return await finish(trader, await work(trader), wait=options.wait)
 
     with sending_may_end():
         told = run(sending)
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         say_done(told, done)

@@ -7,6 +7,7 @@ import typer
 from typer.core import TyperGroup
 
 from outcry.cli._commands import fill_lines
+from outcry.cli._option_groups import App
 
 _MODULE = "outcry.cli.devnet"
 
@@ -30,11 +31,11 @@ class DevnetGroup(TyperGroup):
     def _group(self) -> TyperGroup | None:
         if util.find_spec(_MODULE) is None:
             return None
-        app: typer.Typer = import_module(_MODULE).app
+        app: App = import_module(_MODULE).app
         return typer.main.get_group(app)
 
 
-app = typer.Typer(
+app = App(
     cls=DevnetGroup,
     help="Run, test and simulate whole networks on this machine.",
     epilog="Example: outcry devnet up",

@@ -7,6 +7,7 @@ import typer
 
 from outcry.cli._connect import open_trader, open_wallet
 from outcry.cli._margins import position_row
+from outcry.cli._option_groups import TraderOptions
 from outcry.cli._output import print_json, say
 from outcry.cli._placing import Placing, placed_rows
 from outcry.primitives.faults import Fault
@@ -14,7 +15,6 @@ from outcry.primitives.human_text import harmless
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-    from pathlib import Path
 
     from outcry.client import Grid, Place, Trader
 
@@ -74,26 +74,18 @@ class Leverage:
                 "or choose one of: outcry market perpetuals"
             )
 
-    def show(
-        self,
-        order: "Callable[[Trader], Place]",
-        node: str,
-        wallet: "Path",
-        account: str,
-        *,
-        as_json: bool,
-    ) -> None:
+    def show(self, order: "Callable[[Trader], Place]", options: TraderOptions) -> None:
         """Print what an order would need and leave."""
         from outcry.cli._run import run
 
-        opened = open_wallet(wallet)
+        opened = open_wallet(options.wallet)
 
         async def work() -> dict[str, Any]:
-            async with open_trader(node, opened, account=account) as trader:
+            async with open_trader(options.node, opened, account=options.account) as trader:
                 return await self._foreseen(trader, order(trader))
 
         told = run(work)
-        print_json(told) if as_json else typer.echo("\n".join(preview_lines(told)))
+        print_json(told) if options.as_json else typer.echo("\n".join(preview_lines(told)))
 
     async def prepare(self, trader: "Trader", order: "Place") -> dict[str, Any] | None:
         """Say what an order will need and leave, and return that; set the account's leverage.

@@ -1,12 +1,12 @@
 """Margins and positions as commands show them."""
 
 from collections.abc import Awaitable, Callable
-from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
 import typer
 
 from outcry.cli._connect import ask
+from outcry.cli._option_groups import TraderOptions
 from outcry.cli._who import shown_account
 from outcry.cli.perpetuals import NONE_YET, price_or_none
 
@@ -19,17 +19,13 @@ _AMOUNTS = ("cash", "value", "equity", "initial", "maintenance", "free", "withdr
 
 
 def ask_about(
-    who: str | None,
-    account: str,
-    wallet: Path,
-    node: str,
-    work: "Callable[[Viewer, bytes], Awaitable[T]]",
+    who: str | None, options: TraderOptions, work: "Callable[[Viewer, bytes], Awaitable[T]]"
 ) -> T:
-    """What `work` reads about the account `who`, or else `account` of the wallet.
+    """What `work` reads about the account `who`, or else the one in `options`.
 
     Errors: those of `ask` and `shown_account`; BadParameter without perpetual markets.
     """
-    find = shown_account(who, account, wallet)
+    find = shown_account(who, options.account, options.wallet)
 
     async def asking(viewer: "Viewer") -> T:
         from outcry.exchange.types.subaccounts import subaccount_address
@@ -38,7 +34,7 @@ def ask_about(
         owner, number = await find(viewer)
         return await work(viewer, subaccount_address(viewer.network, owner, number))
 
-    return ask(node, asking)
+    return ask(options.node, asking)
 
 
 def check_has_perpetuals(viewer: "Viewer") -> None:

@@ -13,13 +13,13 @@ from outcry.cli._connect import (
     sending_may_end,
     telling_more,
 )
+from outcry.cli._option_groups import OwnerSendOptions
 from outcry.cli._output import print_json
 from outcry.cli._parents import parent_row
 from outcry.primitives.human_text import harmless
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
-    from pathlib import Path
 
     from outcry.client import FillView, OrderView, Submission, Trader, Viewer, WaitingOrderView
 
@@ -59,12 +59,8 @@ class Placing:
 
 def send_orders(
     work: "Callable[[Trader], Awaitable[Submission]]",
-    node: str,
-    wallet: "Path",
-    account: str,
+    options: OwnerSendOptions,
     *,
-    wait: bool,
-    as_json: bool,
     otherwise: str = _SEE_ORDERS,
 ) -> None:
     """Send what places orders, and print the results; `otherwise` if there are none."""
@@ -72,32 +68,28 @@ def send_orders(
     async def place(trader: "Trader") -> Placing:
         return Placing(await work(trader), trader)
 
-    send_placing(place, node, wallet, account, wait=wait, as_json=as_json, otherwise=otherwise)
+    send_placing(place, options, otherwise=otherwise)
 
 
 def send_placing(
     work: "Callable[[Trader], Awaitable[Placing]]",
-    node: str,
-    wallet: "Path",
-    account: str,
+    options: OwnerSendOptions,
     *,
-    wait: bool,
-    as_json: bool,
     otherwise: str = _SEE_ORDERS,
 ) -> None:
     """The same, if there is more to tell, or another account has the orders."""
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def send() -> tuple[dict[str, Any], list[str]]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             placing, more = await work(trader), []
-            told = await finish(placing.holder, placing.sent, wait=wait)
+            told = await finish(placing.holder, placing.sent, wait=options.wait)
             told |= {"orders": [], "made_way": []}
             if placing.preview is not None:
                 told["preview"] = placing.preview
-            if wait:
+            if options.wait:
                 with telling_more():
                     told["orders"] = await placed_rows(placing.holder, told["envelope"])
                     told["made_way"] = await _made_way(placing.holder, told["envelope"])
@@ -108,7 +100,7 @@ def send_placing(
 
     with sending_may_end():
         told, lines = run(send)
-    if as_json:
+    if options.as_json:
         print_json(told)
     elif lines:
         typer.echo("\n".join(map(harmless, lines)))

@@ -6,16 +6,7 @@ import typer
 
 from outcry.cli._cancelling import order_name
 from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
-    NodeOption,
-    WaitOption,
-    WalletOption,
-)
+from outcry.cli._option_groups import SendOptions, TraderOptions
 from outcry.cli._order_options import (
     ClientIdOption,
     LifetimeOption,
@@ -35,6 +26,7 @@ if TYPE_CHECKING:
 
 
 def place_when(
+    options: SendOptions,
     market: MarketArgument,
     happens: Annotated[
         Literal["falls", "rises"],
@@ -72,11 +64,6 @@ def place_when(
     lifetime: LifetimeOption = None,
     client_id: ClientIdOption = "",
     reduce_only: ReduceOption = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Place an order once the market has fallen or risen to a price (stop-loss, take-profit).
 
@@ -94,10 +81,11 @@ def place_when(
             order, rises_or_falls, trigger, trail=follow, other=other, instead_of=old
         )
 
-    send_orders(work, node, wallet, account, wait=wait, as_json=as_json)
+    send_orders(work, options)
 
 
 def trail(
+    options: SendOptions,
     market: MarketArgument,
     side: SideArgument,
     size: SizeArgument,
@@ -105,11 +93,6 @@ def trail(
         str, typer.Argument(help="Distance in quote tokens, or in percent, such as 3%.")
     ],
     client_id: ClientIdOption = "",
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Trade at the market once the price has turned from its best by a distance (trailing stop).
 
@@ -121,21 +104,17 @@ def trail(
         wanted = Side[side.upper()], size, distance
         return await trader.trail(market, *wanted, client_id=client_id)
 
-    send_orders(work, node, wallet, account, wait=wait, as_json=as_json)
+    send_orders(work, options)
 
 
 def one_cancels_other(
+    options: SendOptions,
     market: MarketArgument,
     side: SideArgument,
     size: SizeArgument,
     price: Annotated[str, typer.Argument(help="Price of the limit order that takes the profit.")],
     stop: Annotated[str, typer.Argument(help="Trigger price of the stop-loss, a market order.")],
     client_id: ClientIdOption = "",
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Place a limit order and a stop-loss; the first to trade cancels the other (OCO).
 
@@ -148,27 +127,22 @@ def one_cancels_other(
         wanted = Side[side.upper()], size, price, stop
         return await trader.batch(trader.one_cancels_other(market, *wanted, client_id=client_id))
 
-    send_orders(work, node, wallet, account, wait=wait, as_json=as_json)
+    send_orders(work, options)
 
 
-def list_waiting(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
-) -> None:
+def list_waiting(options: TraderOptions) -> None:
     """List the orders that wait for a price, and those that are traded in parts."""
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> tuple[Rows, Rows]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             waiting = [waiting_row(trader, item) for item in await trader.waiting_orders()]
             return waiting, [parent_row(trader, item) for item in await trader.parent_orders()]
 
     rows, parents = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"orders": rows, "parents": parents})
         return
     columns = ["order>", "market", "when it", "to>", "trail>", "side", "size>", "price>"]

@@ -1,6 +1,5 @@
 """`outcry account`: showing accounts, and moving money between them."""
 
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -8,19 +7,19 @@ from typer.core import TyperGroup
 
 from outcry.cli._all import free_amount, is_all
 from outcry.cli._connect import ask, open_wallet, send
+from outcry.cli._option_groups import (
+    App,
+    OwnerOptions,
+    OwnerSendOptions,
+    SendOptions,
+    TraderOptions,
+)
 from outcry.cli._options import (
     MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
     AmountArgument,
-    JsonOption,
-    NodeOption,
     OwnerArgument,
     ShownArgument,
     TokenArgument,
-    WaitOption,
-    WalletOption,
     is_number,
 )
 from outcry.cli._output import instant, print_json, print_table
@@ -39,7 +38,7 @@ class _ShowsByDefault(TyperGroup):
         return super().parse_args(ctx, args)
 
 
-app = typer.Typer(
+app = App(
     cls=_ShowsByDefault,
     help="Show accounts, move money between them, and close them.",
     epilog="Example: outcry account --json",
@@ -47,24 +46,18 @@ app = typer.Typer(
 
 
 @app.command("show", epilog="Example: outcry account show --subaccount 2")
-def show(
-    address: ShownArgument = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
-) -> None:
+def show(options: TraderOptions, address: ShownArgument = None) -> None:
     """Show an account: its balances, and the keys that may act for it."""
     from outcry.exchange.types.subaccounts import subaccount_address
 
-    find = shown_account(address, account, wallet)
+    find = shown_account(address, options.account, options.wallet)
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
         at = subaccount_address(viewer.network, *await find(viewer))
         return _told(viewer, await viewer.account(at))
 
-    told = ask(node, work)
-    if as_json:
+    told = ask(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     title = f"{told['address']}, account {told['index']} of the vault"
@@ -87,14 +80,9 @@ def show(
 
 
 @app.command("list", epilog="Example: outcry account list")
-def list_accounts(
-    address: OwnerArgument = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def list_accounts(options: OwnerOptions, address: OwnerArgument = None) -> None:
     """List all accounts of an owner, with their balances."""
-    own = open_wallet(wallet).account if address is None else b""
+    own = open_wallet(options.wallet).account if address is None else b""
     if address is not None:
         check_who(address)
 
@@ -102,8 +90,8 @@ def list_accounts(
         owner = own if address is None else await address_of(viewer, address)
         return [_told(viewer, found) for found in await viewer.accounts_of(owner)]
 
-    accounts = ask(node, work)
-    if as_json:
+    accounts = ask(options.node, work)
+    if options.as_json:
         print_json({"accounts": accounts})
         return
     rows = [
@@ -117,17 +105,13 @@ def list_accounts(
 
 @app.command("transfer", epilog="Example: outcry account transfer USD 100 2")
 def transfer(
+    options: SendOptions,
     token: TokenArgument,
     amount: AmountArgument,
     to: Annotated[
         str,
         typer.Argument(help="Number of your own account, or address or name of another one."),
     ],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Move tokens to another account, at once and without a fee.
 
@@ -146,11 +130,12 @@ def transfer(
     whom = f"your account {to}" if is_number(to) else to
     what = "all free" if is_all(amount) else amount
     done = f"{what} {token.upper()} moved to {whom}"
-    send(work, done, node, wallet, account, wait=wait, as_json=as_json)
+    send(work, done, options)
 
 
 @app.command("name", epilog="Example: outcry account name alice")
 def take_name(
+    options: OwnerSendOptions,
     name: Annotated[
         str | None,
         typer.Argument(
@@ -159,10 +144,6 @@ def take_name(
         ),
     ] = None,
     give_up: Annotated[bool, typer.Option("--give-up", help="Release your name.")] = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Take a name, which others see in the chat and can send money to, or release it.
 
@@ -171,23 +152,23 @@ def take_name(
     if name is not None and give_up:
         raise typer.BadParameter("NAME and --give-up exclude each other; leave one out")
     if name is None and not give_up:
-        _show_name(node, wallet, as_json=as_json)
+        _show_name(options)
         return
     wanted = name or ""
     done = f"your name is {wanted}" if wanted else "your name is released"
-    send(lambda trader: trader.take_name(wanted), done, node, wallet, wait=wait, as_json=as_json)
+    send(lambda trader: trader.take_name(wanted), done, options)
 
 
-def _show_name(node: str, wallet: Path, *, as_json: bool) -> None:
+def _show_name(options: OwnerOptions) -> None:
 
-    owner = open_wallet(wallet).account
+    owner = open_wallet(options.wallet).account
 
     async def work(viewer: "Viewer") -> "AccountView":
         return await viewer.account(owner)
 
-    found = ask(node, work)
+    found = ask(options.node, work)
     kept = [{"name": item.name, "until": instant(item.until_ms)} for item in found.resting_names]
-    if as_json:
+    if options.as_json:
         print_json({"name": found.name, "kept": kept})
         return
     typer.echo(found.name or "you have no name; take one with: outcry account name NAME")
@@ -196,29 +177,21 @@ def _show_name(node: str, wallet: Path, *, as_json: bool) -> None:
 
 
 @app.command("close", epilog="Example: outcry account close --subaccount 2")
-def close(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
-) -> None:
+def close(options: SendOptions) -> None:
     """Close an account: cancel its orders, revoke its keys, and move its money out.
 
     The money of a subaccount goes to the main account. If you close the main account, its money and
     the idle money in subaccounts are withdrawn to the wallet.
     """
-    which = "the main account" if account == MAIN_ACCOUNT else f"subaccount {account}"
-    home = "the wallet (outcry wallet claim)" if account == MAIN_ACCOUNT else "the main account"
-    send(
-        lambda trader: trader.close(),
-        f"{which} closed, its money goes to {home}",
-        node,
-        wallet,
-        account,
-        wait=wait,
-        as_json=as_json,
+    which = (
+        "the main account" if options.account == MAIN_ACCOUNT else f"subaccount {options.account}"
     )
+    home = (
+        "the wallet (outcry wallet claim)"
+        if options.account == MAIN_ACCOUNT
+        else "the main account"
+    )
+    send(lambda trader: trader.close(), f"{which} closed, its money goes to {home}", options)
 
 
 def _told(viewer: "Viewer", found: "AccountView") -> dict[str, Any]:

@@ -6,15 +6,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import finish, open_trader, open_wallet
+from outcry.cli._option_groups import TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
     LightOption,
-    NodeOption,
-    WalletOption,
     is_number,
     passphrase,
 )
@@ -28,15 +22,12 @@ SECONDS_PER_DAY = 24 * 3_600
 
 
 def api_key(
+    options: TraderOptions,
     file: Annotated[Path, typer.Argument(help="File for the program, such as bot.json.")],
     days: Annotated[
         float, typer.Option("--days", min=0, help="Days until the key expires.")
     ] = DAYS_DEFAULT,
     light: LightOption = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
 ) -> None:
     """Create an API key: a program with this file trades for you, but can never withdraw money.
 
@@ -47,24 +38,24 @@ def api_key(
     from outcry.client import Scope
     from outcry.primitives.secp256k1 import checksum_address
 
-    if not is_number(account):
+    if not is_number(options.account):
         raise typer.BadParameter(
             "only the owner can authorize keys; give the number of a subaccount"
         )
-    owner = open_wallet(wallet)
+    owner = open_wallet(options.wallet)
     program = _program(file, light=light)
     if program.account == owner.account:
         raise typer.BadParameter(f"{file} is your wallet; choose another file for the program")
 
     async def work() -> dict[str, Any]:
-        async with open_trader(node, owner, account=account) as trader:
+        async with open_trader(options.node, owner, account=options.account) as trader:
             public, whose = program.trading.public, program.account
             sent = await trader.authorize(Scope.TRADE, days * SECONDS_PER_DAY, public, broker=whose)
             told = await finish(trader, sent, wait=True)
             return told | {"key": "0x" + public.hex(), "account": checksum_address(trader.address)}
 
     told = run(work) | {"file": str(file)}
-    if as_json:
+    if options.as_json:
         print_json(told)
         return
     typer.echo(f"{file} may trade for {told['account']}, but never withdraw; its key {told['key']}")

@@ -6,12 +6,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask, open_viewer
+from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import (
-    NODE_DEFAULT,
     FollowOption,
-    JsonOption,
     MarketArgument,
-    NodeOption,
 )
 from outcry.cli._output import instant, print_json, print_json_line, print_table
 
@@ -22,12 +20,13 @@ DEPTH_LEVELS_DEFAULT = 10
 DEPTH_LEVELS_MAX = 1_000
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("book", epilog="Example: outcry book XOM-USD --depth 5 --group 0.05")(book)
 
 
 def book(
+    options: QueryOptions,
     market: MarketArgument,
     depth: Annotated[
         int,
@@ -44,8 +43,6 @@ def book(
         ),
     ] = None,
     follow: FollowOption = False,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the best bids and asks of a market."""
 
@@ -53,7 +50,7 @@ def book(
         return _told(viewer, await viewer.book(market, depth, group=group), depth)
 
     async def go_on() -> None:
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             symbol = viewer.grid(market).symbol
             async with viewer.stream("book", market=symbol) as updates:
                 async for update in updates:
@@ -63,15 +60,15 @@ def book(
                     if group is not None:  # a stream has too few levels to merge
                         found = await viewer.book(market, depth, group=group)
                     told = _told(viewer, found, depth)
-                    print_json_line(told) if as_json else _show(told)
+                    print_json_line(told) if options.as_json else _show(told)
 
     if follow:
         from outcry.cli._run import run
 
         run(go_on)
         return
-    told = ask(node, look)
-    print_json(told) if as_json else _show(told)
+    told = ask(options.node, look)
+    print_json(told) if options.as_json else _show(told)
 
 
 def _show(told: dict[str, Any]) -> None:

@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli._output import check_target, counted, print_json, print_table, say
 
@@ -14,7 +15,7 @@ if TYPE_CHECKING:
 
 KEYS_SUFFIX = ".keys"
 
-app = typer.Typer(
+app = App(
     help="Make the keys of private payments together, so that nobody can forge notes.",
     no_args_is_help=True,
     epilog="Example: outcry ceremony join pool.ceremony",

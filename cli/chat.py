@@ -8,12 +8,12 @@ import typer
 
 from outcry.cli import group
 from outcry.cli._connect import open_viewer, open_wallet
+from outcry.cli._option_groups import App, OwnerOptions, QueryOptions, TraderOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
     NODE_DEFAULT,
     WALLET_DEFAULT,
     AccountOption,
-    JsonOption,
     NodeOption,
     WalletOption,
     span,
@@ -23,7 +23,7 @@ from outcry.cli._output import check_target, print_json, print_json_line
 if TYPE_CHECKING:
     from outcry.client import ChatView, Wallet
 
-app = typer.Typer(
+app = App(
     help="Read and write messages in rooms: XOM-USD belongs to a market, #lounge to a community. "
     "Only members can read groups (+friends) and direct messages (@alice).",
     epilog="Example: outcry chat join XOM-USD",
@@ -100,13 +100,11 @@ def _opened(room: str, wallet: Path) -> "Wallet | None":
 
 @app.command("history", epilog="Example: outcry chat history XOM-USD --limit 10")
 def history(
+    options: OwnerOptions,
     room: RoomArgument,
     limit: Annotated[
         int, typer.Option("--limit", min=1, max=ROWS_MAX, help="Number of messages to show.")
     ] = ROWS_DEFAULT,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the newest messages of a room, oldest first, with their edits."""
     from outcry.cli._run import run
@@ -114,10 +112,10 @@ def history(
     from outcry.cli.terminal.rooms import open_room
     from outcry.primitives.cid import from_text
 
-    opened, conversation = _opened(room, wallet), Conversation(is_numbered=False)
+    opened, conversation = _opened(room, options.wallet), Conversation(is_numbered=False)
 
     async def work() -> "tuple[str, list[ChatView], dict[str, str]]":
-        async with open_room(room, node, opened, wallet) as place:
+        async with open_room(room, options.node, opened, options.wallet) as place:
             messages = await place.history(limit)
             for decision in await place.decisions():
                 conversation.hear(decision)
@@ -125,7 +123,7 @@ def history(
             return place.name, messages, names
 
     name, found, names = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"room": name, "messages": [_row(item) for item in found]})
         return
     conversation.call({item.account for item in found}, names)
@@ -139,6 +137,7 @@ def history(
 
 @app.command("say", epilog='Example: outcry chat say XOM-USD "good morning"')
 def say(
+    options: TraderOptions,
     room: RoomArgument,
     text: Annotated[str, typer.Argument(help="Text of the message.")],
     lasts: Annotated[
@@ -153,10 +152,6 @@ def say(
         str | None,
         typer.Option("--answers", metavar="CID", help="CID of the message that this one answers."),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
 ) -> None:
     """Send a message to a room, signed by the wallet's trading key."""
     from outcry.cli._run import run
@@ -170,41 +165,39 @@ def say(
         raise typer.BadParameter(
             f"{answers!r} is not a CID; outcry chat history --json shows CIDs"
         ) from None
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> str:
         from outcry.chat import Say
 
-        async with open_room(room, node, opened, wallet, account) as place:
+        async with open_room(room, options.node, opened, options.wallet, options.account) as place:
             return await place.say(Say(text, answered), lasts_s)
 
     cid = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"cid": cid})
     else:
         typer.echo(f"said: {cid}")
 
 
 @app.command("listen", epilog="Example: outcry chat listen XOM-USD")
-def listen(
-    room: RoomArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def listen(options: OwnerOptions, room: RoomArgument) -> None:
     """Show the newest messages of a room, then each new one, until you press Ctrl-C."""
     from outcry.cli._run import run
     from outcry.cli.terminal.conversation import Conversation, plain
     from outcry.cli.terminal.rooms import open_room
 
-    opened, conversation = _opened(room, wallet), Conversation(is_numbered=False)
+    opened, conversation = _opened(room, options.wallet), Conversation(is_numbered=False)
 
     async def work() -> None:
-        async with open_room(room, node, opened, wallet) as place, place.listen() as messages:
+        async with (
+            open_room(room, options.node, opened, options.wallet) as place,
+            place.listen() as messages,
+        ):
             for decision in await place.decisions():
                 conversation.hear(decision)
             async for item in messages:
-                if as_json:
+                if options.as_json:
                     print_json_line(_row(item))
                     continue
                 if strangers := conversation.strangers([item]):
@@ -217,23 +210,21 @@ def listen(
 
 @app.command("search", epilog="Example: outcry chat search XOM-USD rollup")
 def search(
+    options: OwnerOptions,
     room: RoomArgument,
     words: Annotated[
         str, typer.Argument(help="Words to find, in this order; capitals do not matter.")
     ],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Search all messages that a room keeps, up to 10,000."""
     from outcry.cli._run import run
     from outcry.cli.terminal.conversation import Conversation, plain
     from outcry.cli.terminal.rooms import open_room
 
-    opened, conversation = _opened(room, wallet), Conversation(is_numbered=False)
+    opened, conversation = _opened(room, options.wallet), Conversation(is_numbered=False)
 
     async def work() -> "list[ChatView]":
-        async with open_room(room, node, opened, wallet) as place:
+        async with open_room(room, options.node, opened, options.wallet) as place:
             found = await place.search(words)
             strangers = conversation.strangers(found)
             conversation.call(strangers, await place.viewer.names(strangers))
@@ -241,7 +232,7 @@ def search(
 
     found = run(work)
     for item in found:
-        if as_json:
+        if options.as_json:
             print_json_line(_row(item))
         else:
             typer.echo(plain(conversation.quoted(item)))
@@ -251,10 +242,9 @@ def search(
 
 @app.command("export", epilog="Example: outcry chat export XOM-USD room.car")
 def export(
+    options: QueryOptions,
     room: RoomArgument,
     path: Annotated[Path, typer.Argument(help="CAR file to write.")],
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Export all messages of a public room to a file that IPFS tools can read.
 
@@ -275,7 +265,7 @@ def export(
     check_target(path)
 
     async def work() -> "tuple[bytes, list[ChatView]]":
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             return viewer.network, await viewer.search(room, "")
 
     network, found = run(work)
@@ -284,7 +274,7 @@ def export(
     with replacing(path.absolute(), mode=0o666) as file:
         write_archive(file, cid_of(root), [(cid_of(root), root), *blocks])
     told = {"root": to_text(cid_of(root)), "messages": len(found), "file": str(path)}
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         typer.echo(f"wrote {len(found)} messages to {path}; root {told['root']}")

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
 from outcry.cli._output import check_target, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._vault import RpcOption
@@ -22,7 +23,7 @@ COIN_DIGITS = 18
 GWEI_DIGITS = 9
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the commands to `app`."""
     example = "Example: outcry settlement deploy network.toml --rpc http://127.0.0.1:8545"
     app.command("deploy", epilog=example)(deploy)

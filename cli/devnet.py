@@ -20,6 +20,7 @@ from outcry.cli._cluster import (
     running_cluster,
 )
 from outcry.cli._demo_tables import show_demo
+from outcry.cli._option_groups import App
 from outcry.cli._output import check_folder, check_target, print_table, say, write_json
 from outcry.cli._run import run, sigterm_interrupts
 from outcry.cli.attacks import EXAMPLES as ATTACKS_EXAMPLES
@@ -59,7 +60,7 @@ EPOCH_SECONDS_MIN, EPOCH_SECONDS_MAX = 10, 604_800
 DAY_S = 86_400  # as in devnet.plan, which takes a while to import
 DEMO_DIRECTORY = Path("devnet-state") / "demo"
 
-app = typer.Typer(no_args_is_help=True)
+app = App(no_args_is_help=True)
 app.command(epilog=ATTACKS_EXAMPLES)(attacks)
 app.command(epilog="Example: outcry devnet chaos --minutes 3 --seed 1")(chaos)
 app.command(epilog=CRASH_EXAMPLE)(crash)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._findings import COLOURS
+from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption, endpoints, passphrase
 from outcry.cli._output import print_json, progress
 
@@ -13,7 +14,7 @@ if TYPE_CHECKING:
     from outcry.cli._findings import Finding
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("doctor", epilog="Example: outcry doctor --config alice/node.toml")(doctor)
 

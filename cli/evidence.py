@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import open_viewer
-from outcry.cli._options import NODE_DEFAULT, JsonOption, NodeOption, endpoints
+from outcry.cli._option_groups import App, QueryOptions
+from outcry.cli._options import JsonOption, endpoints
 from outcry.cli._output import check_target, print_json, print_table
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
 
@@ -14,7 +15,7 @@ if TYPE_CHECKING:
     from outcry.cli._evidence import EvidenceFile
     from outcry.client import ContradictionView
 
-app = typer.Typer(
+app = App(
     help="List, export and check proofs that a validator contradicted itself.",
     no_args_is_help=True,
     epilog="Example: outcry evidence list",
@@ -26,15 +27,14 @@ ROWS_MAX = 1_000
 
 @app.command("list", epilog="Example: outcry evidence list --node http://127.0.0.1:8001")
 def list_evidence(
+    options: QueryOptions,
     limit: Annotated[
         int, typer.Option("--limit", min=1, max=ROWS_MAX, help="Maximum number of proofs to list.")
     ] = ROWS_DEFAULT,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """List the proofs in committed blocks, newest first."""
-    found = _fetch(node, limit)[1]
-    if as_json:
+    found = _fetch(options.node, limit)[1]
+    if options.as_json:
         print_json({"proofs": found})
         return
     if not found:
@@ -49,6 +49,7 @@ def list_evidence(
 
 @app.command("export", epilog="Example: outcry evidence export --out proof.json")
 def export(
+    options: QueryOptions,
     proof: Annotated[
         str | None,
         typer.Argument(
@@ -58,8 +59,6 @@ def export(
     out: Annotated[
         Path | None, typer.Option("--out", metavar="FILE", help="The new file to write.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Write a proof to a file that anyone can check offline."""
     if out is None:
@@ -67,7 +66,7 @@ def export(
     check_target(out)
     if out.exists():
         raise typer.BadParameter(f"{out} exists; move it away, or choose another file with --out")
-    network, found = _fetch(node, ROWS_MAX)
+    network, found = _fetch(options.node, ROWS_MAX)
     chosen = [item for item in found if proof in (None, item.id)]
     if len(chosen) != 1:
         why = f"{len(chosen)} proofs are known" if chosen else "this node knows no such proof"
@@ -79,7 +78,7 @@ def export(
     text = file_of(chosen[0], network)
     replace_file(out.absolute(), text)
     told = describe(read_file(text))
-    if as_json:
+    if options.as_json:
         print_json({"file": str(out), "id": chosen[0].id, "proves": told})
     else:
         typer.echo(f"wrote {out}: {told}")

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli._output import print_json, print_table, say
 from outcry.cli._vault import (
@@ -41,7 +42,7 @@ NOTES_GAS_MAX = 1_200_000  # the same for private notes and pledges, whose proof
 PERCENT_MAX = 50.0  # the vault allows no more
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the commands to `app`."""
     app.command("exit-offer", epilog="Example: outcry exit-offer 5 --vault 0x... > offer.json")(
         offer

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, passphrase
 from outcry.cli._output import instant, print_json, print_table, progress
 from outcry.cli._vault import (
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
     from outcry.privacy.loans.keeper import Keeper
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("exit-settle", epilog="Example: outcry exit-settle --config node.toml")(settle)
 

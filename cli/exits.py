@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 import typer
 
 from outcry.cli._connect import open_wallet, whose
+from outcry.cli._option_groups import App
 from outcry.cli._options import MAIN_ACCOUNT, WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli._output import (
     check_folder,
@@ -66,7 +67,7 @@ _REPAID = re.compile(r"all|[1-9][0-9]*")
 _OWN_IMPORT = re.compile(r"^from (outcry\.[\w.]+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the commands to `app`."""
     app.command("exit", epilog="Example: outcry exit --rpc http://127.0.0.1:8545 --vault 0x...")(
         take_out

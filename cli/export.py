@@ -25,15 +25,11 @@ from outcry.cli._ledger import (
     pool_entries,
     private_trades,
 )
+from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
     EvmOption,
-    JsonOption,
-    NodeOption,
     OwnerArgument,
-    WalletOption,
     chain_endpoints,
 )
 from outcry.cli._output import check_target, instant, say
@@ -59,7 +55,7 @@ _FORMULA = (
 _YEARS = range(1970, 9_999)
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("export", epilog="Example: outcry export --year 2026 --output 2026.csv")(export)
 
@@ -74,6 +70,7 @@ class Span:
 
 
 def export(
+    options: OwnerOptions,
     who: OwnerArgument = None,
     output: Annotated[
         Path | None,
@@ -102,10 +99,7 @@ def export(
             "--decimal-comma", help="Write 1,5 instead of 1.5, and separate columns by semicolons."
         ),
     ] = False,
-    node: NodeOption = NODE_DEFAULT,
     evm: EvmOption = "",
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Export all trades, fees, deposits and withdrawals of an owner as CSV, newest first.
 
@@ -117,16 +111,16 @@ def export(
 
     span = _span(year, start, end, zone)
     check_target(output)
-    find = shown_account(who, MAIN_ACCOUNT, wallet)
+    find = shown_account(who, MAIN_ACCOUNT, options.wallet)
 
     async def work() -> int:
         count = 0
         async with AsyncExitStack() as stack:
-            viewer = await stack.enter_async_context(open_viewer(node))
+            viewer = await stack.enter_async_context(open_viewer(options.node))
             accounts = await viewer.accounts_of((await find(viewer))[0])
             entries = await _entries(stack, viewer, accounts, chain_endpoints(evm) if evm else [])
             file = stack.enter_context(_opened(output))
-            table = _Table(file, span.zone, decimal_comma=decimal_comma, as_json=as_json)
+            table = _Table(file, span.zone, decimal_comma=decimal_comma, as_json=options.as_json)
             async for entry in entries:
                 if entry.time_ms < span.start_ms:
                     break

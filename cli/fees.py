@@ -5,14 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask, send
+from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli._options import (
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    JsonOption,
     MarketArgument,
-    NodeOption,
-    WaitOption,
-    WalletOption,
 )
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
@@ -21,7 +16,7 @@ from outcry.cli._who import address_of, check_who
 if TYPE_CHECKING:
     from outcry.client import FeesView, Submission, Trader, Viewer
 
-app = typer.Typer(
+app = App(
     help="Show the fees of markets and how they are shared, and name your referrer.",
     no_args_is_help=True,
     epilog="Example: outcry fees rates XOM-USD",
@@ -29,11 +24,7 @@ app = typer.Typer(
 
 
 @app.command("rates", epilog="Example: outcry fees rates XOM-USD")
-def rates(
-    market: MarketArgument,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def rates(options: QueryOptions, market: MarketArgument) -> None:
     """Show the fee rates of a market, by the volume that an account has traded in 30 days."""
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
@@ -52,8 +43,8 @@ def rates(
         ]
         return {"market": market.upper(), "volume_token": token.symbol, "rates": rows}
 
-    told = ask(node, work)
-    if as_json:
+    told = ask(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     columns = [f"from {told['volume_token']}>", "maker %>", "taker %>", "rebate %>"]
@@ -62,14 +53,14 @@ def rates(
 
 
 @app.command("shares", epilog="Example: outcry fees shares --json")
-def shares(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def shares(options: QueryOptions) -> None:
     """Show all fees collected so far, and how they were shared."""
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
         return _told(viewer, await viewer.fees())
 
-    told = ask(node, work)
-    if as_json:
+    told = ask(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     columns = ["token", "collected>", "traders>", "validators>", "fund>", "company>"]
@@ -84,11 +75,8 @@ def shares(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None
     "refer", epilog="Example: outcry fees refer 0x71C7656EC7ab88b098defB751B7401B5f6d8976F"
 )
 def refer(
+    options: OwnerSendOptions,
     address: Annotated[str, typer.Argument(help="Address or name of your referrer.")],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Name your referrer, once and before your first trade. You both get a share of your fees."""
     check_who(address)
@@ -97,7 +85,7 @@ def refer(
         return await trader.refer(await address_of(trader, address))
 
     done = f"{address} is your referrer"
-    send(work, done, node, wallet, wait=wait, as_json=as_json)
+    send(work, done, options)
 
 
 def _told(viewer: "Viewer", found: "FeesView") -> dict[str, Any]:

@@ -6,14 +6,10 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import finish, open_trader, open_viewer, open_wallet, telling_more
+from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    JsonOption,
-    NodeOption,
     OwnerArgument,
-    WalletOption,
     span,
 )
 from outcry.cli._output import (
@@ -33,7 +29,7 @@ if TYPE_CHECKING:
 _KEY_BYTES = 32
 _DAY_MS = 86_400_000
 
-app = typer.Typer(
+app = App(
     help="Store files on a node, share them, and download files of others.",
     no_args_is_help=True,
     epilog="Example: outcry file put report.pdf",
@@ -55,6 +51,7 @@ def _lease_span(text: str) -> float:
 
 @app.command("put", epilog="Example: outcry file put report.pdf --name q3.pdf")
 def put(
+    options: OwnerOptions,
     path: Annotated[
         Path, typer.Argument(metavar="FILE", exists=True, dir_okay=False, help="File to store.")
     ],
@@ -74,9 +71,6 @@ def put(
             help="Also have validators store it for this time, such as 12h or 30d.",
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Store a file on a node. Anyone who knows its CID can read it, so encrypt secret files first.
 
@@ -85,10 +79,10 @@ def put(
     """
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> "tuple[FileView, LeaseView | None]":
-        async with open_trader(node, opened) as trader:
+        async with open_trader(options.node, opened) as trader:
             with transferred("sending") as progress:
                 kept = await trader.put_file(path, name=name, progress=progress)
             if lease is None:
@@ -100,7 +94,7 @@ def put(
             return kept, None
 
     kept, leased = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"cid": kept.cid, "name": kept.name, "size": kept.size, "lease": leased})
         return
     typer.echo(f"kept {harmless(kept.name)}, {size_text(kept.size)}: {kept.cid}")
@@ -113,6 +107,7 @@ def put(
 
 @app.command("get", epilog="Example: outcry file get bafybeib... --to report.pdf")
 def get(
+    options: QueryOptions,
     cid: CidArgument,
     to: Annotated[
         Path | None,
@@ -121,8 +116,6 @@ def get(
     key: Annotated[
         str, typer.Option("--key", help="Key of a file that was shared in a private room.")
     ] = "",
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Download a file from a node, which asks its peers if it does not have the file.
 
@@ -145,35 +138,30 @@ def get(
         raise typer.BadParameter(f"{target} exists; give another name with --to")
 
     async def work() -> int:
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             with transferred("downloading") as progress:
                 return await viewer.get_file(cid, target, key=opener, progress=progress)
 
     size = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"cid": cid, "file": str(target), "size": size})
     else:
         typer.echo(f"written {size_text(size)} to {target}")
 
 
 @app.command("list", epilog="Example: outcry file list --json")
-def list_files(
-    address: OwnerArgument = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def list_files(options: OwnerOptions, address: OwnerArgument = None) -> None:
     """List the files that a node stores for an owner, and the space that they use."""
     from outcry.cli._run import run
 
-    find = shown_account(address, MAIN_ACCOUNT, wallet)
+    find = shown_account(address, MAIN_ACCOUNT, options.wallet)
 
     async def work() -> "FilesView":
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             return await viewer.files_of((await find(viewer))[0])
 
     found = run(work)
-    if as_json:
+    if options.as_json:
         print_json(found)
         return
     rows = [[item.name, size_text(item.size), item.cid] for item in found.files]
@@ -182,24 +170,19 @@ def list_files(
 
 
 @app.command("leases", epilog="Example: outcry file leases --json")
-def list_leases(
-    address: OwnerArgument = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def list_leases(options: OwnerOptions, address: OwnerArgument = None) -> None:
     """List the leased files of an owner with their ends and validators, and the price of more."""
     from outcry.cli._run import run
 
-    find = shown_account(address, MAIN_ACCOUNT, wallet)
+    find = shown_account(address, MAIN_ACCOUNT, options.wallet)
 
     async def work() -> "tuple[LeasesView, str]":
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             found = await viewer.leases_of((await find(viewer))[0])
             return found, _price(viewer, found)
 
     found, price = run(work)
-    if as_json:
+    if options.as_json:
         print_json(found)
         return
     rows = [
@@ -229,48 +212,38 @@ def _keepers(lease: "LeaseView") -> str:
 
 
 @app.command("end-lease", epilog="Example: outcry file end-lease bafybeib...")
-def end_lease(
-    cid: CidArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def end_lease(options: OwnerOptions, cid: CidArgument) -> None:
     """End the lease of a file, so that validators stop storing it. There is no refund."""
     from outcry.cli._run import run
 
     _check(cid)
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, object]:
-        async with open_trader(node, opened) as trader:
+        async with open_trader(options.node, opened) as trader:
             return await finish(trader, await trader.end_lease(cid), wait=True)
 
     told = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"cid": cid, **told})
     else:
         typer.echo(f"validators no longer store {cid} for you")
 
 
 @app.command("remove", epilog="Example: outcry file remove bafybeib...")
-def remove(
-    cid: CidArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def remove(options: OwnerOptions, cid: CidArgument) -> None:
     """Remove your file from a node. Others who downloaded it still have it."""
     from outcry.cli._run import run
 
     _check(cid)
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> None:
-        async with open_trader(node, opened) as trader:
+        async with open_trader(options.node, opened) as trader:
             await trader.remove_file(cid)
 
     run(work)
-    if as_json:
+    if options.as_json:
         print_json({"cid": cid})
     else:
         typer.echo(f"{cid} is no longer stored for you")

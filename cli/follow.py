@@ -5,7 +5,8 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import open_viewer
-from outcry.cli._options import NODE_DEFAULT, JsonOption, NodeOption, envelope_id
+from outcry.cli._option_groups import App, QueryOptions
+from outcry.cli._options import envelope_id
 from outcry.cli._output import print_json_line
 
 if TYPE_CHECKING:
@@ -15,12 +16,13 @@ POLL_S = 0.5
 STATES = ("accepted", "sequenced", "executed", "committed", "final")
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("follow", epilog="Example: outcry order follow 0x1f..9c --until executed")(follow)
 
 
 def follow(
+    options: QueryOptions,
     envelope: Annotated[
         str, typer.Argument(help="Envelope id, as the command that sent the order printed it.")
     ],
@@ -28,8 +30,6 @@ def follow(
         str,
         typer.Option("--until", metavar="STATE", help=f"Stop at this state: {', '.join(STATES)}."),
     ] = STATES[-1],
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the state of an order, and each further state as it is reached.
 
@@ -45,13 +45,13 @@ def follow(
     identity = envelope_id(envelope)
 
     async def work() -> str:
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             state = ""
             while True:
                 found = await viewer.envelope(identity)
                 if found.state != state:
                     state = found.state
-                    _tell(found, as_json=as_json)
+                    _tell(found, as_json=options.as_json)
                 if state not in STATES or STATES.index(state) >= STATES.index(until):
                     return state
                 await trio.sleep(POLL_S)

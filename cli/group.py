@@ -7,12 +7,8 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 import typer
 
 from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import (
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    JsonOption,
-    NodeOption,
-    WalletOption,
     passphrase,
 )
 from outcry.cli._output import person, print_json, print_table, who_text
@@ -21,7 +17,7 @@ if TYPE_CHECKING:
     from outcry.client import Trader
     from outcry.client.private import Private
 
-app = typer.Typer(
+app = App(
     help="Create private rooms, such as +friends, and manage their members. To talk there: "
     "outcry chat join.",
     epilog="Example: outcry chat group new friends alice bob",
@@ -35,15 +31,15 @@ GroupArgument = Annotated[str, typer.Argument(help="Private room, such as +frien
 WhoArgument = Annotated[str, typer.Argument(help="Name or address of the account.")]
 
 
-def _do(work: "Callable[[Trader, Private], Awaitable[T]]", node: str, wallet: Path) -> T:
+def _do(work: "Callable[[Trader, Private], Awaitable[T]]", options: OwnerOptions) -> T:
     """The result of `work` with the wallet's private rooms."""
     from outcry.cli._run import run
     from outcry.cli.terminal.rooms import open_private
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def doing() -> T:
-        async with open_private(node, opened, wallet) as (trader, private):
+        async with open_private(options.node, opened, options.wallet) as (trader, private):
             return await work(trader, private)
 
     return run(doing)
@@ -59,13 +55,11 @@ def _tell(done: str, told: dict[str, Any], *, as_json: bool) -> None:
 
 @app.command("new", epilog="Example: outcry chat group new friends alice bob")
 def new(
+    options: OwnerOptions,
     name: Annotated[str, typer.Argument(help="Name of the group, such as friends.")],
     who: Annotated[
         list[str] | None, typer.Argument(help="Names or addresses of accounts to invite.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Create a group, and invite accounts. Only you can invite and remove members."""
 
@@ -75,67 +69,41 @@ def new(
             await private.invite(room, one)
         return room
 
-    room = _do(work, node, wallet)
+    room = _do(work, options)
     done = f"{room} is ready; to talk there: outcry chat join {room}"
-    _tell(done, {"room": room}, as_json=as_json)
+    _tell(done, {"room": room}, as_json=options.as_json)
 
 
 @app.command("invite", epilog="Example: outcry chat group invite +friends carol")
-def invite(
-    room: GroupArgument,
-    who: WhoArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def invite(options: OwnerOptions, room: GroupArgument, who: WhoArgument) -> None:
     """Invite an account to your group. In any group, you can invite your own further devices."""
-    _do(lambda _, private: private.invite(room, who), node, wallet)
-    _tell(f"{who} is invited to {room}", {"room": room, "who": who}, as_json=as_json)
+    _do(lambda _, private: private.invite(room, who), options)
+    _tell(f"{who} is invited to {room}", {"room": room, "who": who}, as_json=options.as_json)
 
 
 @app.command("accept", epilog="Example: outcry chat group accept +friends")
-def accept(
-    room: GroupArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def accept(options: OwnerOptions, room: GroupArgument) -> None:
     """Accept an invitation. `outcry chat join` also accepts it."""
-    _do(lambda _, private: private.join(room), node, wallet)
-    _tell(f"you are in {room}", {"room": room}, as_json=as_json)
+    _do(lambda _, private: private.join(room), options)
+    _tell(f"you are in {room}", {"room": room}, as_json=options.as_json)
 
 
 @app.command("remove", epilog="Example: outcry chat group remove +friends carol")
-def remove(
-    room: GroupArgument,
-    who: WhoArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def remove(options: OwnerOptions, room: GroupArgument, who: WhoArgument) -> None:
     """Remove a member from your group. Former members cannot read new messages."""
-    _do(lambda _, private: private.remove(room, who), node, wallet)
-    _tell(f"{who} is removed from {room}", {"room": room, "who": who}, as_json=as_json)
+    _do(lambda _, private: private.remove(room, who), options)
+    _tell(f"{who} is removed from {room}", {"room": room, "who": who}, as_json=options.as_json)
 
 
 @app.command("leave", epilog="Example: outcry chat group leave +friends")
-def leave(
-    room: GroupArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def leave(options: OwnerOptions, room: GroupArgument) -> None:
     """Leave a group with all your devices, and delete its messages here."""
-    _do(lambda _, private: private.leave(room), node, wallet)
-    _tell(f"you have left {room}", {"room": room}, as_json=as_json)
+    _do(lambda _, private: private.leave(room), options)
+    _tell(f"you have left {room}", {"room": room}, as_json=options.as_json)
 
 
 @app.command("list", epilog="Example: outcry chat group list --json")
-def list_groups(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def list_groups(options: OwnerOptions) -> None:
     """List your private rooms with their members, and your invitations."""
 
     async def work(trader: "Trader", private: "Private") -> dict[str, Any]:
@@ -157,8 +125,8 @@ def list_groups(
             ],
         }
 
-    found = _do(work, node, wallet)
-    if as_json:
+    found = _do(work, options)
+    if options.as_json:
         print_json(found)
         return
     rows = [
@@ -171,10 +139,7 @@ def list_groups(
 
 @app.command("backup", epilog="Example: outcry chat group backup rooms.backup")
 def backup(
-    file: Annotated[Path, typer.Argument(help="File to write.")],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
+    options: OwnerOptions, file: Annotated[Path, typer.Argument(help="File to write.")]
 ) -> None:
     """Back up your groups and the keys to their history in a file with a passphrase."""
     from outcry.primitives.durable import replace_file
@@ -182,17 +147,15 @@ def backup(
     if file.exists():
         raise typer.BadParameter(f"{file} exists; choose another file, or move this one away")
     secret = passphrase(confirm=True, of="the backup")
-    data = _do(lambda _, private: private.backup(secret), node, wallet)
+    data = _do(lambda _, private: private.backup(secret), options)
     replace_file(file, data, mode=_MODE)
-    _tell(f"written to {file}", {"file": str(file)}, as_json=as_json)
+    _tell(f"written to {file}", {"file": str(file)}, as_json=options.as_json)
 
 
 @app.command("restore", epilog="Example: outcry chat group restore rooms.backup")
 def restore(
+    options: OwnerOptions,
     file: Annotated[Path, typer.Argument(help="File that `backup` wrote.", exists=True)],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Restore the groups of a backup, on another device of the same account or after a loss."""
     data, secret = file.read_bytes(), passphrase(of="the backup")
@@ -201,5 +164,5 @@ def restore(
         await private.restore(data, secret)
         return [one.room for one in private.groups]
 
-    rooms = _do(work, node, wallet)
-    _tell(f"you are in {', '.join(rooms) or 'no group'}", {"rooms": rooms}, as_json=as_json)
+    rooms = _do(work, options)
+    _tell(f"you are in {', '.join(rooms) or 'no group'}", {"rooms": rooms}, as_json=options.as_json)

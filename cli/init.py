@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 import typer
 
 from outcry.cli._connect import open_viewer
+from outcry.cli._option_groups import App
 from outcry.cli._options import endpoints, passphrase
 from outcry.cli._output import print_json, progress
 from outcry.cli.faults import NodeExists
@@ -86,7 +87,7 @@ ipfs = "{ipfs}"
 """
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("init", epilog="Example: outcry init --name alice --directory alice")(init)
 

@@ -5,13 +5,14 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption, passphrase
 from outcry.cli._output import print_json, progress
 
 if TYPE_CHECKING:
     from outcry.storage import JournalSummary, KindSummary
 
-app = typer.Typer(
+app = App(
     help="Show a validator's vote journal, or move it to another machine.",
     no_args_is_help=True,
     epilog="Example: outcry journal show --config alice/node.toml",

@@ -8,7 +8,8 @@ from typer.core import TyperGroup
 from outcry.cli._all import is_all
 from outcry.cli._connect import ask, open_wallet
 from outcry.cli._dealing import amount_of, dealt_row, price_of, print_dealt
-from outcry.cli._options import NODE_DEFAULT, WALLET_DEFAULT, JsonOption, NodeOption, WalletOption
+from outcry.cli._option_groups import App, OwnerOptions
+from outcry.cli._options import WALLET_DEFAULT
 from outcry.cli._output import print_json, print_rows, print_table, say
 from outcry.cli._purse import (
     FeeMaxOption,
@@ -41,7 +42,7 @@ class _Lend(TyperGroup):
         return super().parse_args(ctx, args if is_named else [_USUAL, *args])
 
 
-app = typer.Typer(
+app = App(
     cls=_Lend,
     help="Lend private notes for interest, without showing who lends.",
     no_args_is_help=True,
@@ -51,13 +52,11 @@ app = typer.Typer(
 
 @app.command(_USUAL, epilog="Example: outcry lend add 1000, or outcry lend 1000")
 def add(
+    options: OwnerOptions,
     amount: LentArgument,
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Turn notes into the lenders' shares. The fee comes on top. You can leave out the word add.
 
@@ -69,20 +68,18 @@ def add(
         return dealt_row(viewer, await purse.lend(amount, fee_max=fee_max))
 
     told = with_sending_purse(
-        node, open_wallet(wallet), keys, work, "this loan", own=through_account
+        options.node, open_wallet(options.wallet), keys, work, "this loan", own=through_account
     )
-    _show(told, as_json=as_json)
+    _show(told, as_json=options.as_json)
 
 
 @app.command(epilog="Example: outcry lend redeem all")
 def redeem(
+    options: OwnerOptions,
     amount: LentArgument,
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Turn shares into notes again, as far as their money is free. The fee comes out of it."""
 
@@ -90,18 +87,18 @@ def redeem(
         return dealt_row(viewer, await purse.redeem(amount, fee_max=fee_max))
 
     told = with_sending_purse(
-        node, open_wallet(wallet), keys, work, "this redemption", own=through_account
+        options.node,
+        open_wallet(options.wallet),
+        keys,
+        work,
+        "this redemption",
+        own=through_account,
     )
-    _show(told, as_json=as_json)
+    _show(told, as_json=options.as_json)
 
 
 @app.command(epilog="Example: outcry lend status")
-def status(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    viewing_key: ViewingKeyOption = "",
-    as_json: JsonOption = False,
-) -> None:
+def status(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
     """Show what lenders own and earn, the prices of pledges, and your part if you have a wallet."""
 
     async def public(viewer: "Viewer") -> dict[str, Any]:
@@ -111,9 +108,13 @@ def status(
         own, loans = await purse.lent(), await viewer.loans()
         return _status(viewer, loans) | {"yours": amount_of(viewer, loans.token, own.units)}
 
-    has_key = bool(viewing_key) or wallet.exists() or wallet != WALLET_DEFAULT
-    told = with_purse(node, key_of(wallet, viewing_key), with_own) if has_key else ask(node, public)
-    if as_json:
+    has_key = bool(viewing_key) or options.wallet.exists() or options.wallet != WALLET_DEFAULT
+    told = (
+        with_purse(options.node, key_of(options.wallet, viewing_key), with_own)
+        if has_key
+        else ask(options.node, public)
+    )
+    if options.as_json:
         print_json(told)
     else:
         _print_status(told)

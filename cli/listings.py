@@ -5,20 +5,13 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import send
-from outcry.cli._options import (
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    JsonOption,
-    NodeOption,
-    WaitOption,
-    WalletOption,
-)
+from outcry.cli._option_groups import App, OwnerSendOptions
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add both commands."""
     app.command("open", epilog=_OPEN_EXAMPLE)(open_market)
     app.command("close", epilog="Example: outcry market close XOM-USD2")(close)
@@ -28,6 +21,7 @@ _OPEN_EXAMPLE = "Example: outcry market open XOM-USD2 --price-step 0.01 --size-s
 
 
 def open_market(
+    options: OwnerSendOptions,
     market: Annotated[
         str,
         typer.Argument(
@@ -50,10 +44,6 @@ def open_market(
     taker: Annotated[
         str | None, typer.Option("--taker", metavar="PERCENT", help="Fee of the taker.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Open a market between two tokens of the network.
 
@@ -71,19 +61,16 @@ def open_market(
         )
 
     done = f"{market.upper()} is open"
-    send(work, done, node, wallet, wait=wait, as_json=as_json)
+    send(work, done, options)
 
 
 def close(
+    options: OwnerSendOptions,
     market: Annotated[str, typer.Argument(help="Market, such as XOM-USD2.")],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Close an idle market. Its orders are cancelled, and its bond is returned.
 
     A market is idle if nobody has traded there for as long as a stake takes to be released.
     """
     done = f"{market.upper()} is closed"
-    send(lambda trader: trader.close_market(market), done, node, wallet, wait=wait, as_json=as_json)
+    send(lambda trader: trader.close_market(market), done, options)

@@ -1,11 +1,10 @@
 """`outcry loan`: borrow against a private position, and take part in liquidations."""
 
-import typer
-
+from outcry.cli._option_groups import App
 from outcry.cli.loan_positions import add, borrow, list_, open_, repay, take_out
 from outcry.cli.loan_rounds import bid, bids, liquidate, rounds, unbid
 
-app = typer.Typer(
+app = App(
     help="Borrow against pledges that the public does not see.",
     no_args_is_help=True,
     epilog="To begin: outcry private shield ETH 2, outcry loan open, outcry loan add ETH 1",

@@ -8,7 +8,7 @@ import typer
 
 from outcry.cli._connect import open_wallet
 from outcry.cli._dealing import dealt_row, position_row, print_dealt
-from outcry.cli._options import NODE_DEFAULT, WALLET_DEFAULT, JsonOption, NodeOption, WalletOption
+from outcry.cli._option_groups import OwnerOptions
 from outcry.cli._output import print_json, print_rows, say
 from outcry.cli._purse import (
     FeeMaxOption,
@@ -33,15 +33,10 @@ PositionOption = Annotated[
 ]
 
 
-def list_(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    viewing_key: ViewingKeyOption = "",
-    as_json: JsonOption = False,
-) -> None:
+def list_(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
     """Show your positions. One is liquidated if its health falls below 100%."""
-    rows = with_purse(node, key_of(wallet, viewing_key), _positions)
-    if as_json:
+    rows = with_purse(options.node, key_of(options.wallet, viewing_key), _positions)
+    if options.as_json:
         print_json({"positions": rows})
     elif rows:
         _print_positions(rows)
@@ -50,6 +45,7 @@ def list_(
 
 
 def open_(
+    options: OwnerOptions,
     fee_token: Annotated[
         str | None,
         typer.Option(metavar="TOKEN", help="Token for the fee; default: a pledge that you hold."),
@@ -57,9 +53,6 @@ def open_(
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Open an empty position; a note pays the fee. Validators can read it, but not whose it is."""
 
@@ -68,9 +61,9 @@ def open_(
         return position_row(viewer, (await viewer.loans()).token, opened)
 
     told = with_sending_purse(
-        node, open_wallet(wallet), keys, work, "a position", own=through_account
+        options.node, open_wallet(options.wallet), keys, work, "a position", own=through_account
     )
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         typer.echo(f"position {told['position']} is open")
@@ -78,15 +71,13 @@ def open_(
 
 
 def add(
+    options: OwnerOptions,
     token: PledgeArgument,
     amount: SomeArgument,
     position: PositionOption = None,
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Pledge notes to a position. The fee comes on top.
 
@@ -97,18 +88,16 @@ def add(
     def change(purse: "Purse") -> "Awaitable[Dealt]":
         return purse.pledge(token, amount, position=position, fee_max=fee_max)
 
-    _change(change, node, wallet, keys, own=through_account, as_json=as_json)
+    _change(change, options, keys, own=through_account)
 
 
 def borrow(
+    options: OwnerOptions,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 1000.")],
     position: PositionOption = None,
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Borrow notes, until the debt is 70% of the pledges. At 80% the position is liquidated.
 
@@ -120,54 +109,48 @@ def borrow(
     def change(purse: "Purse") -> "Awaitable[Dealt]":
         return purse.borrow(amount, position=position, fee_max=fee_max)
 
-    _change(change, node, wallet, keys, own=through_account, as_json=as_json)
+    _change(change, options, keys, own=through_account)
 
 
 def repay(
+    options: OwnerOptions,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 500, or all.")],
     position: PositionOption = None,
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Repay a debt from your notes; rounded and sent like a loan. The fees come on top."""
 
     def change(purse: "Purse") -> "Awaitable[Dealt]":
         return purse.repay(amount, position=position, fee_max=fee_max)
 
-    _change(change, node, wallet, keys, own=through_account, as_json=as_json)
+    _change(change, options, keys, own=through_account)
 
 
 def take_out(
+    options: OwnerOptions,
     token: PledgeArgument,
     amount: SomeArgument,
     position: PositionOption = None,
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Turn a pledge into a note again, as far as the debt allows. The fee comes out of it."""
 
     def change(purse: "Purse") -> "Awaitable[Dealt]":
         return purse.take_out(token, amount, position=position, fee_max=fee_max)
 
-    _change(change, node, wallet, keys, own=through_account, as_json=as_json)
+    _change(change, options, keys, own=through_account)
 
 
 def _change(
     change: "Callable[[Purse], Awaitable[Dealt]]",
-    node: str,
-    wallet: Path,
+    options: OwnerOptions,
     keys: Path | None,
     *,
     own: bool,
-    as_json: bool,
 ) -> None:
     """Make a change, and show the position after it."""
 
@@ -177,9 +160,9 @@ def _change(
         return dealt_row(viewer, dealt) | {"position": after}
 
     told = with_sending_purse(
-        node, open_wallet(wallet), keys, work, "this change of a position", own=own
+        options.node, open_wallet(options.wallet), keys, work, "this change of a position", own=own
     )
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         print_dealt(told)

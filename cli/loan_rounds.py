@@ -7,16 +7,7 @@ import typer
 
 from outcry.cli._connect import ask, open_trader, open_wallet, send
 from outcry.cli._dealing import amount_of, price_of
-from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
-    NodeOption,
-    WaitOption,
-    WalletOption,
-)
+from outcry.cli._option_groups import OwnerOptions, QueryOptions, SendOptions
 from outcry.cli._output import instant, print_json, print_rows, say
 from outcry.cli._purse import KeysOption, status_line
 from outcry.cli._shares import ppm_percent
@@ -31,14 +22,13 @@ _SALE_AMOUNTS = ("claim", "proceeds", "rewards", "surplus", "reserve_loss", "len
 
 
 def rounds(
+    options: QueryOptions,
     limit: Annotated[
         int, typer.Option("--limit", min=1, max=ROUNDS_MAX, help="Show so many at most.")
     ] = ROUNDS_DEFAULT,
     before: Annotated[
         int | None, typer.Option("--before", min=1, help="Show rounds below this number.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show liquidation rounds, newest first: how many positions, their sums, and the sale.
 
@@ -51,8 +41,8 @@ def rounds(
         loans, found = await viewer.loans(), await viewer.loan_rounds(limit=limit, before=before)
         return loans.symbol, [_round_row(viewer, loans.token, one) for one in found]
 
-    symbol, rows = ask(node, work)
-    if as_json:
+    symbol, rows = ask(options.node, work)
+    if options.as_json:
         print_json({"token": symbol, "rounds": rows})
     elif rows:
         _print_rounds(symbol, rows)
@@ -110,16 +100,12 @@ def _for_people(row: dict[str, Any]) -> dict[str, Any]:
 
 
 def bid(
+    options: SendOptions,
     token: PledgeArgument,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token to spend at most.")],
     discount: Annotated[
         str, typer.Option(metavar="PERCENT", help="How far below the index you buy: 0 to 99.")
     ],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Set money of your account aside to buy seized pledges. It replaces your bid for that token.
 
@@ -132,23 +118,16 @@ def bid(
     def work(trader: "Trader") -> "Awaitable[Submission]":
         return trader.bid_for_pledges(token, amount, percent)
 
-    send(work, done, node, wallet, account, wait=wait, as_json=as_json)
+    send(work, done, options)
 
 
-def unbid(
-    token: PledgeArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
-) -> None:
+def unbid(options: SendOptions, token: PledgeArgument) -> None:
     """End your bid for seized pledges of a token, and free its money."""
     done = f"no bid for {token.upper()}"
-    send(lambda t: t.end_bid(token), done, node, wallet, account, wait=wait, as_json=as_json)
+    send(lambda t: t.end_bid(token), done, options)
 
 
-def bids(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def bids(options: QueryOptions) -> None:
     """Show everybody's bids for seized pledges, in the order in which they are filled."""
 
     async def work(viewer: "Viewer") -> tuple[str, list[dict[str, Any]]]:
@@ -163,8 +142,8 @@ def bids(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
             for one in await viewer.loan_bids()
         ]
 
-    symbol, rows = ask(node, work)
-    if as_json:
+    symbol, rows = ask(options.node, work)
+    if options.as_json:
         print_json({"token": symbol, "bids": rows})
     elif rows:
         columns = {"token": "for", "discount_percent": "% off>", "amount": f"{symbol}>"}
@@ -173,27 +152,22 @@ def bids(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
         typer.echo("no bids; to make one: outcry loan bid ETH 5000 --discount 3")
 
 
-def liquidate(
-    keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def liquidate(options: OwnerOptions, keys: KeysOption = None) -> None:
     """Liquidate the weak positions that validators have exposed, for up to 5% of their debts.
 
     Validators publish the secret of a position that nobody has liquidated for ten minutes.
     """
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> int:
-        async with open_trader(node, opened) as trader:
+        async with open_trader(options.node, opened) as trader:
             with status_line() as line:
                 return await trader.liquidate_exposed(keys=keys, progress=line)
 
     count = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"liquidated": count})
     elif count:
         typer.echo(f"positions liquidated: {count}; a reward comes if their sale leaves one")

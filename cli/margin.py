@@ -7,19 +7,12 @@ import typer
 from outcry.cli._all import free_amount, is_all
 from outcry.cli._connect import send
 from outcry.cli._margins import ask_about, check_has_perpetuals, margin_row, warning
+from outcry.cli._option_groups import App, SendOptions, TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
     AmountArgument,
-    JsonOption,
     LimitOption,
-    NodeOption,
     ShownArgument,
     TokenArgument,
-    WaitOption,
-    WalletOption,
 )
 from outcry.cli._order_options import MarketOption
 from outcry.cli._output import instant, print_json, print_rows
@@ -30,7 +23,7 @@ if TYPE_CHECKING:
     from outcry.client import MarginEntryView, Submission, Trader, Viewer
     from outcry.exchange.perpetuals.terms import Collateral
 
-app = typer.Typer(
+app = App(
     help="Show, add and remove the margin for perpetual markets.",
     no_args_is_help=True,
     epilog="Example: outcry margin add USD 1000",
@@ -70,13 +63,7 @@ IsolatedOption = Annotated[
 
 
 @app.command("status", epilog="Example: outcry margin status")
-def status(
-    who: ShownArgument = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
-) -> None:
+def status(options: TraderOptions, who: ShownArgument = None) -> None:
     """Show the margin of an account and of its isolated positions, and which tokens can be margin.
 
     Equity is the margin with open profits and losses. Open profits are not free, and cannot leave.
@@ -97,8 +84,8 @@ def status(
         margins = [margin_row(viewer, item) for item in await viewer.account_margins(address)]
         return {"margins": margins, "accepted": accepted}
 
-    told = ask_about(who, account, wallet, node, work)
-    if as_json:
+    told = ask_about(who, options, work)
+    if options.as_json:
         print_json(told)
         return
     rows = [row | {"which": _which(row)} for row in told["margins"]]
@@ -125,14 +112,10 @@ def _collateral(viewer: "Viewer") -> "list[Collateral]":
 
 @app.command("add", epilog="Example: outcry margin add USD 1000")
 def add(
+    options: SendOptions,
     token: TokenArgument,
     amount: AmountArgument,
     market: IsolatedOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Move free tokens into the margin. All of it can be lost; the free balance cannot.
 
@@ -150,7 +133,7 @@ def add(
         return await holder.add_margin(token, wanted)
 
     done = f"{amount} {token.upper()} added to the margin"
-    send(work, done, node, wallet, account, wait=wait, as_json=as_json)
+    send(work, done, options)
 
 
 def _most(viewer: "Viewer", token: str, amount: str) -> str:
@@ -180,16 +163,12 @@ async def _isolated(trader: "Trader", market: str) -> "Trader":
 
 @app.command("remove", epilog="Example: outcry margin remove USD all")
 def remove(
+    options: SendOptions,
     token: TokenArgument,
     amount: Annotated[
         str, typer.Argument(help="Amount in tokens, such as 12.5, or all that may leave.")
     ],
     market: IsolatedOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Move tokens from the margin to the free balance, unless positions and orders need them."""
 
@@ -203,21 +182,16 @@ def remove(
         return await holder.transfer(token, await free_amount(holder, token, amount), 0)
 
     what = f"all {token.upper()} that may leave" if is_all(amount) else f"{amount} {token.upper()}"
-    send(
-        work, f"{what} moved to the free balance", node, wallet, account, wait=wait, as_json=as_json
-    )
+    send(work, f"{what} moved to the free balance", options)
 
 
 @app.command("history", epilog="Example: outcry margin history --market BTC-PERP")
 def history(
+    options: TraderOptions,
     who: ShownArgument = None,
     market: MarketOption = None,
     limit: LimitOption = ROWS_DEFAULT,
     before: BeforeOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show all that has changed the margin, newest first: trades, funding, liquidations.
 
@@ -229,18 +203,18 @@ def history(
         found = await viewer.account_margin_history(
             address, market=market, limit=limit, before=before
         )
-        others = [] if as_json else await _others_with_history(viewer, address, market)
+        others = [] if options.as_json else await _others_with_history(viewer, address, market)
         return [_entry_row(viewer, entry) for entry in found], others
 
-    rows, others = ask_about(who, account, wallet, node, work)
-    if as_json:
+    rows, others = ask_about(who, options, work)
+    if options.as_json:
         print_json({"entries": rows})
         return
     shown = [row | {"kind": _KINDS.get(row["kind"], row["kind"])} for row in rows]
     print_rows("margin history", _ENTRIES, shown)
     if others:
-        options = ", ".join(f"--subaccount {number}" for number in others)
-        typer.echo(f"isolated positions and other subaccounts have their own history: {options}")
+        flags = ", ".join(f"--subaccount {number}" for number in others)
+        typer.echo(f"isolated positions and other subaccounts have their own history: {flags}")
 
 
 async def _others_with_history(viewer: "Viewer", address: bytes, market: str | None) -> list[int]:

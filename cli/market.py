@@ -7,12 +7,10 @@ import typer
 
 from outcry.cli import listings, perpetuals
 from outcry.cli._connect import ask
+from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import (
-    NODE_DEFAULT,
-    JsonOption,
     LimitOption,
     MarketArgument,
-    NodeOption,
     moment,
 )
 from outcry.cli._output import print_json, print_table
@@ -20,7 +18,7 @@ from outcry.cli._output import print_json, print_table
 if TYPE_CHECKING:
     from outcry.client import Grid, StatisticsView, Viewer
 
-app = typer.Typer(
+app = App(
     help="List spot and perpetual markets, show their history, and open or close one.",
     no_args_is_help=True,
     epilog="Example: outcry market list",
@@ -31,7 +29,7 @@ _PERCENT_DIGITS = 4  # parts per million to percent
 
 
 @app.command("list", epilog="Example: outcry market list --json")
-def list_markets(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def list_markets(options: QueryOptions) -> None:
     """List the spot markets with their price and size steps, fees and matching rules."""
 
     async def work(viewer: "Viewer") -> tuple[list[dict[str, Any]], list[str]]:
@@ -58,8 +56,8 @@ def list_markets(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -
             rows.append(row)
         return rows, viewer.perpetual_symbols()
 
-    rows, others = ask(node, work)
-    if as_json:
+    rows, others = ask(options.node, work)
+    if options.as_json:
         print_json({"markets": rows, "perpetuals": others})
         return
     columns = ["market", "price step>", "size step>", "maker %>", "taker %>", "rule"]
@@ -70,11 +68,10 @@ def list_markets(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -
 
 @app.command("statistics", epilog="Example: outcry market statistics XOM-USD")
 def statistics(
+    options: QueryOptions,
     market: Annotated[
         str | None, typer.Argument(help="Market, such as XOM-USD; default: all spot markets.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show prices and volumes of the last 24 hours."""
 
@@ -82,8 +79,8 @@ def statistics(
         found = await viewer.market_statistics(market)
         return [_statistics_row(viewer.grid(item.market), item) for item in found]
 
-    rows = ask(node, work)
-    if as_json:
+    rows = ask(options.node, work)
+    if options.as_json:
         print_json({"statistics": rows})
         return
     columns = ["market", "last>", "change %>", "high>", "low>", "volume>", "in quote>", "trades>"]
@@ -118,6 +115,7 @@ def _statistics_row(grid: "Grid", found: "StatisticsView") -> dict[str, Any]:
 
 @app.command("candles", epilog="Example: outcry market candles XOM-USD --interval 1h")
 def candles(
+    options: QueryOptions,
     market: MarketArgument,
     interval: Annotated[
         Literal["1m", "5m", "15m", "30m", "1h", "4h", "1d"],
@@ -139,8 +137,6 @@ def candles(
             "--to", metavar="TIME", parser=moment, help="End before this time; default: now."
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the candles of a market, oldest first. Times without trades have none.
 
@@ -167,8 +163,8 @@ def candles(
             )
         ]
 
-    rows = ask(node, work)
-    if as_json:
+    rows = ask(options.node, work)
+    if options.as_json:
         print_json({"market": market.upper(), "interval": interval, "candles": rows})
         return
     columns = ["start", "open>", "high>", "low>", "close>", "volume>", "in quote>", "trades>"]

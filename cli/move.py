@@ -5,13 +5,9 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import money_may_be_left, open_trader, open_viewer, open_wallet
+from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import (
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
     EvmOption,
-    JsonOption,
-    NodeOption,
-    WalletOption,
     YesOption,
 )
 from outcry.cli._output import confirm, instant, print_json, say, waiting_may_end
@@ -22,23 +18,21 @@ if TYPE_CHECKING:
     from outcry.exchange.types.resolutions import Moving
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("move", epilog="Example: outcry move --evm URL")(move)
 
 
 def move(
+    options: OwnerOptions,
     to: Annotated[
         str,
         typer.Option(
             "--to", metavar="URL", help="A node of the successor; default: the named one."
         ),
     ] = "",
-    node: NodeOption = NODE_DEFAULT,
     evm: EvmOption = "",
-    wallet: WalletOption = WALLET_DEFAULT,
     yes: YesOption = False,
-    as_json: JsonOption = False,
 ) -> None:
     """Move your money to the network that succeeds this one.
 
@@ -55,7 +49,7 @@ def move(
         raise typer.BadParameter("this needs the chain; add --evm URL, or set OUTCRY_EVM")
 
     async def look() -> "Moving":
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             named = await moving.successor(viewer)
         if named is None:
             raise moving.NoSuccessor("this network has no successor; your money can stay")
@@ -65,8 +59,11 @@ def move(
         named = run(look)
     say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
     say(f"this network runs until {instant(named.ends_ms)} at least")
-    opened, path = open_wallet(wallet), wallet.with_name(f"{wallet.name}.move")
-    staying = _find_staying(node, opened)
+    opened, path = (
+        open_wallet(options.wallet),
+        options.wallet.with_name(f"{options.wallet.name}.move"),
+    )
+    staying = _find_staying(options.node, opened)
     if not yes:
         for line in _warnings(staying):
             say(line)
@@ -74,7 +71,7 @@ def move(
 
     async def work() -> "list[Moved]":
         async with (
-            open_trader(node, opened, evm) as old,
+            open_trader(options.node, opened, evm) as old,
             open_trader(to or named.node, opened, evm, named.network) as new,
         ):
             moved = await moving.move(old, new, path, say)
@@ -84,7 +81,7 @@ def move(
 
     with waiting_may_end("the same command"):
         moved = run(work)
-    if as_json:
+    if options.as_json:
         told = {"network": f"0x{named.network.hex()}", "node": named.node}
         print_json(told | {"moved": moved, "staying": staying})
     else:

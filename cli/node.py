@@ -5,9 +5,10 @@ from typing import Annotated
 
 import typer
 
+from outcry.cli._option_groups import App
 from outcry.cli._output import explain
 
-app = typer.Typer(
+app = App(
     help="Run a validator or a gateway.",
     no_args_is_help=True,
     epilog="Example: outcry node run --config alice/node.toml",

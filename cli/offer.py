@@ -5,16 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import finish, open_trader, open_wallet, say_done, send, telling_more
+from outcry.cli._option_groups import App, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
     LimitOption,
-    NodeOption,
-    WaitOption,
-    WalletOption,
 )
 from outcry.cli._order_options import (
     ClientIdOption,
@@ -29,11 +22,10 @@ from outcry.cli._who import check_who, receiver_of
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
-    from pathlib import Path
 
     from outcry.client import OfferView, PrivateTradeView, Submission, Trader
 
-app = typer.Typer(
+app = App(
     help="Trade with one other account, outside the order book.",
     no_args_is_help=True,
     epilog="Example: outcry offer list",
@@ -42,6 +34,7 @@ app = typer.Typer(
 
 @app.command("make", epilog="Example: outcry offer make XOM-USD sell 500 1.05 --to 0x5aAe...eAed")
 def make(
+    options: SendOptions,
     market: MarketArgument,
     side: SideArgument,
     size: SizeArgument,
@@ -56,11 +49,6 @@ def make(
     ],
     good_for: GoodForOption = None,
     client_id: ClientIdOption = "",
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Offer a trade to one account only. Cancel the offer like an order: outcry order cancel."""
     from outcry.exchange.types.actions import Side
@@ -73,20 +61,16 @@ def make(
         return await trader.offer(*wanted, good_for_s=good_for, client_id=client_id)
 
     done = f"offered to {to}: {side} {size} {market.upper()} at {price}"
-    _send(work, done, node, wallet, account, wait=wait, as_json=as_json)
+    _send(work, done, options)
 
 
 @app.command("accept", epilog="Example: outcry offer accept 17")
 def accept(
+    options: SendOptions,
     offer: Annotated[int, typer.Argument(help="Number of the offer, from outcry offer list.")],
     size: Annotated[
         str | None, typer.Argument(help="Size to accept, in base tokens; default: all.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Accept an offer that was made to you, in whole or in part."""
 
@@ -99,27 +83,22 @@ def accept(
         raise UnknownOffer(f"this account has no offer {offer}; see: outcry offer list")
 
     done = f"{size or 'all'} of offer {offer} accepted"
-    send(work, done, node, wallet, account, wait=wait, as_json=as_json)
+    send(work, done, options)
 
 
 @app.command("list", epilog="Example: outcry offer list")
-def list_offers(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
-) -> None:
+def list_offers(options: TraderOptions) -> None:
     """List the private offers that you have made or received."""
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> list[dict[str, Any]]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             return [_row(trader, item) for item in await trader.offers()]
 
     rows = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"offers": rows})
         return
     columns = ["offer>", "market", "owner", "side", "left>", "size>", "price>", "to"]
@@ -127,24 +106,18 @@ def list_offers(
 
 
 @app.command("trades", epilog="Example: outcry offer trades")
-def list_trades(
-    limit: LimitOption = 50,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
-) -> None:
+def list_trades(options: TraderOptions, limit: LimitOption = 50) -> None:
     """List your trades by private offers, newest first."""
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> list[dict[str, Any]]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             return [_trade_row(trader, item) for item in await trader.private_trades(limit=limit)]
 
     rows = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"trades": rows})
         return
     columns = ["offer>", "market", "side", "size>", "price>", "with", "fee>"]
@@ -183,32 +156,25 @@ def _row(trader: "Trader", offer: "OfferView") -> dict[str, Any]:
 
 
 def _send(
-    work: "Callable[[Trader], Awaitable[Submission]]",
-    done: str,
-    node: str,
-    wallet: "Path",
-    account: str,
-    *,
-    wait: bool,
-    as_json: bool,
+    work: "Callable[[Trader], Awaitable[Submission]]", done: str, options: OwnerSendOptions
 ) -> None:
     """Send what makes offers, and print the new offers, or `done` if there are none."""
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def sending() -> dict[str, Any]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             sent = await work(trader)
-            told = await finish(trader, sent, wait=wait)
+            told = await finish(trader, sent, wait=options.wait)
             rows, name = [], "0x" + sent.id.hex()
-            if wait:
+            if options.wait:
                 with telling_more():
                     rows = [_row(trader, item) for item in await trader.offers()]
             return told | {"offers": [row for row in rows if row["envelope"] == name]}
 
     told = run(sending)
-    if as_json:
+    if options.as_json:
         print_json(told)
         return
     for row in told["offers"]:

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask
-from outcry.cli._options import NODE_DEFAULT, JsonOption, NodeOption
+from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._output import print_json, print_rows, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.cli.perpetuals import NONE_YET, price_or_none
@@ -14,7 +14,7 @@ from outcry.primitives.human_text import harmless
 if TYPE_CHECKING:
     from outcry.client import Grid, OracleMarketView, PriceReportView, Viewer
 
-app = typer.Typer(
+app = App(
     help="Show the prices that validators report for perpetual markets.",
     no_args_is_help=True,
     epilog="Example: outcry oracle status",
@@ -42,11 +42,10 @@ _COLUMNS = {
 
 @app.command("status", epilog="Example: outcry oracle status BTC-PERP")
 def status(
+    options: QueryOptions,
     market: Annotated[
         str | None, typer.Argument(help="Perpetual market, such as BTC-PERP; default: all.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show which validator has reported which price, what counts, and the node's own sources.
 
@@ -77,8 +76,8 @@ def status(
         ]
         return {"height": found.height, "markets": markets, "sources": sources}
 
-    told = ask(node, work)
-    if as_json:
+    told = ask(options.node, work)
+    if options.as_json:
         print_json(told)
     elif told["markets"]:
         _show(told)

@@ -19,16 +19,9 @@ from outcry.cli._leverage import (
     warn_of_late_stop,
 )
 from outcry.cli._margins import isolated_remark
+from outcry.cli._option_groups import App, SendOptions, TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
     LimitOption,
-    NodeOption,
-    WaitOption,
-    WalletOption,
 )
 from outcry.cli._order_options import (
     ClientIdOption,
@@ -68,7 +61,7 @@ if TYPE_CHECKING:
     from outcry.client import Submission, Trader
     from outcry.exchange.types.actions import Commit, Place
 
-app = typer.Typer(
+app = App(
     help="Place, cancel and list orders.",
     no_args_is_help=True,
     epilog="Example: outcry order place XOM-USD buy 5 1.05",
@@ -81,6 +74,7 @@ ROWS_DEFAULT = 50
 
 @app.command("place", epilog="Example: outcry order place XOM-USD buy 5 1.05")
 def place(
+    options: SendOptions,
     market: MarketArgument,
     side: SideArgument,
     size: SizeArgument,
@@ -102,11 +96,6 @@ def place(
     participate: ParticipateOption = None,
     all_or_none: AllOrNoneOption = False,
     yes: YesOption = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Place an order, and show the result.
 
@@ -118,7 +107,7 @@ def place(
     """
     has_exits = take_profit is not None or stop_loss is not None
     if commit:
-        _check_hidden(ends=good_for is not None, more=reduce_only or has_exits, wait=wait)
+        _check_hidden(ends=good_for is not None, more=reduce_only or has_exits, wait=options.wait)
     if iceberg is not None and (commit or has_exits or lifetime in ("ioc", "fok")):
         raise typer.BadParameter("--iceberg excludes --commit, exits, ioc and fok; leave one out")
     parts = Parts(twap, slices, participate, all_or_none)
@@ -127,7 +116,9 @@ def place(
     chosen = Leverage(leverage, isolated, preview)
     special = (good_for, iceberg, twap, participate) != (None,) * 4 or all_or_none or commit
     may_rest = price is not None and lifetime not in ("ioc", "fok")
-    chosen.check(others=special or reduce_only, exits_rest=has_exits and (may_rest or not wait))
+    chosen.check(
+        others=special or reduce_only, exits_rest=has_exits and (may_rest or not options.wait)
+    )
 
     def order(trader: "Trader") -> "Place":
         chosen.check_market(trader.grid(market))
@@ -135,7 +126,7 @@ def place(
         return trader.order(market, *wanted, chosen_self_trade(self_trade), reduce_only=reduce_only)
 
     if preview:
-        chosen.show(order, node, wallet, account, as_json=as_json)
+        chosen.show(order, options)
         return
     manner = _Manner(chosen, parts, good_for, iceberg, (take_profit, stop_loss), commit)
 
@@ -145,7 +136,7 @@ def place(
         return await manner.place(trader, action)
 
     with manner.bonds_at_risk():
-        send_placing(work, node, wallet, account, wait=wait, as_json=as_json)
+        send_placing(work, options)
 
 
 @dataclasses.dataclass
@@ -243,6 +234,7 @@ def _bonds(trader: "Trader", commitment: "Commit") -> str:
 
 @app.command("replace", epilog="Example: outcry order replace XOM-USD 17 5 1.06")
 def replace(
+    options: SendOptions,
     market: MarketArgument,
     order: OrderArgument,
     size: Annotated[
@@ -256,11 +248,6 @@ def replace(
     ] = False,
     self_trade: SelfTradeOption = "cancel-resting",
     yes: YesOption = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Change size and price of an open order. It keeps its place if only the size shrinks."""
 
@@ -271,18 +258,13 @@ def replace(
         return await trader.replace(*wanted, post_only=post_only, self_trade=mode)
 
     send_orders(
-        work,
-        node,
-        wallet,
-        account,
-        wait=wait,
-        as_json=as_json,
-        otherwise=f"order {order} keeps its place, or is filled to its new size",
+        work, options, otherwise=f"order {order} keeps its place, or is filled to its new size"
     )
 
 
 @app.command("scale", epilog="Example: outcry order scale XOM-USD buy 50 1.00 0.91 --orders 10")
 def scale(
+    options: SendOptions,
     market: MarketArgument,
     side: SideArgument,
     size: Annotated[str, typer.Argument(help="Total size in base tokens.")],
@@ -303,11 +285,6 @@ def scale(
         bool, typer.Option("--post-only", help="Reject orders that would trade at once.")
     ] = False,
     yes: YesOption = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Place several limit orders at even distances between two prices."""
     from outcry.exchange.types.actions import Lifetime, Side
@@ -319,7 +296,7 @@ def scale(
         wanted = Side[side.upper()], size, first, last, orders, growth, client_id, lifetime
         return await trader.batch(trader.scale(market, *wanted))
 
-    send_orders(work, node, wallet, account, wait=wait, as_json=as_json)
+    send_orders(work, options)
 
 
 app.command("when", epilog="Example: outcry order when XOM-USD falls 0.95 sell 5")(place_when)
@@ -334,27 +311,24 @@ app.command("cancel-after", epilog="Example: outcry order cancel-after 60")(canc
 
 @app.command("list", epilog="Example: outcry order list --market XOM-USD --all")
 def list_orders(
+    options: TraderOptions,
     market: MarketOption = None,
     closed: Annotated[bool, typer.Option("--all", help="Include orders that have ended.")] = False,
     limit: LimitOption = ROWS_DEFAULT,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
 ) -> None:
     """List the account's open orders, newest first."""
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> tuple[Rows, str]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             found = await trader.orders(market, closed=closed, limit=limit)
-            remark = "" if as_json else await isolated_remark(trader)
+            remark = "" if options.as_json else await isolated_remark(trader)
             return [order_row(trader, item) for item in found], remark
 
     rows, remark = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"orders": rows})
         return
     columns = ["order>", "market", "side", "price>", "size>", "filled>", "status", "client id"]

@@ -5,15 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import open_trader, open_wallet
+from outcry.cli._option_groups import App, TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
     LimitOption,
-    NodeOption,
-    WalletOption,
 )
 from outcry.cli._order_options import MarketOption
 from outcry.cli._output import instant, print_json, print_rows
@@ -42,12 +36,13 @@ COLUMNS = {
 _PAYING = ("order", "offer", "backstop")  # the others trade by placing orders, which show the fees
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("history", epilog="Example: outcry order history --market XOM-USD")(history)
 
 
 def history(
+    options: TraderOptions,
     market: MarketOption = None,
     limit: LimitOption = ROWS_DEFAULT,
     before: Annotated[
@@ -58,10 +53,6 @@ def history(
             help="Only orders older than this one, for the next page; --json shows positions.",
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the results of the account's past orders, newest first, with average prices and fees.
 
@@ -69,15 +60,15 @@ def history(
     """
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> Rows:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             found = await trader.order_history(market, limit=limit, before=before)
             return [_row(trader, item) for item in found]
 
     rows = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"orders": rows})
         return
     shown = [row if row["kind"] in _PAYING else row | {"fee": ""} for row in rows]

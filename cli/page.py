@@ -5,11 +5,9 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import ask
+from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import (
     NETWORK_VARIABLE,
-    NODE_DEFAULT,
-    JsonOption,
-    NodeOption,
     endpoints,
     known_network,
 )
@@ -27,21 +25,20 @@ PORT_DEFAULT = 8_765  # always the same: a browser keeps its trading key for one
 PORT_NUMBER_MAX = 65_535
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     example = "Example: outcry page --node https://one.example.org,https://two.example.org"
     app.command("page", epilog=example)(page)
 
 
 def page(
-    node: NodeOption = NODE_DEFAULT,
+    options: QueryOptions,
     port: Annotated[
         int, typer.Option(min=0, max=PORT_NUMBER_MAX, help="Port on this machine; 0 for any.")
     ] = PORT_DEFAULT,
     only_hash: Annotated[
         bool, typer.Option("--hash", help="Print the page's SHA-256 and exit.")
     ] = False,
-    as_json: JsonOption = False,
 ) -> None:
     """Serve the trading page on this machine, until Ctrl-C.
 
@@ -56,9 +53,9 @@ def page(
         raise NoPage
     digest = installed.digest()
     if only_hash:
-        _tell({"sha256": digest}, digest, as_json=as_json)
+        _tell({"sha256": digest}, digest, as_json=options.as_json)
         return
-    start = Start(endpoints(node), "0x" + ask(node, _network_of).hex())
+    start = Start(endpoints(options.node), "0x" + ask(options.node, _network_of).hex())
     if known_network() is None:
         say(f"the network's id is a node's word; to be sure of it, set {NETWORK_VARIABLE}")
 
@@ -67,7 +64,7 @@ def page(
         text = (
             f"network {start.network}\npage    {digest}\nOpen {url} in your browser. Ctrl-C ends."
         )
-        _tell(told, text, as_json=as_json)
+        _tell(told, text, as_json=options.as_json)
 
     run(lambda: serve(installed, start, port, announce))
 

@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask
-from outcry.cli._options import NODE_DEFAULT, JsonOption, LimitOption, NodeOption
+from outcry.cli._option_groups import App, QueryOptions
+from outcry.cli._options import LimitOption
 from outcry.cli._output import instant, print_json, print_rows, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.client.words import market_symbol
@@ -35,7 +36,7 @@ BeforeOption = Annotated[
 ]
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the commands to `app`."""
     app.command("perpetuals", epilog="Example: outcry market perpetuals")(perpetuals)
     app.command("funding", epilog="Example: outcry market funding BTC-PERP --limit 5")(funding)
@@ -48,7 +49,7 @@ def price_or_none(grid: "Grid", ticks: int | None) -> str | None:
     return None if ticks is None else grid.price_text(ticks)
 
 
-def perpetuals(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def perpetuals(options: QueryOptions) -> None:
     """List the perpetual markets with their prices, funding, open interest and terms.
 
     Funding is a percentage for eight hours, paid in instalments. If it is above 0, long positions
@@ -59,8 +60,8 @@ def perpetuals(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> 
         found = await viewer.perpetuals() if viewer.perpetual_symbols() else []
         return [_market_row(viewer, item) for item in found]
 
-    rows = ask(node, work)
-    if as_json:
+    rows = ask(options.node, work)
+    if options.as_json:
         print_json({"markets": rows})
         return
     if not rows:
@@ -108,11 +109,10 @@ def _market_row(viewer: "Viewer", found: "PerpetualView") -> dict[str, Any]:
 
 
 def funding(
+    options: QueryOptions,
     market: PerpetualArgument,
     limit: LimitOption = ROWS_DEFAULT,
     before: BeforeOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the instalments of a market's funding, newest first.
 
@@ -134,8 +134,8 @@ def funding(
         ]
         return {"market": grid.symbol, "instalments": rows}
 
-    told = ask(node, work)
-    if as_json:
+    told = ask(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     columns = ["number>", "time", "% for eight hours>", "mark>"]
@@ -144,11 +144,10 @@ def funding(
 
 
 def liquidations(
+    options: QueryOptions,
     market: PerpetualArgument,
     limit: LimitOption = ROWS_DEFAULT,
     before: BeforeOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the liquidations of a market, newest first.
 
@@ -172,8 +171,8 @@ def liquidations(
         ]
         return {"market": grid.symbol, "liquidations": rows}
 
-    told = ask(node, work)
-    if as_json:
+    told = ask(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     columns = ["number>", "time", "account", "side", "size>", "price>", "deleveraged"]
@@ -183,7 +182,7 @@ def liquidations(
     print_table(f"liquidations in {told['market']}", columns, [list(row.values()) for row in shown])
 
 
-def insurance(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def insurance(options: QueryOptions) -> None:
     """Show the insurance that pays for bankrupt accounts, and whether all margin is there.
 
     Anybody can pay into its account. Nobody can take money out.
@@ -213,10 +212,10 @@ def insurance(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> N
             "adds_up": found.margins + found.pots == found.held,
         }
 
-    told = ask(node, work)
+    told = ask(options.node, work)
     if told is None:
         raise typer.BadParameter(NONE_YET)
-    if as_json:
+    if options.as_json:
         print_json(told)
         return
     rows = [

@@ -6,16 +6,9 @@ import typer
 
 from outcry.cli._connect import send
 from outcry.cli._margins import ask_about, margin_row, position_row, warning
+from outcry.cli._option_groups import App, SendOptions, TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
-    NodeOption,
     ShownArgument,
-    WaitOption,
-    WalletOption,
 )
 from outcry.cli._order_options import SideArgument
 from outcry.cli._output import print_json, print_rows
@@ -26,7 +19,7 @@ from outcry.primitives.human_text import harmless
 if TYPE_CHECKING:
     from outcry.client import BackstopView, MarginView, Trader, Viewer
 
-app = typer.Typer(
+app = App(
     help="List, close and protect positions in perpetual markets.",
     no_args_is_help=True,
     epilog="Example: outcry position list",
@@ -51,19 +44,13 @@ _BACKSTOPS = _ORDER | {"remaining": "left>", "subaccount": "subaccount>"}
 
 
 @app.command("list", epilog="Example: outcry position list")
-def list_positions(
-    who: ShownArgument = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
-) -> None:
+def list_positions(options: TraderOptions, who: ShownArgument = None) -> None:
     """List the positions, isolated ones included, with their stops and backstop offers.
 
     The liquidation price is the mark at which the account is liquidated if nothing else changes.
     """
-    told = ask_about(who, account, wallet, node, _positions)
-    if as_json:
+    told = ask_about(who, options, _positions)
+    if options.as_json:
         print_json(told)
         return
     if told["positions"]:
@@ -147,6 +134,7 @@ def _backstop_row(viewer: "Viewer", margin: "MarginView", offer: "BackstopView")
 
 @app.command("close", epilog="Example: outcry position close BTC-PERP 50%")
 def close(
+    options: SendOptions,
     market: PerpetualArgument,
     size: Annotated[
         str, typer.Argument(help="Size to close, or a percentage of the position such as 50%.")
@@ -158,11 +146,6 @@ def close(
             help="Worst price to accept; default: 5% from the mark. A halted market needs one.",
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Close a position, or a part of it, at once. If the book is too thin, the rest stays open.
 
@@ -178,7 +161,7 @@ def close(
 
         return Placing(await holder.close(market, size, price), holder, tell)
 
-    send_placing(work, node, wallet, account, wait=wait, as_json=as_json)
+    send_placing(work, options)
 
 
 async def _closed(
@@ -235,6 +218,7 @@ def _closed_lines(told: dict[str, Any]) -> list[str]:
 
 @app.command("protect", epilog="Example: outcry position protect BTC-PERP --stop-loss 57000")
 def protect(
+    options: SendOptions,
     market: PerpetualArgument,
     take_profit: Annotated[
         str | None,
@@ -251,11 +235,6 @@ def protect(
             help="Size to close, or a percentage such as 50%; default: the whole position.",
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Close a position once the mark reaches a price. These orders end with the position.
 
@@ -269,20 +248,16 @@ def protect(
         holder = await trader.holder_of(market)
         return Placing(await holder.protect(market, take_profit, stop_loss, size), holder)
 
-    send_placing(work, node, wallet, account, wait=wait, as_json=as_json)
+    send_placing(work, options)
 
 
 @app.command("leverage", epilog="Example: outcry position leverage BTC-PERP 5")
 def leverage(
+    options: SendOptions,
     market: PerpetualArgument,
     times: Annotated[
         int, typer.Argument(min=1, help="Leverage, up to what outcry market perpetuals shows.")
     ],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Choose the account's leverage in a market: how much can be opened with its margin.
 
@@ -292,25 +267,17 @@ def leverage(
     send(
         lambda trader: trader.set_leverage(market, times),
         f"the account's leverage in {market} is {times}",
-        node,
-        wallet,
-        account,
-        wait=wait,
-        as_json=as_json,
+        options,
     )
 
 
 @app.command("backstop", epilog="Example: outcry position backstop BTC-PERP buy 0.5")
 def backstop(
+    options: SendOptions,
     market: PerpetualArgument,
     side: SideArgument,
     size: Annotated[str, typer.Argument(help="The most to take over.")],
     price: Annotated[str | None, typer.Argument(help="Worst price; default: any.")] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Offer to take over what the book leaves of liquidations, at their discount to the mark.
 
@@ -328,7 +295,7 @@ def backstop(
 
         return Placing(await trader.backstop(market, side, size, price), trader, tell)
 
-    send_placing(work, node, wallet, account, wait=wait, as_json=as_json)
+    send_placing(work, options)
 
 
 def _limit(price: str) -> str:

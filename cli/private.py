@@ -1,12 +1,11 @@
 """`outcry private`: balances and payments that nobody else sees."""
 
-import typer
-
+from outcry.cli._option_groups import App
 from outcry.cli.private_notes import balance, history, pool, receive, viewing_key
 from outcry.cli.private_proofs import association, check, show
 from outcry.cli.private_sending import pay, shield, withdraw
 
-app = typer.Typer(
+app = App(
     help="Hold and pay money without showing who has how much.",
     no_args_is_help=True,
     epilog="To begin: outcry private shield USD 100, or outcry private receive",

@@ -6,12 +6,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask, open_wallet
+from outcry.cli._option_groups import OwnerOptions, QueryOptions
 from outcry.cli._options import (
-    NODE_DEFAULT,
     WALLET_DEFAULT,
     JsonOption,
     LimitOption,
-    NodeOption,
     WalletOption,
     YesOption,
 )
@@ -28,20 +27,15 @@ ROWS_DEFAULT = 50
 _SHOWN_SIGNS = 8  # of each end of a private address in a table, after its prefix
 
 
-def balance(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    viewing_key: ViewingKeyOption = "",
-    as_json: JsonOption = False,
-) -> None:
+def balance(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
     """Show what your private notes hold. The node does not learn whose they are."""
 
     async def work(viewer: "Viewer", purse: "Purse") -> list[dict[str, Any]]:
         held = await purse.balances()
         return [money(viewer, one.token, one.units) | {"notes": one.notes} for one in held]
 
-    rows = with_purse(node, key_of(wallet, viewing_key), work)
-    if as_json:
+    rows = with_purse(options.node, key_of(options.wallet, viewing_key), work)
+    if options.as_json:
         print_json({"tokens": rows})
     elif rows:
         print_rows(
@@ -52,14 +46,12 @@ def balance(
 
 
 def history(
+    options: OwnerOptions,
     limit: LimitOption = ROWS_DEFAULT,
     before: Annotated[
         int | None, typer.Option("--before", min=0, help="Show entries below this number.")
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
     viewing_key: ViewingKeyOption = "",
-    as_json: JsonOption = False,
 ) -> None:
     """Show what you shielded, received, paid, withdrew, lent and borrowed, newest first."""
 
@@ -67,10 +59,10 @@ def history(
         found = await purse.history()
         return [row_of(viewer, one) for one in found if before is None or one.entry < before]
 
-    rows = with_purse(node, key_of(wallet, viewing_key), work)
+    rows = with_purse(options.node, key_of(options.wallet, viewing_key), work)
     # A payment to oneself has two rows, which --before could not tell apart.
     shown = [row for row in rows if row["entry"] >= rows[:limit][-1]["entry"]]
-    if as_json:
+    if options.as_json:
         print_json({"history": shown})
     elif shown:
         columns = {"entry": "entry>", "time": "time (UTC)", "kind": "what", "amount": "amount>"}
@@ -118,13 +110,11 @@ def _for_people(row: dict[str, Any]) -> dict[str, Any]:
 
 
 def receive(
+    options: OwnerOptions,
     wait: Annotated[
         bool, typer.Option("--wait", help="Then wait for the next payment, and show it.")
     ] = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
     viewing_key: ViewingKeyOption = "",
-    as_json: JsonOption = False,
 ) -> None:
     """Print the private address at which you are paid. It does not show your account.
 
@@ -132,21 +122,21 @@ def receive(
     """
     from outcry.client.notes.purse import viewing_key_of
 
-    key = key_of(wallet, viewing_key)
+    key = key_of(options.wallet, viewing_key)
     address = viewing_key_of(key).address.text()
 
     async def work(viewer: "Viewer", line: StatusLine) -> list[dict[str, Any]]:
         # By its mere word for the length, a node could pass an old payment off as the next one.
         purse, last = viewer.purse(key), len(await viewer.pool_log(progress=line)) - 1
         line.clear()
-        typer.echo(address, err=as_json)
+        typer.echo(address, err=options.as_json)
         say("waiting for a payment; Ctrl-C stops, and payments arrive all the same")
         while not (found := await purse.wait_received(after=last)):
             pass
         return [row_of(viewer, moved) for moved in found]
 
-    received = with_viewer(node, work) if wait else []
-    if as_json:
+    received = with_viewer(options.node, work) if wait else []
+    if options.as_json:
         print_json({"address": address, "received": received})
         return
     if not wait:
@@ -176,7 +166,7 @@ def viewing_key(
         typer.echo(key.text())
 
 
-def pool(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def pool(options: QueryOptions) -> None:
     """Show what is public: what all notes hold together, what may leave today, and the fees."""
     from outcry.client.notes.faults import NoPool
 
@@ -195,8 +185,8 @@ def pool(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
             rows.append({"token": held.symbol, **amounts})
         return {"entries": told.entries, "ceremony": told.keys.ceremony, "tokens": rows}
 
-    told = ask(node, work)
-    if as_json:
+    told = ask(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     columns = {"token": "token", "hidden": "in notes>", "may_leave": "may leave today>"}

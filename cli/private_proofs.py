@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._options import NODE_DEFAULT, WALLET_DEFAULT, JsonOption, NodeOption, WalletOption
+from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._output import instant, print_json, say
 from outcry.cli._purse import (
     KeysOption,
@@ -34,35 +34,29 @@ ListArgument = Annotated[
     typer.Argument(metavar="LIST", help="A file with the address of one account on each line."),
 ]
 
-association = typer.Typer(
+association = App(
     help="Prove that a withdrawal comes from one of the accounts on a list, and not from which.",
     no_args_is_help=True,
     epilog="Example: outcry private association show 17 accounts.txt",
 )
 
 
-def show(
-    entry: EntryArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    viewing_key: ViewingKeyOption = "",
-    as_json: JsonOption = False,
-) -> None:
+def show(options: OwnerOptions, entry: EntryArgument, viewing_key: ViewingKeyOption = "") -> None:
     """Print the proof of one payment that you made or got, such as an accountant wants.
 
     It shows time, amount, payee and memo, and nothing else of your notes.
     """
-    proof = with_purse(node, key_of(wallet, viewing_key), lambda _, purse: purse.show(entry))
-    if as_json:
+    proof = with_purse(
+        options.node, key_of(options.wallet, viewing_key), lambda _, purse: purse.show(entry)
+    )
+    if options.as_json:
         print_json({"entry": entry, "proof": proof})
     else:
         typer.echo(proof)
         say("anybody can check it with: outcry private check")
 
 
-def check(
-    proof: ProofArgument, node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False
-) -> None:
+def check(options: QueryOptions, proof: ProofArgument) -> None:
     """Check the proof of a payment against the pool's log. You need no wallet."""
     text = text_of(proof)
 
@@ -71,8 +65,8 @@ def check(
         told = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
         return _entry_of(viewer, paid) | told
 
-    told = with_viewer(node, work)
-    if as_json:
+    told = with_viewer(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     lines = {"paid to": told["payee"], "memo": memo_text(told["memo"]) or "-"}
@@ -88,19 +82,17 @@ def check(
     "show", epilog="Example: outcry private association show 17 accounts.txt > origin.txt"
 )
 def show_origin(
+    options: OwnerOptions,
     entry: EntryArgument,
     listed: ListArgument,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
     viewing_key: ViewingKeyOption = "",
-    as_json: JsonOption = False,
 ) -> None:
     """Print the proof that an account on the list had shielded the money of your withdrawal."""
     accounts = _accounts_in(listed)
-    key = key_of(wallet, viewing_key)
-    proof = with_purse(node, key, lambda _, purse: purse.show_origin(entry, accounts), keys)
-    if as_json:
+    key = key_of(options.wallet, viewing_key)
+    proof = with_purse(options.node, key, lambda _, purse: purse.show_origin(entry, accounts), keys)
+    if options.as_json:
         print_json({"entry": entry, "proof": proof})
     else:
         typer.echo(proof)
@@ -110,12 +102,7 @@ def show_origin(
 @association.command(
     "check", epilog="Example: outcry private association check origin.txt accounts.txt"
 )
-def check_origin(
-    proof: ProofArgument,
-    listed: ListArgument,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def check_origin(options: QueryOptions, proof: ProofArgument, listed: ListArgument) -> None:
     """Check that an account on the list had shielded a withdrawal's money. You need no wallet."""
     from outcry.primitives.secp256k1 import checksum_address
 
@@ -126,8 +113,8 @@ def check_origin(
         told = {"account": checksum_address(taken.account), "listed": len(accounts.accounts)}
         return _entry_of(viewer, taken) | told
 
-    told = with_viewer(node, work)
-    if as_json:
+    told = with_viewer(options.node, work)
+    if options.as_json:
         print_json(told)
     else:
         origin = f"an account on the list of {told['listed']}"

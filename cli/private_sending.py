@@ -15,17 +15,10 @@ from outcry.cli._connect import (
     sending_may_end,
     telling_more,
 )
+from outcry.cli._option_groups import OwnerOptions, SendOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
     AmountArgument,
-    JsonOption,
-    NodeOption,
     TokenArgument,
-    WaitOption,
-    WalletOption,
     YesOption,
 )
 from outcry.cli._output import confirm, instant, print_json, say
@@ -55,14 +48,10 @@ SentArgument = Annotated[
 
 
 def shield(
+    options: SendOptions,
     token: TokenArgument,
     amount: AmountArgument,
     memo: Annotated[str, typer.Option("--memo", help="A few words that only you read.")] = "",
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Turn money of your account into a private note. The network's fee comes on top.
 
@@ -70,19 +59,21 @@ def shield(
     """
     from outcry.cli._run import run
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             shielded = await _all_but_the_fee(trader, token) if is_all(amount) else amount
-            told = await finish(trader, await trader.shield(token, shielded, memo=memo), wait=wait)
+            told = await finish(
+                trader, await trader.shield(token, shielded, memo=memo), wait=options.wait
+            )
             with telling_more():
                 await _keep_proving_keys(trader)
             return told | {"token": token.upper(), "amount": shielded}
 
     with sending_may_end():
         told = run(work)
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         say_done(told, f"{told['amount']} {told['token']} shielded")
@@ -115,6 +106,7 @@ async def _all_but_the_fee(trader: "Trader", token: str) -> str:
 
 
 def pay(
+    options: OwnerOptions,
     token: TokenArgument,
     amount: SentArgument,
     address: Annotated[str, typer.Argument(help="The payee's private address, or a file with it.")],
@@ -124,9 +116,6 @@ def pay(
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Pay from your private notes. Nobody else sees payer, payee or amount.
 
@@ -146,8 +135,15 @@ def pay(
     async def work(_: "Viewer", purse: "Purse", _line: StatusLine) -> "Sent":
         return await purse.pay(token, amount, payee, memo=memo, fee_max=fee_max)
 
-    told = _send(node, open_wallet(wallet), keys, work, "a private payment", own=through_account)
-    if as_json:
+    told = _send(
+        options.node,
+        open_wallet(options.wallet),
+        keys,
+        work,
+        "a private payment",
+        own=through_account,
+    )
+    if options.as_json:
         print_json(told)
     else:
         _print_sent(told, f"paid {told['amount']} {told['token']}")
@@ -155,6 +151,7 @@ def pay(
 
 
 def withdraw(
+    options: OwnerOptions,
     token: TokenArgument,
     amount: SentArgument,
     account: Annotated[
@@ -164,9 +161,6 @@ def withdraw(
     fee_max: FeeMaxOption = None,
     through_account: ThroughAccountOption = False,
     keys: KeysOption = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Move money from your private notes to an account, which may be new.
 
@@ -179,7 +173,7 @@ def withdraw(
         raise typer.BadParameter("this is a private address; to pay it: outcry private pay")
     if account != _OWN:
         check_who(account)
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
     assessed: dict[str, Any] = {}
 
     async def work(viewer: "Viewer", purse: "Purse", line: StatusLine) -> "Sent":
@@ -195,8 +189,10 @@ def withdraw(
         to = opened.account if account == _OWN else await receiver_of(viewer, account)
         return await purse.withdraw(token, amount, to, fee_max=fee_max, approve=approve)
 
-    told = _send(node, opened, keys, work, "this withdrawal", own=through_account) | assessed
-    if as_json:
+    told = (
+        _send(options.node, opened, keys, work, "this withdrawal", own=through_account) | assessed
+    )
+    if options.as_json:
         print_json(told)
     else:
         _print_sent(told, f"withdrew {told['amount']} {told['token']} to {told['account']}")

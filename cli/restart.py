@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
+from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption, YesOption, passphrase, span
 from outcry.cli._output import check_target, confirm, instant, print_json, progress
 from outcry.cli.journal import ConfigOption
@@ -24,7 +25,7 @@ FILES_ITEMS_MAX: Final = 64  # one for each validator of two sets; more: wrong u
 SHOWN_ITEMS_MAX: Final = 10  # ids of one list in the text; --json has the others
 _LARGEST: Final = 2**62  # height or epoch that an option takes
 
-app = typer.Typer(
+app = App(
     help="Restart a network whose validators were restored from backups, or lost their journals.",
     no_args_is_help=True,
     epilog="Example: outcry restart plan --config node.toml",

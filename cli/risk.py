@@ -7,15 +7,9 @@ import typer
 
 from outcry.cli._connect import ask
 from outcry.cli._margins import margin_remark
+from outcry.cli._option_groups import App, TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
-    JsonOption,
-    NodeOption,
     ShownArgument,
-    WalletOption,
 )
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
@@ -27,34 +21,31 @@ if TYPE_CHECKING:
 _PERCENT_DIGITS = 2
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("risk", epilog="Example: outcry risk --in USD --subaccount 2")(risk)
 
 
 def risk(
+    options: TraderOptions,
     address: ShownArgument = None,
     reference: Annotated[
         str | None,
         typer.Option("--in", metavar="TOKEN", help="Token in which values are shown, such as USD."),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show an account's value, holdings, value at risk, Sharpe ratio and maximum drawdown."""
     from outcry.exchange.types.subaccounts import subaccount_address
 
-    find = shown_account(address, account, wallet)
+    find = shown_account(address, options.account, options.wallet)
 
     async def work(viewer: "Viewer") -> tuple[dict[str, Any], str]:
         at = subaccount_address(viewer.network, *await find(viewer))
         told = _told(viewer, await viewer.account_risk(at, reference=reference))
-        return told, "" if as_json else await margin_remark(viewer, at)
+        return told, "" if options.as_json else await margin_remark(viewer, at)
 
-    told, remark = ask(node, work)
-    if as_json:
+    told, remark = ask(options.node, work)
+    if options.as_json:
         print_json(told)
         return
     token = told["reference"]

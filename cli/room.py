@@ -5,13 +5,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import open_viewer, send
+from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli._options import (
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    JsonOption,
-    NodeOption,
-    WaitOption,
-    WalletOption,
     span,
 )
 from outcry.cli._output import person, print_json, print_table, who_text
@@ -19,7 +14,7 @@ from outcry.cli._output import person, print_json, print_table, who_text
 if TYPE_CHECKING:
     from outcry.client import RoomView, Submission, Trader
 
-app = typer.Typer(
+app = App(
     help="Open and manage chat rooms for communities.",
     no_args_is_help=True,
     epilog="Example: outcry room list",
@@ -55,12 +50,12 @@ KeepOption = Annotated[
 
 
 @app.command("list", epilog="Example: outcry room list --json")
-def list_rooms(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def list_rooms(options: QueryOptions) -> None:
     """List all rooms with their owners and moderators."""
     from outcry.cli._run import run
 
     async def work() -> list[dict[str, Any]]:
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             rooms = await viewer.rooms()
             people = [who for room in rooms for who in (room.owner, *room.moderators) if who]
             called = await viewer.names(people)
@@ -78,7 +73,7 @@ def list_rooms(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> 
             ]
 
     rooms = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"rooms": rooms})
         return
     rows = [
@@ -97,6 +92,7 @@ def list_rooms(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> 
 
 @app.command("open", epilog='Example: outcry room open lounge --about "All are welcome"')
 def open_room(
+    options: OwnerSendOptions,
     name: NameArgument,
     about: AboutOption = None,
     slow: SlowOption = None,
@@ -109,10 +105,6 @@ def open_room(
             help="Name or address of a moderator; repeat it for more, up to 16.",
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Open a room. A tenth of a validator's minimum stake is reserved until you close it."""
     slow_s, keep_hours = span(slow or "0"), _hours(keep or "0")
@@ -128,11 +120,12 @@ def open_room(
             name, about or "", slow_s=slow_s, keep_hours=keep_hours, moderators=moderators
         )
 
-    send(work, f"{_sign(name)} is open", node, wallet, wait=wait, as_json=as_json)
+    send(work, f"{_sign(name)} is open", options)
 
 
 @app.command("change", epilog="Example: outcry room change lounge --slow 30s --add bob")
 def change(
+    options: OwnerSendOptions,
     name: NameArgument,
     about: AboutOption = None,
     slow: SlowOption = None,
@@ -153,10 +146,6 @@ def change(
             help="Name or address of a moderator to remove; repeat it for more.",
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Change your room. Settings that you do not name stay as they are."""
     slow_s = None if slow is None else span(slow)
@@ -178,20 +167,14 @@ def change(
             moderators=(present | await _accounts(trader, add)) - leaving,
         )
 
-    send(work, f"{_sign(name)} is changed", node, wallet, wait=wait, as_json=as_json)
+    send(work, f"{_sign(name)} is changed", options)
 
 
 @app.command("close", epilog="Example: outcry room close lounge")
-def close(
-    name: NameArgument,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
-) -> None:
+def close(options: OwnerSendOptions, name: NameArgument) -> None:
     """Close your room, and get its bond back. Others can then use its name."""
     done = f"{_sign(name)} is closed, and its bond is free"
-    send(lambda trader: trader.close_room(name), done, node, wallet, wait=wait, as_json=as_json)
+    send(lambda trader: trader.close_room(name), done, options)
 
 
 def _hours(text: str) -> int:

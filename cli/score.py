@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import ask
-from outcry.cli._options import NODE_DEFAULT, JsonOption, NodeOption
+from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import factor_text, percent, ppm_percent
 
@@ -15,12 +15,13 @@ if TYPE_CHECKING:
 EPOCHS_MAX = 2**63 - 1
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("score", epilog="Example: outcry score v2 --epoch 7 --explain")(score)
 
 
 def score(
+    options: QueryOptions,
     validator: Annotated[
         str | None,
         typer.Argument(help="Name of the validator, or its operator's address. Default: all."),
@@ -37,8 +38,6 @@ def score(
     explain: Annotated[
         bool, typer.Option("--explain", help="List each missed duty, its block and its cost.")
     ] = False,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show how well a validator did its duties in an epoch, and what its misses cost."""
 
@@ -51,14 +50,14 @@ def score(
         async def everybody(viewer: "Viewer") -> "ValidatorsView":
             return await viewer.validators()
 
-        _show_all(ask(node, everybody), as_json=as_json)
+        _show_all(ask(options.node, everybody), as_json=options.as_json)
         return
 
     async def work(viewer: "Viewer") -> "ScoreView":
         return await viewer.score(validator, epoch)
 
-    found = ask(node, work)
-    if as_json:
+    found = ask(options.node, work)
+    if options.as_json:
         print_json(found)
         return
     _show(found)

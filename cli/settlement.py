@@ -7,6 +7,7 @@ import typer
 
 from outcry.cli import deploy
 from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli._output import instant, print_json, print_table, progress
 from outcry.cli._vault import RpcOption, VaultOption, amount_text, follow, open_vault, send
@@ -17,7 +18,7 @@ if TYPE_CHECKING:
 
 _REVOKED = "this also revokes your trading keys; to trade again: outcry wallet authorize"
 
-app = typer.Typer(
+app = App(
     help="Deploy, check and read a vault, and send requests through it that no node can stop.",
     no_args_is_help=True,
     epilog="Example: outcry settlement check genesis.json --rpc http://127.0.0.1:8545",

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption, passphrase
 from outcry.cli._output import explain, print_json, progress
 from outcry.cli.faults import NodeExists
@@ -26,7 +27,7 @@ keyType: "SECP256K1"
 privateKey: "0x{}"
 """
 
-app = typer.Typer(
+app = App(
     help="Keep a validator's consensus key on a separate machine.",
     no_args_is_help=True,
     epilog="Example: outcry signer split --config eve/node.toml --to safe --address 10.0.0.2:9100",

@@ -12,7 +12,7 @@ from outcry.cli._diagnosis import (
     diagnose,
 )
 from outcry.cli._findings import COLOURS
-from outcry.cli._options import NODE_DEFAULT, JsonOption, NodeOption
+from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._output import print_json
 from outcry.cli._shares import ppm_percent
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 ANNOUNCED_PERCENT_MIN = 80  # of the power, before a version of the protocol is certain
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("status", epilog="Example: outcry status --node http://127.0.0.1:8001 --json")(
         status
@@ -32,11 +32,10 @@ def register(app: typer.Typer) -> None:
 
 
 def status(
-    node: NodeOption = NODE_DEFAULT,
+    options: QueryOptions,
     ready: Annotated[
         bool, typer.Option("--ready", help="Exit with code 1 unless the node takes orders.")
     ] = False,
-    as_json: JsonOption = False,
 ) -> None:
     """Show a node's height, peers and problems.
 
@@ -50,8 +49,8 @@ def status(
     async def work(viewer: "Viewer") -> tuple[Status, NetworkGenesis]:
         return await viewer.status(), viewer.genesis
 
-    found, genesis = ask(node, work)
-    if as_json:
+    found, genesis = ask(options.node, work)
+    if options.as_json:
         print_json(found)
     else:
         checkpoint = found.checkpoint

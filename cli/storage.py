@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption
 from outcry.cli._output import check_target, counted, print_json, print_table, progress, size_text
 
@@ -15,7 +16,7 @@ if TYPE_CHECKING:
     from outcry.node import Config
     from outcry.storage import Finding, Index, IndexView, Pin
 
-app = typer.Typer(
+app = App(
     help="Show, check, repair and shrink the data that a node stores.",
     no_args_is_help=True,
     epilog="Example: outcry storage stat --config alice/node.toml",

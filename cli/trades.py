@@ -6,17 +6,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask, open_trader, open_viewer, open_wallet
+from outcry.cli._option_groups import App, TraderOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
     FollowOption,
-    JsonOption,
     LimitOption,
     MarketArgument,
-    NodeOption,
-    WalletOption,
 )
 from outcry.cli._output import print_json, print_json_line, print_table
 
@@ -28,27 +22,24 @@ if TYPE_CHECKING:
 ROWS_DEFAULT = 20
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("trades", epilog="Example: outcry trades XOM-USD --limit 5")(trades)
 
 
 def trades(
+    options: TraderOptions,
     market: MarketArgument,
     limit: LimitOption = ROWS_DEFAULT,
     mine: Annotated[
         bool, typer.Option("--mine", help="Show only the account's own trades.")
     ] = False,
     follow: FollowOption = False,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show the newest trades of a market."""
     if mine and follow:
         raise typer.BadParameter("--mine and --follow exclude each other; leave one out")
-    opened = open_wallet(wallet) if mine else None
+    opened = open_wallet(options.wallet) if mine else None
 
     async def work(viewer: "Viewer", trader: "Trader | None" = None) -> None:
         grid = viewer.grid(market)
@@ -60,8 +51,8 @@ def trades(
         rows = [_row(grid, trade) for trade in found]
         if follow:
             after = found[0].number if found else 0
-            await _follow(viewer, grid, rows[::-1], after, as_json=as_json)
-        elif as_json:
+            await _follow(viewer, grid, rows[::-1], after, as_json=options.as_json)
+        elif options.as_json:
             print_json({"market": grid.symbol, "trades": rows})
         else:
             columns = _COLUMNS + (_OWN_COLUMNS if mine else [])
@@ -69,10 +60,10 @@ def trades(
 
     async def connected() -> None:
         if opened is None:
-            async with open_viewer(node) as viewer:
+            async with open_viewer(options.node) as viewer:
                 await work(viewer)
         else:
-            async with open_trader(node, opened, account=account) as trader:
+            async with open_trader(options.node, opened, account=options.account) as trader:
                 await work(trader, trader)
 
     if follow or mine:
@@ -80,7 +71,7 @@ def trades(
 
         run(connected)
     else:
-        ask(node, work)
+        ask(options.node, work)
 
 
 _COLUMNS = ["number>", "time", "side", "price>", "size>", "height>"]

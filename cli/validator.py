@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask, finish, open_trader, open_viewer, open_wallet
+from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import (
     NODE_DEFAULT,
     WALLET_DEFAULT,
     ApiOption,
     JsonOption,
-    NodeOption,
     WalletOption,
 )
 from outcry.cli._output import (
@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.keys import NodeKeys
 
-app = typer.Typer(
+app = App(
     help="Set up and register a validator; manage its stake, keys and status.",
     no_args_is_help=True,
     epilog="Example: outcry validator status",
@@ -349,13 +349,12 @@ def _next_keys(files: "NodeFiles", *, light: bool) -> "tuple[NodeKeys, Path]":
 
 @app.command("status", epilog="Example: outcry validator status eve --watch")
 def status(
+    options: QueryOptions,
     name: Annotated[
         str | None,
         typer.Argument(help="Name of the validator, or its operator's address. Default: all."),
     ] = None,
     watch: Annotated[bool, typer.Option("--watch", help="Update until Ctrl-C.")] = False,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Show all validators with status, stake, score and power, or one in detail."""
 
@@ -368,18 +367,18 @@ def status(
     async def go_on() -> None:
         import trio
 
-        async with open_viewer(node) as viewer:
+        async with open_viewer(options.node) as viewer:
             while True:
                 found, _ = await look(viewer)
-                _show(viewer, found, name, as_json=as_json, lines=True)
+                _show(viewer, found, name, as_json=options.as_json, lines=True)
                 await trio.sleep(WATCH_PAUSE_S)
 
     if watch:
         from outcry.cli._run import run
 
         run(go_on)
-    found, viewer = ask(node, look)
-    _show(viewer, found, name, as_json=as_json, lines=False)
+    found, viewer = ask(options.node, look)
+    _show(viewer, found, name, as_json=options.as_json, lines=False)
 
 
 def _show(

@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import open_viewer
-from outcry.cli._options import NODE_DEFAULT, JsonOption, NodeOption, envelope_id
+from outcry.cli._option_groups import App, QueryOptions
+from outcry.cli._options import envelope_id
 from outcry.cli._output import counted, print_json, print_table
 
 if TYPE_CHECKING:
@@ -29,12 +30,13 @@ EXAMPLES = (
 )
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("verify-order", epilog=EXAMPLES)(verify_order)
 
 
 def verify_order(
+    options: QueryOptions,
     height: Annotated[
         int | None, typer.Argument(min=1, help="Show the sequence of this block.")
     ] = None,
@@ -70,8 +72,6 @@ def verify_order(
             "--genesis", metavar="FILE", help="Genesis file of the network; needed with --archive."
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Recompute the order of envelopes from the validators' signed reports, and explain it.
 
@@ -92,8 +92,8 @@ def verify_order(
     if archive and genesis is not None:
         chain, known = _read_archives(archive, genesis, asked)
     else:
-        chain, known = _read_node(node, asked)
-    if _answer(asked, chain, known, as_json=as_json):
+        chain, known = _read_node(options.node, asked)
+    if _answer(asked, chain, known, as_json=options.as_json):
         raise typer.Exit(1)
 
 

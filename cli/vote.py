@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask, finish, open_trader, open_viewer, open_wallet
-from outcry.cli._options import NODE_DEFAULT, WALLET_DEFAULT, JsonOption, NodeOption, WalletOption
+from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._output import instant, print_json, print_table
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.network import NetworkGenesis
 
-app = typer.Typer(
+app = App(
     help="Vote as an operator: to open private payments, move to a new vault, or end a pause.",
     no_args_is_help=True,
     epilog="Example: outcry vote list",
@@ -27,10 +27,10 @@ DAYS_DEFAULT = 90
 
 
 @app.command("list", epilog="Example: outcry vote list --json")
-def list_motions(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -> None:
+def list_motions(options: QueryOptions) -> None:
     """Show what operators are for, and the successor of this network if there is one."""
-    found = ask(node, lambda viewer: viewer.resolutions())
-    if as_json:
+    found = ask(options.node, lambda viewer: viewer.resolutions())
+    if options.as_json:
         print_json(found)
     else:
         _show(found)
@@ -38,6 +38,7 @@ def list_motions(node: NodeOption = NODE_DEFAULT, as_json: JsonOption = False) -
 
 @app.command("pool", epilog="Example: outcry vote pool pool.keys --fee USD=0.05")
 def pool(
+    options: OwnerOptions,
     keys: Annotated[
         Path, typer.Argument(metavar="FILE", help="The keys that outcry ceremony finish wrote.")
     ],
@@ -55,9 +56,6 @@ def pool(
             help="So much may leave the pool in a day, even if that exceeds a quarter of it.",
         ),
     ] = None,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Vote to open private payments, with the keys of a ceremony that you have verified.
 
@@ -72,7 +70,7 @@ def pool(
         fees, days = _units(genesis, fee or []), _units(genesis, daily or [])
         return OpenPool(pool_terms(keys, genesis.exchange.tokens, fees=fees, daily=days))
 
-    _vote(motion, node, wallet, as_json=as_json)
+    _vote(motion, options)
 
 
 def _units(genesis: "NetworkGenesis", given: list[str]) -> dict[str, int]:
@@ -92,6 +90,7 @@ def _units(genesis: "NetworkGenesis", given: list[str]) -> dict[str, int]:
 
 @app.command("move", epilog="Example: outcry vote move https://example.org --genesis genesis.json")
 def move(
+    options: OwnerOptions,
     successor: Annotated[
         str, typer.Argument(metavar="URL", help="A node of the successor that traders can reach.")
     ],
@@ -104,9 +103,6 @@ def move(
     days: Annotated[
         int, typer.Option("--days", min=0, help="Days for which this network goes on at least.")
     ] = DAYS_DEFAULT,
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Vote for the network that succeeds this one.
 
@@ -122,17 +118,15 @@ def move(
         async with open_viewer(url, founded.network_id()):  # it runs, and is that network's
             return Move(founded.network_id(), founded.vault, url, days)
 
-    _vote(motion, node, wallet, as_json=as_json)
+    _vote(motion, options)
 
 
 @app.command("resume", epilog="Example: outcry vote resume 48211")
 def resume(
+    options: OwnerOptions,
     height: Annotated[
         int, typer.Argument(min=1, help="The block since which outcry status shows the pause.")
     ],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
 ) -> None:
     """Vote to end the pauses that began with a failed block.
 
@@ -149,42 +143,36 @@ def resume(
             raise typer.BadParameter(f"no pause of block {height} waits for a vote; {others}")
         return Resume(height)
 
-    _vote(motion, node, wallet, as_json=as_json)
+    _vote(motion, options)
 
 
 @app.command("abstain", epilog="Example: outcry vote abstain")
-def abstain(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    as_json: JsonOption = False,
-) -> None:
+def abstain(options: OwnerOptions) -> None:
     """Take back your votes for what is not resolved yet."""
     from outcry.exchange.types.resolutions import Abstain
 
     async def motion(_trader: "Trader") -> "Action":
         return Abstain()
 
-    _vote(motion, node, wallet, as_json=as_json)
+    _vote(motion, options)
 
 
-def _vote(
-    motion: "Callable[[Trader], Awaitable[Action]]", node: str, wallet: Path, *, as_json: bool
-) -> None:
+def _vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
     """Have the operator's vote executed, and show where things stand then."""
     from outcry.cli._run import run
     from outcry.cli._validators import allow_staking
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> "tuple[dict[str, Any], ResolutionsView]":
-        async with open_trader(node, opened) as trader:
+        async with open_trader(options.node, opened) as trader:
             action = await motion(trader)
             await allow_staking(trader)
             told = await finish(trader, await trader.batch([action]), wait=True)
             return told, await trader.resolutions()
 
     told, found = run(work)
-    if as_json:
+    if options.as_json:
         print_json(told | {"resolutions": found})
     else:
         typer.echo(f"{told['state']}: your vote, envelope {told['envelope']}")

@@ -1,7 +1,6 @@
 """`outcry wallet`: wallet files, trading keys, deposits and withdrawals."""
 
 from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -9,17 +8,17 @@ import typer
 from outcry.cli._all import owned_amount
 from outcry.cli._connect import finish, money_may_be_left, open_trader, open_wallet
 from outcry.cli._margins import margin_remark
+from outcry.cli._option_groups import (
+    App,
+    OwnerOptions,
+    OwnerSendOptions,
+    SendOptions,
+    TraderOptions,
+)
 from outcry.cli._options import (
     MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
     EvmOption,
-    JsonOption,
-    NodeOption,
     TokenArgument,
-    WaitOption,
-    WalletOption,
     is_number,
 )
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
@@ -32,7 +31,7 @@ if TYPE_CHECKING:
     from outcry.client import Trader
     from outcry.exchange.envelope import Scope
 
-app = typer.Typer(
+app = App(
     help="Create wallets and keys, deposit money, and claim withdrawals.",
     no_args_is_help=True,
     epilog="Example: outcry wallet new",
@@ -69,28 +68,22 @@ DustOption = Annotated[
 
 
 @app.command("balance", epilog="Example: outcry wallet balance --evm http://127.0.0.1:8545")
-def balance(
-    node: NodeOption = NODE_DEFAULT,
-    evm: EvmOption = "",
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    as_json: JsonOption = False,
-) -> None:
+def balance(options: TraderOptions, evm: EvmOption = "") -> None:
     """Show the balances in the exchange and, with --evm, on the chain."""
     from outcry.cli._run import run
     from outcry.primitives.secp256k1 import checksum_address
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> tuple[str, str, list[dict[str, Any]], str | None]:
-        async with open_trader(node, opened, evm, account=account) as trader:
+        async with open_trader(options.node, opened, evm, account=options.account) as trader:
             address = checksum_address(trader.address)
-            remark = "" if as_json else await margin_remark(trader, trader.address)
+            remark = "" if options.as_json else await margin_remark(trader, trader.address)
             return address, remark, *await _balances(trader, with_chain=bool(evm))
 
     with money_may_be_left():
         address, remark, rows, coin = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"address": address, "coin": coin, "tokens": rows})
         return
     columns = ["token", "free>", "reserved>", "on chain>"]
@@ -138,6 +131,7 @@ async def _balances(
     "deposit", epilog="Example: outcry wallet deposit USD 1000 --evm http://127.0.0.1:8545"
 )
 def deposit(
+    options: SendOptions,
     token: TokenArgument,
     amount: Annotated[
         str,
@@ -145,18 +139,13 @@ def deposit(
             help="Amount in tokens, such as 12.5, or all that the wallet has on the chain."
         ),
     ],
-    node: NodeOption = NODE_DEFAULT,
     evm: EvmOption = "",
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
     another: Annotated[
         bool,
         typer.Option(
             "--another", help="Make another deposit, even if an equal one is still pending."
         ),
     ] = False,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Deposit tokens from the wallet into the exchange, and authorize the wallet's trading key.
 
@@ -166,24 +155,26 @@ def deposit(
     from outcry.cli._run import run
     from outcry.client.faults import ClientFault
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:
-        async with open_trader(node, opened, evm, account=account) as trader:
+        async with open_trader(options.node, opened, evm, account=options.account) as trader:
             units = await owned_amount(trader, token, amount)
             if ends_ms := (await trader.status()).ends_ms:
                 say(f"this network has a successor, and may end after {instant(ends_ms)}")
             with progress(f"depositing {units} {token.upper()}"):
-                mined = await trader.deposit(token, units, another=another, until_credited=wait)
+                mined = await trader.deposit(
+                    token, units, another=another, until_credited=options.wait
+                )
             told: dict[str, Any] = {"tx": "0x" + mined.tx.hex(), "block": mined.block}
             told |= {"amount": units, "gas": mined.gas, "deposit": mined.entry, "credited": False}
             told["begun_ms"] = mined.begun_ms
-            if not wait:
+            if not options.wait:
                 return told
             with progress("waiting until validators have credited it"):
                 held = await trader.wait_credited(mined)
             told["credited"] = True
-            if account == MAIN_ACCOUNT and held.key(opened.trading.public) is None:
+            if options.account == MAIN_ACCOUNT and held.key(opened.trading.public) is None:
                 try:
                     await finish(trader, await trader.authorize(), wait=True)
                     told["authorized"] = "0x" + opened.trading.public.hex()
@@ -196,7 +187,7 @@ def deposit(
 
     with waiting_may_end("the same command"):
         told = run(work)
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         _say_deposited(told, f"{told['amount']} {token.upper()}")
@@ -215,21 +206,15 @@ def _say_deposited(told: dict[str, Any], what: str) -> None:
 
 
 @app.command("claim", epilog="Example: outcry wallet claim --evm http://127.0.0.1:8545")
-def claim(
-    node: NodeOption = NODE_DEFAULT,
-    evm: EvmOption = "",
-    wallet: WalletOption = WALLET_DEFAULT,
-    dust: DustOption = False,
-    as_json: JsonOption = False,
-) -> None:
+def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) -> None:
     """Pay out all withdrawals that are ready, by transactions on the chain."""
     from outcry.cli._run import run
     from outcry.client import text
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> list[dict[str, Any]]:
-        async with open_trader(node, opened, evm) as trader:
+        async with open_trader(options.node, opened, evm) as trader:
             with progress("claiming"):
                 paid = await trader.claim(dust=dust)
             tokens = trader.genesis.exchange.tokens
@@ -247,7 +232,7 @@ def claim(
 
     with money_may_be_left():
         rows = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"claimed": rows})
     elif not rows:
         typer.echo(
@@ -260,21 +245,16 @@ def claim(
 
 
 @app.command("withdrawals", epilog="Example: outcry wallet withdrawals")
-def withdrawals(
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    dust: DustOption = False,
-    as_json: JsonOption = False,
-) -> None:
+def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
     """Show the state of your withdrawals, newest first, also of those to other addresses."""
     from outcry.cli._run import run
     from outcry.client import text
     from outcry.primitives.secp256k1 import checksum_address
 
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> tuple[list[dict[str, Any]], int]:
-        async with open_trader(node, opened) as trader:
+        async with open_trader(options.node, opened) as trader:
             tokens = trader.genesis.exchange.tokens
             found = [
                 {
@@ -295,7 +275,7 @@ def withdrawals(
             return found, sum(held.waiting_withdrawals for held in await trader.accounts())
 
     rows, waiting = run(work)
-    if as_json:
+    if options.as_json:
         print_json({"withdrawals": rows, "waiting": waiting})
         return
     if waiting:
@@ -311,6 +291,7 @@ def withdrawals(
 
 @app.command("authorize", epilog="Example: outcry wallet authorize --scope trade --days 1")
 def authorize(
+    options: SendOptions,
     scope: Annotated[
         str | None,
         typer.Option(
@@ -334,18 +315,13 @@ def authorize(
             help="Address or name of the key's owner, if the key is not yours.",
         ),
     ] = "",
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Authorize a trading key for all your accounts or, with --subaccount, for one of them.
 
     The wallet's EVM key signs the authorization. A broker's key can only trade and chat, even if
     you sign more for it later.
     """
-    if not is_number(account):
+    if not is_number(options.account):
         raise typer.BadParameter(
             "only the owner can authorize keys; give the number of a subaccount"
         )
@@ -353,57 +329,41 @@ def authorize(
         key,
         _scope((SCOPES_OF_BROKERS if broker else SCOPES_DEFAULT) if scope is None else scope),
         days,
-        node=node,
-        wallet=wallet,
-        account=account,
+        options,
         broker=broker,
-        wait=wait,
-        as_json=as_json,
     )
 
 
 @app.command("revoke", epilog="Example: outcry wallet revoke 0x1f..9c")
 def revoke(
+    options: OwnerSendOptions,
     key: Annotated[
         str, typer.Argument(help="Trading key or API key in hex, from outcry account show.")
     ],
-    node: NodeOption = NODE_DEFAULT,
-    wallet: WalletOption = WALLET_DEFAULT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Revoke a trading key or an API key."""
-    _authorize(key, _scope(""), 0, node=node, wallet=wallet, wait=wait, as_json=as_json)
+    _authorize(key, _scope(""), 0, options)
 
 
 def _authorize(
-    key: str,
-    scope: "Scope",
-    days: float,
-    *,
-    node: str,
-    wallet: Path,
-    account: str = MAIN_ACCOUNT,
-    broker: str = "",
-    wait: bool,
-    as_json: bool,
+    key: str, scope: "Scope", days: float, options: OwnerSendOptions, *, broker: str = ""
 ) -> None:
     from outcry.cli._run import run
 
     public = _public_key(key) if key else None
     if broker:
         check_who(broker)
-    opened = open_wallet(wallet)
+    opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:
-        async with open_trader(node, opened, account=account) as trader:
+        async with open_trader(options.node, opened, account=options.account) as trader:
             whose = {"broker": await receiver_of(trader, broker)} if broker else {}
             sent = await trader.authorize(scope, days * SECONDS_PER_DAY, public, **whose)
-            return await finish(trader, sent, wait=wait)
+            return await finish(trader, sent, wait=options.wait)
 
     told = run(partial(work)) | {"key": "0x" + (public or opened.trading.public).hex()}
     told["scope"] = int(scope)
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         names = ", ".join(part.name.lower() for part in scope if part.name) or "do nothing"

@@ -16,18 +16,11 @@ from outcry.cli._connect import (
     sending_may_end,
     telling_more,
 )
+from outcry.cli._option_groups import App, SendOptions
 from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    NODE_DEFAULT,
-    WALLET_DEFAULT,
-    AccountOption,
     AmountArgument,
     EvmOption,
-    JsonOption,
-    NodeOption,
     TokenArgument,
-    WaitOption,
-    WalletOption,
 )
 from outcry.cli._output import instant, print_json, progress
 from outcry.cli._who import check_who, receiver_of
@@ -60,12 +53,13 @@ _AnotherOption = Annotated[
 ]
 
 
-def register(app: typer.Typer) -> None:
+def register(app: App) -> None:
     """Add the command to `app`."""
     app.command("withdraw", epilog="Example: outcry withdraw USD 250 --receive --evm URL")(withdraw)
 
 
 def withdraw(
+    options: SendOptions,
     token: TokenArgument,
     amount: AmountArgument,
     recipient: _RecipientOption = None,
@@ -75,12 +69,7 @@ def withdraw(
         typer.Option("--receive", help="Wait until the chain has paid the wallet; needs --evm."),
     ] = False,
     another: _AnotherOption = False,
-    node: NodeOption = NODE_DEFAULT,
     evm: EvmOption = "",
-    wallet: WalletOption = WALLET_DEFAULT,
-    account: AccountOption = MAIN_ACCOUNT,
-    wait: WaitOption = True,
-    as_json: JsonOption = False,
 ) -> None:
     """Withdraw tokens to the chain. They are paid out after the next rollup block.
 
@@ -91,11 +80,11 @@ def withdraw(
     if recipient is not None:
         check_who(recipient)
     if receive:
-        _check_receiving(evm, wait=wait)
-    opened = open_wallet(wallet)
+        _check_receiving(evm, wait=options.wait)
+    opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:
-        async with open_trader(node, opened, evm, account=account) as trader:
+        async with open_trader(options.node, opened, evm, account=options.account) as trader:
             before = await trader.withdrawals() if receive else []
             units = await free_amount(trader, token, amount)
             to = None if recipient is None else await receiver_of(trader, recipient)
@@ -110,7 +99,7 @@ def withdraw(
                 else trader.withdrawing(asked, another=another)
             )
             async with sending as sent:
-                told = await finish(trader, sent, wait=wait)
+                told = await finish(trader, sent, wait=options.wait)
                 told |= {"amount": units, "sent_by_validators": trader.is_sent(asked)}
                 told["begun_ms"] = sent.begun_ms
                 if sent.begun_ms is not None and sent.receipt is None:  # it was executed earlier
@@ -121,7 +110,7 @@ def withdraw(
 
     with money_may_be_left(), sending_may_end(_AFTER_INTERRUPTION):
         told = run(work)
-    if as_json:
+    if options.as_json:
         print_json(told)
     else:
         _say_withdrawn(told, token)
