@@ -14,52 +14,69 @@ from typer.core import TyperGroup
 
 from outcry.cli._option_groups import App
 
-# By name, in the order of `outcry --help`.
-_MODULES = {
-    "page": "outcry.cli.page",
-    "book": "outcry.cli.book",
-    "trades": "outcry.cli.trades",
-    "risk": "outcry.cli.risk",
-    "withdraw": "outcry.cli.withdraw",
-    "move": "outcry.cli.move",
-    "private": "outcry.cli.private",
-    "lend": "outcry.cli.lend",
-    "loan": "outcry.cli.loan",
-    "export": "outcry.cli.export",
-    "exit": "outcry.cli.exits",
-    "exit-kit": "outcry.cli.exits",
-    "exit-offer": "outcry.cli.exit_offer",
-    "exit-send": "outcry.cli.exit_offer",
-    "exit-settle": "outcry.cli.exit_settle",
-    "status": "outcry.cli.status",
-    "score": "outcry.cli.score",
-    "verify-order": "outcry.cli.verify_order",
-    "init": "outcry.cli.init",
-    "doctor": "outcry.cli.doctor",
-    "wallet": "outcry.cli.wallet",
-    "account": "outcry.cli.account",
-    "order": "outcry.cli.order",
-    "offer": "outcry.cli.offer",
-    "market": "outcry.cli.market",
-    "margin": "outcry.cli.margin",
-    "position": "outcry.cli.position",
-    "oracle": "outcry.cli.oracle",
-    "fees": "outcry.cli.fees",
-    "chat": "outcry.cli.chat",
-    "room": "outcry.cli.room",
-    "file": "outcry.cli.file",
-    "node": "outcry.cli.node",
-    "journal": "outcry.cli.journal",
-    "restart": "outcry.cli.restart",
-    "storage": "outcry.cli.storage",
-    "validator": "outcry.cli.validator",
-    "vote": "outcry.cli.vote",
-    "ceremony": "outcry.cli.ceremony",
-    "signer": "outcry.cli.signer",
-    "evidence": "outcry.cli.evidence",
-    "settlement": "outcry.cli.settlement",
-    "devnet": "outcry.cli._devnet",
+# The module of each command, by the headings of `outcry --help` and in its order.
+_SECTIONS = {
+    "Trading": {
+        "wallet": "outcry.cli.wallet",
+        "order": "outcry.cli.order",
+        "book": "outcry.cli.book",
+        "trades": "outcry.cli.trades",
+        "market": "outcry.cli.market",
+        "account": "outcry.cli.account",
+        "withdraw": "outcry.cli.withdraw",
+        "page": "outcry.cli.page",
+        "offer": "outcry.cli.offer",
+        "position": "outcry.cli.position",
+        "margin": "outcry.cli.margin",
+    },
+    "Private money": {
+        "private": "outcry.cli.private",
+        "lend": "outcry.cli.lend",
+        "loan": "outcry.cli.loan",
+    },
+    "Reports and checks": {
+        "status": "outcry.cli.status",
+        "risk": "outcry.cli.risk",
+        "fees": "outcry.cli.fees",
+        "export": "outcry.cli.export",
+        "oracle": "outcry.cli.oracle",
+        "verify-order": "outcry.cli.verify_order",
+    },
+    "Chat and files": {
+        "chat": "outcry.cli.chat",
+        "room": "outcry.cli.room",
+        "file": "outcry.cli.file",
+    },
+    "If a network ends": {
+        "move": "outcry.cli.move",
+        "exit": "outcry.cli.exits",
+        "exit-kit": "outcry.cli.exits",
+        "exit-offer": "outcry.cli.exit_offer",
+        "exit-send": "outcry.cli.exit_offer",
+        "exit-settle": "outcry.cli.exit_settle",
+    },
+    "Running a node": {
+        "init": "outcry.cli.init",
+        "node": "outcry.cli.node",
+        "doctor": "outcry.cli.doctor",
+        "storage": "outcry.cli.storage",
+        "journal": "outcry.cli.journal",
+        "restart": "outcry.cli.restart",
+        "signer": "outcry.cli.signer",
+    },
+    "Validating": {
+        "validator": "outcry.cli.validator",
+        "score": "outcry.cli.score",
+        "vote": "outcry.cli.vote",
+        "evidence": "outcry.cli.evidence",
+    },
+    "Running a network": {
+        "devnet": "outcry.cli._devnet",
+        "settlement": "outcry.cli.settlement",
+        "ceremony": "outcry.cli.ceremony",
+    },
 }
+_HEADINGS = {name: heading for heading, modules in _SECTIONS.items() for name in modules}
 
 _DIGITS_MAX = 18  # of a number that is read here; Typer converts or rejects longer ones
 
@@ -72,14 +89,14 @@ class _OnDemand(Mapping[str, Any]):
 
     def __getitem__(self, name: str) -> Any:
         if name not in self._made:
-            self._made[name] = _made_of(_MODULES[name], name)
+            self._made[name] = _load(name)
         return self._made[name]
 
     def __iter__(self) -> Iterator[str]:
-        return iter(_MODULES)
+        return iter(_HEADINGS)
 
     def __len__(self) -> int:
-        return len(_MODULES)
+        return len(_HEADINGS)
 
 
 class Commands(TyperGroup):
@@ -92,18 +109,20 @@ class Commands(TyperGroup):
 
     def list_commands(self, ctx: Any) -> list[str]:  # noqa: ARG002 # as in the class above
         """The names of all commands; none of them is imported."""
-        return list(_MODULES)
+        return list(_HEADINGS)
 
 
-def _made_of(module: str, name: str) -> Any:
-    """The command `name` of a module."""
-    found = import_module(module)
+def _load(name: str) -> Any:
+    """Import the module of a command, and build the command."""
+    heading = _HEADINGS[name]
+    found = import_module(_SECTIONS[heading][name])
     holder = App(rich_markup_mode="rich", pretty_exceptions_enable=False)
     if hasattr(found, "register"):
         found.register(holder)
     else:
         holder.add_typer(found.app, name=name)
     made: Any = typer.main.get_group(holder).commands[name]
+    made.rich_help_panel = heading
     for command in (made, *getattr(made, "commands", {}).values()):
         _spare(command)
         fill_lines(command)

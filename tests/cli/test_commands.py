@@ -50,6 +50,13 @@ ROOT_GROUP = typer.main.get_group(app)
 ALL = list(commands(ROOT_GROUP))
 
 
+def test_the_help_lists_commands_by_who_needs_them_and_those_of_traders_first(outcry) -> None:
+    shown = outcry("--help").out
+    words = ["Trading", "wallet  ", "Private money", "loan  ", "Validating", "validator  "]
+    assert sorted(words, key=shown.index) == words
+    assert "Commands" not in shown, "every command has a heading"
+
+
 def test_there_are_the_commands_that_a_trader_and_an_operator_need() -> None:
     wanted = {
         *(("wallet", name) for name in ("new", "show", "import", "balance", "deposit", "claim")),
