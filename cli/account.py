@@ -183,15 +183,11 @@ def close(options: SendOptions) -> None:
     The money of a subaccount goes to the main account. If you close the main account, its money and
     the idle money in subaccounts are withdrawn to the wallet.
     """
-    which = (
-        "the main account" if options.account == MAIN_ACCOUNT else f"subaccount {options.account}"
-    )
-    home = (
-        "the wallet (outcry wallet claim)"
-        if options.account == MAIN_ACCOUNT
-        else "the main account"
-    )
-    send(lambda trader: trader.close(), f"{which} closed, its money goes to {home}", options)
+    if options.account == MAIN_ACCOUNT:
+        done = "the main account closed, its money goes to the wallet (outcry wallet claim)"
+    else:
+        done = f"subaccount {options.account} closed, its money goes to the main account"
+    send(lambda trader: trader.close_account(), done, options)
 
 
 def _told(viewer: "Viewer", found: "AccountView") -> dict[str, Any]:

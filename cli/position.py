@@ -159,7 +159,7 @@ def close(
             told |= await _closed(trader, holder, market, told)
             return _closed_lines(told)
 
-        return Placing(await holder.close(market, size, price), holder, tell)
+        return Placing(await holder.close_position(market, size, price), holder, tell)
 
     send_placing(work, options)
 

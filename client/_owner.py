@@ -17,6 +17,7 @@ from outcry.exchange.types.actions import (
     ABOUT_CHARS_MAX,
     MODERATORS_ITEMS_MAX,
     Action,
+    CloseAccount,
     CloseRoom,
     Pay,
     SetRoom,
@@ -55,6 +56,12 @@ class Owner(Viewer):
         """Move tokens to another owner's account."""
         number, parameters = find_token(self.genesis, token)
         return await self.batch([Pay(number, amounts.units(amount, parameters), to)])
+
+    async def close_account(self) -> Submission:
+        """Cancel the account's orders, revoke its keys, and move its tokens: from a subaccount to
+        the main account, and from the main account to the wallet's address.
+        """
+        return await self.batch([CloseAccount()])
 
     async def take_name(self, name: str) -> Submission:
         """Take a name for all accounts of the wallet, or release it with an empty one.

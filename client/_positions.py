@@ -19,7 +19,6 @@ from outcry.exchange.perpetuals.terms import Terms
 from outcry.exchange.types.actions import (
     SIZE_LOTS_MAX,
     Action,
-    CloseAccount,
     Conditional,
     Lifetime,
     Place,
@@ -111,19 +110,13 @@ class Positions(Orders):
         number, terms = self._known.find_perpetual(market)
         return await self.batch([SetLeverage(number, _allowed(terms, leverage))])
 
-    async def close(
-        self, market: str = "account", size: Amount | None = None, price: Amount | None = None
+    async def close_position(
+        self, market: str, size: Amount | None = None, price: Amount | None = None
     ) -> Submission:
         """Close the `position` in a market: all of it, a `size`, or a part such as "50%". It trades
         at once, at `price` or better, and within 5% of the mark; what the book does not take stays
         open. Errors: `NoPosition`.
-
-        Without arguments it closes the account: it cancels the orders, revokes the keys, and moves
-        the tokens from a subaccount to the main account, and from the main account to the wallet's
-        address.
         """
-        if (market, size, price) == ("account", None, None):
-            return await self.batch([CloseAccount()])
         holder, position = await self._held(market)
         grid = self.grid(market)
         ticks = 0 if price is None else grid.price(price)

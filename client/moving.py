@@ -151,7 +151,7 @@ async def move(
 
     The file at `path` exists until that is done.
     Errors: `NoSuccessor` and `MoveUnreadable`, before anything is sent; `MoveUnpaid`; those of
-    `close`, `claim` and `deposit`.
+    `close_account`, `claim` and `deposit`.
     """
     named = await successor(old)
     if named is None or (named.network, named.vault) != (new.network, new.genesis.vault):
@@ -161,7 +161,7 @@ async def move(
         on_step("closing the account")
         _save(path, progress)
         await old.confirm(await old.authorize())
-        await old.confirm(await old.close())
+        await old.confirm(await old.close_account())
         progress.is_closed = True
         _save(path, progress)
     if progress.parts is None:

@@ -32,10 +32,10 @@ from outcry.client._listings import Listings
 from outcry.client._money import Money
 from outcry.client._offers import Offers
 from outcry.client._outcomes import Outcomes
-from outcry.client._positions import Positions
 from outcry.client._renewal import Renewal
 from outcry.client._submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client._switch import keep_alive
+from outcry.client.aliases import TraderAliases
 from outcry.client.chain import Chain
 from outcry.client.faults import NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
@@ -79,7 +79,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(Offers, Positions, Operator, Leases, Listings, Bids, Money, Outcomes):
+class Trader(Offers, TraderAliases, Operator, Leases, Listings, Bids, Money, Outcomes):
     """A wallet on a network: all methods of a `Viewer`, and those that sign. Made by `connect`.
 
     It acts for the account at `address`, which is the wallet's main account unless `subaccount` or

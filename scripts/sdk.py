@@ -44,6 +44,7 @@ HEADINGS = {  # of the reference, by the class that has the methods
     "Bids": "Seized pledges, and exposed positions",
     "Leases": "Files that validators store",
     "Operator": "Validators",
+    "TraderAliases": "Former names",
     "Private": "Private rooms: `Trader.private`",
     "Purse": "Private payments: `purse`",
     "Lender": "Lending: `purse`",

@@ -113,7 +113,7 @@ async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: Sing
             while await trader.isolated(MARKET):
                 await trio.sleep(POLL_S)
         with pytest.raises(NoPosition):
-            await trader.close(MARKET)
+            await trader.close_position(MARKET)
         lost = 100_000 * 10**4 - (await trader.balances())[0].free
         funding = lost - (100 * 10**4 + 90_000 + 91_500)  # if a minute has ended
         assert -13 <= funding <= 10**4  # at the base rate a short gets 12.5 units

@@ -52,7 +52,7 @@ async def test_both_sides_hear_of_a_transfer_and_the_account_of_its_end(world):
         (event,) = (await stream.hear())["data"]["events"]
         assert (event["type"], event["units"]) == ("transferred", HUNDRED)
         assert (event["sender"], event["recipient"]) == (world.alice.hex, "0x" + second.hex())
-        await done(trader, await trader.subaccount(2).close())
+        await done(trader, await trader.subaccount(2).close_account())
         events = (await stream.hear())["data"]["events"]
         assert [event["type"] for event in events] == ["transferred", "account_closed"]
         assert usd(await trader.account(world.alice.address)) == FUNDS
