@@ -9,7 +9,7 @@ from outcry.cli._output import check_target, print_table, say, write_json
 from outcry.cli._run import run
 
 if TYPE_CHECKING:
-    from outcry.devnet.payments.drill import DrillReport
+    from outcry.devnet.payments.scenario import DrillReport
 
 PAYMENTS_MAX = 100_000
 WRONG_PROOFS_MAX = 100
@@ -38,7 +38,7 @@ def payments(
     cluster = running_cluster(directory)
 
     from outcry.devnet.faults import MoneyMissing
-    from outcry.devnet.payments.drill import Drill, run_drill
+    from outcry.devnet.payments.scenario import Drill, run_drill
 
     report = run(lambda: run_drill(cluster, Drill(count, wrong, cheat), say))
     write_json(json_file, report)

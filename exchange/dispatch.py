@@ -1,11 +1,11 @@
 """Hands each action of a transaction that was accepted to the feature that carries it out."""
 
 from outcry.exchange.admission import unsigned
+from outcry.exchange.context import Floor
+from outcry.exchange.disabled_features import refusal_without_feature
 from outcry.exchange.envelope import Admitted
-from outcry.exchange.floor import Floor
-from outcry.exchange.lacking import refusal_without_feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked, Handler
+from outcry.exchange.orders.action_context import Asked, Handler
 from outcry.exchange.orders.cancellations import Done
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.together import are_possible

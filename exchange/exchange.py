@@ -36,6 +36,8 @@ are its lenders. What is paused follows from `Paused`, `Resumed` and the votes.
 from collections.abc import Iterable, Sequence
 
 from outcry.exchange.admission import by_rules_of, scope_needed
+from outcry.exchange.context import Floor
+from outcry.exchange.core_state import TimeRecord
 from outcry.exchange.dispatch import Dispatcher
 from outcry.exchange.envelope import (
     Admitted,
@@ -46,8 +48,6 @@ from outcry.exchange.envelope import (
     Void,
 )
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
-from outcry.exchange.ground import TimeRecord
 from outcry.exchange.hooks import Hooks
 from outcry.exchange.loans import Loans
 from outcry.exchange.money.accounts import Account, TradingKey

@@ -20,9 +20,9 @@ from typing import TYPE_CHECKING, Any, ClassVar
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from outcry.exchange.floor import Floor
+    from outcry.exchange.context import Floor
     from outcry.exchange.money.accounts import Account
-    from outcry.exchange.orders.asked import Asked
+    from outcry.exchange.orders.action_context import Asked
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.block import EpochInput, Observation, Reported
     from outcry.exchange.types.events import Event

@@ -10,7 +10,7 @@ this one stays, and is brought up to date like others.
 from collections.abc import Iterable, Mapping
 from typing import Any, TypeVar, cast
 
-from outcry.exchange import ground
+from outcry.exchange import core_state
 from outcry.exchange.matching import halts
 from outcry.exchange.money import fees, inbox, rollups, volumes, withdrawals
 from outcry.exchange.orders import (
@@ -22,8 +22,8 @@ from outcry.exchange.orders import (
     switches,
     triggers,
 )
+from outcry.exchange.orders.action_context import AskedRecord
 from outcry.exchange.orders.all_or_none import TriedRecord
-from outcry.exchange.orders.asked import AskedRecord
 from outcry.exchange.orders.percentage_of_volume import ParticipantsRecord
 from outcry.exchange.orders.timetable import TimetableRecord
 from outcry.exchange.orders.twaps import TwapsRecord
@@ -47,10 +47,10 @@ def read_first_release(stored: Thing) -> list[Section]:
     """
     orders, owners = stored.orders, stored._owners
     kept: dict[str, Record] = {
-        "time": ground.TimeRecord(
+        "time": core_state.TimeRecord(
             1, stored.height, stored.time_ms, stored._history, stored.root, stored._supply
         ),
-        "accounts": ground.AccountsRecord(
+        "accounts": core_state.AccountsRecord(
             [_account(account) for account in stored.accounts.by_index]
         ),
         "books": _books(stored.engine),
@@ -102,8 +102,8 @@ def _some(shape: Any, wire: bytes) -> Any:
 # ---- accounts and books --------------------------------------------------------------------------
 
 
-def _account(account: Thing) -> ground.KeptAccount:
-    return ground.KeptAccount(
+def _account(account: Thing) -> core_state.KeptAccount:
+    return core_state.KeptAccount(
         account.address,
         account.owner.index,
         account.number,
@@ -117,7 +117,7 @@ def _account(account: Thing) -> ground.KeptAccount:
         [(wallet.free, wallet.reserved, wallet.day) for wallet in account.wallets],
         [other.index for other in account.subaccounts.values()],
         [
-            ground.KeptKey(
+            core_state.KeptKey(
                 public,
                 key.subaccount,
                 key.broker,
@@ -133,9 +133,9 @@ def _account(account: Thing) -> ground.KeptAccount:
     )
 
 
-def _books(engine: Thing) -> ground.BooksRecord:
+def _books(engine: Thing) -> core_state.BooksRecord:
     books = [
-        ground.KeptBook(
+        core_state.KeptBook(
             book.trades,
             book.is_calling,
             book.may_halt,
@@ -146,14 +146,14 @@ def _books(engine: Thing) -> ground.BooksRecord:
         )
         for book in engine.books
     ]
-    return ground.BooksRecord(engine.placed, engine.collected, [], books)
+    return core_state.BooksRecord(engine.placed, engine.collected, [], books)
 
 
-def _side(side: Thing) -> ground.KeptSide:
+def _side(side: Thing) -> core_state.KeptSide:
     """`worse` were lists of keys, the worst first, and `keys` the best ones; all ascended."""
     keys = [key for part in (*side.worse, side.keys) for key in part]
     levels = [(key, list(map(_order, _resting(side.levels[key])))) for key in reversed(keys)]
-    return ground.KeptSide(side.changes, side.low_key, side.high_key, levels)
+    return core_state.KeptSide(side.changes, side.low_key, side.high_key, levels)
 
 
 def _resting(level: Thing) -> Iterable[Thing]:
@@ -163,7 +163,7 @@ def _resting(level: Thing) -> Iterable[Thing]:
         order = order.next
 
 
-def _order(order: Thing) -> ground.KeptOrder:
+def _order(order: Thing) -> core_state.KeptOrder:
     hidden = order.hidden
     return (
         order.number,

@@ -30,8 +30,8 @@ from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
 if TYPE_CHECKING:
+    from outcry.exchange.context import Floor
     from outcry.exchange.envelope import Admitted, Transaction
-    from outcry.exchange.floor import Floor
     from outcry.exchange.money.accounts import Account
 
 _CANCELLATIONS: Final = (Cancel, CancelClient, CancelAll)  # go on in a paused market

@@ -5,8 +5,8 @@ exchange.book(0), exchange.account(address), exchange.statistics()
 
 from bisect import bisect_left
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Account, Accounts
 from outcry.exchange.money.conservation import Conservation

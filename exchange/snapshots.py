@@ -13,8 +13,7 @@ that the state root binds. For the rest a snapshot is as good as the signatures 
 
 from collections.abc import Mapping, Sequence
 
-from outcry.exchange.exchange import Exchange
-from outcry.exchange.ground import (
+from outcry.exchange.core_state import (
     ACCOUNTS,
     BOOKS,
     TIME,
@@ -23,6 +22,7 @@ from outcry.exchange.ground import (
     restore_accounts,
     restore_books,
 )
+from outcry.exchange.exchange import Exchange
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.network import ValidatorGenesis

@@ -47,7 +47,7 @@ from libp2p.stream_muxer.yamux.yamux import Yamux
 from multiaddr.multiaddr import Multiaddr
 
 from outcry.p2p._credit import bound_windows
-from outcry.p2p._door import Door
+from outcry.p2p._handshakes import Door
 from outcry.p2p._tcp import ReadAheadStream, ReadAheadTCP
 from outcry.p2p.addresses import host_of
 from outcry.p2p.configuration import NetworkConfig

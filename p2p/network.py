@@ -14,9 +14,9 @@ from outcry.p2p._blocks import Blocks
 from outcry.p2p._budget import Budget
 from outcry.p2p._conduct import Conduct
 from outcry.p2p._dialler import Dialler
-from outcry.p2p._door import Door
 from outcry.p2p._gossip import Gossip, Take
 from outcry.p2p._guard import Guard
+from outcry.p2p._handshakes import Door
 from outcry.p2p._host import (
     ConnectionNotice,
     check_port_is_free,

@@ -5,7 +5,7 @@
 
 They talk over standard input and output, in messages of a length and msgpack: first a setup, which
 is answered with empty `Findings`, then a list of items and its `Findings` in turns. The process
-ends when its input does, so it never outlives its parent. `node.crew` is the other side.
+ends when its input does, so it never outlives its parent. `node.worker_pool` is the other side.
 """
 
 import struct

@@ -11,7 +11,7 @@ from typing import Any, get_args, get_type_hints
 
 from msgspec import Struct
 
-from outcry.exchange import ground
+from outcry.exchange import core_state
 from outcry.exchange.admission import SINCE
 from outcry.exchange.protocol import VERSIONS
 from outcry.node.execution.state import PARTICIPATION, UPGRADES
@@ -39,7 +39,7 @@ def actions() -> Iterator[str]:
 def state(page: str) -> str:
     """The parts of a state in their order, each with its version and its record; then what is in
     these, but for what the page lists."""
-    forms: list[Form[Any]] = [ground.TIME, ground.ACCOUNTS, ground.BOOKS]
+    forms: list[Form[Any]] = [core_state.TIME, core_state.ACCOUNTS, core_state.BOOKS]
     forms += [
         feature.form for rules in VERSIONS for feature in rules.features if feature.form is not None
     ]

@@ -18,7 +18,7 @@ from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.crash.accounts import PAGE_ROWS, Accounts
 from outcry.devnet.crash.audit import audit, count_now
 from outcry.devnet.crash.crowd import gather
-from outcry.devnet.crash.loans.drill import lending
+from outcry.devnet.crash.loans.scenario import lending
 from outcry.devnet.crash.report import CrashReport, Liquidated, Moved
 from outcry.devnet.crash.sizes import CROWD_TRADERS
 from outcry.devnet.faults import PriceNotGood

@@ -25,7 +25,7 @@ from outcry.exchange.loans.watch import Watch
 from outcry.exchange.notes.feature import Notes, check_form, check_scalars
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.faults import (
     DeedMalformed,
     LendersShort,

@@ -13,7 +13,7 @@ from operator import sub
 
 from msgspec.structs import astuple
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.loans.deals import Deals
 from outcry.exchange.loans.lenders import INDEX_UNITS_MAX, BoundedDebts, Lenders
 from outcry.exchange.loans.quotes import Quotes
@@ -24,7 +24,7 @@ from outcry.exchange.loans.watch import Watch, WatchRecord
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
 from outcry.exchange.notes.limits import Rate
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.loans import Bid, Deal, Enlist, Expose, HandKey, Liquidate, Vouch

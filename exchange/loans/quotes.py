@@ -11,7 +11,7 @@ and for a loan as nothing. For a position without that token neither makes a dif
 from collections.abc import Sequence
 from typing import Final
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.loans.terms import LoanFeature, LoanTerms, loan_terms
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.perpetuals.feature import UPDATE_MS, Perpetuals

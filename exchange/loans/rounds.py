@@ -22,7 +22,7 @@ from outcry.exchange.notes import Check
 from outcry.exchange.notes.feature import Notes, check_scalars
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.faults import PricesMoved, RoundMalformed
 from outcry.exchange.types.loans import Liquidate, RoundHeld
 from outcry.primitives.bn254.field import from_word

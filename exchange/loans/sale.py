@@ -14,14 +14,14 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.loans.lenders import Lenders
 from outcry.exchange.loans.quotes import Quotes
 from outcry.exchange.loans.terms import LoanFeature, LoanTerms
 from outcry.exchange.matching.listings import NOBODY_ASKED
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.faults import BidRefused
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.loans import (

@@ -12,7 +12,7 @@ may be worth far less than in another.
 
 from typing import Final
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.loans.terms import LoanFeature
 from outcry.exchange.types.faults import TreeFull
 from outcry.primitives.codec import Record, Unsigned

@@ -16,7 +16,7 @@ from typing import Final
 
 import msgspec
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.notes import Notes
 from outcry.exchange.staking.stakes import Staking

@@ -33,8 +33,8 @@ market by hand, because no majority of validators should be able to stop one.
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import Book
 from outcry.exchange.pauses import Pauses

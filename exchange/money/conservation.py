@@ -8,8 +8,8 @@ books.audit(features)         # whenever somebody wants to count again
 from collections import Counter
 from collections.abc import Callable, Iterable
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.block import OpeningBalance
 from outcry.exchange.types.faults import StateCorrupt

@@ -21,11 +21,11 @@ the end of the block:
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.volumes import Volumes
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import Refer, Side
 from outcry.exchange.types.events import FeeShared, Filled, Referred

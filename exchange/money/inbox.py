@@ -14,8 +14,8 @@ Where the chain took back what it reported, its newest report counts.
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.types.block import Entry, EntryKind, EpochInput, Observation
 from outcry.exchange.types.faults import EntryMismatch
 from outcry.primitives.anchors import EMPTY_ACCUMULATOR, entry_accumulator

@@ -5,8 +5,8 @@ itself can come out so, and such an order trades the wrong way round. Earlier ve
 and their blocks are replayed as they were.
 """
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.orders.parents import Parents
 
 

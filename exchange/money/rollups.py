@@ -30,8 +30,8 @@ from collections import Counter
 from operator import add
 from typing import Protocol
 
+from outcry.exchange.context import Floor, till_address
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor, till_address
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.inbox import Inbox

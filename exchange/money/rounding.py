@@ -9,8 +9,8 @@ one lot has to be a whole unit at least in a new market: `genesis.least_lot_unit
 market has smaller lots, small purchases cost nothing; its sellers pay in the quote token as ever.
 """
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.orders.offers import Offers
 
 

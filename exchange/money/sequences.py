@@ -5,9 +5,9 @@ time in nanoseconds. So programs can count, or use a timestamp in any unit. The 
 depend on earlier jumps: however many an owner signs, the highest sequence is centuries away.
 """
 
+from outcry.exchange.context import Floor
 from outcry.exchange.envelope import Authorization
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.faults import CounterTooHigh
 from outcry.primitives.codec import Record, Unsigned

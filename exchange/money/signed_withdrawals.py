@@ -11,9 +11,9 @@ most one of the two is executed. Clients use the time in nanoseconds, so no node
 from bisect import insort
 from dataclasses import replace
 
+from outcry.exchange.context import Floor
 from outcry.exchange.envelope import Admitted, SignedWithdrawal
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.sequences import counter_max
 from outcry.exchange.types.actions import Withdraw

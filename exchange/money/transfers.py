@@ -10,7 +10,7 @@ owner now.
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.actions import Pay, Transfer
 from outcry.exchange.types.events import Transferred
 from outcry.exchange.types.faults import StateCorrupt, UnknownRecipient, UnknownToken

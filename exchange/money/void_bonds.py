@@ -14,9 +14,9 @@ Whoever brings a wrong proof of a private payment loses the same bond (`exchange
 
 from contextlib import suppress
 
+from outcry.exchange.context import Floor
 from outcry.exchange.envelope import Void
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import custodians
 from outcry.exchange.types.events import Forfeited

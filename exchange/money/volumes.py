@@ -14,8 +14,8 @@ from bisect import bisect_right
 from collections import Counter, deque
 from collections.abc import Sequence
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.events import Filled, TierChanged
 from outcry.exchange.types.faults import StateCorrupt

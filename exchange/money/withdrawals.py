@@ -13,10 +13,10 @@ from collections import Counter, deque
 from itertools import chain
 from typing import TypeAlias
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.block import Withdrawal
 from outcry.exchange.types.events import Withdrawn

@@ -18,9 +18,9 @@ limits follow from the log and from the blocks.
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
+from outcry.exchange.context import Floor
 from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.notes.limits import Day, Rate, exempt
@@ -28,7 +28,7 @@ from outcry.exchange.notes.log import Log, LogRecord
 from outcry.exchange.notes.proofs import Check
 from outcry.exchange.notes.publishing import Publisher
 from outcry.exchange.notes.verifying import Case, Verifier
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.events import Carried, Shielded, Unshielded
 from outcry.exchange.types.faults import (
     DayLimitReached,

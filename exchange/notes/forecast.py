@@ -6,6 +6,7 @@ or revoke it.
 
 from collections.abc import Container, Iterable, Iterator
 
+from outcry.exchange.context import Floor
 from outcry.exchange.envelope import (
     Admitted,
     Envelope,
@@ -13,7 +14,6 @@ from outcry.exchange.envelope import (
     SealedEnvelope,
     Void,
 )
-from outcry.exchange.floor import Floor
 from outcry.exchange.types.actions import Action, Together
 from outcry.exchange.types.faults import EnvelopeFault
 from outcry.exchange.types.notes import Spend

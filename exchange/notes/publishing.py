@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from operator import add
 from typing import Final, Protocol
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.notes.log import Log

@@ -11,13 +11,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any, NamedTuple, TypeVar
 
+from outcry.exchange.context import Floor
 from outcry.exchange.envelope import Admitted, Refused
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.notes.forecast import actions_in
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.proofs import Check
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import ActionFault, CarrierBondMissing, PoolBusy, ProofWrong
 

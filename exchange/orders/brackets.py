@@ -25,11 +25,11 @@ from dataclasses import dataclass, field, replace
 
 import msgspec
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import Book, Order
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked, AskedRecord
+from outcry.exchange.orders.action_context import Asked, AskedRecord
 from outcry.exchange.orders.conditions import check_order, is_beyond
 from outcry.exchange.orders.parents import Parent, Parents
 from outcry.exchange.orders.places import check_room, leave_place, take_place

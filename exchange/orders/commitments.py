@@ -31,10 +31,10 @@ from typing import Final, TypeAlias, cast
 
 import msgspec
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked, AskedRecord
+from outcry.exchange.orders.action_context import Asked, AskedRecord
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     Cancel,

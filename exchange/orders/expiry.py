@@ -12,10 +12,10 @@ there when it matters.
 The engine knows nothing of this.
 """
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import Order
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.reduction import cut_to_free
 from outcry.exchange.orders.timetable import TimetableRecord, Timetables

@@ -23,11 +23,11 @@ from dataclasses import dataclass
 
 import msgspec
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import Book
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked, AskedRecord
+from outcry.exchange.orders.action_context import Asked, AskedRecord
 from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.orders.timetable import Timetable, TimetableRecord
 from outcry.exchange.types.actions import Accept, Lifetime, Offer, Place, Side

@@ -8,7 +8,7 @@ an order in a book; what waits outside has its own features: `exchange.orders.tr
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.fillability import RESTING
 from outcry.exchange.matching.icebergs import hide
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.orders.brackets import Brackets
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.reduction import cut_to_free

@@ -23,12 +23,12 @@ from typing import TypeAlias
 
 import msgspec
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import ANY_PRICE_KEY, Book, BookSide
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.orders.action_context import Asked, AskedRecord
 from outcry.exchange.orders.all_or_none import AllOrNones, TriedRecord
-from outcry.exchange.orders.asked import Asked, AskedRecord
 from outcry.exchange.orders.at_market import AtMarkets
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.percentage_of_volume import Participants, ParticipantsRecord, Share

@@ -9,10 +9,10 @@ Many may fall silent at once, when a line breaks. So a block works off a limited
 those of the longest silent first, and the next one goes on.
 """
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.timetable import Timetable, TimetableRecord
 from outcry.exchange.types.actions import SWITCH_MS_MAX, CancelAfter

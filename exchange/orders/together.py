@@ -12,8 +12,8 @@ them. When all pass, the same actions are carried out as in any other envelope, 
 
 from collections.abc import Iterator
 
+from outcry.exchange.context import Floor
 from outcry.exchange.envelope import Admitted
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, Engine, is_cancellable
 from outcry.exchange.matching.fillability import RESTING

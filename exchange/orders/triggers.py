@@ -41,11 +41,11 @@ from typing import TypeAlias
 
 import msgspec
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.matching.book import Order
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked, AskedRecord
+from outcry.exchange.orders.action_context import Asked, AskedRecord
 from outcry.exchange.orders.brackets import Brackets, Exit
 from outcry.exchange.orders.conditions import check_waits
 from outcry.exchange.orders.parents import Parent, Parents

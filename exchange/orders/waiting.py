@@ -26,7 +26,7 @@ from outcry.exchange.types.actions import PRICE_TICKS_MAX, Conditional, Place, T
 
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
-    from outcry.exchange.orders.asked import Asked
+    from outcry.exchange.orders.action_context import Asked
 
 _NEVER = -PRICE_TICKS_MAX - 1  # no trade is so low
 

@@ -17,10 +17,10 @@ the validators' rewards.
 from dataclasses import dataclass
 from typing import Final
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import EndLease, Lease
 from outcry.exchange.types.block import EpochInput

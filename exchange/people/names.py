@@ -14,10 +14,10 @@ third one he waits.
 
 from typing import Final
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.types.actions import TakeName
 from outcry.exchange.types.events import Named
 from outcry.exchange.types.faults import NamesResting, NameTaken, NotMainAccount, StateCorrupt

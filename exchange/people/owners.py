@@ -18,13 +18,13 @@ the owner can ask again. A request for money alone leaves rooms open, and their 
 
 from dataclasses import replace
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import BROKER_SCOPES, Account, TradingKey
 from outcry.exchange.money.custody import custodians
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.orders.asked import Asked, Handler
+from outcry.exchange.orders.action_context import Asked, Handler
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.switches import Switches
 from outcry.exchange.staking.stakes import Staking

@@ -16,10 +16,10 @@ from typing import Final
 
 from msgspec import structs
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import CloseRoom, SetRoom
 from outcry.exchange.types.events import RoomClosed, RoomSet

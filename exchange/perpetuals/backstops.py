@@ -17,7 +17,7 @@ from typing import Final
 from outcry.exchange.matching.book import ANY_PRICE_KEY
 from outcry.exchange.matching.engine import taken
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.asked import Asked, AskedRecord
+from outcry.exchange.orders.action_context import Asked, AskedRecord
 from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.perpetuals.desk import Desk, Named
 from outcry.exchange.perpetuals.house import House

@@ -12,7 +12,7 @@ from typing import Final
 
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.perpetuals.desk import Desk
 from outcry.exchange.perpetuals.funds import Funds
 from outcry.exchange.perpetuals.house import House, in_order

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from operator import attrgetter
 from typing import Final
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.gains import Gains
 from outcry.exchange.perpetuals.margin import SCALE, Contract, Margin

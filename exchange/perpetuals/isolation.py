@@ -11,7 +11,7 @@ free balance of the main account.
 
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.transfers import Transfers
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.perpetuals.desk import Desk
 from outcry.exchange.perpetuals.funds import Funds
 from outcry.exchange.perpetuals.house import NOBODY_ASKED, House, in_order

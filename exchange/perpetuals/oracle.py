@@ -13,8 +13,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.perpetuals.views import ReportView
 from outcry.exchange.types.block import EpochInput, Reported

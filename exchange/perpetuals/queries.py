@@ -4,7 +4,7 @@ from bisect import bisect_left
 from itertools import islice
 from typing import Final
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
 from outcry.exchange.perpetuals.alarms import Alarms

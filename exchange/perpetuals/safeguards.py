@@ -11,8 +11,8 @@
 Those modules ask `House.is_safeguarded`.
 """
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.perpetuals.feature import Perpetuals
 from outcry.exchange.perpetuals.house import in_order
 from outcry.exchange.types.faults import StateCorrupt

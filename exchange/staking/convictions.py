@@ -14,8 +14,8 @@ The vault needs these numbers again, so two signatures under them prove nothing.
 
 from msgspec import field
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.block import EpochInput, Observation

@@ -17,12 +17,12 @@ from typing import Final
 
 from msgspec.structs import astuple
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.notes import Notes
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis

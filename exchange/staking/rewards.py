@@ -13,7 +13,7 @@ the reserve stays there.
 
 from collections.abc import Sequence
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.block import WeightInput
 from outcry.exchange.types.events import Rewarded

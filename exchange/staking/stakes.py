@@ -21,12 +21,12 @@ Who is in a set, and who deserves what, is decided elsewhere and comes with `Epo
 
 from dataclasses import dataclass
 
+from outcry.exchange.context import Floor
 from outcry.exchange.feature import Feature
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.staking.registry import Registrant, Registry, RegistryRecord, view
 from outcry.exchange.staking.rewards import Rewards
 from outcry.exchange.types.actions import Join, Leave, RotateKeys, TopUp, Unjail

@@ -6,7 +6,7 @@ from typing import Annotated
 import msgspec
 
 from outcry.exchange.types.actions import Action, MarketId, TokenId
-from outcry.exchange.types.events.told import Told
+from outcry.exchange.types.events.account_event import Told
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.exchange.types.genesis import (
     ExchangeGenesis,

@@ -9,7 +9,7 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry.exchange.types.actions import Action, TokenId
-from outcry.exchange.types.events.told import Told
+from outcry.exchange.types.events.account_event import Told
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.notes import Spend
 from outcry.exchange.types.scopes import Scope

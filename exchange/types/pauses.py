@@ -2,7 +2,7 @@
 
 from typing import Final, Literal
 
-from outcry.exchange.types.events.told import Told
+from outcry.exchange.types.events.account_event import Told
 from outcry.exchange.types.faults import ActionFault, EnvelopeFault
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 

@@ -5,7 +5,7 @@ from typing import Annotated, ClassVar, Final, TypeAlias
 import msgspec
 
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.events.told import Told
+from outcry.exchange.types.events.account_event import Told
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.exchange.types.scopes import Scope

@@ -22,7 +22,6 @@ from outcry.node.api.channels import make_channels
 from outcry.node.api.chat import CHAT_ROUTES
 from outcry.node.api.connection import UNREAD_BYTES_MAX
 from outcry.node.api.directory import DIRECTORY_ROUTES
-from outcry.node.api.door import BODIES_BYTES_MAX, Door
 from outcry.node.api.envelopes import ENVELOPE_ROUTES
 from outcry.node.api.face import NodeFace
 from outcry.node.api.fees import FEE_ROUTES
@@ -33,6 +32,7 @@ from outcry.node.api.loans import LOAN_ROUTES
 from outcry.node.api.margin import MARGIN_ROUTES
 from outcry.node.api.markets import MARKET_ROUTES
 from outcry.node.api.meta import META_ROUTES
+from outcry.node.api.middleware import BODIES_BYTES_MAX, Door
 from outcry.node.api.names import NAME_ROUTES
 from outcry.node.api.openapi import openapi_document
 from outcry.node.api.oracle import ORACLE_ROUTES

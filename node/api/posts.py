@@ -5,7 +5,7 @@
 Nearly all requests to a busy node look alike: one of them after the other, of known length and
 type, for a route that takes envelopes. For each the general way costs ten times what it would need.
 So exactly this shape is recognised as it arrives, and everything else left to the general way: any
-odd header, a body that takes a while, requests that come together. `node.api.door` decides about
+odd header, a body that takes a while, requests that come together. `node.api.middleware` decides about
 both, and a client cannot tell which way a request went.
 """
 
@@ -24,8 +24,8 @@ from anycorn.protocol.h11 import H11Protocol
 from anycorn.tcp_server import TCPServer
 
 from outcry.node.api.connection import Connection
-from outcry.node.api.door import Door, Headers, client_of
 from outcry.node.api.integers import FORMS, PARAMETER, Integers
+from outcry.node.api.middleware import Door, Headers, client_of
 from outcry.node.api.origins import ORIGIN, SHARING
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.route import Media, Route

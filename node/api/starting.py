@@ -10,7 +10,7 @@ from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
 from outcry.answers.node import Alive, Refused
-from outcry.node.api.door import Body
+from outcry.node.api.middleware import Body
 from outcry.node.api.origins import SHARING, is_shared, preflight
 from outcry.node.api.refusals import headers_of, refusal_of, status_of
 from outcry.node.api.route import respond

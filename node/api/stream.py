@@ -20,7 +20,6 @@ from starlette.websockets import WebSocket, WebSocketDisconnect
 
 from outcry.node.api.allowance import refused
 from outcry.node.api.connection import connection_of
-from outcry.node.api.door import Door, client_of
 from outcry.node.api.envelopes import submit_many
 from outcry.node.api.faults import (
     DeadlinePassed,
@@ -34,6 +33,7 @@ from outcry.node.api.faults import (
 )
 from outcry.node.api.hub import Hub, Subscription
 from outcry.node.api.integers import Integers, form_in, written
+from outcry.node.api.middleware import Door, client_of
 from outcry.node.api.outbox import LargeUpdates, Outbox
 from outcry.node.api.refusals import refusal_of
 from outcry.node.api.route import JSON, Services, read_body

@@ -3,7 +3,7 @@
     nursery.start_soon(provers.run, 4)
     proofs = await provers.prove(proposal.tasks)
 
-What workers (`node.crew`) leave unanswered is proved in a thread, one after the other.
+What workers (`node.worker_pool`) leave unanswered is proved in a thread, one after the other.
 """
 
 from collections.abc import Sequence
@@ -12,7 +12,7 @@ from typing import Final
 
 import trio
 
-from outcry.node.crew import Crew, Job
+from outcry.node.worker_pool import Crew, Job
 from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.loans import proving
 from outcry.privacy.loans.proposals import Task

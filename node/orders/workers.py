@@ -4,7 +4,7 @@
         secrets = await workers.check(wires)       # those that are right, each with its secret
 
 A thread needs the GIL back after each signature, and waits for it while the event loop is busy; a
-process does not. The node checks by itself whatever they do not vouch for; see `node.crew`.
+process does not. The node checks by itself whatever they do not vouch for; see `node.worker_pool`.
 """
 
 from collections.abc import AsyncIterator, Collection
@@ -13,8 +13,8 @@ from contextlib import asynccontextmanager
 import trio
 
 from outcry.exchange.protocol import NEWEST
-from outcry.node.crew import Crew, Job
 from outcry.node.orders.worker import Setup
+from outcry.node.worker_pool import Crew, Job
 from outcry.primitives.eip712 import Domain
 
 TURN_ITEMS_MAX = 64  # envelopes for one worker at a time; more are shared with the others, or wait

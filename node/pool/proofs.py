@@ -3,7 +3,7 @@
     nursery.start_soon(proofs.run, 2)
     verdicts = await proofs.of_block(exchange, transactions, time_ms)
 
-Workers (`node.crew`) start with the first proof, so a node that sees none has none. What they do
+Workers (`node.worker_pool`) start with the first proof, so a node that sees none has none. What they do
 not answer is checked in a thread by the same function: no verdict depends on who has reached it.
 """
 
@@ -14,8 +14,8 @@ from typing import Final
 import trio
 
 from outcry.exchange import Admitted, Exchange, Refused
-from outcry.node.crew import Crew, Job
 from outcry.node.execution.rehearsal import is_failure_of_block
+from outcry.node.worker_pool import Crew, Job
 from outcry.privacy import checks
 
 TURN_ITEMS_MAX: Final = 8  # proofs for one worker at a time; more are shared with others, or wait

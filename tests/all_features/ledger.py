@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, VerdictInput
-from outcry.exchange.floor import till_address
+from outcry.exchange.context import till_address
 from outcry.exchange.perpetuals.margin import SCALE
 from outcry.exchange.perpetuals.terms import insurance_address, margin_token
 from outcry.exchange.staking.rewards import pool_address, reserve_address

@@ -5,7 +5,7 @@ from contextlib import AbstractContextManager, contextmanager
 from unittest.mock import patch
 
 from outcry.exchange.money.money import Money
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.percentage_of_volume import Participants
 from outcry.exchange.orders.reduction import cut_to_free

@@ -8,7 +8,7 @@ import msgspec
 from msgspec import inspect, structs
 
 from outcry.exchange import Exchange
-from outcry.exchange.floor import till_address
+from outcry.exchange.context import till_address
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.staking.rewards import pool_address, reserve_address

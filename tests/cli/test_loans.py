@@ -25,7 +25,7 @@ from outcry.node.api.application import DOCUMENT
 from outcry.node.api.route import JSON
 from tests.client.notes.pool_network import Forger
 from tests.devnet.conftest import new_cluster
-from tests.devnet.drills import ETH, move, until
+from tests.devnet.scenarios import ETH, move, until
 from tests.devnet.test_joining import quiet
 from tests.node.api_promise import LOAN_PATHS, breaches
 

@@ -16,7 +16,7 @@ from outcry.devnet.traders import open_traders
 from outcry.exchange.types.faults import PricesMoved
 from tests.cli.test_loans import after_its_first_proof, interrupt, one_validator, refused
 from tests.client.notes.pool_network import Forger
-from tests.devnet.drills import ETH, move, until
+from tests.devnet.scenarios import ETH, move, until
 from tests.devnet.test_joining import quiet
 
 pytestmark = pytest.mark.process

@@ -20,7 +20,7 @@ TAG = 9_999  # of an action that no release will have
 RULES = f'''"""The version after the newest one: people can greet."""
 
 from outcry.exchange.feature import Feature
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.types.actions import Action
 

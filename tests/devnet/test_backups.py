@@ -10,7 +10,7 @@ import trio
 
 from outcry.devnet.load import LoadPlan
 from outcry.node.founding.genesis import load_genesis
-from tests.devnet.drills import start_load, until
+from tests.devnet.scenarios import start_load, until
 from tests.devnet.test_failures import metric, status
 from tests.sizes import sized
 

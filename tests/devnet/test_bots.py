@@ -11,7 +11,7 @@ import pytest
 import trio
 
 from outcry.client import Viewer
-from tests.devnet import drills
+from tests.devnet import scenarios
 from tests.waiting import until
 
 pytestmark = pytest.mark.cluster
@@ -98,7 +98,7 @@ async def test_a_market_maker_outlives_its_node_and_its_owners_commands(
     async with funded(4) as owner, funded(5) as taker, trio.open_nursery() as nursery:
         maker = Maker(apis, cluster.node("v1").api, owner.wallet, tmp_path)
         bot = maker.start(minutes=0.6)
-        await drills.until(lambda: owner.orders(MARKET))
+        await scenarios.until(lambda: owner.orders(MARKET))
         nursery.start_soon(maker.watch)
         nursery.start_soon(maker.take, taker)
         await until(lambda: maker.seen.trades)

@@ -10,7 +10,7 @@ from outcry.client import Trader, Wallet
 from outcry.devnet import processes
 from outcry.devnet.load import LoadPlan
 from outcry.node.founding.genesis import load_genesis
-from tests.devnet.drills import start_load
+from tests.devnet.scenarios import start_load
 
 pytestmark = pytest.mark.cluster
 

@@ -12,7 +12,7 @@ import trio
 from outcry.client import Trader, Wallet
 from outcry.devnet import processes
 from tests.cli.conftest import outcry  # noqa: F401
-from tests.devnet.drills import until
+from tests.devnet.scenarios import until
 from tests.devnet.test_backups import copy
 from tests.devnet.test_failures import metric, status, wait_height
 from tests.devnet.test_settlement import get, wait_settled

@@ -25,7 +25,7 @@ from outcry.privacy.wallet.keys import SpendingKey
 from outcry.privacy.wallet.planning import plan
 from outcry.privacy.wallet.wallet import Wallet
 from tests.devnet.conftest import new_cluster
-from tests.devnet.drills import ETH, USD, move, says, together, until
+from tests.devnet.scenarios import ETH, USD, move, says, together, until
 from tests.devnet.test_joining import quiet
 from tests.exchange.loans import attacks
 from tests.privacy.proving import prove

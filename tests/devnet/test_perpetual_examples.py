@@ -15,7 +15,7 @@ from outcry.devnet.steering import set_fault
 from outcry.devnet.traders import open_traders
 from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.settlement import Chain, Exits, dev_key
-from tests.devnet.drills import BTC, ETH, USD, done, enter, good, move, together, trade, until
+from tests.devnet.scenarios import BTC, ETH, USD, done, enter, good, move, together, trade, until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 

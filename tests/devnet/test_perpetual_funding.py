@@ -6,7 +6,7 @@ import trio
 from outcry.devnet.load import LoadPlan
 from outcry.devnet.steering import set_fault
 from outcry.devnet.traders import count_trades, open_traders
-from tests.devnet.drills import (
+from tests.devnet.scenarios import (
     BTC,
     USD,
     devnet,

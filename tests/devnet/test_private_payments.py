@@ -12,9 +12,9 @@ from outcry.client import Viewer
 from outcry.devnet.crash.audit import agreed, roots_at
 from outcry.devnet.creation import TOKENS
 from outcry.devnet.payments.cheat import EXECUTED
-from outcry.devnet.payments.drill import Drill, punished, run_drill
+from outcry.devnet.payments.scenario import Drill, punished, run_drill
 from outcry.devnet.traders import wallet_of
-from tests.devnet.drills import says, until
+from tests.devnet.scenarios import says, until
 from tests.devnet.test_joining import events, quiet
 
 EPOCH_MS = 10_000

@@ -7,7 +7,7 @@ import trio
 
 from outcry.client import Trader, Viewer, Wallet, phrase_of, wallet_of
 from outcry.client.notes import _shelf
-from tests.devnet.drills import until
+from tests.devnet.scenarios import until
 from tests.devnet.test_joining import events
 
 EPOCH_MS = 10_000

@@ -7,7 +7,7 @@ from benchmarks.recovery import FATAL_TRANSFER, start_defective, wait_paused
 from outcry.client import OrderRejected, Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
-from tests.devnet.drills import together
+from tests.devnet.scenarios import together
 from tests.devnet.test_upgrading import assert_one_history
 
 pytestmark = pytest.mark.cluster

@@ -24,8 +24,8 @@ from outcry.exchange.protocol import NEWEST
 from outcry.node.exits import Exit
 from outcry.node.founding.genesis import load_genesis
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
-from tests.devnet.drills import start_load
 from tests.devnet.newer_release import FOLLOWING, Greet, in_package, newer_release
+from tests.devnet.scenarios import start_load
 
 pytestmark = pytest.mark.cluster
 

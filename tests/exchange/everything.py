@@ -16,8 +16,8 @@ from typing import Any
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, EntryKind, Exchange, Void
 from outcry.exchange.admission import check_actions
+from outcry.exchange.context import till_address
 from outcry.exchange.envelope import NOBODY, Envelope, Scope
-from outcry.exchange.floor import till_address
 from outcry.exchange.orders.commitments import commitment, least_bonds
 from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types.actions import (

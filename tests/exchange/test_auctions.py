@@ -11,7 +11,7 @@ from outcry.exchange.types.actions import Cancel, Lifetime, Place, SelfTrade, Si
 from outcry.exchange.types.events import Closed, Event, Filled, Placed
 from outcry.exchange.types.genesis import PPM, Market, MarketRules
 from tests.exchange.reference_auction import ReferenceAuction, best_price, most_lots
-from tests.exchange.test_engine_laws import (
+from tests.exchange.test_engine_invariants import (
     ACCOUNTS,
     FUNDS,
     actions,

@@ -6,8 +6,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange import EntryKind, Observation
+from outcry.exchange.context import Floor
 from outcry.exchange.exchange import Exchange
-from outcry.exchange.floor import Floor
 from outcry.exchange.money.inbox import ENTRIES_AHEAD_MAX, Inbox, check_chained
 from outcry.exchange.types.events import Deposited
 from outcry.exchange.types.faults import EntryMismatch

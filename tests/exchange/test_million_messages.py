@@ -18,7 +18,7 @@ from outcry.exchange.types.actions import (
     Side,
 )
 from tests.exchange.reference_book import ReferenceBook
-from tests.exchange.test_engine_laws import ACCOUNTS, BothBooks
+from tests.exchange.test_engine_invariants import ACCOUNTS, BothBooks
 from tests.sizes import sized
 
 BOOKS = 200  # a seed; each begins anew, before fees have eaten all money

@@ -10,7 +10,7 @@ MOVERS = {
     "money/money.py": "the one function that all others call",
     "money/accounts.py": "an empty wallet",
     "matching/engine.py": "a call for each fill would cost a tenth of its speed",
-    "ground.py": "a wallet as it was in a snapshot",
+    "core_state.py": "a wallet as it was in a snapshot",
 }
 
 

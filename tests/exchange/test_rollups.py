@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.exchange.floor import till_address
+from outcry.exchange.context import till_address
 from outcry.exchange.money import rollups
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX

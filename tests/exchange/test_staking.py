@@ -5,7 +5,7 @@ import pytest
 
 from outcry.exchange import Admitted, BlockInput, Exchange
 from outcry.exchange.envelope import Scope
-from outcry.exchange.orders.asked import Asked
+from outcry.exchange.orders.action_context import Asked
 from outcry.exchange.staking.registry import REGISTRATIONS_ITEMS_MAX, Registrant
 from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.staking.stakes import BACKING_EPOCHS_MAX

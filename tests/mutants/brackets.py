@@ -8,8 +8,8 @@ from dataclasses import dataclass
 
 from outcry.exchange.orders.brackets import Brackets, Entry
 from outcry.exchange.types.faults import StateCorrupt
-from tests.exchange.test_bracket_laws import with_brackets, wrong
-from tests.exchange.test_trigger_laws import random_flow
+from tests.exchange.test_bracket_invariants import with_brackets, wrong
+from tests.exchange.test_trigger_invariants import random_flow
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched
 

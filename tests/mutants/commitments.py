@@ -12,8 +12,8 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from types import SimpleNamespace
 
+import outcry.exchange.context
 import outcry.exchange.exchange
-import outcry.exchange.floor
 from outcry.exchange.envelope import Void
 from outcry.exchange.orders import commitments
 from outcry.exchange.orders.commitments import BOND_RATIO, Commitments
@@ -163,13 +163,13 @@ def take_own_orders_away() -> AbstractContextManager[None]:
 
 def _forfeiting(reasons: set[str]) -> AbstractContextManager[None]:
     """Bonds are lost for these reasons only."""
-    forfeit = outcry.exchange.floor.Engine.forfeit
+    forfeit = outcry.exchange.context.Engine.forfeit
 
     def forfeit_some(self, account, event):
         if event.reason in reasons:
             forfeit(self, account, event)
 
-    return patched((outcry.exchange.floor.Engine, "forfeit", forfeit_some))
+    return patched((outcry.exchange.context.Engine, "forfeit", forfeit_some))
 
 
 def give_bonds_back_for_withheld_orders() -> AbstractContextManager[None]:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from outcry.exchange.matching.halts import _Guarded
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM
-from tests.exchange.test_halt_laws import GUARDED, difference, long_flow
+from tests.exchange.test_halt_invariants import GUARDED, difference, long_flow
 from tests.exchange.world import World, buy, sell
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.money import changed

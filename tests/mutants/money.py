@@ -9,7 +9,7 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from types import ModuleType
 
-import outcry.exchange.floor
+import outcry.exchange.context
 import outcry.exchange.matching.engine
 from outcry.devnet.lab.simulation import Disturbance
 from outcry.exchange import Exchange
@@ -33,7 +33,7 @@ def changed(*changes: tuple[str, str]) -> AbstractContextManager[None]:
     module = ModuleType(_MODULE)
     sys.modules[_MODULE] = module
     exec(compile(source, str(ENGINE), "exec"), module.__dict__)  # noqa: S102  # our own source
-    return patched((outcry.exchange.floor, "Engine", module.Engine))
+    return patched((outcry.exchange.context, "Engine", module.Engine))
 
 
 def round_every_fee_up() -> AbstractContextManager[None]:

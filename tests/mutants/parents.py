@@ -12,8 +12,8 @@ from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.percentage_of_volume import Participants
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import StateCorrupt
-from tests.exchange.test_parent_laws import difference, flow_with_parents
-from tests.exchange.test_trigger_laws import random_flow
+from tests.exchange.test_parent_invariants import difference, flow_with_parents
+from tests.exchange.test_trigger_invariants import random_flow
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched
 

@@ -19,7 +19,7 @@ from outcry.consensus.participation import (
 )
 from tests.consensus.participation.registry import STAKE, founded, key, operator
 from tests.mutants.engines import BySeed, Finding
-from tests.mutants.laws import ONE, STAKE_MIN, Closing, Laws
+from tests.mutants.invariants import ONE, STAKE_MIN, Closing, Laws
 
 EPOCHS = 16
 DUE = 40  # chances at every duty in an epoch; a few of them at proposing

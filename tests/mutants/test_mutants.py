@@ -13,8 +13,8 @@ from tests.mutants import (
     commitments,
     fees,
     halts,
+    invariants,
     keeping,
-    laws,
     leases,
     loans,
     markets,
@@ -53,7 +53,7 @@ LAWS = "".join(
     str(module.__doc__)
     for module in (
         twins_checks,
-        laws,
+        invariants,
         changing,
         treasury,
         markets,

@@ -9,7 +9,7 @@ import random
 from collections import defaultdict
 from dataclasses import dataclass
 
-import outcry.exchange.floor
+import outcry.exchange.context
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.actions import CancelAll, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.events import Event, Filled
@@ -63,7 +63,7 @@ class _Floor:
                 wallet.free = FUNDS_UNITS
         self._fees = Account(9, b"f" * 20, 2)
         # The class that the exchange itself would use now.
-        self.engine = outcry.exchange.floor.Engine([MARKET], self._fees)
+        self.engine = outcry.exchange.context.Engine([MARKET], self._fees)
         self._events: list[Event] = []
 
     def place(self, account: Account, side: Side, price: int, size: int) -> None:

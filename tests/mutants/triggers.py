@@ -13,7 +13,7 @@ from outcry.exchange.orders.waiting import Queue
 from outcry.exchange.types.actions import Conditional
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import StateCorrupt
-from tests.exchange.test_trigger_laws import difference, random_flow
+from tests.exchange.test_trigger_invariants import difference, random_flow
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched
 

@@ -314,7 +314,7 @@ def test_a_slow_answer_is_given_up_with_its_outcome_unknown(api, client, monkeyp
 
         await trio.sleep_forever()
 
-    monkeypatch.setattr("outcry.node.api.door.REQUEST_DEADLINE_S", 0.1)
+    monkeypatch.setattr("outcry.node.api.middleware.REQUEST_DEADLINE_S", 0.1)
     monkeypatch.setattr(type(api.world.node), "submit", never)
     response = client.post("/v1/envelopes", json={"envelope": "0x00"})
     assert (response.status_code, response.json()["error"]["code"]) == (504, "E491")

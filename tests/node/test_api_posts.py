@@ -203,7 +203,7 @@ async def test_a_body_that_takes_its_time_goes_the_general_way(world, both_ways,
 
 
 async def test_a_body_that_never_ends_is_refused_the_same_way(world, both_ways, monkeypatch):
-    monkeypatch.setattr("outcry.node.api.door.BODY_TIMEOUT_S", 0.2)
+    monkeypatch.setattr("outcry.node.api.middleware.BODY_TIMEOUT_S", 0.2)
     general, own, short = await both_ways(world, [post(BAD, length=100)])
     assert general == own
     assert b"E408" in own[0][0]
@@ -241,7 +241,7 @@ async def test_a_defect_is_told_the_same_way(world, both_ways, monkeypatch):
 
 
 async def test_a_post_without_an_answer_in_time_is_told_the_same_way(world, both_ways, monkeypatch):
-    monkeypatch.setattr("outcry.node.api.door.REQUEST_DEADLINE_S", 0.05)
+    monkeypatch.setattr("outcry.node.api.middleware.REQUEST_DEADLINE_S", 0.05)
 
     async def hang(_wires):
         await trio.sleep_forever()

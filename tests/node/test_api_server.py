@@ -267,7 +267,7 @@ async def test_headers_that_do_not_end_are_not_waited_for(tmp_path, monkeypatch)
 
 
 async def test_a_body_that_does_not_end_is_not_waited_for(world, monkeypatch):
-    monkeypatch.setattr("outcry.node.api.door.BODY_TIMEOUT_S", 0.2)
+    monkeypatch.setattr("outcry.node.api.middleware.BODY_TIMEOUT_S", 0.2)
     async with dialled(world) as stream:
         await stream.send_all(
             b"POST /v1/orders HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
@@ -304,7 +304,7 @@ async def test_a_long_download_is_not_cut_though_its_client_says_nothing(world, 
 
 async def test_a_client_that_falls_silent_within_an_upload_is_not_waited_for(world, monkeypatch):
     monkeypatch.setattr(connections, "SILENT_TIMEOUT_S", 0.2)
-    monkeypatch.setattr("outcry.node.api.door.BODY_TIMEOUT_S", WAIT_S)
+    monkeypatch.setattr("outcry.node.api.middleware.BODY_TIMEOUT_S", WAIT_S)
     async with dialled(world) as stream:
         await stream.send_all(
             b"POST /v1/orders HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
@@ -315,7 +315,7 @@ async def test_a_client_that_falls_silent_within_an_upload_is_not_waited_for(wor
 
 
 async def test_an_answer_reaches_a_client_that_still_sends(world, monkeypatch):
-    monkeypatch.setattr("outcry.node.api.door.DRAIN_TIMEOUT_S", WAIT_S)
+    monkeypatch.setattr("outcry.node.api.middleware.DRAIN_TIMEOUT_S", WAIT_S)
     size = 8_000_000  # more than the kernel keeps for either side
     head = f"POST /v1/nope HTTP/1.1\r\nHost: x\r\nContent-Length: {size}\r\n\r\n"
     async with dialled(world) as stream:

@@ -12,7 +12,7 @@ from outcry.chat.private.shapes import ACCOUNTS_ITEMS_MAX
 from outcry.chat.room import PAGE_MESSAGES_MAX
 from outcry.chat.rooms import CLOCK_SKEW_MS_MAX as CHAT_SKEW_MS_MAX
 from outcry.node.api import faults as api
-from outcry.node.api.door import BODY_TIMEOUT_S
+from outcry.node.api.middleware import BODY_TIMEOUT_S
 from outcry.node.api.stream import FAULTS_MAX, IDLE_TIMEOUT_S, STREAMS_MAX, SUBSCRIPTIONS_MAX
 from outcry.node.faults import BodyLate, QuotaExceeded, RequestStale
 from outcry.node.files.uploads import (
@@ -27,10 +27,10 @@ from outcry.p2p import (
     _blocks,
     _budget,
     _conduct,
-    _door,
     _frame_reader,
     _gossip,
     _guard,
+    _handshakes,
     _ping,
     _streams,
 )
@@ -81,8 +81,8 @@ KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
         (p2p.OutboxFull, f"more than {LIMITS.outbox_messages_max:,} messages"),
         (p2p.OutboxFull, f"or {LIMITS.outbox_bytes_max // MIB} MiB"),
         (p2p.PeerRefused, f"is refused for {_conduct.REFUSED_S_MIN:g} seconds"),
-        (p2p.HandshakesExceeded, f"more than {_door.HANDSHAKES_MAX} new connections"),
-        (p2p.HandshakesExceeded, f"more than {_door.ARRIVALS_PER_SECOND:g} a second"),
+        (p2p.HandshakesExceeded, f"more than {_handshakes.HANDSHAKES_MAX} new connections"),
+        (p2p.HandshakesExceeded, f"more than {_handshakes.ARRIVALS_PER_SECOND:g} a second"),
         (p2p.StrangersBusy, f"more than {_budget.DEBT_S_MAX:g} seconds behind"),
         (p2p.GossipRateExceeded, f"more than {LIMITS.gossip_per_second:g} gossip messages"),
         (p2p.RequestRateExceeded, f"more than {LIMITS.requests_per_peer_max} requests at a time"),

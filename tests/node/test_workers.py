@@ -11,7 +11,7 @@ from outcry.exchange import admission
 from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.receipt import Receipt
-from outcry.node import crew
+from outcry.node import worker_pool
 from outcry.node.orders import unsealing
 from outcry.node.orders.worker import Setup
 from outcry.node.orders.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
@@ -117,7 +117,7 @@ async def test_each_caller_gets_its_own_findings_however_turns_are_made(world):
 async def test_a_worker_that_ends_or_hangs_loses_no_order_and_is_replaced(
     world, monkeypatch, accident
 ):
-    monkeypatch.setattr(crew, "RESTART_PAUSE_S", 0)
+    monkeypatch.setattr(worker_pool, "RESTART_PAUSE_S", 0)
     async with working(world) as started:
         (first,) = processes()
         accident(first)

@@ -14,7 +14,7 @@ import trio
 from outcry.client import Trader, Viewer
 from outcry.devnet.layout import Layout
 from outcry.exchange.protocol import NEWEST
-from tests.devnet.drills import together, until
+from tests.devnet.scenarios import together, until
 from tests.devnet.test_recovery import take_out
 from tests.released.check import facts, lost, stored_facts
 from tests.released.people import belongings

@@ -22,7 +22,7 @@ from outcry.settlement.compile import ROOM, compile_contract
 from tests.settlement.conftest import PLANTED, ROOT
 from tests.settlement.planted_pool import BY_TESTS
 
-TESTS = ("claims", "inbox", "exits", "tokens", "rollups", "disputes", "laws")
+TESTS = ("claims", "inbox", "exits", "tokens", "rollups", "disputes", "invariants")
 NOT_SEARCHES = "not long_histories and not another_chain"
 POOL_SOURCES = ("Pool.vy", "groth16.vy", "lending.vy")
 TIMEOUT_S = 600

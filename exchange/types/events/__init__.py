@@ -17,6 +17,7 @@ from outcry.exchange.types.actions import (
     Replace,
     Reveal,
 )
+from outcry.exchange.types.events.account_event import Told as Told
 from outcry.exchange.types.events.accounts import AccountClosed as AccountClosed
 from outcry.exchange.types.events.accounts import Transferred as Transferred
 from outcry.exchange.types.events.fees import FeeShared as FeeShared
@@ -84,7 +85,6 @@ from outcry.exchange.types.events.staking import Rewarded as Rewarded
 from outcry.exchange.types.events.staking import Slashed as Slashed
 from outcry.exchange.types.events.staking import StakeChanged as StakeChanged
 from outcry.exchange.types.events.staking import Unjailed as Unjailed
-from outcry.exchange.types.events.told import Told as Told
 from outcry.exchange.types.perpetuals import Backstop, Isolate
 
 Event = (

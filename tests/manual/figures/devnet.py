@@ -12,7 +12,7 @@ from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
 from outcry.devnet.outcomes import TROUBLE_S_MAX
-from outcry.devnet.payments.drill import PEOPLE_ITEMS_MAX
+from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.perpetuals.guards import CALM_UPDATES, JUMP_PPM_MAX

@@ -9,8 +9,8 @@ from outcry.exchange.notes.publishing import BACKLOG_ITEMS_MAX
 from outcry.node.api import (
     allowance,
     connection,
-    door,
     hub,
+    middleware,
     outbox,
     recent,
     sending,
@@ -24,7 +24,7 @@ from outcry.node.orders.intake import GOSSIP_THREADS_MAX
 from outcry.node.pool import account, carrier, proofs
 from outcry.node.sync.requests import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
 from outcry.node.telemetry.memory import LOOK_S_MAX
-from outcry.p2p import _budget, _conduct, _door, _gossip, _guard, _host, _ping
+from outcry.p2p import _budget, _conduct, _gossip, _guard, _handshakes, _host, _ping
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import WARNING_PAUSE_S
 from outcry.p2p.peers import FAULTS_MAX
@@ -58,15 +58,15 @@ FIGURES = [
     f"holds {_mib(outbox.LARGE_BYTES_MAX)} of such updates",
     f"each {NUMBERS_PER_CALL_MAX} rollup blocks, in {CLAIMED_THREADS_MAX} threads",
     # Connections
-    f"| {_host.ARRIVAL_S_MAX:.0f} s each | {_door.HANDSHAKES_MAX} |",
-    f"| {_door.ARRIVALS_PER_SECOND_OWN:.0f} | {_door.ARRIVALS_PER_SECOND:.0f} more |",
-    f"| {_door.KEYS_PER_SECOND_OWN:.0f} | {_door.KEYS_PER_SECOND:.0f} more |",
+    f"| {_host.ARRIVAL_S_MAX:.0f} s each | {_handshakes.HANDSHAKES_MAX} |",
+    f"| {_handshakes.ARRIVALS_PER_SECOND_OWN:.0f} | {_handshakes.ARRIVALS_PER_SECOND:.0f} more |",
+    f"| {_handshakes.KEYS_PER_SECOND_OWN:.0f} | {_handshakes.KEYS_PER_SECOND:.0f} more |",
     f"| {PEERS.connections_per_peer_max} | {PEERS.strangers_max}, the setting `strangers` |",
     f"| {PEERS.streams_per_peer_max} at once, {PEERS.streams_per_second:.0f} new ones in a second "
     f"| {_host.STREAMS_MAX:,} |",
     f"| {_ping.STREAMS_MAX} streams, {_ping.PINGS_PER_SECOND:.0f} in a second on each |",
-    f"at most {PEERS.connections_max + _door.HANDSHAKES_MAX} file descriptors: "
-    f"{PEERS.connections_max} of known peers, and {_door.HANDSHAKES_MAX} during the handshake",
+    f"at most {PEERS.connections_max + _handshakes.HANDSHAKES_MAX} file descriptors: "
+    f"{PEERS.connections_max} of known peers, and {_handshakes.HANDSHAKES_MAX} during the handshake",
     # Work and memory
     f"| {_budget.STRANGERS_MS_PER_SECOND / 1_000:g} of a core |",
     f"more than {_budget.DEBT_S_MAX:.0f} s behind",
@@ -95,13 +95,13 @@ FIGURES = [
         f"{server.CONNECTIONS_MAX:,} |",
         f"{server.CONNECTIONS_MAX:,}, and at most half of the files that the process can open |",
     ),
-    _room_mib("bytes of requests being received or handled", door.BODIES_BYTES_MAX),
+    _room_mib("bytes of requests being received or handled", middleware.BODIES_BYTES_MAX),
     _room("WebSocket streams", stream.STREAMS_MAX),
     _room_mib("answers and updates that wait to be read", connection.UNREAD_BYTES_MAX),
     f"| downloads of files | {sending.LONG_ANSWERS_MAX} | {sending.LONG_ANSWERS_PER_CLIENT_MAX} |",
     f"| exports of blocks being made | {sending.EXPORTS_MAX} | {sending.EXPORTS_PER_CLIENT_MAX} |",
     f"| {connection.IDLE_TIMEOUT_S:.0f} s, or {server.HEADERS_BYTES_MAX // _KIB} KiB of headers |",
-    f"| does not complete its body | {door.BODY_TIMEOUT_S:.0f} s |",
+    f"| does not complete its body | {middleware.BODY_TIMEOUT_S:.0f} s |",
     f"| continues to send after the answer | {connection.UNREAD_BODY_TIMEOUT_S:.0f} s |",
     f"| does not read | {connection.SEND_TIMEOUT_S:.0f} s for each write |",
     f"| has a stream without subscriptions or messages | {stream.IDLE_TIMEOUT_S / 60:.0f} min |",

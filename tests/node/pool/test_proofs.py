@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from outcry.exchange.notes import Notes
 from outcry.exchange.types.faults import ProofWrong
-from outcry.node import crew
+from outcry.node import worker_pool
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
 from outcry.node.pool.proofs import PROOFS, TURN_ITEMS_MAX, Proofs
@@ -64,7 +64,7 @@ async def test_no_proof_is_checked_in_the_event_loop(tmp_path, monkeypatch):
 async def test_workers_start_with_the_first_proof_and_no_accident_changes_a_verdict(
     tmp_path, monkeypatch
 ):
-    monkeypatch.setattr(crew, "RESTART_PAUSE_S", 0)
+    monkeypatch.setattr(worker_pool, "RESTART_PAUSE_S", 0)
     async with open_pool_world(tmp_path, workers=1) as world:
         numbers = world.node.ledger.proofs.statistics
         assert workers() == []

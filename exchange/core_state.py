@@ -6,7 +6,7 @@ match: levels, queues and what orders reserve follow from that.
 
 from typing import Final, TypeAlias
 
-from outcry.exchange.floor import Floor
+from outcry.exchange.context import Floor
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.icebergs import Hidden
 from outcry.exchange.money.accounts import Account, Accounts, TradingKey, Wallet

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.events import Committed, Filled, Forfeited, Placed, Revealed
 from tests.exchange.hidden_orders import BONDS, Round, run_hidden, run_known
-from tests.exchange.test_engine_laws import actions
+from tests.exchange.test_engine_invariants import actions
 from tests.exchange.world import BASE, QUOTE, buy, sell
 
 hidden = st.builds(

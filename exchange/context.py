@@ -13,7 +13,7 @@ from outcry.primitives.hashing import digest
 
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature
-    from outcry.exchange.orders.asked import Asked
+    from outcry.exchange.orders.action_context import Asked
 
 _TILL = "outcry/fees/1"
 

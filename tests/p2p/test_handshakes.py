@@ -8,8 +8,8 @@ import trio
 from libp2p.exceptions import BaseLibp2pError
 from libp2p.io.exceptions import ConnectionClosedError
 
-from outcry.p2p import Limits, _budget, _door, open_network
-from outcry.p2p._door import Shares
+from outcry.p2p import Limits, _budget, _handshakes, open_network
+from outcry.p2p._handshakes import Shares
 from outcry.p2p._places import Places
 from outcry.p2p._tcp import ReadAheadStream
 from outcry.p2p.faults import HandshakesExceeded
@@ -83,7 +83,7 @@ async def test_a_connection_that_is_over_is_read_once_more_and_not_a_hundred_tim
 
 @pytest.mark.parametrize("source", ["127.0.0.1", "127.0.0.2"])
 async def test_newcomers_find_their_way_past_silent_connections(make_config, monkeypatch, source):
-    monkeypatch.setattr(_door, "HANDSHAKES_MAX", 8)
+    monkeypatch.setattr(_handshakes, "HANDSHAKES_MAX", 8)
     async with (
         open_network(make_config(0, validators=1)) as network,
         silent(network, 20, source),
@@ -103,7 +103,7 @@ async def test_a_silent_connection_ends_with_the_handshakes_deadline(make_config
 
 
 async def test_an_address_that_wants_too_many_handshakes_is_turned_away(make_config, monkeypatch):
-    monkeypatch.setattr(_door, "ARRIVALS_PER_SECOND", 1)
+    monkeypatch.setattr(_handshakes, "ARRIVALS_PER_SECOND", 1)
     async with open_network(make_config(0, validators=1)) as network, silent(network, 30):
         await until(lambda: refused(network) > 10)
 

@@ -1,4 +1,4 @@
-"""Steps of drills, most of them in perpetual markets. Each waits for a condition, and goes on if a
+"""Steps of scenarios, most of them in perpetual markets. Each waits for a condition, and goes on if a
 price is stale for a moment."""
 
 import json

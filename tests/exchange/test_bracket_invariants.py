@@ -18,7 +18,7 @@ from outcry.exchange.types.actions import (
     Trigger,
 )
 from outcry.exchange.types.events import Armed, Disarmed, Event, Filled, Placed, Replaced, Triggered
-from tests.exchange.test_trigger_laws import MARKET, Flow, play, random_flow
+from tests.exchange.test_trigger_invariants import MARKET, Flow, play, random_flow
 from tests.exchange.world import World
 
 seeds = st.integers(0, 2**64 - 1)

@@ -23,7 +23,7 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import ChildPlaced, Event, Filled, ParentEnded, ParentStarted
 from outcry.exchange.types.genesis import PPM
-from tests.exchange.test_trigger_laws import MARKET, Flow, play, random_flow
+from tests.exchange.test_trigger_invariants import MARKET, Flow, play, random_flow
 from tests.exchange.world import World, buy, sell
 
 BOUNDS = [

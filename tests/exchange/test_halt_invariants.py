@@ -13,9 +13,9 @@ from outcry.exchange.types.actions import Action, Conditional
 from outcry.exchange.types.events import Event, Filled, Halted, Reopened
 from outcry.exchange.types.genesis import MarketRules
 from tests.exchange.reference_halts import ReferenceHalts
-from tests.exchange.test_engine_laws import ask_reference
-from tests.exchange.test_trigger_laws import FUNDS, MARKET, random_flow
-from tests.exchange.test_trigger_laws import told as told_of_orders
+from tests.exchange.test_engine_invariants import ask_reference
+from tests.exchange.test_trigger_invariants import FUNDS, MARKET, random_flow
+from tests.exchange.test_trigger_invariants import told as told_of_orders
 from tests.exchange.world import World
 
 RULES = MarketRules(band_ppm=250_000, halt_ms=20, opening_ms=10)  # blocks are 10 ms apart
