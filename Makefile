@@ -62,7 +62,7 @@ setup-extras: ## bring anvil, Kubo and Prometheus into .extras, for some tests; 
 model: ## check the model of the agreement in docs/model; brings quint by npm into .extras
 	@scripts/model $(ARGS)
 
-lint: tools ## ruff, mypy strict, the floors between rooms, and the project's own rules
+lint: tools ## ruff, mypy strict, the layers of imports, and the project's own rules
 	@scripts/lint
 
 bench: setup ## the engine and the cluster beside others, a market of a million orders: one table, a plot

@@ -57,10 +57,10 @@ class Holders:
         self.update()
 
     def _open(self, number: int, units: int) -> None:
-        house, floor = self.house, self.exchange.floor
-        margin = house.of(floor.accounts.open(number.to_bytes(20, "big")))
-        floor.money.give(margin.account, house.token, units)
-        floor.supply[house.token] += units
+        house, context = self.house, self.exchange.context
+        margin = house.of(context.accounts.open(number.to_bytes(20, "big")))
+        context.money.give(margin.account, house.token, units)
+        context.supply[house.token] += units
         house.pay_in(margin, units)
         for market, contract in house.contracts.items():
             lots = LOTS[market] if number % 2 else -LOTS[market]

@@ -1,7 +1,7 @@
 """All rooms of a node: who may post, what is kept on disk, and how nodes come to agree.
 
 *One rule for what is refused.* A refusal that depends on when or where a message arrives (the
-rate of arrival, a clock) is made only by `accept`, at the door where the message enters. What
+rate of arrival, a clock) is made only by `accept`, on the node where the message enters. What
 `absorb` takes from other nodes is refused only for what the message itself, or the committed chain,
 decides: its form, its signature, the key's authority at the time it names. So a message that one
 node took reaches all, whatever each thought of it when it was gossiped. What keeps a hostile node

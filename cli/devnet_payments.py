@@ -9,7 +9,7 @@ from outcry.cli._output import check_target, print_table, say, write_json
 from outcry.cli._run import run
 
 if TYPE_CHECKING:
-    from outcry.devnet.payments.scenario import DrillReport
+    from outcry.devnet.payments.scenario import ScenarioReport
 
 PAYMENTS_MAX = 100_000
 WRONG_PROOFS_MAX = 100
@@ -38,9 +38,9 @@ def payments(
     cluster = running_cluster(directory)
 
     from outcry.devnet.faults import MoneyMissing
-    from outcry.devnet.payments.scenario import Drill, run_drill
+    from outcry.devnet.payments.scenario import Scenario, run_scenario
 
-    report = run(lambda: run_drill(cluster, Drill(count, wrong, cheat), say))
+    report = run(lambda: run_scenario(cluster, Scenario(count, wrong, cheat), say))
     write_json(json_file, report)
     _show(report)
     for check in report.checks:
@@ -49,7 +49,7 @@ def payments(
     typer.echo(f"Nothing has stopped, and {report.cheat} has paid for its {wrong} wrong proofs.")
 
 
-def _show(report: "DrillReport") -> None:
+def _show(report: "ScenarioReport") -> None:
     carried = ", ".join(f"{name} {count}" for name, count in report.carried.items())
     print_table(
         "private payments, from the proof until validators have signed them",

@@ -1,4 +1,4 @@
-"""What all features of an exchange stand on: accounts, books, money, the time, and each other."""
+"""The state that all features of an exchange share: accounts, books, money and time."""
 
 from __future__ import annotations
 
@@ -13,30 +13,32 @@ from outcry.primitives.hashing import digest
 
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature
-    from outcry.exchange.orders.action_context import Asked
+    from outcry.exchange.orders.action_context import ActionContext
 
-_TILL = "outcry/fees/1"
+_FEE_COLLECTOR = "outcry/fees/1"
 
 F = TypeVar("F", bound="Feature")
 
 
-def till_address(network: bytes) -> bytes:
+def fee_collector_address(network: bytes) -> bytes:
     """The account that collects all fees of a block."""
-    return digest(_TILL, network)[:20]
+    return digest(_FEE_COLLECTOR, network)[:20]
 
 
-def _nobody(asked: Asked) -> None:
-    raise AssertionError(f"nobody is there to carry out {asked.action}")
+def _no_dispatcher(request: ActionContext) -> None:
+    raise AssertionError(f"there is no dispatcher to carry out {request.action}")
 
 
-def _nothing() -> None:
-    """Nobody waits for a price."""
+def _no_op() -> None:
+    """No-op callback."""
 
 
-class Floor:
-    """One exchange's ground. `height` and `time_ms` are those of the block that is executed, or was
-    last, and `before_ms` is the time of the one before; `supply` are deposits less withdrawals, by
-    token. The engine puts all fees into the account `till`, which belongs to nobody.
+class ExchangeContext:
+    """The shared state of one exchange, and the registry of its features.
+
+    `height` and `time_ms` are those of the block that is executed, or was last, and `before_ms` is
+    the time of the one before. `supply` are deposits less withdrawals, by token. The engine puts
+    all fees into the account `fee_collector`, which has no owner.
     """
 
     def __init__(
@@ -56,8 +58,8 @@ class Floor:
         self.accounts = Accounts(
             network, len(genesis.tokens), genesis.fee_account, genesis.staking is not None
         )
-        self.till = self.accounts.open(till_address(network))
-        self.engine = Engine(genesis.markets, self.till, genesis.fees.tiers)
+        self.fee_collector = self.accounts.open(fee_collector_address(network))
+        self.engine = Engine(genesis.markets, self.fee_collector, genesis.fees.tiers)
         self.money = self.engine.money
         self.touched = self.engine.touched
         """The accounts that this block has changed so far."""
@@ -70,13 +72,13 @@ class Floor:
         self.verdicts: Mapping[bytes, bool] = {}
         """On proofs, as far as the block has brought them."""
         self.features: dict[type[Feature], Feature] = {}
-        self.act: Callable[[Asked], None] = _nobody
-        """Carries out an action now, or lets it wait; whoever has the features sets it."""
-        self.look: Callable[[], None] = _nothing
-        """Lets those learn what was traded who wait for prices; these set it."""
+        self.act: Callable[[ActionContext], None] = _no_dispatcher
+        """Executes or queues an action; set by the exchange."""
+        self.look: Callable[[], None] = _no_op
+        """Checks waiting orders against the newest trades; set by their feature."""
 
     def open_market(self, market: Market) -> int:
-        """Let there be one more market, which all features learn of; its number."""
+        """Add a market, notify all features, and return the market's number."""
         number = len(self.markets)
         self.markets.append(market)
         self.engine.open_book(market)
@@ -87,7 +89,7 @@ class Floor:
         return number
 
     def add(self, kind: type[F]) -> F:
-        """Make a feature, on top of those that are there."""
+        """Create a feature, which may use those that were added before it."""
         made = self.features[kind] = kind(self)
         return made
 
@@ -100,5 +102,5 @@ class Floor:
     def the(self, kind: type[F]) -> F:
         """A feature that every exchange has."""
         found = self.get(kind)
-        assert found is not None, f"{kind.__name__} stands behind whoever asks for it"
+        assert found is not None, f"{kind.__name__} must be added before the features that use it"
         return found

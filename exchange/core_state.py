@@ -1,12 +1,12 @@
-"""The ground of an exchange as records: time, accounts and books. Features have their own.
+"""The stored records of an exchange's core: time, accounts and books. Features have their own.
 
-Accounts are told by their index, orders by their number. A book is told order by order, as they
+Accounts are named by their index, orders by their number. A book lists its orders as they
 match: levels, queues and what orders reserve follow from that.
 """
 
 from typing import Final, TypeAlias
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.icebergs import Hidden
 from outcry.exchange.money.accounts import Account, Accounts, TradingKey, Wallet
@@ -180,8 +180,8 @@ def _key(kept: KeptKey) -> TradingKey:
 # ---- books --------------------------------------------------------------------------------------
 
 
-def books_record(floor: Floor) -> BooksRecord:
-    engine, opened = floor.engine, floor.markets[len(floor.genesis.markets) :]
+def books_record(context: ExchangeContext) -> BooksRecord:
+    engine, opened = context.engine, context.markets[len(context.genesis.markets) :]
     books = [_kept_book(book) for book in engine.books]
     return BooksRecord(engine.placed, list(engine.collected), opened, books)
 
@@ -218,16 +218,16 @@ def _kept_order(order: Order) -> KeptOrder:
     )
 
 
-def restore_books(floor: Floor, record: BooksRecord) -> None:
+def restore_books(context: ExchangeContext, record: BooksRecord) -> None:
     """Let there be these orders in the books of an exchange whose accounts are there."""
-    engine = floor.engine
+    engine = context.engine
     for market in record.opened:
-        floor.open_market(market)
+        context.open_market(market)
     engine.placed, engine.collected[:] = record.placed, record.collected
     for book, kept in zip(engine.books, record.books, strict=True):
         orders = [
-            *_restore_side(book.bids, kept.bids, floor.accounts.by_index),
-            *_restore_side(book.asks, kept.asks, floor.accounts.by_index),
+            *_restore_side(book.bids, kept.bids, context.accounts.by_index),
+            *_restore_side(book.asks, kept.asks, context.accounts.by_index),
         ]
         orders.sort(key=lambda order: order.number)  # accounts have theirs as they were placed
         for order in orders:

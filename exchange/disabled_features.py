@@ -1,4 +1,4 @@
-"""Why an action is refused in a network whose genesis leaves its feature out."""
+"""The errors for an action in a network whose genesis leaves its feature out."""
 
 from typing import Final
 

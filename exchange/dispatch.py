@@ -1,11 +1,11 @@
 """Hands each action of a transaction that was accepted to the feature that carries it out."""
 
 from outcry.exchange.admission import unsigned
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.disabled_features import refusal_without_feature
 from outcry.exchange.envelope import Admitted
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked, Handler
+from outcry.exchange.orders.action_context import ActionContext, Handler
 from outcry.exchange.orders.cancellations import Done
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.together import are_possible
@@ -23,17 +23,19 @@ from outcry.primitives.faults import RemoteFault
 class Dispatcher:
     """Carries out actions with the features that an exchange has under one `version`."""
 
-    def __init__(self, floor: Floor, version: int) -> None:
-        self._floor, self._engine, self._version = floor, floor.engine, version
-        self._commitments, self._triggers = floor.the(Commitments), floor.the(Triggers)
-        self._owners, self._pauses = floor.the(Owners), floor.the(Pauses)
+    def __init__(self, context: ExchangeContext, version: int) -> None:
+        self._context, self._engine, self._version = context, context.engine, version
+        self._commitments, self._triggers = context.the(Commitments), context.the(Triggers)
+        self._owners, self._pauses = context.the(Owners), context.the(Pauses)
         self._handlers: dict[type[Action], Handler] = {
-            action: feature.act for feature in floor.features.values() for action in feature.actions
+            action: feature.act
+            for feature in context.features.values()
+            for action in feature.actions
         }
 
     def serve(self, entry: Entry) -> None:
         """Do what an owner asks for through the vault, or say why not."""
-        accounts = self._floor.accounts
+        accounts = self._context.accounts
         if self._pauses.of(REQUEST, accounts.get(entry.account)):
             self._engine.emit(Rejected(entry.accumulator, TransactionPaused.code))
             return
@@ -42,7 +44,7 @@ class Dispatcher:
             return
         try:
             account = accounts.known(entry.account)
-            request = entry.accumulator, self._floor.network, entry.account, entry.actions
+            request = entry.accumulator, self._context.network, entry.account, entry.actions
             admitted = unsigned(*request, self._version)
         except RemoteFault as fault:
             self._engine.emit(Rejected(entry.accumulator, fault.code))
@@ -56,7 +58,7 @@ class Dispatcher:
         if revoked and account.owner.keys.get(item.transaction.key) in revoked:
             engine.emit(Rejected(item.id, KeyNotAuthorized.code))
             return
-        if Together in map(type, item.actions) and not are_possible(self._floor, account, item):
+        if Together in map(type, item.actions) and not are_possible(self._context, account, item):
             return
         for position, action in enumerate(item.actions):
             if done and (item.id, position) in done:
@@ -68,10 +70,10 @@ class Dispatcher:
         if engine.stirred or self._triggers.due:
             self._triggers.follow()
 
-    def resume(self, asked: Asked) -> None:
+    def resume(self, request: ActionContext) -> None:
         """Carry out what had to wait."""
-        self._engine.touched.add(asked.account)
-        self._act(asked.account, asked.action, asked.source, asked.position, asked.waited)
+        self._engine.touched.add(request.account)
+        self._act(request.account, request.action, request.source, request.position, request.waited)
 
     def _act(
         self, account: Account, action: Action, source: bytes, position: int, waited: int = 0
@@ -79,13 +81,13 @@ class Dispatcher:
         if self._pauses.in_force:
             self._pauses.check(account, action)
         closed, kind = self._commitments.closed, type(action)
-        if closed and self._commitments.delay(Asked(account, action, source, position)):
+        if closed and self._commitments.delay(ActionContext(account, action, source, position)):
             return
         if kind is Place:
             self._engine.place(account, action, source)  # type: ignore[arg-type]
         elif kind is Cancel or kind is CancelClient:
             self._engine.cancel(account, action)  # type: ignore[arg-type]
         elif kind in self._handlers:
-            self._handlers[kind](Asked(account, action, source, position, waited))
+            self._handlers[kind](ActionContext(account, action, source, position, waited))
         else:
             raise refusal_without_feature(kind)

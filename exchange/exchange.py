@@ -36,7 +36,7 @@ are its lenders. What is paused follows from `Paused`, `Resumed` and the votes.
 from collections.abc import Iterable, Sequence
 
 from outcry.exchange.admission import by_rules_of, scope_needed
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.core_state import TimeRecord
 from outcry.exchange.dispatch import Dispatcher
 from outcry.exchange.envelope import (
@@ -120,37 +120,41 @@ class Exchange(Queries):
         check_genesis(genesis)
         self.genesis = genesis
         self.network = network
-        self.floor = floor = Floor(genesis, network, validators, vault)
-        self.accounts, self.engine = floor.accounts, floor.engine
-        floor.touched.add(floor.accounts.fees)
+        self.context = context = ExchangeContext(genesis, network, validators, vault)
+        self.accounts, self.engine = context.accounts, context.engine
+        context.touched.add(context.accounts.fees)
         self.version = 0
         self.features: tuple[Feature, ...] = ()
         self._tree = MerkleTree()
-        self._money = Conservation(floor)
+        self._money = Conservation(context)
         self._history = digest(_HISTORY, network, later_fields.encode(genesis))
-        self.go_over_to(1)
+        self.upgrade_to(1)
         self.root = self._seal()
 
-    def go_over_to(self, version: int) -> None:
-        """Live by the rules of a later version of the protocol, from now on."""
-        floor = self.floor
+    def upgrade_to(self, version: int) -> None:
+        """Apply the rules of a later protocol version from now on."""
+        context = self.context
         for rules in VERSIONS[self.version : version]:
             for kind in rules.features:
                 if kind.is_in(self.genesis):
-                    floor.add(kind)
+                    context.add(kind)
         self.version = version
-        self.features = tuple(floor.features.values())
-        self.pauses = floor.the(Pauses)
+        self.features = tuple(context.features.values())
+        self.pauses = context.the(Pauses)
         self._hooks = Hooks(self.features, self.pauses)
-        self._dispatcher = Dispatcher(floor, version)
-        floor.act = self._dispatcher.resume
-        self.commitments = floor.the(Commitments)
-        self.withdrawals = floor.the(WithdrawalQueue)
-        self.inbox, self.fees, self.rollups = floor.the(Inbox), floor.the(Fees), floor.the(Rollups)
-        self.staking, self.leases = floor.get(Staking), floor.get(Leases)
-        self.perpetuals, self.notes = floor.get(Perpetuals), floor.get(Notes)
-        self.loans = floor.get(Loans)
-        self.triggers, self._owners = floor.the(Triggers), floor.the(Owners)
+        self._dispatcher = Dispatcher(context, version)
+        context.act = self._dispatcher.resume
+        self.commitments = context.the(Commitments)
+        self.withdrawals = context.the(WithdrawalQueue)
+        self.inbox, self.fees, self.rollups = (
+            context.the(Inbox),
+            context.the(Fees),
+            context.the(Rollups),
+        )
+        self.staking, self.leases = context.get(Staking), context.get(Leases)
+        self.perpetuals, self.notes = context.get(Perpetuals), context.get(Notes)
+        self.loans = context.get(Loans)
+        self.triggers, self._owners = context.the(Triggers), context.the(Owners)
 
     # ---- blocks -------------------------------------------------------------------------------
 
@@ -165,7 +169,7 @@ class Exchange(Queries):
         or any other exception this object must not be used: see `exchange.recovery`.
         """
         self._begin(block)
-        floor, hooks = self.floor, self._hooks
+        context, hooks = self.context, self._hooks
         self._observe(block.observations)
         for hear in hooks.hear_prices:
             for reported in block.prices:
@@ -179,7 +183,7 @@ class Exchange(Queries):
                 item if item.version <= self.version else by_rules_of(self.version, item)
                 for item in transactions
             ]
-        if floor.cancels_first:
+        if context.cancels_first:
             batch, done = self._cancel_first(transactions)
         else:
             batch, done = filter(None, map(self._transact, transactions)), set()
@@ -187,7 +191,7 @@ class Exchange(Queries):
             resume()
         for entry in requests:
             self._dispatcher.serve(entry)
-        if not floor.cancels_first:
+        if not context.cancels_first:
             self._owners.revoked.clear()  # nobody was judged yet who could use them
         for account, admitted in batch:
             self._dispatcher.act_all(account, admitted, done)
@@ -199,8 +203,8 @@ class Exchange(Queries):
         balances = self._money.check(hooks.count_held)
         self.rollups.note()
         rollup = self.rollups.cut() if self.rollups.is_due() or block.epoch is not None else None
-        leaves = {account.index: floor.accounts.leaf(account) for account in floor.touched}
-        events = floor.engine.drain()
+        leaves = {account.index: context.accounts.leaf(account) for account in context.touched}
+        events = context.engine.drain()
         for look_back in hooks.look_back:
             look_back(events)
         self._tree.update(leaves)
@@ -210,7 +214,7 @@ class Exchange(Queries):
         self.root = digest(_STATE, self.network, *self.root_parts)
         names = tuple(item.accumulator for item in requests if item.kind is EntryKind.ACT)
         waiting, resumed = self.commitments.note_waiting()
-        askers = () if rollup is None else tuple(floor.the(WithdrawalQueue).askers)
+        askers = () if rollup is None else tuple(context.the(WithdrawalQueue).askers)
         return BlockResult(
             block.height, events, self.root, rollup, waiting, resumed, balances, names, askers
         )
@@ -220,11 +224,11 @@ class Exchange(Queries):
 
         Errors: `BlockOutOfOrder`, `EpochInvalid`; then nothing changed.
         """
-        floor, epoch, staking = self.floor, block.epoch, self.staking
-        if block.height != floor.height + 1 or block.time_ms < floor.time_ms:
+        context, epoch, staking = self.context, block.epoch, self.staking
+        if block.height != context.height + 1 or block.time_ms < context.time_ms:
             raise BlockOutOfOrder(
-                f"block {block.height} at {block.time_ms} ms cannot follow block {floor.height} "
-                f"at {floor.time_ms} ms; start the node again, which fetches missing blocks"
+                f"block {block.height} at {block.time_ms} ms cannot follow block {context.height} "
+                f"at {context.time_ms} ms; start the node again, which fetches missing blocks"
             )
         if not self.version <= block.version <= NEWEST:
             raise BlockOutOfOrder(
@@ -237,11 +241,15 @@ class Exchange(Queries):
                     "an epoch started in a network without staking, whose set never changes"
                 )
             staking.check(epoch)
-        floor.before_ms, floor.height, floor.time_ms = floor.time_ms, block.height, block.time_ms
-        floor.verdicts = block.proofs
+        context.before_ms, context.height, context.time_ms = (
+            context.time_ms,
+            block.height,
+            block.time_ms,
+        )
+        context.verdicts = block.proofs
         is_new_version = block.version > self.version
         if is_new_version:
-            self.go_over_to(block.version)
+            self.upgrade_to(block.version)
         if is_new_version or epoch is not None or block.pauses:
             self.pauses.end_due(is_new_version=is_new_version, is_new_epoch=epoch is not None)
             self.pauses.begin(block.pauses)
@@ -276,7 +284,7 @@ class Exchange(Queries):
 
     def _take_entries(self) -> list[Entry]:
         """Credit the deposits that two thirds have seen; the requests among the entries."""
-        requests, deposits = list[Entry](), self.floor.the(Deposits)
+        requests, deposits = list[Entry](), self.context.the(Deposits)
         for entry in () if self.inbox in self.pauses.features else self.inbox.agreed():
             if entry.kind is EntryKind.DEPOSIT:
                 deposits.credit(entry)
@@ -293,7 +301,7 @@ class Exchange(Queries):
         """
         account, _ = self._check(admitted, height)
         if isinstance(admitted.transaction, SealedEnvelope):
-            self.floor.the(VoidBonds).check(account, under_way)
+            self.context.the(VoidBonds).check(account, under_way)
 
     def check_registering(self, admitted: Admitted, height: int) -> None:
         """`check`, and whether the account could have a validator at all; changes nothing.
@@ -319,7 +327,7 @@ class Exchange(Queries):
             self.pauses.check_transaction(account, transaction)
         if isinstance(transaction, Authorization):
             account.check_authorization(transaction, height, self.time_ms)
-            if sequences := self.floor.get(BoundedSequences):
+            if sequences := self.context.get(BoundedSequences):
                 sequences.check(account, transaction)
             return account, None
         last_valid = transaction.last_valid
@@ -331,10 +339,10 @@ class Exchange(Queries):
                 f"choose a last valid height of at most {height + LIFETIME_HEIGHTS_MAX}"
             )
         if isinstance(transaction, SignedWithdrawal):
-            self.floor.the(SignedWithdrawals).check(account, transaction)
+            self.context.the(SignedWithdrawals).check(account, transaction)
             return account, None
         key = account.key(transaction.key)
-        key.check(scope_needed(admitted.actions), self.floor.time_ms)
+        key.check(scope_needed(admitted.actions), self.context.time_ms)
         key.nonces.check(transaction.nonce)
         return account, key
 
@@ -345,18 +353,18 @@ class Exchange(Queries):
             self._refuse(item, admitted.code)
             return None
         try:
-            account, key = self._check(admitted, self.floor.height)
+            account, key = self._check(admitted, self.context.height)
         except EnvelopeFault as fault:
             self._refuse(item, fault.code)
             return None
-        self.floor.touched.add(account)
+        self.context.touched.add(account)
         transaction = admitted.transaction
         if isinstance(transaction, Authorization):
             self._authorize(item.id, transaction, account)
             return None
         if key is None:
-            return account, self.floor.the(SignedWithdrawals).accept(admitted)
-        self.floor.touched.add(account.owner)  # who has the key
+            return account, self.context.the(SignedWithdrawals).accept(admitted)
+        self.context.touched.add(account.owner)  # who has the key
         key.use(transaction.nonce, transaction.last_valid)
         if Fence in map(type, admitted.actions):  # now: others may be judged before it acts
             key.fence(transaction.nonce, self.height + LIFETIME_HEIGHTS_MAX)
@@ -375,7 +383,7 @@ class Exchange(Queries):
         """
         judged = [self._transact(item) if self._has_account(item) else item for item in items]
         # Where the book has closed, nobody leaves before the auction.
-        open_ = [item for item in self.floor.cancels_first if item not in self.commitments.closed]
+        open_ = [item for item in self.context.cancels_first if item not in self.commitments.closed]
         acting = [item for item in judged if isinstance(item, tuple)]
         if self.pauses.in_force:
             acting = [item for item in acting if not self.pauses.concern(*item)]
@@ -397,7 +405,7 @@ class Exchange(Queries):
         self.engine.emit(Rejected(item.id, code))
         is_paused = code == TransactionPaused.code
         if isinstance(item, Void) and item.code == SealedWrongly.code and not is_paused:
-            self.floor.the(VoidBonds).take(item)
+            self.context.the(VoidBonds).take(item)
 
     def _authorize(self, source: bytes, request: Authorization, account: Account) -> None:
         key = account.authorize(request, self.height, self.time_ms)
@@ -408,7 +416,7 @@ class Exchange(Queries):
 
     def _seal(self) -> bytes:
         """The root of genesis."""
-        leaf, touched = self.accounts.leaf, self.floor.touched
+        leaf, touched = self.accounts.leaf, self.context.touched
         self._tree.update({account.index: leaf(account) for account in touched})
         self.rollups.note()
         self.engine.drain()
@@ -418,15 +426,15 @@ class Exchange(Queries):
 
     def time_record(self) -> TimeRecord:
         """Where it is; `exchange.snapshots` keeps it with all the rest."""
-        floor = self.floor
-        told = self.version, floor.height, floor.time_ms
-        return TimeRecord(*told, self._history, self.root, list(floor.supply))
+        context = self.context
+        told = self.version, context.height, context.time_ms
+        return TimeRecord(*told, self._history, self.root, list(context.supply))
 
     def begin_again(self, record: TimeRecord) -> None:
         """Be where a record says."""
-        floor = self.floor
-        floor.height, floor.time_ms = record.height, record.time_ms
-        floor.supply[:] = record.supply
+        context = self.context
+        context.height, context.time_ms = record.height, record.time_ms
+        context.supply[:] = record.supply
         self._history, self.root = record.history, record.root
         self._money.restore()
 

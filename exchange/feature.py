@@ -4,7 +4,7 @@
         actions = (TakeName,)
         form = Form("names", 1, NamesRecord)
 
-        def act(self, asked: Asked) -> None: ...
+        def act(self, asked: ActionContext) -> None: ...
         def record(self) -> NamesRecord: ...
         def restore(self, record: NamesRecord) -> None: ...
 
@@ -20,9 +20,9 @@ from typing import TYPE_CHECKING, Any, ClassVar
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from outcry.exchange.context import Floor
+    from outcry.exchange.context import ExchangeContext
     from outcry.exchange.money.accounts import Account
-    from outcry.exchange.orders.action_context import Asked
+    from outcry.exchange.orders.action_context import ActionContext
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.block import EpochInput, Observation, Reported
     from outcry.exchange.types.events import Event
@@ -42,8 +42,8 @@ class Feature:
     form: ClassVar[Form[Any] | None] = None
     needs: ClassVar[tuple[str, ...]] = ()
 
-    def __init__(self, floor: Floor) -> None:
-        self.floor = floor
+    def __init__(self, context: ExchangeContext) -> None:
+        self.context = context
 
     @classmethod
     def is_in(cls, _genesis: ExchangeGenesis) -> bool:
@@ -67,12 +67,12 @@ class Feature:
     def resume(self) -> None:
         """Go on with what the block before has left over; signatures were looked at by now."""
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Carry out one of the `actions`.
 
         Errors: an `ActionFault`; then nothing changed.
         """
-        raise AssertionError(f"{type(self).__name__} does not carry out {asked.action}")
+        raise AssertionError(f"{type(self).__name__} does not carry out {request.action}")
 
     def leave(self, account: Account, source: bytes) -> None:
         """An account is closed by the transaction `source`: end what is kept for it here, with a

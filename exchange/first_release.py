@@ -22,7 +22,7 @@ from outcry.exchange.orders import (
     switches,
     triggers,
 )
-from outcry.exchange.orders.action_context import AskedRecord
+from outcry.exchange.orders.action_context import ActionContextRecord
 from outcry.exchange.orders.all_or_none import TriedRecord
 from outcry.exchange.orders.percentage_of_volume import ParticipantsRecord
 from outcry.exchange.orders.timetable import TimetableRecord
@@ -179,8 +179,8 @@ def _order(order: Thing) -> core_state.KeptOrder:
 # ---- orders that wait ----------------------------------------------------------------------------
 
 
-def _asked(asked: Thing) -> AskedRecord:
-    return AskedRecord(asked.account.index, asked.source, asked.position, asked.waited)
+def _asked(asked: Thing) -> ActionContextRecord:
+    return ActionContextRecord(asked.account.index, asked.source, asked.position, asked.waited)
 
 
 def _timetable(table: Thing, account_of: Any) -> TimetableRecord:

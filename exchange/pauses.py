@@ -30,7 +30,7 @@ from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
 if TYPE_CHECKING:
-    from outcry.exchange.context import Floor
+    from outcry.exchange.context import ExchangeContext
     from outcry.exchange.envelope import Admitted, Transaction
     from outcry.exchange.money.accounts import Account
 
@@ -58,8 +58,8 @@ class Pauses(Feature):
 
     form = Form("pauses", 1, PausesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self.in_force: list[PauseRecord] = []
         self.markets: frozenset[int] = frozenset()
         self.features: frozenset[Feature] = frozenset()
@@ -80,7 +80,7 @@ class Pauses(Feature):
         """Check that no pause refuses an action. Errors: `ActionPaused`."""
         pause, market = self.of(type(action).__name__, account), market_of(action)
         if market is not None and market in self.markets and not isinstance(action, _CANCELLATIONS):
-            pause = market_pause(self.floor, market)
+            pause = market_pause(self.context, market)
         if pause is not None:
             raise ActionPaused(f"the {pause} is paused")
 
@@ -98,7 +98,7 @@ class Pauses(Feature):
     def begin(self, pauses: Collection[Pause]) -> None:
         """Put these in force, before anything of their block is executed. Effects: `Paused`."""
         self._announce(Paused, pauses)
-        self._change([*self.in_force, *(PauseRecord(one, self.floor.height) for one in pauses)])
+        self._change([*self.in_force, *(PauseRecord(one, self.context.height) for one in pauses)])
 
     def end_with_epoch(self, height: int) -> None:
         """Let the pauses that began at `height` end when the next epoch begins."""
@@ -122,14 +122,16 @@ class Pauses(Feature):
 
     def _announce(self, event: type[Paused], pauses: Iterable[Pause]) -> None:
         for pause in pauses:
-            self.floor.engine.emit(event(bytes(32), pause.owner or NOBODY, pause.kind, pause.name))
+            self.context.engine.emit(
+                event(bytes(32), pause.owner or NOBODY, pause.kind, pause.name)
+            )
 
     def _change(self, in_force: list[PauseRecord]) -> None:
         """Let other pauses be in force, and tell the features which markets stop and go on."""
         before = self.markets
         self.restore(PausesRecord(in_force, self._verdicts))
         for number in sorted(self.markets ^ before):
-            for feature in self.floor.features.values():
+            for feature in self.context.features.values():
                 (feature.resume_market if number in before else feature.pause_market)(number)
 
     # ---- what is kept -------------------------------------------------------------------------
@@ -144,7 +146,7 @@ class Pauses(Feature):
         self._refused = {(one.name, one.owner): one for one in pauses if one.kind == "action"}
         markets = {pause.market for pause in pauses if pause.market is not None}
         features = set[Feature]()
-        for kind, feature in self.floor.features.items():
+        for kind, feature in self.context.features.items():
             causes = feature_pause(kind), *(Pause("feature", name) for name in kind.needs)
             if (cause := next((one for one in causes if one in pauses), None)) is not None:
                 features.add(feature)
@@ -154,9 +156,9 @@ class Pauses(Feature):
         self.markets, self.features = frozenset(markets), frozenset(features)
 
 
-def market_pause(floor: Floor, number: int) -> Pause:
+def market_pause(context: ExchangeContext, number: int) -> Pause:
     """The pause of the market with this number."""
-    return Pause("market", floor.markets[number].symbol, market=number)
+    return Pause("market", context.markets[number].symbol, market=number)
 
 
 def feature_pause(kind: type[Feature]) -> Pause:

@@ -5,7 +5,7 @@ exchange.book(0), exchange.account(address), exchange.statistics()
 
 from bisect import bisect_left
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Account, Accounts
@@ -50,7 +50,7 @@ OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are on t
 class Queries:
     """The reading side of an exchange; `Exchange` has the state that it reads."""
 
-    floor: Floor
+    context: ExchangeContext
     accounts: Accounts
     engine: Engine
     commitments: Commitments
@@ -70,17 +70,17 @@ class Queries:
     @property
     def height(self) -> int:
         """That of the last block, 0 before the first."""
-        return self.floor.height
+        return self.context.height
 
     @property
     def time_ms(self) -> int:
         """That of the last block."""
-        return self.floor.time_ms
+        return self.context.time_ms
 
     @property
     def markets(self) -> list[Market]:
         """All that there ever were, by number; `is_open` says which of them take orders."""
-        return self.floor.markets
+        return self.context.markets
 
     def is_open(self, market: int) -> bool:
         """Whether a market takes orders."""
@@ -110,8 +110,8 @@ class Queries:
         return [self._view(account) for account in (main, *others)]
 
     def _view(self, account: Account) -> AccountView:
-        cancel_at_ms, fees = self.floor.the(Switches).at_ms(account), self.fees.standing(account)
-        resting = self.floor.the(Names).resting(account.owner)
+        cancel_at_ms, fees = self.context.the(Switches).at_ms(account), self.fees.standing(account)
+        resting = self.context.the(Names).resting(account.owner)
         return account_view(account, cancel_at_ms, fees, resting)
 
     def has_standing(self, address: bytes) -> bool:
@@ -128,12 +128,12 @@ class Queries:
 
     def owner_called(self, name: str) -> bytes | None:
         """The main account of whoever is called so, None for nobody."""
-        owner = self.floor.the(Names).owner(name)
+        owner = self.context.the(Names).owner(name)
         return None if owner is None else owner.address
 
     def rooms(self) -> list[RoomView]:
         """All community rooms, the oldest first."""
-        rooms = self.floor.the(Rooms)
+        rooms = self.context.the(Rooms)
         return [room_view(room, rooms.bond) for room in rooms.all()]
 
     def open_orders(self, address: bytes, market: int | None = None) -> list[OrderView]:
@@ -141,7 +141,7 @@ class Queries:
 
         Errors: `UnknownAccount`.
         """
-        expiries = self.floor.the(Expiries)
+        expiries = self.context.the(Expiries)
         return [
             order_view(order, expiries.until_ms(order.market, order.number))
             for order in self.accounts.known(address).open_orders(market)
@@ -154,7 +154,7 @@ class Queries:
         account = self.accounts.get(address)
         outside = [] if account is None or before is not None else account.waiting_orders()
         made = [item for item in outside if isinstance(item, PrivateOffer)]
-        received = self.floor.the(Offers).received(address)
+        received = self.context.the(Offers).received(address)
         if before is not None:
             del received[bisect_left(received, before, key=lambda item: item.number) :]
         return [offer_view(item) for item in [*made, *received[-OFFERS_SHOWN_ITEMS_MAX:]]]
@@ -193,15 +193,17 @@ class Queries:
             None if self.staking is None else self.staking.statistics(),
             sum(book.watched for book in self.engine.books),
             None if self.leases is None else self.leases.statistics(),
-            len(self.floor.the(Rooms)),
+            len(self.context.the(Rooms)),
             len(self.pauses.in_force),
         )
 
     @property
     def _deadlines(self) -> int:
         """How many times are remembered at which something ends; some have lost their meaning."""
-        floor = self.floor
-        return len(floor.the(Expiries)) + len(floor.the(Switches)) + floor.the(Offers).deadlines
+        context = self.context
+        return (
+            len(context.the(Expiries)) + len(context.the(Switches)) + context.the(Offers).deadlines
+        )
 
     def audit(self) -> None:
         """Count everything again from nothing, reservations and the account tree included.

@@ -113,7 +113,7 @@ def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
                 yield Pause("action", action.__name__)
     # The newest first: a feature may fail by what an older one does, not the other way round.
     yield from (feature_pause(kind) for kind in reversed(features) if _is_separate(kind))
-    yield from (market_pause(exchange.floor, book.market) for book in exchange.engine.books)
+    yield from (market_pause(exchange.context, book.market) for book in exchange.engine.books)
     yield from _of_owners(exchange, block)
     yield from (feature_pause(kind) for kind in _SHARED if kind in features)
     yield from (FILLS, EPOCHS)

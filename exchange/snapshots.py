@@ -57,12 +57,12 @@ def restore(
 
 def sections_of(exchange: Exchange) -> list[Section]:
     """The records of its parts."""
-    floor = exchange.floor
+    context = exchange.context
     records = [(one.form, one.record()) for one in exchange.features if one.form is not None]
     return [
         TIME.pack(exchange.time_record()),
-        ACCOUNTS.pack(accounts_record(floor.accounts)),
-        BOOKS.pack(books_record(floor)),
+        ACCOUNTS.pack(accounts_record(context.accounts)),
+        BOOKS.pack(books_record(context)),
         *(form.pack(record) for form, record in records if record is not None),
     ]
 
@@ -85,9 +85,9 @@ def restored(
         if time is None or accounts is None or books is None:
             raise Unreadable("it lacks the accounts, the books, or the time")
         restore_accounts(exchange.accounts, accounts)
-        exchange.go_over_to(time.version)  # whose features find the accounts that they have opened
+        exchange.upgrade_to(time.version)  # whose features find the accounts that they have opened
         exchange.begin_again(time)
-        restore_books(exchange.floor, books)
+        restore_books(exchange.context, books)
         for feature in exchange.features:
             record = None if feature.form is None else feature.form.unpack(kept)
             if record is not None:

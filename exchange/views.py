@@ -79,7 +79,7 @@ class WaitingView:
     trigger: int
     limit: int
     size: int
-    asked: Place | Conditional
+    request: Place | Conditional
     entry: int = 0
 
 
@@ -95,7 +95,7 @@ class ParentView:
     order: int
     filled: int
     until_ms: int
-    asked: ParentAction | AtMarket
+    request: ParentAction | AtMarket
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +109,7 @@ class OfferView:
     offer: int
     owner: bytes
     left: int
-    asked: Offer
+    request: Offer
 
 
 @dataclass(frozen=True, slots=True)
@@ -294,21 +294,21 @@ def order_view(order: Order, until_ms: int) -> OrderView:
     )
 
 
-def armed_view(source: bytes, number: int, asked: Place | Conditional, entry: int) -> WaitingView:
+def armed_view(source: bytes, number: int, request: Place | Conditional, entry: int) -> WaitingView:
     """One order as it was asked for; it waits for its entry first, unless that is 0."""
-    trigger = asked.price if isinstance(asked, Conditional) else 0
-    order = order_of(asked)
-    return WaitingView(source, number, trigger, order.price, order.size, asked, entry)
+    trigger = request.price if isinstance(request, Conditional) else 0
+    order = order_of(request)
+    return WaitingView(source, number, trigger, order.price, order.size, request, entry)
 
 
 def waiting_view(waiting: Waiting | Exit) -> WaitingView:
     """One order that waits for a price, or for its entry."""
     if isinstance(waiting, Exit):
         return armed_view(
-            waiting.asked.source, waiting.number, waiting.action, waiting.entry.number
+            waiting.request.source, waiting.number, waiting.action, waiting.entry.number
         )
     return WaitingView(
-        waiting.asked.source,
+        waiting.request.source,
         waiting.number,
         waiting.price,
         waiting.limit,
@@ -320,21 +320,21 @@ def waiting_view(waiting: Waiting | Exit) -> WaitingView:
 def offer_view(offer: PrivateOffer) -> OfferView:
     """One private offer."""
     owner = offer.account.address
-    return OfferView(offer.asked.source, offer.number, owner, offer.left, offer.action)
+    return OfferView(offer.request.source, offer.number, owner, offer.left, offer.action)
 
 
 def parent_view(parent: Parent) -> ParentView:
     """One order that is traded by others."""
     return ParentView(
-        parent.asked.source, parent.number, parent.filled, parent.ends_ms, parent.action
+        parent.request.source, parent.number, parent.filled, parent.ends_ms, parent.action
     )
 
 
 def room_view(room: Room, bond: int) -> RoomView:
     """One community room."""
-    asked = room.asked
-    times, moderators = (asked.slow_ms, asked.keep_hours), tuple(asked.moderators)
-    about = asked.name, room.account.address, asked.about
+    request = room.request
+    times, moderators = (request.slow_ms, request.keep_hours), tuple(request.moderators)
+    about = request.name, room.account.address, request.about
     return RoomView(*about, *times, moderators, room.since_ms, bond)
 
 

@@ -1,8 +1,8 @@
-"""Processes that do one kind of arithmetic for a node, on other cores.
+"""A pool of worker processes that run one kind of computation for a node, on other cores.
 
-    crew = Crew(Job("outcry.privacy.checks", "proofs", turn_items_max=8))
-    nursery.start_soon(crew.keep_one, setup)       # once for each process
-    found = await crew.ask(items)
+    workers = WorkerPool(Job("outcry.privacy.checks", "proofs", turn_items_max=8))
+    nursery.start_soon(workers.keep_one, setup)       # once for each process
+    found = await workers.ask(items)
 
 Items that come while all workers are busy leave together, whoever sent them. Workers only save
 time: the node does by itself whatever they leave unanswered, and everything while none runs. A
@@ -59,7 +59,7 @@ class _Part:
     done: trio.Event = field(default_factory=trio.Event)
 
 
-class Crew:
+class WorkerPool:
     """The workers for one job; `running` of them answer.
 
     How much waits for them is bounded by those who ask: each waits for its answer.

@@ -1,8 +1,8 @@
-"""Connections from outside whose peers have not said yet who they are.
+"""Limits on inbound connections whose handshake is not finished.
 
-    with door.arriving(stream, host):          # while the handshake lasts
+    with limiter.arriving(stream, host):          # while the handshake lasts
         ...
-    door.check_keys(host)                      # before what is expensive in it
+    limiter.check_keys(host)                   # before what is expensive in it
 
 Whoever says nothing keeps a place here until the handshake's deadline. If all are taken, a newcomer
 gets that of the oldest at the address which holds most. An honest handshake is over in some round
@@ -42,11 +42,11 @@ class Shares:
             raise HandshakesExceeded(self._all.per_second, "per second")
 
 
-class Door:
-    """Who is on the way in. `told` hears of each that is turned away."""
+class HandshakeLimiter:
+    """Bounds the number and rate of inbound handshakes; calls `on_refused` for each refusal."""
 
-    def __init__(self, told: Callable[[HandshakesExceeded], None]) -> None:
-        self._told = told
+    def __init__(self, on_refused: Callable[[HandshakesExceeded], None]) -> None:
+        self._on_refused = on_refused
         self._places = Places(HANDSHAKES_MAX)
         self._arrivals = Shares(ARRIVALS_PER_SECOND_OWN, ARRIVALS_PER_SECOND)
         self._keys = Shares(KEYS_PER_SECOND_OWN, KEYS_PER_SECOND)
@@ -57,7 +57,7 @@ class Door:
         self._check(self._arrivals, host)
 
         def cut() -> None:
-            self._told(HandshakesExceeded(HANDSHAKES_MAX, "at once"))
+            self._on_refused(HandshakesExceeded(HANDSHAKES_MAX, "at once"))
             stream.cut()
 
         with self._places.hold(host, cut):
@@ -71,5 +71,5 @@ class Door:
         try:
             shares.take(host)
         except HandshakesExceeded as fault:
-            self._told(fault)
+            self._on_refused(fault)
             raise

@@ -47,7 +47,7 @@ from libp2p.stream_muxer.yamux.yamux import Yamux
 from multiaddr.multiaddr import Multiaddr
 
 from outcry.p2p._credit import bound_windows
-from outcry.p2p._handshakes import Door
+from outcry.p2p._handshakes import HandshakeLimiter
 from outcry.p2p._tcp import ReadAheadStream, ReadAheadTCP
 from outcry.p2p.addresses import host_of
 from outcry.p2p.configuration import NetworkConfig
@@ -57,7 +57,7 @@ from outcry.p2p.limits import Limits
 ARRIVAL_S_MAX: Final = 4.0  # a handshake from outside that takes longer is given up
 UPGRADE_S_MAX: Final = 5.0  # so is one that this node began
 NEGOTIATION_S_MAX: Final = 5.0  # so is naming a stream's protocol
-INBOUND_TASKS_MAX: Final = 8_192  # libp2p's own count; the door and `Limits` are far below
+INBOUND_TASKS_MAX: Final = 8_192  # libp2p's own count; the limiter and `Limits` are far below
 STREAMS_MAX: Final = 16_384  # open streams over all peers
 
 ConnectionChanged = Callable[[INetConn], Awaitable[None]]
@@ -66,28 +66,30 @@ log = structlog.get_logger(__name__)
 
 
 class _GuardedNoise(NoiseTransport):
-    """Noise that exchanges keys with whom the door lets in."""
+    """Noise that exchanges keys only if the limiter admits the peer."""
 
-    def __init__(self, keys: KeyPair, door: Door) -> None:
+    def __init__(self, keys: KeyPair, limiter: HandshakeLimiter) -> None:
         super().__init__(keys, noise_privkey=create_new_noise_key_pair().private_key)
-        self._door = door
+        self._limiter = limiter
 
     async def secure_inbound(self, conn: IRawConnection) -> ISecureConn:
         """Errors: `HandshakesExceeded`, those of libp2p."""
-        self._door.check_keys(remote_host(conn))
+        self._limiter.check_keys(remote_host(conn))
         return await super().secure_inbound(conn)
 
 
-def make_host(config: NetworkConfig, door: Door, is_refused: Callable[[str], bool]) -> BasicHost:
+def make_host(
+    config: NetworkConfig, limiter: HandshakeLimiter, is_refused: Callable[[str], bool]
+) -> BasicHost:
     """A host that has the identity of `config.seed` and does not listen yet.
 
-    Connections from outside come through `door`, unless their address `is_refused`.
+    Connections from outside come through `limiter`, unless their address `is_refused`.
     """
     bound_windows()
     keys = create_new_key_pair(config.seed)
     host = new_host(
         key_pair=keys,
-        sec_opt={NOISE: _GuardedNoise(keys, door)},
+        sec_opt={NOISE: _GuardedNoise(keys, limiter)},
         muxer_opt={TProtocol(YAMUX): Yamux},
         transports=[ReadAheadTCP()],
         connection_config=_connection_config(config.limits),
@@ -101,7 +103,7 @@ def make_host(config: NetworkConfig, door: Door, is_refused: Callable[[str], boo
     swarm = swarm_of(host)
     swarm.auto_connector = _NoAutoConnector(swarm)
     swarm.retry_config = RetryConfig(max_retries=0)  # our own loop waits and tries again
-    _guard_arrivals(swarm, door, is_refused)
+    _guard_arrivals(swarm, limiter, is_refused)
     return host
 
 
@@ -170,12 +172,14 @@ class _ConnectionEnded(SwarmException):
     """Tells libp2p that an inbound connection is over."""
 
 
-def _guard_arrivals(swarm: Swarm, door: Door, is_refused: Callable[[str], bool]) -> None:
-    """Have connections from outside pass the door, and let go of their slots when they end.
+def _guard_arrivals(
+    swarm: Swarm, limiter: HandshakeLimiter, is_refused: Callable[[str], bool]
+) -> None:
+    """Have connections from outside pass the limiter, and let go of their slots when they end.
 
     The handler of libp2p 0.8.1 counts those that never say a word, and holds slot and task until
     the host stops, so that a host accepts no more than `max_connections` inbound connections in its
-    whole life. It lets go on an exception. What counts here are the door's places, and how many
+    whole life. It lets go on an exception. What counts here are the limiter's places, and how many
     connections stand.
     """
     swarm._inbound_limiter = trio.CapacityLimiter(INBOUND_TASKS_MAX)
@@ -185,7 +189,7 @@ def _guard_arrivals(swarm: Swarm, door: Door, is_refused: Callable[[str], bool])
         host, stream = remote_host(raw_conn), getattr(raw_conn, "stream", None)
         if is_refused(host) or not isinstance(stream, ReadAheadStream):
             raise _ConnectionEnded("the address is refused")
-        with door.arriving(stream, host):
+        with limiter.arriving(stream, host):
             muxed: Any = await upgrade(raw_conn, maddr)
         await muxed.event_closed.wait()
         raise _ConnectionEnded("the connection has ended")

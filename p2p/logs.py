@@ -9,7 +9,7 @@ from outcry.primitives.rates import RateTable
 WARNING_PAUSE_S: Final = 10  # between two warnings of one kind; those between are for debugging
 KINDS_MAX: Final = 256  # whose last warning is remembered
 
-# Their errors are about single peers; this room counts and logs those by itself.
+# Their errors are about single peers; this package counts and logs those by itself.
 _NOISY = (
     "libp2p.host.basic_host",
     "libp2p.identity",

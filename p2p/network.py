@@ -16,7 +16,7 @@ from outcry.p2p._conduct import Conduct
 from outcry.p2p._dialler import Dialler
 from outcry.p2p._gossip import Gossip, Take
 from outcry.p2p._guard import Guard
-from outcry.p2p._handshakes import Door
+from outcry.p2p._handshakes import HandshakeLimiter
 from outcry.p2p._host import (
     ConnectionNotice,
     check_port_is_free,
@@ -65,8 +65,8 @@ class Network:
         self._validators = checked_validators(config.validators)
         self._peers = PeerTable(self._validators)
         self._conduct = Conduct(self._peers)
-        door = Door(self._peers.refuse_unknown)
-        self._host = make_host(config, door, self._conduct.is_host_refused)
+        limiter = HandshakeLimiter(self._peers.refuse_unknown)
+        self._host = make_host(config, limiter, self._conduct.is_host_refused)
         self._swarm = swarm_of(self._host)
         self.peer_id = str(self._host.get_id())
         self.address = ""

@@ -1,4 +1,4 @@
-"""Hashing, keys, signatures, Merkle trees, and the canonical codec: floor 0.
+"""Hashing, keys, signatures, Merkle trees, and the canonical codec: layer 0.
 
 Each module is a small, complete face of its own; import it by name:
 

@@ -32,8 +32,8 @@ MODULES = (
     "outcry.exchange.perpetuals.margin",
     "outcry.exchange.perpetuals.requirements",
 )
-ROOMS = ("exchange", "primitives")  # where these modules, and all that they import, are
-LIBRARY = "outcry__mypyc"  # has the code of all modules; each of them is a door to it
+PACKAGES = ("exchange", "primitives")  # where these modules, and all that they import, are
+LIBRARY = "outcry__mypyc"  # has the code of all modules; each of them only loads it
 PACKAGE = Path(__file__).parent.parent
 FOLDER = "__compiled__"  # in the package; like __pycache__, it can be deleted at any time
 SWITCH = "OUTCRY_PURE"
@@ -42,8 +42,8 @@ SWITCH = "OUTCRY_PURE"
 def digest_of_sources(package: Path) -> str:
     """The name of the folder for what this Python compiles from the sources in `package`."""
     state = hashlib.sha256(EXTENSION_SUFFIXES[0].encode())
-    for room in ROOMS:
-        for folder, folders, files in os.walk(package / room):
+    for part in PACKAGES:
+        for folder, folders, files in os.walk(package / part):
             folders.sort()
             for name in sorted(files):
                 if name.endswith(".py"):

@@ -4,8 +4,8 @@
     root.height, root.accounts.by_index[0].wallets
 
 Nothing here depends on today's classes: what comes out are `Thing`s with the fields that were
-written. `read_first_release` in each room turns them into today's records. Nothing writes this any
-more, and networks that stored it last go on from it.
+written. `read_first_release` in each package turns them into today's records. Nothing writes this
+any more, and networks that stored it last go on from it.
 
     names   what each kind of object was called, and its fields
     kinds   two bytes for each object: its kind

@@ -19,7 +19,7 @@ from distutils import ccompiler, sysconfig  # isort: skip
 
 
 def compile_modules(out: str, library: str, modules: list[str]) -> None:
-    """Write the library and its doors to the folder `out`."""
+    """Write the library, and the modules that load it, to the folder `out`."""
     extensions = mypycify(
         modules,
         opt_level="2",

@@ -26,7 +26,7 @@ ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs" / "errors.md"
 TABLE = ROOT / "node" / "api" / "meanings.json"
 
-# First digit of a code: what it is about, and the rooms that may raise it.
+# First digit of a code: what it is about, and the packages that may raise it.
 RANGES: dict[str, tuple[str, set[str]]] = {
     "0": ("primitives", {"primitives"}),
     "1": (
@@ -54,17 +54,17 @@ Made by `python scripts/errors.py` from the classes; do not edit.
 """
 
 
-def rooms() -> list[str]:
+def packages() -> list[str]:
     """The packages that the wheel ships and that have code."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
     names = project["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
     return [name for name in names if (ROOT / name / "__init__.py").exists()]
 
 
-def load(room: str) -> None:
-    """Import every module of a room, so that all its faults exist; entry points are left out."""
-    package = importlib.import_module(f"outcry.{room}")
-    for module in pkgutil.walk_packages(package.__path__, f"outcry.{room}."):
+def load(package: str) -> None:
+    """Import every module of a package, so that all its faults exist; entry points are left out."""
+    imported = importlib.import_module(f"outcry.{package}")
+    for module in pkgutil.walk_packages(imported.__path__, f"outcry.{package}."):
         if not module.name.endswith("__main__"):
             importlib.import_module(module.name)
 
@@ -75,19 +75,19 @@ def _below(kind: type[Fault]) -> Iterator[type[Fault]]:
         yield from _below(child)
 
 
-def room_of(kind: type[Fault]) -> str:
-    """The room in which a fault is written."""
+def package_of(kind: type[Fault]) -> str:
+    """The package in which a fault is written."""
     return kind.__module__.removeprefix("outcry.").split(".")[0]
 
 
 def faults(names: list[str]) -> list[type[Fault]]:
-    """Every fault of these rooms that is raised itself: those with a code of their own."""
+    """Every fault of these packages that is raised itself: those with a code of their own."""
     for name in names:
         load(name)
     kinds = {
         kind
         for kind in _below(Fault)
-        if room_of(kind) in names
+        if package_of(kind) in names
         and ("code" in vars(kind) or not kind.__subclasses__())
         and kind.__module__ != "outcry.primitives.faults"
     }
@@ -132,7 +132,7 @@ def _row(kind: type[Fault]) -> str:
 
 def page() -> str:
     """The whole of docs/errors.md."""
-    kinds = faults(rooms())
+    kinds = faults(packages())
     parts = [INTRODUCTION]
     for digit, (title, _) in RANGES.items():
         rows = [_row(kind) for kind in kinds if kind.code[1:2] == digit]
@@ -145,8 +145,8 @@ def page() -> str:
 def table() -> str:
     """The whole of meanings.json: a line for each refusal, worded as the API's refusals are."""
     lines = []
-    for kind in faults(rooms()):
-        if not issubclass(kind, LocalFault) and room_of(kind) not in NOT_OF_NODES:
+    for kind in faults(packages()):
+        if not issubclass(kind, LocalFault) and package_of(kind) not in NOT_OF_NODES:
             message = re.sub(r"^[A-Z](?![A-Z])", lambda first: first[0].lower(), meaning(kind))
             step = vars(kind).get("advice") or next_step(kind)
             told = json.dumps({"message": message.rstrip("."), "next": step}, ensure_ascii=False)
@@ -157,4 +157,4 @@ def table() -> str:
 if __name__ == "__main__":
     PAGE.write_text(page())
     TABLE.write_text(table(), encoding="utf-8")
-    print(f"{PAGE.relative_to(ROOT)}: {len(faults(rooms()))} faults")
+    print(f"{PAGE.relative_to(ROOT)}: {len(faults(packages()))} faults")

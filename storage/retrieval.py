@@ -66,7 +66,7 @@ async def _retrieve(
 ) -> AsyncIterator[tuple[bytes, bytes]]:
     send, receive = trio.open_memory_channel[dict[bytes, bytes]](0)
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(_Crew(wanted, ask, peers, send).run)
+        nursery.start_soon(_Download(wanted, ask, peers, send).run)
         while wanted.missing:
             with trio.move_on_after(patience_ms / 1_000) as scope:
                 answer = await receive.receive()
@@ -150,7 +150,7 @@ class _Peer:
         self.batch_blocks = max(1, min(int(asked * room), BATCH_BLOCKS_MAX))
 
 
-class _Crew:
+class _Download:
     """Keeps every peer busy that is of use."""
 
     def __init__(

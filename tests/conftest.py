@@ -118,9 +118,9 @@ def keep_files_in_memory() -> None:
     """Have `tmp_path` in memory, if there is plenty: validators and journals sync all the time."""
     if "PYTEST_DEBUG_TEMPROOT" in os.environ or not MEMORY.is_dir():
         return
-    room = os.statvfs(MEMORY)
-    free = min(room.f_bavail * room.f_frsize, psutil.virtual_memory().available)
-    if free >= MEMORY_BYTES_MIN and not room.f_flag & os.ST_NOEXEC:
+    disk = os.statvfs(MEMORY)
+    free = min(disk.f_bavail * disk.f_frsize, psutil.virtual_memory().available)
+    if free >= MEMORY_BYTES_MIN and not disk.f_flag & os.ST_NOEXEC:
         os.environ["PYTEST_DEBUG_TEMPROOT"] = str(MEMORY)
 
 

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.lint
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = (ROOT / "docs" / "dependencies.md").read_text()
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
-ROOMS = [*PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
+PACKAGES = [*PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
 NPM_LOCK = json.loads((ROOT / "web" / "package-lock.json").read_text())["packages"]
 COPYLEFT = re.compile(r"\b[AL]?GPL|\bMPL|Mozilla|GNU|\bEUPL|\bSSPL|\bEPL", re.IGNORECASE)
 
@@ -102,8 +102,8 @@ def test_the_lock_of_the_trading_page_has_hashes_and_no_addresses() -> None:
 
 def test_every_shipped_dependency_is_imported_by_the_product() -> None:
     modules: set[str] = set()
-    for room in ROOMS:
-        for path in (ROOT / room).rglob("*.py"):
+    for package in PACKAGES:
+        for path in (ROOT / package).rglob("*.py"):
             modules |= imported(path.read_text())
     provided = metadata.packages_distributions()
     used = {canonicalize_name(name) for module in modules for name in provided.get(module, [])}

@@ -31,7 +31,7 @@ from outcry.primitives.faults import Fault
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.test_faults import ERRORS
 
-ROOMS = ["primitives", "exchange", "consensus", "settlement"]
+PACKAGES = ["primitives", "exchange", "consensus", "settlement"]
 NUMBER = re.compile(r"(?<![\w-])\d[\d,]*(?:th|rd)?\b")
 REST_DAYS = f"{REST_MS // 86_400_000} days"
 LIMITS = {
@@ -68,7 +68,9 @@ LIMITS = {
 
 @pytest.fixture(scope="module")
 def faults() -> list[type[Fault]]:
-    return [kind for kind in ERRORS.faults(ERRORS.rooms()) if ERRORS.room_of(kind) in ROOMS]
+    return [
+        kind for kind in ERRORS.faults(ERRORS.packages()) if ERRORS.package_of(kind) in PACKAGES
+    ]
 
 
 def test_limits_are_those_of_the_program(faults: list[type[Fault]]) -> None:
@@ -84,7 +86,7 @@ def test_limits_are_those_of_the_program(faults: list[type[Fault]]) -> None:
 
 def test_a_next_step_can_follow_a_semicolon() -> None:
     """Programs take what follows the last semicolon of a message for its next step."""
-    faults = ERRORS.faults(ERRORS.rooms())
+    faults = ERRORS.faults(ERRORS.packages())
     assert [kind.__name__ for kind in faults if ";" in kind.advice] == []
 
 

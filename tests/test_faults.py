@@ -1,4 +1,4 @@
-"""Every fault has a stable code of its room's range, a row in docs/errors.md, and a test."""
+"""Every fault has a stable code of its package's range, a row in docs/errors.md, and a test."""
 
 import importlib.util
 import re
@@ -28,8 +28,8 @@ MEANING_WORDS_MAX = 18
 
 @pytest.fixture(scope="module")
 def faults() -> list[type[Fault]]:
-    """Every fault of every room; imports them all."""
-    found: list[type[Fault]] = ERRORS.faults(ERRORS.rooms())
+    """Every fault of every package; imports them all."""
+    found: list[type[Fault]] = ERRORS.faults(ERRORS.packages())
     assert found
     return found
 
@@ -49,11 +49,11 @@ def test_codes_are_their_own_and_well_formed(faults: list[type[Fault]]) -> None:
     assert wrong == []
 
 
-def test_codes_lie_in_the_range_of_their_room(faults: list[type[Fault]]) -> None:
+def test_codes_lie_in_the_range_of_their_package(faults: list[type[Fault]]) -> None:
     wrong = [
         f"{kind.__module__}.{kind.__name__} {kind.code}"
         for kind in faults
-        if ERRORS.room_of(kind) not in ERRORS.RANGES[kind.code[1]][1]
+        if ERRORS.package_of(kind) not in ERRORS.RANGES[kind.code[1]][1]
     ]
     assert wrong == []
 
@@ -74,7 +74,7 @@ def test_a_meaning_is_one_short_sentence(faults: list[type[Fault]]) -> None:
 
 def test_every_fault_says_what_to_do_next(faults: list[type[Fault]]) -> None:
     silent = [
-        f"{ERRORS.room_of(k)} {k.code} {k.__name__}" for k in faults if not ERRORS.next_step(k)
+        f"{ERRORS.package_of(k)} {k.code} {k.__name__}" for k in faults if not ERRORS.next_step(k)
     ]
     assert silent == []
 

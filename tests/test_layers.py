@@ -1,4 +1,4 @@
-"""Rooms import only downwards; the contract is also shown to refuse what it forbids."""
+"""Packages import only downwards; the contract is also shown to refuse what it forbids."""
 
 import subprocess
 import sys
@@ -15,7 +15,7 @@ PYPROJECT = ROOT / "pyproject.toml"
 WHEEL = tomllib.loads(PYPROJECT.read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
 
 
-def test_rooms_import_only_downwards(
+def test_packages_import_only_downwards(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(ROOT)
@@ -23,14 +23,14 @@ def test_rooms_import_only_downwards(
     assert status == 0, capsys.readouterr().out
 
 
-def lint_house(folder: Path, extra: dict[str, str]) -> subprocess.CompletedProcess[str]:
-    """Checks the real contracts on empty rooms of the same names, plus the lines of `extra`."""
+def lint_skeleton(folder: Path, extra: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    """Checks the real contracts on empty packages of the same names, plus the lines of `extra`."""
     (folder / "outcry").mkdir()
     (folder / "outcry" / "__init__.py").touch()
     (folder / "outcry" / "talk.py").write_text(extra.get("talk", ""))
-    for room in WHEEL["sources"]:
-        (folder / "outcry" / room).mkdir()
-        (folder / "outcry" / room / "__init__.py").write_text(extra.get(room, ""))
+    for package in WHEEL["sources"]:
+        (folder / "outcry" / package).mkdir()
+        (folder / "outcry" / package / "__init__.py").write_text(extra.get(package, ""))
     (folder / "pyproject.toml").write_text(PYPROJECT.read_text())
     program = "from importlinter.cli import lint_imports; exit(lint_imports(no_cache=True))"
     return subprocess.run(
@@ -43,8 +43,8 @@ def lint_house(folder: Path, extra: dict[str, str]) -> subprocess.CompletedProce
     )
 
 
-def test_an_empty_house_is_in_order(tmp_path: Path) -> None:
-    run = lint_house(
+def test_imports_from_lower_layers_pass(tmp_path: Path) -> None:
+    run = lint_skeleton(
         tmp_path,
         {"node": "from outcry import p2p, consensus\n", "client": "import outcry.exchange\n"},
     )
@@ -52,7 +52,7 @@ def test_an_empty_house_is_in_order(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("room", "line"),
+    ("package", "line"),
     [
         ("primitives", "import outcry.cli"),
         ("exchange", "from outcry.consensus import x"),
@@ -64,7 +64,7 @@ def test_an_empty_house_is_in_order(tmp_path: Path) -> None:
         ("talk", "import outcry.devnet"),
     ],
 )
-def test_an_import_that_climbs_is_refused(tmp_path: Path, room: str, line: str) -> None:
-    run = lint_house(tmp_path, {room: line + "\n"})
+def test_an_import_from_a_higher_layer_is_refused(tmp_path: Path, package: str, line: str) -> None:
+    run = lint_skeleton(tmp_path, {package: line + "\n"})
     assert run.returncode == 1, run.stdout + run.stderr
     assert "BROKEN" in run.stdout

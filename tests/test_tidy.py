@@ -1,7 +1,7 @@
 """The code keeps to its own rules; every rule is also shown to catch what it forbids.
 
 A rule is a function from a file's path and source to complaints. What is *product* are the
-rooms that the wheel ships; benchmarks, scripts and tests are held to fewer rules.
+packages that the wheel ships; benchmarks, scripts and tests are held to fewer rules.
 """
 
 import ast
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.lint
 
 ROOT = Path(__file__).resolve().parent.parent
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
-ROOMS = [*PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
+PACKAGES = [*PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
 FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 WHOLE = {  # state machines, which read best in one piece
@@ -54,7 +54,7 @@ def listed() -> list[Path]:
 
 FILES = listed()
 PYTHON = [path for path in FILES if path.suffix == ".py"]
-PRODUCT = [path for path in PYTHON if path.parts[0] in ROOMS]
+PRODUCT = [path for path in PYTHON if path.parts[0] in PACKAGES]
 TEXT = [path for path in FILES if path.suffix in TEXT_SUFFIXES]
 
 
@@ -321,8 +321,8 @@ def test_a_rule_leaves_alone_what_it_allows(rule: Rule, path: str, source: str) 
 
 def module_name(path: Path) -> str:
     parts = path.with_suffix("").parts
-    if parts[0] in ROOMS and parts[0] != "outcry":
-        parts = ("outcry", *parts)  # see outcry/, where each room has a link
+    if parts[0] in PACKAGES and parts[0] != "outcry":
+        parts = ("outcry", *parts)  # see outcry/, where each package has a link
     return ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
 
 
@@ -348,14 +348,14 @@ def mentioned(path: Path, source: str) -> set[str]:
 
 
 def unused_modules(mentions: dict[Path, set[str]], entries: set[str]) -> list[str]:
-    """Modules of the rooms that no other file mentions."""
+    """Modules of the packages that no other file mentions."""
     used = set(entries)
     for path, names in mentions.items():
         used |= names - {module_name(path)}
     return sorted(
         module_name(path)
         for path in mentions
-        if path.parts[0] in ROOMS
+        if path.parts[0] in PACKAGES
         and path.name not in {"__init__.py", "__main__.py"}
         and module_name(path) not in used
     )

@@ -1,4 +1,4 @@
-"""What is installed is one package, `outcry`: its rooms, its data, its command, nothing else."""
+"""What is installed is one package, `outcry`: its packages, its data, its command, nothing else."""
 
 import json
 import subprocess
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.process
 
 ROOT = Path(__file__).resolve().parent.parent
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
-ROOMS: dict[str, str] = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
+PACKAGES: dict[str, str] = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
 STEP_TIMEOUT_S = 240
 SHIPPED = {".py", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
 OFFLINE = {"npm_config_offline": "true"}  # as on a machine that reaches no registry
@@ -72,18 +72,18 @@ def environment(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
-def test_the_wheel_holds_the_rooms_and_nothing_else(contents: set[str]) -> None:
+def test_the_wheel_holds_the_packages_and_nothing_else(contents: set[str]) -> None:
     top = {name.split("/")[0] for name in contents if ".dist-info/" not in name}
     assert top == {"outcry"}
     inside = {name.split("/")[1] for name in contents if name.startswith("outcry/")}
-    assert inside == {"__init__.py", "talk.py", "py.typed", *ROOMS}
+    assert inside == {"__init__.py", "talk.py", "py.typed", *PACKAGES}
 
 
-def test_the_wheel_holds_every_file_that_a_room_needs(contents: set[str]) -> None:
+def test_the_wheel_holds_every_file_that_a_package_needs(contents: set[str]) -> None:
     needed = {
         f"outcry/{path.relative_to(ROOT)}"
-        for room in ROOMS
-        for path in (ROOT / room).rglob("*")
+        for package in PACKAGES
+        for path in (ROOT / package).rglob("*")
         if path.suffix in SHIPPED and path.is_file()
     }
     assert needed - contents == set()
@@ -105,16 +105,16 @@ def test_the_wheel_has_the_page_of_the_checkout(environment: Path) -> None:
     assert told.strip() == installed_page().digest()
 
 
-def test_every_room_comes_from_the_wheel_alone(environment: Path) -> None:
+def test_every_package_comes_from_the_wheel_alone(environment: Path) -> None:
     program = (
         "import importlib, importlib.util, json, sys\n"
-        f"names = ['outcry', *(f'outcry.{{room}}' for room in {list(ROOMS)!r})]\n"
-        "rooms = {name: importlib.import_module(name).__file__ for name in names}\n"
-        f"print(json.dumps({{'rooms': rooms, 'seen': {str(ROOT)!r} in sys.path}}))\n"
+        f"names = ['outcry', *(f'outcry.{{package}}' for package in {list(PACKAGES)!r})]\n"
+        "packages = {name: importlib.import_module(name).__file__ for name in names}\n"
+        f"print(json.dumps({{'packages': packages, 'seen': {str(ROOT)!r} in sys.path}}))\n"
     )
     told = json.loads(run(environment / "bin" / "python", "-I", "-c", program, cwd=Path("/")))
     outside = [
-        file for file in told["rooms"].values() if not Path(file).is_relative_to(environment)
+        file for file in told["packages"].values() if not Path(file).is_relative_to(environment)
     ]
     assert outside == []
     assert told["seen"] is False
@@ -139,11 +139,11 @@ def test_the_installed_kernel_needs_no_compiler(environment: Path, switch: str) 
     assert Path(told.strip()).is_relative_to(environment.resolve())
 
 
-def test_a_program_beside_files_with_the_names_of_rooms_imports_outcry(
+def test_a_program_beside_files_with_the_names_of_packages_imports_outcry(
     environment: Path, tmp_path: Path
 ) -> None:
-    for room in ROOMS:
-        (tmp_path / f"{room}.py").write_text("raise ImportError('this is the bot's own')\n")
+    for package in PACKAGES:
+        (tmp_path / f"{package}.py").write_text("raise ImportError('this is the bot's own')\n")
     (tmp_path / "storage.py").unlink()
     (tmp_path / "storage").mkdir()
     (tmp_path / "bot.py").write_text(

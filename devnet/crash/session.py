@@ -69,9 +69,11 @@ async def run_crash(
         accounts = Accounts(cluster, viewer, markets)
         crash = _Crash(viewer, plan, markets, accounts, progress, tell)
         await crash.await_prices()
-        drill = None
+        scenario = None
         if plan.loans:
-            drill = await stack.enter_async_context(lending(cluster, viewer, plan.loans, progress))
+            scenario = await stack.enter_async_context(
+                lending(cluster, viewer, plan.loans, progress)
+            )
         size = plan.crowd
         if size is None:
             size = 0 if plan.loans or await accounts.is_anybody_in() else CROWD_TRADERS
@@ -85,14 +87,14 @@ async def run_crash(
                     f"the crowd could not open its positions: {_STANDSTILL}"
                 ) from None
         await accounts.note()
-        if drill is None:
+        if scenario is None:
             await crash.move(cluster)
             return await crash.report(cluster)
-        async with drill.killing() if plan.kills else nullcontext():
+        async with scenario.killing() if plan.kills else nullcontext():
             await crash.move(cluster)
             with crash.holding(cluster):
-                await drill.settle(plan.wait_s)
-                loans = await drill.report()
+                await scenario.settle(plan.wait_s)
+                loans = await scenario.report()
         return replace(await crash.report(cluster), loans=loans)
 
 

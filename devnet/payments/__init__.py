@@ -1,5 +1,5 @@
-"""A drill of private payments on a running network, in which one validator brings wrong proofs.
+"""A scenario of private payments on a running network, in which one validator brings wrong proofs.
 
-drill   people who pay each other, and what is checked afterwards
-cheat   the validator
+scenario  people who pay each other, and what is checked afterwards
+cheat     the validator
 """

@@ -1,6 +1,6 @@
 """People pay each other privately, with real proofs and through the SDK, while a validator cheats.
 
-    report = await run_drill(cluster, Drill(payments=200, wrong=20), progress)
+    report = await run_scenario(cluster, Scenario(payments=200, wrong=20), progress)
 
 Each shields money, then pays the next one again and again; the honest nodes carry. Afterwards the
 wallets, the cheat's account and all nodes are asked.
@@ -43,7 +43,7 @@ _CENTS_MAX: Final = 50  # of one payment
 
 
 @dataclass(frozen=True)
-class Drill:
+class Scenario:
     """So many private `payments`; between them the validator `cheat`, or else the last one that
     runs, brings so many `wrong` proofs."""
 
@@ -52,7 +52,7 @@ class Drill:
     cheat: str = ""
 
 
-class DrillReport(msgspec.Struct, frozen=True):
+class ScenarioReport(msgspec.Struct, frozen=True):
     """The payments took `seconds` together, and each `median_s` or at most `longest_s`, from its
     proof until validators had signed it. `carried` counts them by the node that brought them."""
 
@@ -74,15 +74,15 @@ class _Person:
     awaited: dict[int, int] = field(default_factory=dict)
 
 
-async def run_drill(cluster: Cluster, drill: Drill, progress: Progress) -> DrillReport:
+async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress) -> ScenarioReport:
     """Each person asks another honest node first, and the others if that one fails.
 
     Errors: `NoPool`, `UnknownNode`, `NotRunning`, `NotReadyInTime`, and those of `client`.
     """
-    cheater = _cheater(cluster, drill.cheat)
+    cheater = _cheater(cluster, scenario.cheat)
     running = running_nodes(cluster)
     carriers = [api for api in running if api != cheater.api] or running
-    size = max(2, min(PEOPLE_ITEMS_MAX, drill.payments))
+    size = max(2, min(PEOPLE_ITEMS_MAX, scenario.payments))
     names = [f"private payer {number}" for number in range(size)]
     async with AsyncExitStack() as stack:
         viewer = await stack.enter_async_context(Viewer.connect(carriers))
@@ -91,18 +91,18 @@ async def run_drill(cluster: Cluster, drill: Drill, progress: Progress) -> Drill
         funded = open_traders(cluster, dict.fromkeys(names, (DOLLAR_TOKEN,)), progress)
         traders = await stack.enter_async_context(funded)
         progress(f"{len(traders)} people shield {_DOLLAR.symbol}")
-        await _shield(traders, -(-drill.payments // len(traders)))
+        await _shield(traders, -(-scenario.payments // len(traders)))
         people = []
         for number, trader in enumerate(traders):
             first = number % len(carriers)
             nodes = Viewer.connect([*carriers[first:], *carriers[:first]])
             people.append(_Person((await stack.enter_async_context(nodes)).purse(trader.wallet)))
         cheat = await stack.enter_async_context(cheating(cluster, cheater.name, DOLLAR_TOKEN))
-        paying = _Paying(drill, people, cheat, progress)
+        paying = _Paying(scenario, people, cheat, progress)
         seconds = await paying.run()
         checks = [*await paying.check(), await _check_nodes(cluster, viewer, len(running))]
         carried = _carried(cluster, await viewer.pool_log(), people)
-    return DrillReport(
+    return ScenarioReport(
         payments=len(paying.took_s),
         seconds=round(seconds, 1),
         median_s=round(median(paying.took_s), 1),
@@ -138,12 +138,12 @@ async def _shield(traders: Sequence[Trader], payments_each: int) -> None:
 
 
 class _Paying:
-    """The payments of one drill; `took_s` has the seconds of each that is done."""
+    """The payments of one scenario; `took_s` has the seconds of each that is done."""
 
     def __init__(
-        self, drill: Drill, people: list[_Person], cheat: Cheat, progress: Progress
+        self, scenario: Scenario, people: list[_Person], cheat: Cheat, progress: Progress
     ) -> None:
-        self._drill = drill
+        self._scenario = scenario
         self._people = people
         self._cheat = cheat
         self._progress = progress
@@ -161,27 +161,27 @@ class _Paying:
         return time.monotonic() - began
 
     async def _look(self, person: _Person) -> None:
-        """People of an earlier drill have notes left."""
+        """People of an earlier scenario have notes left."""
         person.should_hold = await _held(person.purse)
 
     async def _pay_all(self, place: int, nursery: trio.Nursery) -> None:
         people = self._people
         payer, payee = people[place], people[(place + 1) % len(people)]
-        for number in range(place, self._drill.payments, len(people)):
+        for number in range(place, self._scenario.payments, len(people)):
             units, began = (1 + number % _CENTS_MAX) * _CENT_UNITS, time.monotonic()
             sent = await payer.purse.pay(_DOLLAR.symbol, text(units, _DOLLAR), payee.purse.address)
             self.took_s.append(time.monotonic() - began)
             payer.should_hold -= units + sent.fees
             payee.should_hold += units
             payee.awaited[sent.movement.entry] = units
-            for _ in range(self._due(self._drill.wrong)):
+            for _ in range(self._due(self._scenario.wrong)):
                 nursery.start_soon(self._cheat.bring)
             if self._due(TOLD_TIMES):
-                self._progress(f"{len(self.took_s)} of {self._drill.payments} payments are done")
+                self._progress(f"{len(self.took_s)} of {self._scenario.payments} payments are done")
 
     def _due(self, total: int) -> int:
         """How many of `total`, spread evenly over all payments, go with the newest one."""
-        done, payments = len(self.took_s), self._drill.payments
+        done, payments = len(self.took_s), self._scenario.payments
         return total * done // payments - total * (done - 1) // payments
 
     async def check(self) -> list[Finding]:
@@ -192,11 +192,11 @@ class _Paying:
             received = {(one.entry, one.units) for one in history if one.kind is Kind.RECEIVED}
             found += len(person.awaited.items() & received)
             right += await _held(person.purse) == person.should_hold
-        payments, people = self._drill.payments, len(self._people)
+        payments, people = self._scenario.payments, len(self._people)
         return [
             Finding("payees find their payments", found == payments, f"{found} of {payments}"),
             Finding("wallets hold what they should", right == people, f"{right} of {people}"),
-            *punished(self._drill.wrong, self._cheat.outcomes, await self._cheat.losses()),
+            *punished(self._scenario.wrong, self._cheat.outcomes, await self._cheat.losses()),
         ]
 
 

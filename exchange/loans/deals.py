@@ -25,7 +25,7 @@ from outcry.exchange.loans.watch import Watch
 from outcry.exchange.notes.feature import Notes, check_form, check_scalars
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.faults import (
     DeedMalformed,
     LendersShort,
@@ -71,18 +71,18 @@ class Deals:
     @property
     def are_lenders_waiting(self) -> bool:
         """Whether nobody may lend or redeem now."""
-        return self._is_value_in_doubt() or self._notes.floor.time_ms < self.calm_ms
+        return self._is_value_in_doubt() or self._notes.context.time_ms < self.calm_ms
 
     @property
     def spare(self) -> SpareForExits | None:
         """What deals take their leaves from, if the tree is full and the protocol has it."""
         notes = self._notes
-        return None if notes.has_room(DEAL_LEAVES_MAX) else notes.floor.get(SpareForExits)
+        return None if notes.has_room(DEAL_LEAVES_MAX) else notes.context.get(SpareForExits)
 
     def note_doubt(self) -> None:
         """Once a block, before a sale can end in it."""
         if self._is_value_in_doubt():
-            self.calm_ms = self._notes.floor.time_ms + CALM_MS
+            self.calm_ms = self._notes.context.time_ms + CALM_MS
 
     def _is_value_in_doubt(self) -> bool:
         """Positions are hidden: they may hold all that the pool has of a token without a price."""
@@ -90,7 +90,7 @@ class Deals:
         is_priced = not lenders.owed or self._quotes.is_negligible(held, lenders.value)
         return self._sale.is_on or not is_priced
 
-    def carry_out(self, asked: Asked, deal: Deal) -> None:
+    def carry_out(self, request: ActionContext, deal: Deal) -> None:
         """Replace notes and a position as a proof says, and do its deed.
 
         From: an envelope of the carrier with scope TRANSFER; the owner is nobody here.
@@ -98,16 +98,16 @@ class Deals:
         Effects: `Carried`; an entry, with its nullifiers and leaves.
         Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
-        notes, carrier, token = self._notes, asked.account.address, self.fee_token(deal)
-        notes.verifier.verify(asked, notes.check(deal, carrier, notes.floor.height))
+        notes, carrier, token = self._notes, request.account.address, self.fee_token(deal)
+        notes.verifier.verify(request, notes.check(deal, carrier, notes.context.height))
         surcharge = self.surcharge(deal)
         if spare := self.spare:
             self._count(deal, spare)
         proceeds = self._do(deal)
-        spending = asdict(deal.entry(notes.floor.time_ms, carrier))
+        spending = asdict(deal.entry(notes.context.time_ms, carrier))
         dealing = Dealing(**spending, deed=deal.deed, fee_token=token, proceeds=proceeds)
         entry = notes.log.append(dealing)
-        notes.pay_fee(asked, token, deal.fee, entry, surcharge)
+        notes.pay_fee(request, token, deal.fee, entry, surcharge)
 
     def fee_token(self, deal: Deal) -> int:
         """The token in which network and carrier are paid: never the lenders' shares."""
@@ -183,7 +183,7 @@ class Deals:
         case = notes.case_of(deal, carrier)
         if not (isinstance(deed, Change) and deed.is_relief):
             return case
-        rate = case.rate if case.rate.room(notes.floor.time_ms) > 0 else self.reliefs
+        rate = case.rate if case.rate.room(notes.context.time_ms) > 0 else self.reliefs
         return case._replace(rate=rate, spare_entries=SPARE_ENTRIES)
 
     def _check_room(self, deal: Deal) -> None:
@@ -243,7 +243,7 @@ class Deals:
             raise PoolShort(f"positions owe only {lenders.owed} shares; {PoolShort.advice}")
         self._check_cash(change.lent)
         owing = cover.debt_units(lenders.owed + change.debt, lenders.index) + lenders.claim
-        if change.debt > 0 and owing > AMOUNT_MAX and self._notes.floor.get(BoundedDebts):
+        if change.debt > 0 and owing > AMOUNT_MAX and self._notes.context.get(BoundedDebts):
             raise LendersShort(f"all debts together would be too large; {LendersShort.advice}")
 
     def _check_cover(self, change: Change) -> None:

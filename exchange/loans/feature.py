@@ -1,6 +1,6 @@
 """Loans as one feature of the exchange: its actions, its part of the audit, and what is kept.
 
-    loans.act(Asked(carrier, deal, source, position))
+    loans.act(ActionContext(carrier, deal, source, position))
     loans.lenders.value, loans.quotes.prices, loans.watch.public, loans.sale.left
 
 What lenders own is no account's, and so a part of the pool: it counts for the daily limit, and
@@ -13,7 +13,7 @@ from operator import sub
 
 from msgspec.structs import astuple
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.loans.deals import Deals
 from outcry.exchange.loans.lenders import INDEX_UNITS_MAX, BoundedDebts, Lenders
 from outcry.exchange.loans.quotes import Quotes
@@ -24,7 +24,7 @@ from outcry.exchange.loans.watch import Watch, WatchRecord
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
 from outcry.exchange.notes.limits import Rate
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.loans import Bid, Deal, Enlist, Expose, HandKey, Liquidate, Vouch
@@ -56,20 +56,20 @@ class Loans(LoanFeature):
     needs = ("notes",)
     form = Form("loans", 1, LoansRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        terms = loan_terms(floor.genesis)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        terms = loan_terms(context.genesis)
         assert terms is not None, "see `is_in`"
         self.terms = terms
-        self._notes = floor.the(Notes)
+        self._notes = context.the(Notes)
         self._notes.publisher.lending = self
-        self._counted = [0] * len(floor.supply)  # `owned` when conservation was last checked
+        self._counted = [0] * len(context.supply)  # `owned` when conservation was last checked
         self._assemble(Lenders())
 
     def _assemble(self, lenders: Lenders) -> None:
         self.lenders = lenders
-        self.quotes, self.watch = Quotes(self.floor, self.terms), Watch(self.floor)
-        self.sale = Sale(self.floor, self.terms, lenders, self.quotes)
+        self.quotes, self.watch = Quotes(self.context, self.terms), Watch(self.context)
+        self.sale = Sale(self.context, self.terms, lenders, self.quotes)
         parts = self._notes, self.terms, lenders, self.quotes, self.watch, self.sale
         self.deals, self.rounds = Deals(*parts), Rounds(*parts)
 
@@ -81,23 +81,23 @@ class Loans(LoanFeature):
 
     def begin_block(self) -> None:
         """Let interest accrue, and note the prices, which the perpetual markets have by now."""
-        index_max = self.lenders.index_max if self.floor.get(BoundedDebts) else INDEX_UNITS_MAX
-        self.lenders.accrue(self.floor.time_ms, index_max)
+        index_max = self.lenders.index_max if self.context.get(BoundedDebts) else INDEX_UNITS_MAX
+        self.lenders.accrue(self.context.time_ms, index_max)
         if self.lenders.owed:
             self.quotes.note(self.lenders.index)
         self.watch.begin_block()
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Carry out one of the `actions`. Errors: see where it leads."""
-        action = asked.action
+        action = request.action
         if isinstance(action, Deal):
-            self.deals.carry_out(asked, action)
+            self.deals.carry_out(request, action)
         elif isinstance(action, Liquidate):
-            self.rounds.hold(asked, action)
+            self.rounds.hold(request, action)
         elif isinstance(action, Bid):
-            self.sale.bid(asked, action)
+            self.sale.bid(request, action)
         elif isinstance(action, Enlist | HandKey | Vouch | Expose):
-            self.watch.act(asked.account.address, action)
+            self.watch.act(request.account.address, action)
 
     def leave(self, account: Account, source: bytes) -> None:
         self.sale.leave(account, source)

@@ -11,7 +11,7 @@ and for a loan as nothing. For a position without that token neither makes a dif
 from collections.abc import Sequence
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.loans.terms import LoanFeature, LoanTerms, loan_terms
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.perpetuals.feature import UPDATE_MS, Perpetuals
@@ -44,25 +44,25 @@ class SeparatePrices(LoanFeature):
 
     form = Form("separate_prices", 1, SeparatePricesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        terms = loan_terms(floor.genesis)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        terms = loan_terms(context.genesis)
         assert terms is not None, "see `is_in`"
-        self._quotes = Quotes(floor, terms)
+        self._quotes = Quotes(context, terms)
         self.priced_ms: list[int | None] = [None] * len(terms.pledges)
         self.unpriced: dict[Quote, list[int]] = {}
 
     def begin_block(self) -> None:
         """Note which prices are good; they change only with the first block of a second."""
-        floor = self.floor
-        if floor.before_ms // UPDATE_MS < floor.time_ms // UPDATE_MS:
+        context = self.context
+        if context.before_ms // UPDATE_MS < context.time_ms // UPDATE_MS:
             slots = zip(self._quotes.good, self.priced_ms, strict=True)
-            self.priced_ms = [floor.time_ms if is_good else last for is_good, last in slots]
+            self.priced_ms = [context.time_ms if is_good else last for is_good, last in slots]
 
     def doublings(self, slot: int) -> int:
         """How often the last price of a slot is doubled for its ceiling."""
         last, most = self.priced_ms[slot], MARK_TICKS_MAX.bit_length()
-        return most if last is None else min(most, 1 + (self.floor.time_ms - last) // CEILING_MS)
+        return most if last is None else min(most, 1 + (self.context.time_ms - last) // CEILING_MS)
 
     def record(self) -> SeparatePricesRecord:
         return SeparatePricesRecord(self.priced_ms, list(self.unpriced.items()))
@@ -74,8 +74,8 @@ class SeparatePrices(LoanFeature):
 class Quotes:
     """`recent` has each quote for rounds with the block time when it held last, oldest first."""
 
-    def __init__(self, floor: Floor, terms: LoanTerms) -> None:
-        self._floor = floor
+    def __init__(self, context: ExchangeContext, terms: LoanTerms) -> None:
+        self._context = context
         self._terms = terms
         self.recent: dict[Quote, int] = {}
 
@@ -94,7 +94,7 @@ class Quotes:
     @property
     def ceilings(self) -> dict[int, int]:
         """What a round counts in each slot without a good price; none before `SeparatePrices`."""
-        separate, found = self._floor.get(SeparatePrices), dict[int, int]()
+        separate, found = self._context.get(SeparatePrices), dict[int, int]()
         if separate is None:
             return found
         for slot, guard in enumerate(self._guards()):
@@ -109,7 +109,7 @@ class Quotes:
 
         None does once a ceiling has doubled again: ever less of that token would shield the loan.
         """
-        good, separate = self.good, self._floor.get(SeparatePrices)
+        good, separate = self.good, self._context.get(SeparatePrices)
         lacking = (slot for slot, is_good in enumerate(good) if not is_good)
         is_lending = all(separate and separate.doublings(slot) == 1 for slot in lacking)
         return [is_good and is_lending for is_good in good]
@@ -126,11 +126,11 @@ class Quotes:
     def now(self) -> Quote | None:
         """That of the last block, if it had one and somebody had a debt."""
         newest = next(reversed(self.recent), None)
-        return newest if newest and self.recent[newest] == self._floor.time_ms else None
+        return newest if newest and self.recent[newest] == self._context.time_ms else None
 
     def note(self, index: int) -> None:
         """Remember the quote of this block if it has one, and forget those that are too old."""
-        time_ms, good, ceilings = self._floor.time_ms, self.good, self.ceilings
+        time_ms, good, ceilings = self._context.time_ms, self.good, self.ceilings
         recent = {one: at for one, at in self.recent.items() if time_ms - at <= QUOTE_AGE_MS_MAX}
         unpriced = {one: self.unpriced(one) for one in recent}
         if all(good) or (ceilings and any(good)):
@@ -139,12 +139,12 @@ class Quotes:
             recent.pop(quote, None)
             recent[quote], unpriced[quote] = time_ms, list(ceilings)
         self.recent = recent
-        if separate := self._floor.get(SeparatePrices):
+        if separate := self._context.get(SeparatePrices):
             separate.unpriced = unpriced
 
     def unpriced(self, quote: Quote) -> list[int]:
         """The slots in which a recent quote has a ceiling."""
-        separate = self._floor.get(SeparatePrices)
+        separate = self._context.get(SeparatePrices)
         return [] if separate is None else separate.unpriced.get(quote, [])
 
     def check_recent(self, quote: Quote) -> None:
@@ -156,7 +156,7 @@ class Quotes:
             )
 
     def _guards(self) -> list[Guard]:
-        perpetuals = self._floor.the(Perpetuals)
+        perpetuals = self._context.the(Perpetuals)
         guards = {
             contract.terms.market.symbol: perpetuals.find(number).guard
             for number, contract in perpetuals.house.contracts.items()

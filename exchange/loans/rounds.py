@@ -22,7 +22,7 @@ from outcry.exchange.notes import Check
 from outcry.exchange.notes.feature import Notes, check_scalars
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.faults import PricesMoved, RoundMalformed
 from outcry.exchange.types.loans import Liquidate, RoundHeld
 from outcry.primitives.bn254.field import from_word
@@ -54,7 +54,7 @@ class Rounds:
         self.rates: dict[bytes, Rate] = {}
         notes.verifier.learn(Liquidate, self._check)
 
-    def hold(self, asked: Asked, round_: Liquidate) -> None:
+    def hold(self, request: ActionContext, round_: Liquidate) -> None:
         """Take from weak positions what is due, and put it on sale.
 
         From: an envelope of any account with scope TRANSFER, the finder.
@@ -62,17 +62,17 @@ class Rounds:
         Effects: `RoundHeld`; an entry, with a nullifier and a leaf for each position.
         Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
-        notes, floor, finder = self._notes, self._notes.floor, asked.account.address
-        case = notes.verifier.check(round_, finder, floor.height)
+        notes, context, finder = self._notes, self._notes.context, request.account.address
+        case = notes.verifier.check(round_, finder, context.height)
         if case.rate is not notes.verifier.rate:
             self.rates[finder] = case.rate
-        notes.verifier.verify(asked, case)
+        notes.verifier.verify(request, case)
         positions = [(one.nullifier, one.leaf) for one in round_.takings]
         sums = self._terms.pledged, round_.taken, round_.debt, round_.health_percent
-        entry = notes.log.append(Round(floor.time_ms, finder, round_.quote, positions, *sums))
+        entry = notes.log.append(Round(context.time_ms, finder, round_.quote, positions, *sums))
         self.entries.append(entry)
         self._sale.add(finder, round_.taken, self._lenders.call_in(round_.debt))
-        floor.engine.emit(RoundHeld(asked.source, finder, len(positions), entry))
+        context.engine.emit(RoundHeld(request.source, finder, len(positions), entry))
 
     def _check(self, round_: Liquidate, finder: bytes, _height: int) -> Case:
         """Errors: `PoolClosed`, `NotAScalar`, `NoteSpent`, `RootUnknown`, `PricesMoved`,
@@ -86,7 +86,7 @@ class Rounds:
         self._quotes.check_recent(round_.quote)
         self._check_sums(round_)
         self._check_unpriced(round_)
-        claims = zip(takings, round_.claims(notes.floor.network, finder), strict=True)
+        claims = zip(takings, round_.claims(notes.context.network, finder), strict=True)
         checks = [Check.of(key, one.proof, claim) for one, claim in claims]
         return Case(nullifiers, checks, self._rate_of(finder))
 

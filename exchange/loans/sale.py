@@ -14,14 +14,14 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.loans.lenders import Lenders
 from outcry.exchange.loans.quotes import Quotes
 from outcry.exchange.loans.terms import LoanFeature, LoanTerms
-from outcry.exchange.matching.listings import NOBODY_ASKED
+from outcry.exchange.matching.listings import NO_SOURCE
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.faults import BidRefused
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.loans import (
@@ -67,8 +67,10 @@ class Sale:
     `proceeds` have come so far. `entries` are the places of all ended sales in the pool's log.
     """
 
-    def __init__(self, floor: Floor, terms: LoanTerms, lenders: Lenders, quotes: Quotes) -> None:
-        self._floor = floor
+    def __init__(
+        self, context: ExchangeContext, terms: LoanTerms, lenders: Lenders, quotes: Quotes
+    ) -> None:
+        self._context = context
         self._terms = terms
         self._lenders = lenders
         self._quotes = quotes
@@ -94,7 +96,7 @@ class Sale:
 
     # ---- bids ---------------------------------------------------------------------------------
 
-    def bid(self, asked: Asked, bid: Bid) -> None:
+    def bid(self, request: ActionContext, bid: Bid) -> None:
         """Replace an account's bid for a token; the new one stands behind all others.
 
         From: an envelope of the account with scope TRADE.
@@ -102,7 +104,7 @@ class Sale:
         Effects: `BidSet`, also for a bid that it displaces.
         Errors: `BidRefused`, `InsufficientFunds`; then nothing changed.
         """
-        account, terms, slot = asked.account, self._terms, self._terms.slot_of(bid.token)
+        account, terms, slot = request.account, self._terms, self._terms.slot_of(bid.token)
         if slot is None or 0 < bid.units < BID_DOLLARS_MIN * terms.dollar:
             raise BidRefused(
                 f"a bid is for one of the tokens {terms.pledged}, and has {BID_DOLLARS_MIN} "
@@ -110,18 +112,18 @@ class Sale:
             )
         bids = self.bids[slot]
         before = bids[account].units if account in bids else 0
-        self._floor.money.check_free(account, terms.token, bid.units - before, "this bid")
+        self._context.money.check_free(account, terms.token, bid.units - before, "this bid")
         displaced = self._displaced(account, slot, bid) if bid.units else None
         if displaced is account:
             raise BidRefused(f"there are many bids, and none is worse; {BidRefused.advice}")
         if displaced is not None:
-            self._end(displaced, slot, asked.source)
-        self._set(account, slot, bid, asked.source)
+            self._end(displaced, slot, request.source)
+        self._set(account, slot, bid, request.source)
 
     def _displaced(self, account: Account, slot: int, bid: Bid) -> Account | None:
         """Whose bid has no room if an account has this one; of equal ones, the newest."""
         rivals, merit = self.bids[slot], _merit_among_all
-        if self._floor.get(BidSizeClasses) is not None:
+        if self._context.get(BidSizeClasses) is not None:
             least = BID_DOLLARS_MIN * self._terms.dollar
             above = least << (bid.units // least).bit_length()
             sizes, merit = range(above // 2 if above > least else 0, above), _merit_in_class
@@ -154,11 +156,11 @@ class Sale:
     def _set(self, account: Account, slot: int, bid: Bid, source: bytes) -> None:
         before = self.bids[slot].pop(account, None)
         more = bid.units - (0 if before is None else before.units)
-        self._floor.money.change(account, self._terms.token, -more, more)
+        self._context.money.change(account, self._terms.token, -more, more)
         if bid.units:
             self.bids[slot][account] = bid
         told = bid.token, bid.discount_ppm, bid.units
-        self._floor.engine.emit(BidSet(source, account.address, *told))
+        self._context.engine.emit(BidSet(source, account.address, *told))
 
     # ---- auctions -----------------------------------------------------------------------------
 
@@ -167,8 +169,8 @@ class Sale:
 
         Effects: `PledgesBought`, `BidSet`, and when all is sold `FinderRewarded`; their entries.
         """
-        floor, quotes = self._floor, self._quotes
-        is_due = floor.before_ms // AUCTION_MS != floor.time_ms // AUCTION_MS
+        context, quotes = self._context, self._quotes
+        is_due = context.before_ms // AUCTION_MS != context.time_ms // AUCTION_MS
         if not is_due or not (self.is_on or any(self.left)):
             return
         for slot in self._sellable():
@@ -197,40 +199,42 @@ class Sale:
             if (rest := self.bids[slot].get(account)) is None:
                 continue
             if ended := account if is_whole else self._displaced(account, slot, rest):
-                self._end(ended, slot, NOBODY_ASKED)
+                self._end(ended, slot, NO_SOURCE)
         lower = (PPM - lowest_ppm) * (100 - LOWER_PERCENT) // 100
         next_ppm = min(PPM - lower, DISCOUNT_PPM_MAX)
         self.discounts_ppm[slot] = next_ppm if left else FIRST_DISCOUNT_PPM
 
     def _fill(self, account: Account, slot: int, units: int, paid: int) -> None:
-        floor, money, bid = self._floor, self._terms.token, self.bids[slot][account]
-        floor.money.change(account, money, 0, -paid)
-        floor.money.give(account, bid.token, units)
+        context, money, bid = self._context, self._terms.token, self.bids[slot][account]
+        context.money.change(account, money, 0, -paid)
+        context.money.give(account, bid.token, units)
         self.bids[slot][account] = replace(bid, units=bid.units - paid)
         if bid.units == paid:
             del self.bids[slot][account]
         self.left[slot] -= units
         self.proceeds += paid
-        floor.the(Notes).note_trade(bid.token, -units)
-        floor.the(Notes).note_trade(money, paid)
+        context.the(Notes).note_trade(bid.token, -units)
+        context.the(Notes).note_trade(money, paid)
         told = bid.token, units, money, paid
-        floor.the(Notes).log.append(Purchase(floor.time_ms, account.address, *told))
-        floor.engine.emit(PledgesBought(NOBODY_ASKED, account.address, *told))
+        context.the(Notes).log.append(Purchase(context.time_ms, account.address, *told))
+        context.engine.emit(PledgesBought(NO_SOURCE, account.address, *told))
 
     def _settle(self) -> None:
-        floor, token, claim = self._floor, self._terms.token, self._lenders.claim
-        proceeds, notes = self.proceeds, self._floor.the(Notes)
+        context, token, claim = self._context, self._terms.token, self._lenders.claim
+        proceeds, notes = self.proceeds, self._context.the(Notes)
         for finder, brought in self._finders.items():
             reward = min(self.proceeds - claim, brought * PENALTY_PERCENT // 100)
             if reward > 0:
                 self.proceeds -= reward
-                floor.money.give(floor.accounts.known(finder), token, reward)
+                context.money.give(context.accounts.known(finder), token, reward)
                 notes.note_trade(token, -reward)
-                notes.log.append(Reward(floor.time_ms, finder, token, reward))
-                floor.engine.emit(FinderRewarded(NOBODY_ASKED, finder, token, reward))
+                notes.log.append(Reward(context.time_ms, finder, token, reward))
+                context.engine.emit(FinderRewarded(NO_SOURCE, finder, token, reward))
         rewards, borne = proceeds - self.proceeds, self._lenders.settle(self.proceeds)
         self.proceeds, self._finders = 0, Counter()
-        self.entries.append(notes.log.append(Sold(floor.time_ms, claim, proceeds, rewards, borne)))
+        self.entries.append(
+            notes.log.append(Sold(context.time_ms, claim, proceeds, rewards, borne))
+        )
 
     # ---- what is kept -------------------------------------------------------------------------
 
@@ -245,7 +249,7 @@ class Sale:
         self.entries = list(record.entries)
         for index, bid in record.bids:
             slot = self._terms.pledged.index(bid.token)
-            self.bids[slot][self._floor.accounts.by_index[index]] = bid
+            self.bids[slot][self._context.accounts.by_index[index]] = bid
 
 
 def _merit_in_class(bid: Bid) -> tuple[int, int]:

@@ -12,7 +12,7 @@ may be worth far less than in another.
 
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.loans.terms import LoanFeature
 from outcry.exchange.types.faults import TreeFull
 from outcry.primitives.codec import Record, Unsigned
@@ -41,8 +41,8 @@ class SpareForExits(LoanFeature):
 
     form = Form("spare_for_exits", 1, SpareRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self.deals = [0] * len(CLASS_DOLLARS)
         self.added = [0] * PLEDGES
         self.taken_out = [0] * PLEDGES

@@ -16,7 +16,7 @@ from typing import Final
 
 import msgspec
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.notes import Notes
 from outcry.exchange.staking.stakes import Staking
@@ -82,9 +82,11 @@ class Watch:
     """`key` is the present one, and `former` are (public, older) of all before it, oldest first.
     `proposed` are those that may be next, by who has made them; `applicants` are by name."""
 
-    def __init__(self, floor: Floor) -> None:
-        self._floor = floor
-        self._accounts = [validator.evm for validator in floor.validators]  # by place; b"": nobody
+    def __init__(self, context: ExchangeContext) -> None:
+        self._context = context
+        self._accounts = [
+            validator.evm for validator in context.validators
+        ]  # by place; b"": nobody
         self.mailboxes: dict[bytes, bytes] = {}
         self.former: list[tuple[bytes, bytes]] = []
         self.key: WatchKey | None = None
@@ -95,7 +97,7 @@ class Watch:
     def members(self) -> Counter[bytes]:
         """The power of the validators' nodes, by their accounts, in the order of their places."""
         powers = Counter[bytes]()
-        for account, power in zip(self._accounts, self._floor.the(Inbox).powers, strict=False):
+        for account, power in zip(self._accounts, self._context.the(Inbox).powers, strict=False):
             if account and power:
                 powers[account] += power
         return powers
@@ -103,7 +105,7 @@ class Watch:
     def is_quorum(self, accounts: Iterable[bytes], members: Counter[bytes]) -> bool:
         """Whether these different accounts have more than two thirds of all power."""
         power = sum(members[account] for account in accounts)
-        return 3 * power > 2 * sum(self._floor.the(Inbox).powers)
+        return 3 * power > 2 * sum(self._context.the(Inbox).powers)
 
     @property
     def public(self) -> bytes | None:
@@ -115,8 +117,8 @@ class Watch:
 
     def begin_epoch(self) -> None:
         """Take the accounts of the new set; forget mailboxes and proposals of those who left."""
-        if (staking := self._floor.get(Staking)) is not None:
-            found = map(staking.registration, self._floor.the(Inbox).holders)
+        if (staking := self._context.get(Staking)) is not None:
+            found = map(staking.registration, self._context.the(Inbox).holders)
             self._accounts = [b"" if one is None else one.node.evm for one in found]
         members = self.members()
         self.mailboxes = {who: box for who, box in self.mailboxes.items() if who in members}
@@ -126,7 +128,7 @@ class Watch:
         """Forget the new positions whose time is over."""
         while self.applicants:
             name, oldest = next(iter(self.applicants.items()))
-            if oldest.until_ms >= self._floor.time_ms:
+            if oldest.until_ms >= self._context.time_ms:
                 return
             del self.applicants[name]
 
@@ -139,7 +141,7 @@ class Watch:
 
     def await_vouchers(self, opening: Opening) -> None:
         """Let validators look at a new position."""
-        applicant = Applicant(opening, self._floor.time_ms + VOUCHING_MS_MAX, [])
+        applicant = Applicant(opening, self._context.time_ms + VOUCHING_MS_MAX, [])
         self.applicants.setdefault(opening.name(), applicant)
 
     # ---- actions ------------------------------------------------------------------------------
@@ -194,7 +196,7 @@ class Watch:
         else:
             del self.applicants[name]
             self._unexposed[found.opening.leaf] = None
-            self._floor.the(Notes).log.append(Opened(self._floor.time_ms, found.opening))
+            self._context.the(Notes).log.append(Opened(self._context.time_ms, found.opening))
 
     def _adopt(self, key: WatchKey) -> None:
         if self.key is not None:
@@ -207,7 +209,7 @@ class Watch:
         leaf = to_word(position_of(NO_PLEDGES, 0, from_word(secret), 0))
         if leaf in self._unexposed:
             del self._unexposed[leaf]
-            self._floor.the(Notes).log.append(Exposed(self._floor.time_ms, secret))
+            self._context.the(Notes).log.append(Exposed(self._context.time_ms, secret))
 
     # ---- what is kept -------------------------------------------------------------------------
 

@@ -33,7 +33,7 @@ market by hand, because no majority of validators should be able to stop one.
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import Book
@@ -120,27 +120,27 @@ class Halts(Feature):
 
     form = Form("halts", 1, HaltsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._guarded: dict[int, _Guarded] = {}
         self.forgets_closed = False
-        for number, market in enumerate(floor.markets):
+        for number, market in enumerate(context.markets):
             self.open_market(number, market)
 
     def open_market(self, number: int, market: Market) -> None:
-        book, rules = self.floor.engine.books[number], market.rules
+        book, rules = self.context.engine.books[number], market.rules
         if rules.opening_ms or rules.halt_ms:
             self._guarded[number] = _Guarded(book, rules, rules.opening_ms or rules.halt_ms)
 
     def pause_market(self, number: int) -> None:
         """Begin a call that does not end."""
-        book = self.floor.engine.books[number]
+        book = self.context.engine.books[number]
         book.call()
         book.reopens_ms = 0
 
     def resume_market(self, number: int) -> None:
         """Let a market trade at once that has no auction to end its call; no order came in it."""
-        book = self.floor.engine.books[number]
+        book = self.context.engine.books[number]
         if not (number in self._guarded or book.auction_ms or book.desk or book.is_closed):
             book.trade()
 
@@ -149,7 +149,7 @@ class Halts(Feature):
 
         Effects: `Reopened`, and those of `Engine.hold_auction`.
         """
-        time_ms = self.floor.time_ms
+        time_ms = self.context.time_ms
         for market in self._guarded.values():
             book = market.book
             if not book.reopens_ms or time_ms < book.reopens_ms:
@@ -163,8 +163,8 @@ class Halts(Feature):
 
     def _reopen(self, market: _Guarded, found: Clearing | None, time_ms: int) -> None:
         book, halt_ms = market.book, market.rules.halt_ms
-        self.floor.engine.emit(Reopened(book.market))
-        self.floor.engine.hold_auction(book)
+        self.context.engine.emit(Reopened(book.market))
+        self.context.engine.hold_auction(book)
         book.trade()
         if found is not None:
             market.reference = found.price * PPM
@@ -174,8 +174,8 @@ class Halts(Feature):
 
     def look_back(self, events: Sequence[Event]) -> None:
         """Move the bands by what was traded, and say when the calls end that have begun."""
-        before_ms, time_ms = self.floor.before_ms, self.floor.time_ms
-        paused = self.floor.the(Pauses).markets
+        before_ms, time_ms = self.context.before_ms, self.context.time_ms
+        paused = self.context.the(Pauses).markets
         self._note_prices(reversed(events))
         for market in list(self._guarded.values()):
             book = market.book
@@ -222,7 +222,7 @@ class Halts(Feature):
 
     def audit(self) -> None:
         """Look whether books have crossed only while they call. Errors: `StateCorrupt`."""
-        for book in self.floor.engine.books:
+        for book in self.context.engine.books:
             bid, ask = book.bids.best, book.asks.best
             crossed = bid is not None and ask is not None and bid.price >= ask.price
             waits = crossed or book.bids.owned or book.asks.owned or book.reopens_ms
@@ -233,6 +233,6 @@ class Halts(Feature):
 class NoBandsWhenClosed(Feature):
     """A closed market has no band and no call to follow, and so costs later blocks nothing."""
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        floor.the(Halts).forgets_closed = True
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.the(Halts).forgets_closed = True

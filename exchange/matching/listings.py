@@ -1,7 +1,7 @@
 """Markets that people open while the network lives.
 
-    listings.act(Asked(account, OpenMarket("XOM-USD2", 0, 1, 100, 1, 500, 1_000), source, position))
-    listings.act(Asked(account, CloseMarket(64), source, position))
+    listings.act(ActionContext(account, OpenMarket("XOM-USD2", 0, 1, 100, 1, 500, 1_000), source,
+    position)) listings.act(ActionContext(account, CloseMarket(64), source, position))
 
 Any account may open a market between two tokens. It trades by the rules of the genesis' first
 market without regular auctions, its fees are no lower and no higher than those of the genesis, and
@@ -19,12 +19,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.loops import endless
 from outcry.exchange.matching.book import Book
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX, CancelAll
 from outcry.exchange.types.block import EpochInput
@@ -43,7 +43,7 @@ from outcry.exchange.types.listings import (
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
-NOBODY_ASKED: Final = bytes(32)  # the source of what happens by itself
+NO_SOURCE: Final = bytes(32)  # the source of what happens by itself
 CANCELLED_PER_BLOCK_ITEMS_MAX: Final = 20_000  # orders of closed markets; then the next block
 
 
@@ -84,14 +84,14 @@ class Listings(Feature):
     actions = (OpenMarket, CloseMarket)
     form = Form("listings", 1, ListingsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        rules = floor.genesis.staking
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        rules = context.genesis.staking
         assert rules is not None, "see `is_in`"
-        self._staking = floor.the(Staking)
+        self._staking = context.the(Staking)
         self._idle_epochs = rules.unbonding_epochs
         self.bond = rules.stake_min
-        self._names = {market.symbol for market in floor.genesis.markets}
+        self._names = {market.symbol for market in context.genesis.markets}
         """Of all markets that there ever were: an order always names the same one."""
         self._open: dict[int, Listing] = {}
         self._closed: list[int] = []
@@ -112,14 +112,14 @@ class Listings(Feature):
         Effects: `MarketBondFreed`.
         """
         for number, listing in self._open.items():
-            trades = self.floor.engine.books[number].trades
+            trades = self.context.engine.books[number].trades
             if trades != listing.trades:
                 listing.busy, listing.trades = epoch.epoch - 1, trades
             if listing.left and epoch.epoch > listing.left + self._idle_epochs:
                 opener, listing.left = listing.opener, 0
                 assert opener is not None, "who has left has a bond until now"
-                freed = NOBODY_ASKED, opener.address, number, self._release(listing)
-                self.floor.engine.emit(MarketBondFreed(*freed))
+                freed = NO_SOURCE, opener.address, number, self._release(listing)
+                self.context.engine.emit(MarketBondFreed(*freed))
 
     def begin_block(self) -> None:
         """Cancel what is open in closed markets.
@@ -128,26 +128,26 @@ class Listings(Feature):
         """
         left = CANCELLED_PER_BLOCK_ITEMS_MAX
         for number in list(self._clearing):
-            for owner in owners_in(self.floor.engine.books[number]):
+            for owner in owners_in(self.context.engine.books[number]):
                 if left <= 0:
                     return
                 for account in (owner, *owner.subaccounts.values()):
                     left -= 1 + len(account.orders.get(number, ())) + len(account.waiting)
-                    self.floor.touched.add(account)
-                    self.floor.engine.cancel_all(account, CancelAll(number))
+                    self.context.touched.add(account)
+                    self.context.engine.cancel_all(account, CancelAll(number))
             self._clearing.remove(number)
 
     # ---- actions ------------------------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Open a market, or close one. Errors: see `_list` and `_close`; then nothing changed."""
-        if isinstance(asked.action, OpenMarket):
-            self._list(asked, asked.action)
+        if isinstance(request.action, OpenMarket):
+            self._list(request, request.action)
         else:
-            assert isinstance(asked.action, CloseMarket)
-            self._close(asked, asked.action.market)
+            assert isinstance(request.action, CloseMarket)
+            self._close(request, request.action.market)
 
-    def _list(self, asked: Asked, action: OpenMarket) -> None:
+    def _list(self, request: ActionContext, action: OpenMarket) -> None:
         """Open a market.
 
         From: an envelope of a main account with scope TRANSFER.
@@ -155,7 +155,7 @@ class Listings(Feature):
         Effects: `MarketOpened`; the bond is reserved.
         Errors: `NotMainAccount`, `MarketRefused`, `InsufficientFunds`.
         """
-        account, money = asked.account, self.floor.money
+        account, money = request.account, self.context.money
         if account.number:
             raise NotMainAccount(
                 "a subaccount cannot open a market; send this from the main account"
@@ -163,7 +163,7 @@ class Listings(Feature):
         self._check(action)
         money.check_free(account, self._staking.token, self.bond, "the bond of a market")
         money.reserve(account, self._staking.token, self.bond)
-        number = self.floor.open_market(
+        number = self.context.open_market(
             Market(
                 action.symbol,
                 action.base,
@@ -176,16 +176,16 @@ class Listings(Feature):
             )
         )
         self._open[number] = Listing(account, self._staking.epoch)
-        self.floor.engine.emit(MarketOpened(asked.source, account.address, number, self.bond))
+        self.context.engine.emit(MarketOpened(request.source, account.address, number, self.bond))
 
     def _check(self, action: OpenMarket) -> None:
         """Errors: `MarketRefused`."""
-        check_terms(action, self.floor.genesis)
+        check_terms(action, self.context.genesis)
         if action.symbol in self._names:
             raise MarketRefused(
                 f"a market {action.symbol} exists or existed before; take another number"
             )
-        if len(self.floor.markets) >= MARKETS_EVER_ITEMS_MAX:
+        if len(self.context.markets) >= MARKETS_EVER_ITEMS_MAX:
             raise MarketRefused(
                 f"the network has had {MARKETS_EVER_ITEMS_MAX} markets; use one that is open"
             )
@@ -193,10 +193,10 @@ class Listings(Feature):
     @property
     def _rules(self) -> MarketRules:
         """Those of the genesis' first market without regular auctions."""
-        known = (market.rules for market in self.floor.genesis.markets)
+        known = (market.rules for market in self.context.genesis.markets)
         return next((rules for rules in known if not rules.auction_ms), MarketRules())
 
-    def _close(self, asked: Asked, number: int) -> None:
+    def _close(self, request: ActionContext, number: int) -> None:
         """Close a market in which nobody trades.
 
         From: an envelope of any account with scope TRANSFER.
@@ -205,7 +205,7 @@ class Listings(Feature):
             blocks.
         Errors: `UnknownMarket`, `MarketInUse`.
         """
-        book = self.floor.engine.open_for(number)
+        book = self.context.engine.open_for(number)
         listing = self._open.get(number)
         if listing is None:
             whose = "genesis" if book.desk is None else "protocol"
@@ -219,19 +219,19 @@ class Listings(Feature):
                 f"{book.symbol} was opened or traded in epoch {busy}; close it in epoch {first} or "
                 "later, if nobody trades there until then"
             )
-        self.floor.engine.close_book(number)
+        self.context.engine.close_book(number)
         del self._open[number]
         self._closed.append(number)
         self._clearing.append(number)
-        to = asked.account if listing.opener is None else listing.opener
+        to = request.account if listing.opener is None else listing.opener
         bond = self._release(listing)
-        self.floor.engine.emit(MarketClosed(asked.source, to.address, number, bond))
+        self.context.engine.emit(MarketClosed(request.source, to.address, number, bond))
 
     def _release(self, listing: Listing) -> int:
         """Free the bond of a market, if it still has one; the units."""
         if listing.opener is None:
             return 0
-        self.floor.money.release(listing.opener, self._staking.token, self.bond)
+        self.context.money.release(listing.opener, self._staking.token, self.bond)
         listing.opener = None
         return self.bond
 
@@ -254,7 +254,7 @@ class Listings(Feature):
     def audit(self) -> None:
         """Errors: `StateCorrupt` if a closed market has orders that nobody cancels."""
         for number in set(self._closed) - set(self._clearing):
-            if next(owners_in(self.floor.engine.books[number]), None) is not None:
+            if next(owners_in(self.context.engine.books[number]), None) is not None:
                 raise StateCorrupt(f"market {number} is closed and still has orders")
 
     def record(self) -> ListingsRecord:
@@ -274,13 +274,13 @@ class Listings(Feature):
         )
 
     def restore(self, record: ListingsRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         for kept in record.open:
             opener = None if kept.opener is None else accounts[kept.opener]
             self._open[kept.market] = Listing(opener, kept.busy, kept.trades, kept.left)
-        self._names = {market.symbol for market in self.floor.markets}
+        self._names = {market.symbol for market in self.context.markets}
         for number in record.closed:
-            self.floor.engine.close_book(number)
+            self.context.engine.close_book(number)
         self._closed, self._clearing = list(record.closed), list(record.clearing)
 
 

@@ -8,7 +8,7 @@ books.audit(features)         # whenever somebody wants to count again
 from collections import Counter
 from collections.abc import Callable, Iterable
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.block import OpeningBalance
@@ -23,9 +23,9 @@ Count = Callable[[list[int]], None]
 class Conservation:
     """The money of all accounts."""
 
-    def __init__(self, floor: Floor) -> None:
-        self._floor = floor
-        self._held = [0] * len(floor.supply)  # the sum over all accounts, counted apart
+    def __init__(self, context: ExchangeContext) -> None:
+        self._context = context
+        self._held = [0] * len(context.supply)  # the sum over all accounts, counted apart
 
     def check(self, counting: Iterable[Count]) -> tuple[OpeningBalance, ...]:
         """Whether it adds up after a block, and no balance is negative.
@@ -35,15 +35,15 @@ class Conservation:
         what was held as the day began, of all that changed for the first time in it.
         Errors: `StateCorrupt`.
         """
-        floor, held = self._floor, self._held
-        day, balances = floor.time_ms // DAY_MS, list[OpeningBalance]()
-        for account in floor.touched:
+        context, held = self._context, self._held
+        day, balances = context.time_ms // DAY_MS, list[OpeningBalance]()
+        for account in context.touched:
             for token, wallet in enumerate(account.wallets):
                 free, reserved = wallet.free, wallet.reserved
                 if free < 0 or reserved < 0:
                     raise StateCorrupt(
                         f"account {account.index} has {free} free and {reserved} reserved units "
-                        f"of token {token} after block {floor.height}"
+                        f"of token {token} after block {context.height}"
                     )
                 before, units = wallet.counted, free + reserved
                 if units == before:
@@ -55,21 +55,21 @@ class Conservation:
                 wallet.counted = units
         for count in counting:
             count(held)
-        if held != floor.supply:
+        if held != context.supply:
             raise StateCorrupt(
-                f"accounts hold {held} units by token after block {floor.height}, deposits less "
-                f"withdrawals are {floor.supply}"
+                f"accounts hold {held} units by token after block {context.height}, deposits less "
+                f"withdrawals are {context.supply}"
             )
         return tuple(sorted(balances))
 
     def restore(self) -> None:
         """Everything was counted before it was kept."""
-        self._held[:] = self._floor.supply
+        self._held[:] = self._context.supply
 
     def audit(self, features: Iterable[Feature]) -> None:
         """Count all accounts from nothing. Errors: `StateCorrupt`."""
-        accounts, supply = self._floor.accounts.by_index, self._floor.supply
-        staking = self._floor.genesis.staking
+        accounts, supply = self._context.accounts.by_index, self._context.supply
+        staking = self._context.genesis.staking
         bonds: Counter[tuple[Account, int]] = Counter()
         in_care: Counter[int] = Counter()
         for feature in features:

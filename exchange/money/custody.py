@@ -3,7 +3,7 @@
 from abc import ABC, abstractmethod
 from collections.abc import Iterable
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 
@@ -40,6 +40,6 @@ class Custodian(Feature, ABC):
         """Free so many of those that are `forfeitable`."""
 
 
-def custodians(floor: Floor) -> list[Custodian]:
+def custodians(context: ExchangeContext) -> list[Custodian]:
     """Those of an exchange."""
-    return [feature for feature in floor.features.values() if isinstance(feature, Custodian)]
+    return [feature for feature in context.features.values() if isinstance(feature, Custodian)]

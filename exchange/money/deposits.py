@@ -20,16 +20,16 @@ class Deposits(Feature):
         One of a token that genesis does not know, or that would bring more units into the
         exchange than an amount can say, is consumed without credit: the running hash goes on.
         """
-        floor, token, units = self.floor, deposit.token, deposit.units
-        supply, waiting = floor.supply, floor.the(WithdrawalQueue).units
-        if token >= len(supply) or not floor.accounts.can_open(deposit.account):
+        context, token, units = self.context, deposit.token, deposit.units
+        supply, waiting = context.supply, context.the(WithdrawalQueue).units
+        if token >= len(supply) or not context.accounts.can_open(deposit.account):
             return
         if supply[token] + waiting[token] + units > AMOUNT_MAX:
             return
-        account = floor.accounts.open(deposit.account)
-        floor.money.give(account, token, units)
+        account = context.accounts.open(deposit.account)
+        context.money.give(account, token, units)
         supply[token] += units
-        floor.engine.emit(Deposited(deposit.index, deposit.account, token, units))
-        staking = floor.get(Staking)
+        context.engine.emit(Deposited(deposit.index, deposit.account, token, units))
+        staking = context.get(Staking)
         if staking is not None:
             staking.credited(account, token, units)

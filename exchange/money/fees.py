@@ -1,15 +1,16 @@
 """Where fees go: a part back to traders, the rest to those who run the network.
 
-    fees.refer(Asked(account, Refer(address), source, position))
+    fees.refer(ActionContext(account, Refer(address), source, position))
     fees.end_block()                            # after the last trade
 
-All fees of a block are collected by an account that belongs to nobody, the *till*, and leave it at
-the end of the block:
+All fees of a block are collected by an account that belongs to nobody, the *fee collector*, and
+leave it at the end of the block:
 
 1. To traders. Whoever makes a market may get a part of what takers of its orders paid, and who
    brought others a part of what they pay, who get a part back themselves. Each sum is the floor of
    all that was earned, less what was paid: so many small fees bring what one large one brings. What
-   they have earned beyond whole units stays in the till. Together these parts are half of a fee at
+   they have earned beyond whole units stays in the fee collector. Together these parts are half of
+   a fee at
    most: whoever trades with himself loses the other half.
 2. Of what is left so far, the floor of their share goes to the validators; it waits in a pool until
    an epoch ends. The development fund gets its share in the same way, as a part of what the
@@ -21,11 +22,11 @@ the end of the block:
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.volumes import Volumes
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import Refer, Side
 from outcry.exchange.types.events import FeeShared, Filled, Referred
@@ -75,14 +76,14 @@ class Fees(Feature):
     actions = (Refer,)
     form = Form("fees", 1, FeesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        genesis, staking = floor.genesis, floor.get(Staking)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        genesis, staking = context.genesis, context.get(Staking)
         self._rules = rules = genesis.fees
         self._validators_ppm = 0 if genesis.staking is None else genesis.staking.fee_share_ppm
         self._rebates = [0, *(tier.rebate_ppm for tier in rules.tiers)]
         self._pool = None if staking is None else staking.rewards.pool
-        self._fund = floor.accounts.open(rules.fund) if rules.fund_ppm else None
+        self._fund = context.accounts.open(rules.fund) if rules.fund_ppm else None
         self._referrers: dict[bytes, Account] = {}
         self._earned: dict[Earner, int] = {}  # millionths of a unit that are not paid yet
         tokens = len(genesis.tokens)
@@ -90,17 +91,20 @@ class Fees(Feature):
         self._traders = [0] * tokens
         self._to_pool = [0] * tokens
         self._to_fund = [0] * tokens
-        floor.touched.update(item for item in (floor.till, self._fund) if item is not None)
+        context.touched.update(
+            item for item in (context.fee_collector, self._fund) if item is not None
+        )
 
     @property
     def volumes(self) -> Volumes:
         """What owners have traded."""
-        return self.floor.the(Volumes)
+        return self.context.the(Volumes)
 
     def collect(self, token: int, units: int) -> None:
-        """Put a fee into the till that no trade has brought; its units are in no wallet."""
-        self.floor.money.give(self.floor.till, token, units)
-        self.floor.engine.collected[token] += units
+        """Put a fee into the fee collector that no trade has brought; its units are in no
+        wallet."""
+        self.context.money.give(self.context.fee_collector, token, units)
+        self.context.engine.collected[token] += units
 
     # ---- who brought whom ---------------------------------------------------------------------
 
@@ -112,7 +116,7 @@ class Fees(Feature):
             account.owner.tier, volume, None if referrer is None else referrer.address
         )
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Note who brought an owner, for as long as he has accounts.
 
         From: an envelope of a main account with the scopes TRANSFER and WITHDRAW.
@@ -121,7 +125,7 @@ class Fees(Feature):
         Effects: `Referred`.
         Errors: `NoReferrals`, `ReferralFixed`, `UnknownReferrer`; then nothing changed.
         """
-        account, action = asked.account, asked.action
+        account, action = request.account, request.action
         assert isinstance(action, Refer)
         if not self._rules.referral_ppm and not self._rules.referred_ppm:
             raise NoReferrals("this network pays nothing for referrals; trade without a referrer")
@@ -132,40 +136,40 @@ class Fees(Feature):
             raise ReferralFixed(
                 "the owner has traded or named a referrer before; leave it as it is"
             )
-        referrer = self.floor.accounts.get(action.account)
+        referrer = self.context.accounts.get(action.account)
         if referrer is None or referrer.owner is owner:
             raise UnknownReferrer(
                 f"0x{action.account.hex()} has no account, or is your own; {UnknownReferrer.advice}"
             )
         self._referrers[owner.address] = referrer
-        self.floor.engine.emit(Referred(asked.source, account.address, action.account))
+        self.context.engine.emit(Referred(request.source, account.address, action.account))
 
     # ---- the end of a block -------------------------------------------------------------------
 
     def end_block(self) -> None:
-        """Count volumes, and empty the till.
+        """Count volumes, and empty the fee collector.
 
         Effects: `TierChanged`, and `FeeShared` for each trader who gets whole units.
         """
         if self._rules.tiers or self._rules.referral_ppm or self._rules.referred_ppm:
-            fills = self.floor.engine.fills()
+            fills = self.context.engine.fills()
             self._pay_traders(self._earnings(fills))
-            self.volumes.count(fills, self.floor.time_ms)
-        for token, wallet in enumerate(self.floor.till.wallets):
+            self.volumes.count(fills, self.context.time_ms)
+        for token, wallet in enumerate(self.context.fee_collector.wallets):
             if wallet.free:
                 self._split(token)
 
     def _earnings(self, fills: Sequence[Filled]) -> dict[Earner, int]:
         """What traders earn by some trades, in millionths of a unit."""
         found: dict[Earner, int] = {}
-        books, rebates, referrers = self.floor.engine.books, self._rebates, self._referrers
+        books, rebates, referrers = self.context.engine.books, self._rebates, self._referrers
         for fill in fills:
             book, maker, taker = books[fill.market], fill.maker_account, fill.taker_account
             got, gave = book.base, book.quote  # what the taker and the maker pay in
             if fill.side is Side.SELL:
                 got, gave = gave, got
             if rebates[-1] and not book.auction_ms:  # nobody takes in an auction
-                account = self.floor.accounts.known(maker)
+                account = self.context.accounts.known(maker)
                 part = rebates[account.owner.tier]
                 _add(found, (account, got, REBATE), fill.taker_fee * part)
             if referrers:
@@ -175,7 +179,7 @@ class Fees(Feature):
 
     def _refer_back(self, found: dict[Earner, int], payer: bytes, token: int, fee: int) -> None:
         """Add what a fee earns both whom a referral binds, if there is one."""
-        account = self.floor.accounts.known(payer)
+        account = self.context.accounts.known(payer)
         referrer = self._referrers.get(account.owner.address)
         if referrer is None:
             return
@@ -192,10 +196,10 @@ class Fees(Feature):
             if units:
                 self._traders[token] += units
                 self._move(account, token, units)
-                self.floor.engine.emit(FeeShared(account.address, token, units, reason))
+                self.context.engine.emit(FeeShared(account.address, token, units, reason))
 
     def _split(self, token: int) -> None:
-        """Divide what the till holds of a token between those who run the network."""
+        """Divide what the fee collector holds of a token between those who run the network."""
         kept = -(-self._owed[token] // PPM)
         to_pool, to_fund = self._shares(token)
         if self._pool is not None:
@@ -203,12 +207,14 @@ class Fees(Feature):
         if self._fund is not None:
             self._move(self._fund, token, to_fund - self._to_fund[token])
         self._to_pool[token], self._to_fund[token] = to_pool, to_fund
-        self._move(self.floor.accounts.fees, token, self.floor.till.wallets[token].free - kept)
+        self._move(
+            self.context.accounts.fees, token, self.context.fee_collector.wallets[token].free - kept
+        )
 
     def _shares(self, token: int) -> tuple[int, int]:
         """What validators and the fund are due of all fees so far."""
         kept = -(-self._owed[token] // PPM)
-        net = self.floor.engine.collected[token] - self._traders[token] - kept
+        net = self.context.engine.collected[token] - self._traders[token] - kept
         to_pool = net * self._validators_ppm // PPM
         if self._fund is None:
             return to_pool, 0
@@ -216,20 +222,20 @@ class Fees(Feature):
 
     def _move(self, account: Account, token: int, units: int) -> None:
         if units:
-            self.floor.money.pay(self.floor.till, account, token, units)
+            self.context.money.pay(self.context.fee_collector, account, token, units)
 
     # ---- what must hold, and questions --------------------------------------------------------
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if somebody got more or less of the fees than due, or the till
-        does not hold what is left of them."""
+        """Errors: `StateCorrupt` if somebody got more or less of the fees than due, or the fee
+        collector does not hold what is left of them."""
         owed = [0] * len(self._owed)
         for (_, token, _), millionths in self._earned.items():
             owed[token] += millionths
-        for token, wallet in enumerate(self.floor.till.wallets):
+        for token, wallet in enumerate(self.context.fee_collector.wallets):
             paid = self._to_pool[token], self._to_fund[token]
             if owed[token] != self._owed[token] or wallet.free != -(-owed[token] // PPM):
-                raise StateCorrupt(f"the till holds {wallet.free} units of token {token}")
+                raise StateCorrupt(f"the fee collector holds {wallet.free} units of token {token}")
             if paid != self._shares(token):
                 raise StateCorrupt(f"{paid} units of token {token} went to validators and fund")
 
@@ -237,7 +243,7 @@ class Fees(Feature):
         """What the state root binds of the fees besides the accounts: sums over all time, less any
         multiple of 2^63. They may exceed every amount, as the same units are paid again and again.
         """
-        sums = self.floor.engine.collected, self._traders, self._to_pool, self._to_fund
+        sums = self.context.engine.collected, self._traders, self._to_pool, self._to_fund
         return tuple([units & AMOUNT_MAX for units in found] for found in sums)
 
     def record(self) -> FeesRecord:
@@ -250,7 +256,7 @@ class Fees(Feature):
         return FeesRecord(referrers, sorted(earned), *map(list, sums))
 
     def restore(self, record: FeesRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         self._referrers = {owner: accounts[index] for owner, index in record.referrers}
         self._traders, self._to_pool = list(record.traders), list(record.to_pool)
         self._to_fund = list(record.to_fund)
@@ -262,7 +268,7 @@ class Fees(Feature):
         """Sums after the last block."""
         waiting = [-(-owed // PPM) for owed in self._owed]
         others = zip(self._traders, self._to_pool, self._to_fund, waiting, strict=True)
-        collected = self.floor.engine.collected
+        collected = self.context.engine.collected
         return FeeStatistics(
             tuple(collected),
             tuple(self._traders),

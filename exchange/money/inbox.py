@@ -14,7 +14,7 @@ Where the chain took back what it reported, its newest report counts.
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.block import Entry, EntryKind, EpochInput, Observation
 from outcry.exchange.types.faults import EntryMismatch
@@ -73,10 +73,10 @@ class Inbox(Feature):
     needs = ("epochs",)
     form = Form("inbox", 1, InboxRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        powers = floor.genesis.powers
-        self._holders = floor.genesis.holders()  # by place, as are the powers
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        powers = context.genesis.powers
+        self._holders = context.genesis.holders()  # by place, as are the powers
         self._powers = tuple(powers)
         self._quorum_above = 2 * sum(powers)
         # By validator: entries next_index, next_index + 1, ... without a gap.

@@ -5,7 +5,7 @@ itself can come out so, and such an order trades the wrong way round. Earlier ve
 and their blocks are replayed as they were.
 """
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.orders.parents import Parents
 
@@ -13,7 +13,7 @@ from outcry.exchange.orders.parents import Parents
 class Minimums(Feature):
     """Makes the engine and the money functions check their arguments."""
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        floor.money.checks_minimums = True
-        floor.the(Parents).use_newest_volume()
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.money.checks_minimums = True
+        context.the(Parents).use_newest_volume()

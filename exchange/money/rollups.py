@@ -30,7 +30,7 @@ from collections import Counter
 from operator import add
 from typing import Protocol
 
-from outcry.exchange.context import Floor, till_address
+from outcry.exchange.context import ExchangeContext, fee_collector_address
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
@@ -79,17 +79,17 @@ class Rollups(Feature):
 
     form = Form("rollups", 1, RollupsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        staking = floor.genesis.staking
-        self._interval_ms = floor.genesis.rollup_interval_ms
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        staking = context.genesis.staking
+        self._interval_ms = context.genesis.rollup_interval_ms
         self._stake_token = None if staking is None else staking.token
-        self._nobodys = {till_address(floor.network)}  # accounts that belong to nobody
+        self._nobodys = {fee_collector_address(context.network)}  # accounts that belong to nobody
         if staking is not None:
-            self._nobodys |= {pool_address(floor.network), reserve_address(floor.network)}
+            self._nobodys |= {pool_address(context.network), reserve_address(context.network)}
         self._changed: set[int] = set()  # indexes of accounts
         self._tree = KeccakTree()
-        self._owed = [0] * len(floor.supply)  # the sum of all leaves
+        self._owed = [0] * len(context.supply)  # the sum of all leaves
         self._last_ms: int | None = None
         self._custodians: list[Custodian] = []
         self._keeper: AnnexKeeper | None = None
@@ -99,7 +99,7 @@ class Rollups(Feature):
         """From now on count what a feature keeps for accounts; its `own` one belongs to nobody."""
         self._custodians.append(custodian)
         self._nobodys.add(own.address)
-        self.floor.touched.add(own)
+        self.context.touched.add(own)
 
     def attach(self, keeper: AnnexKeeper) -> None:
         """From now on publish the annex of this feature, if it has one."""
@@ -116,17 +116,17 @@ class Rollups(Feature):
 
     def note(self) -> None:
         """Remember who was touched in this block."""
-        self._changed.update([account.index for account in self.floor.engine.touched])
+        self._changed.update([account.index for account in self.context.engine.touched])
 
     def is_due(self) -> bool:
         """Whether this block has to cut one, even if it begins no epoch."""
-        time_ms, settled = self.floor.time_ms, self.floor.the(Inbox).settled
+        time_ms, settled = self.context.time_ms, self.context.the(Inbox).settled
         if self._last_ms is None:
             self._last_ms = max(0, time_ms - self._interval_ms)  # nothing is too soon after genesis
         passed_ms = time_ms - self._last_ms
         if self.number - settled > UNSETTLED_ITEMS_MAX:
             return False
-        is_urgent = self.floor.the(WithdrawalQueue).urgent > 0
+        is_urgent = self.context.the(WithdrawalQueue).urgent > 0
         is_wanted = is_urgent or len(self._changed) > CHANGED_ITEMS_MAX
         is_wanted = is_wanted or any(item.wants_rollup() for item in self._custodians)
         is_wanted = is_wanted or (self._keeper is not None and self._keeper.wants_rollup())
@@ -138,9 +138,9 @@ class Rollups(Feature):
         Effects: `RollupCut`.
         Errors: `StateCorrupt` when the balances do not add up to what the vault owes.
         """
-        inbox, self._last_ms = self.floor.the(Inbox), self.floor.time_ms
+        inbox, self._last_ms = self.context.the(Inbox), self.context.time_ms
         self.number += 1
-        withdrawals = self.floor.the(WithdrawalQueue).take()
+        withdrawals = self.context.the(WithdrawalQueue).take()
         self.note()
         changes = self._publish() + self._publish_annex()
         self._check_owed()
@@ -149,12 +149,12 @@ class Rollups(Feature):
             for index, item in enumerate(withdrawals)
         ]
         root, entries = keccak_tree.root(leaves), inbox.next_index
-        self.floor.engine.emit(
+        self.context.engine.emit(
             RollupCut(self.number, len(withdrawals), root, entries, self.balance_root)
         )
         return Rollup(
             self.number,
-            self.floor.height,
+            self.context.height,
             withdrawals,
             root,
             entries,
@@ -165,10 +165,10 @@ class Rollups(Feature):
 
     def _publish(self) -> bytes:
         """Bring the leaves and their tree up to date; the bytes that say what has changed."""
-        waiting = self.floor.the(WithdrawalQueue).by_account()
+        waiting = self.context.the(WithdrawalQueue).by_account()
         changed: list[tuple[int, Leaf, Leaf]] = []
         for index in sorted(self._outdated()):
-            account = self.floor.accounts.by_index[index]
+            account = self.context.accounts.by_index[index]
             before, now = account.published, self._leaf(account, waiting)
             if now != before:
                 account.published = now
@@ -186,7 +186,7 @@ class Rollups(Feature):
 
     def _check_owed(self) -> None:
         """Errors: `StateCorrupt` if what is published is not what the vault owes."""
-        owed = list(map(add, self.floor.supply, self.floor.the(WithdrawalQueue).units))
+        owed = list(map(add, self.context.supply, self.context.the(WithdrawalQueue).units))
         told = self._owed if self._annex is None else list(map(add, self._owed, self._annex.hidden))
         if told != owed:
             raise StateCorrupt(
@@ -210,13 +210,13 @@ class Rollups(Feature):
         for custodian in self._custodians:
             for token, held in custodian.holdings(account).items():
                 units[token] += held
-        payee = self.floor.accounts.fees if account.address in self._nobodys else account.owner
+        payee = self.context.accounts.fees if account.address in self._nobodys else account.owner
         return payee.address, tuple(units)
 
     def replant(self) -> None:
         """Make the tree anew from what was published."""
         self._tree = KeccakTree()
-        leaves = [item.published for item in self.floor.accounts.by_index if item.published[0]]
+        leaves = [item.published for item in self.context.accounts.by_index if item.published[0]]
         self._tree.update({index: balance_leaf(index, *leaf) for index, leaf in enumerate(leaves)})
 
     def counters(self) -> tuple[int, bytes]:
@@ -228,15 +228,15 @@ class Rollups(Feature):
     def restore(self, record: RollupsRecord) -> None:
         self.number, self._last_ms = record.number, record.last_ms
         self._changed = set(record.changed)
-        published = (item.published[1] for item in self.floor.accounts.by_index)
+        published = (item.published[1] for item in self.context.accounts.by_index)
         self._owed = [sum(units) for units in zip(*published, strict=True)]
         self.replant()
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` when the leaves do not add up, or a change was not noticed."""
         accounts, waiting = (
-            self.floor.accounts.by_index,
-            self.floor.the(WithdrawalQueue).by_account(),
+            self.context.accounts.by_index,
+            self.context.the(WithdrawalQueue).by_account(),
         )
         published = [account.published[1] for account in accounts]
         if self._owed != [sum(units) for units in zip(*published, strict=True)]:

@@ -9,7 +9,7 @@ one lot has to be a whole unit at least in a new market: `genesis.least_lot_unit
 market has smaller lots, small purchases cost nothing; its sellers pay in the quote token as ever.
 """
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.orders.offers import Offers
 
@@ -17,10 +17,10 @@ from outcry.exchange.orders.offers import Offers
 class RoundedDown(Feature):
     """Rounds the fees on all orders down, on those that are open already for what is left."""
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        floor.engine.first_carry = 0
-        floor.the(Offers).forget_carries()
-        for account in floor.accounts.by_index:
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.engine.first_carry = 0
+        context.the(Offers).forget_carries()
+        for account in context.accounts.by_index:
             for order in account.open_orders():
                 order.carry = 0

@@ -5,7 +5,7 @@ time in nanoseconds. So programs can count, or use a timestamp in any unit. The 
 depend on earlier jumps: however many an owner signs, the highest sequence is centuries away.
 """
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Authorization
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
@@ -37,8 +37,8 @@ class BoundedSequences(Feature):
 
     form = Form("sequences", 1, SequencesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._lowered: set[int] = set()
         self._has_begun = False
 
@@ -46,18 +46,18 @@ class BoundedSequences(Feature):
         if self._has_begun:
             return
         self._has_begun = True
-        highest = counter_max(self.floor.time_ms)
-        for account in self.floor.accounts.by_index:
+        highest = counter_max(self.context.time_ms)
+        for account in self.context.accounts.by_index:
             if account.sequence > highest:
                 account.sequence = highest
                 self._lowered.add(account.index)
-                self.floor.touched.add(account)
+                self.context.touched.add(account)
 
     def check(self, account: Account, request: Authorization) -> None:
         """Errors: `CounterTooHigh`."""
         highest = account.sequence + 1
         if account.index not in self._lowered:
-            highest = max(highest, counter_max(self.floor.time_ms))
+            highest = max(highest, counter_max(self.context.time_ms))
         if request.sequence > highest:
             raise CounterTooHigh(
                 f"the authorization has sequence {request.sequence}, and at most {highest} is "

@@ -11,7 +11,7 @@ most one of the two is executed. Clients use the time in nanoseconds, so no node
 from bisect import insort
 from dataclasses import replace
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, SignedWithdrawal
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
@@ -42,9 +42,9 @@ class SignedWithdrawals(Feature):
 
     form = Form("signed_withdrawals", 1, SignedWithdrawalsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        self._tokens = {token.symbol: number for number, token in enumerate(floor.genesis.tokens)}
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self._tokens = {token.symbol: number for number, token in enumerate(context.genesis.tokens)}
         self._nonces: dict[bytes, list[int]] = {}
 
     def check(self, account: Account, request: SignedWithdrawal) -> None:
@@ -57,7 +57,7 @@ class SignedWithdrawals(Feature):
             raise UnknownAccount(
                 f"subaccount {request.subaccount} is not open; transfer something to it first"
             )
-        nonce, time_ms = request.nonce, self.floor.time_ms
+        nonce, time_ms = request.nonce, self.context.time_ms
         used = self._nonces.get(request.owner, [])
         if nonce in used or (len(used) == NONCES_PER_OWNER_ITEMS_MAX and nonce < used[0]):
             raise WithdrawalRepeated(
@@ -92,7 +92,7 @@ class SignedWithdrawals(Feature):
             raise InvalidWithdrawal(
                 f"there is no token {request.token!r}; name one of {', '.join(self._tokens)}"
             )
-        token = self.floor.genesis.tokens[number]
+        token = self.context.genesis.tokens[number]
         units, fee = _units(request.amount, token), _units(request.fee, token)
         if not units:
             raise InvalidWithdrawal("the amount is zero; sign a withdrawal of more")

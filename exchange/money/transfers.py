@@ -1,7 +1,7 @@
 """Money that goes from one account to another.
 
-    transfers.act(Asked(account, Transfer(token, units, 2), source, position))
-    transfers.act(Asked(account, Pay(token, units, address), source, position))
+    transfers.act(ActionContext(account, Transfer(token, units, 2), source, position))
+    transfers.act(ActionContext(account, Pay(token, units, address), source, position))
 
 Only what is free can go. The first transfer to a number opens that account of the owner. It may
 have been paid into from the chain before; then it has its place and its money already, and gets an
@@ -10,7 +10,7 @@ owner now.
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Pay, Transfer
 from outcry.exchange.types.events import Transferred
 from outcry.exchange.types.faults import StateCorrupt, UnknownRecipient, UnknownToken
@@ -22,7 +22,7 @@ class Transfers(Feature):
 
     actions = (Transfer, Pay)
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Carry out a `Transfer` or a `Pay`.
 
         From: an envelope of the account with scope TRANSFER, to pay others with WITHDRAW, too.
@@ -30,31 +30,31 @@ class Transfers(Feature):
         Effects: `Transferred`; an account of the same owner is opened if it was not there.
         Errors: `UnknownToken`, `InsufficientFunds`, `UnknownRecipient`; then nothing changed.
         """
-        account, action = asked.account, asked.action
+        account, action = request.account, request.action
         assert isinstance(action, Transfer | Pay)
         token, units = action.token, action.units
         if token >= len(account.wallets):
             raise UnknownToken(
                 f"there is no token {token}; tokens are 0..{len(account.wallets) - 1}"
             )
-        self.floor.money.check_free(account, token, units, "the transfer")
+        self.context.money.check_free(account, token, units, "the transfer")
         if isinstance(action, Pay):
-            recipient = self.floor.accounts.get(action.to)
+            recipient = self.context.accounts.get(action.to)
         else:
             recipient = self.own(account.owner, action.to)
         if recipient is None or recipient is account:
             raise UnknownRecipient(
                 "an account cannot pay itself, or an address that has never received a deposit"
             )
-        self.move(account, recipient, token, units, asked.source)
+        self.move(account, recipient, token, units, request.source)
 
     def move(
         self, account: Account, recipient: Account, token: int, units: int, source: bytes
     ) -> None:
         """Move units that are free."""
-        self.floor.money.pay(account, recipient, token, units)
+        self.context.money.pay(account, recipient, token, units)
         told = source, account.address, recipient.address, token, units
-        self.floor.engine.emit(Transferred(*told))
+        self.context.engine.emit(Transferred(*told))
 
     def own(self, owner: Account, number: int) -> Account | None:
         """The owner's account with this number, opened if it was not; None if there is no room."""
@@ -62,18 +62,18 @@ class Transfers(Feature):
             return owner
         account = owner.subaccounts.get(number)
         if account is None:
-            address = subaccount_address(self.floor.network, owner.address, number)
-            if not self.floor.accounts.can_open(address):
+            address = subaccount_address(self.context.network, owner.address, number)
+            if not self.context.accounts.can_open(address):
                 return None
-            account = owner.subaccounts[number] = self.floor.accounts.open(address)
+            account = owner.subaccounts[number] = self.context.accounts.open(address)
             account.owner, account.number = owner, number
         return account
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` when an account and its owner do not know each other."""
-        for account in self.floor.accounts.by_index:
+        for account in self.context.accounts.by_index:
             owner, number = account.owner, account.number
             known = owner.subaccounts.get(number) if number else account
-            address = subaccount_address(self.floor.network, owner.address, number)
+            address = subaccount_address(self.context.network, owner.address, number)
             if known is not account or account.address != address or owner.number:
                 raise StateCorrupt(f"account {account.index} is not where its owner looks for it")

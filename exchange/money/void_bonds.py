@@ -14,7 +14,7 @@ Whoever brings a wrong proof of a private payment loses the same bond (`exchange
 
 from contextlib import suppress
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Void
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
@@ -26,9 +26,9 @@ from outcry.exchange.types.faults import KeyNotAuthorized, UnknownAccount, VoidB
 class VoidBonds(Feature):
     """The bonds by token; a token without one does not count."""
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        units = enumerate(token.void_bond_units for token in floor.genesis.tokens)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        units = enumerate(token.void_bond_units for token in context.genesis.tokens)
         self._units = {token: bond for token, bond in units if bond}
 
     def check(self, account: Account, under_way: int) -> None:
@@ -50,8 +50,8 @@ class VoidBonds(Feature):
         """Take the bond from the account in the envelope, if it answers for the key that signed."""
         signed = void.admitted.transaction
         with suppress(UnknownAccount, KeyNotAuthorized):
-            account = self.floor.accounts.known(signed.account)
-            if account.key(signed.key).is_answered_for(self.floor.time_ms):
+            account = self.context.accounts.known(signed.account)
+            if account.key(signed.key).is_answered_for(self.context.time_ms):
                 self.charge(account, void.id, 0, "void")
 
     def has_bond(self, account: Account) -> bool:
@@ -63,13 +63,13 @@ class VoidBonds(Feature):
         for token in sorted(self._units, key=lambda token: not self._covers(account, token)):
             is_whole = self._covers(account, token)
             units = min(self._units[token], self._liable(account, token))
-            for custodian in custodians(self.floor):
+            for custodian in custodians(self.context):
                 missing = units - account.wallets[token].free
                 if (part := min(missing, custodian.forfeitable(account, token))) > 0:
                     custodian.surrender(account, token, part, source)
             if units:
                 event = Forfeited(source, position, account.address, token, units, reason)
-                self.floor.engine.forfeit(account, event)
+                self.context.engine.forfeit(account, event)
             if is_whole:
                 return
 
@@ -78,5 +78,5 @@ class VoidBonds(Feature):
 
     def _liable(self, account: Account, token: int) -> int:
         """The units that a bond can be taken from."""
-        kept = (custodian.forfeitable(account, token) for custodian in custodians(self.floor))
+        kept = (custodian.forfeitable(account, token) for custodian in custodians(self.context))
         return account.wallets[token].free + sum(kept)

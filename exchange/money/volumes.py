@@ -14,7 +14,7 @@ from bisect import bisect_right
 from collections import Counter, deque
 from collections.abc import Sequence
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.events import Filled, TierChanged
@@ -45,16 +45,16 @@ class Volumes(Feature):
 
     form = Form("volumes", 1, VolumesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        fees = floor.genesis.fees
-        self._worth = [_worth(market, fees.volume_token) for market in floor.markets]
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        fees = context.genesis.fees
+        self._worth = [_worth(market, fees.volume_token) for market in context.markets]
         self._steps = [tier.volume for tier in fees.tiers]
         self._units: dict[Account, int] = {}
         self._days: deque[tuple[int, dict[Account, int]]] = deque()  # the oldest first
 
     def open_market(self, _number: int, market: Market) -> None:
-        self._worth.append(_worth(market, self.floor.genesis.fees.volume_token))
+        self._worth.append(_worth(market, self.context.genesis.fees.volume_token))
 
     def __contains__(self, account: Account) -> bool:
         """Whether the owner of an account has traded, however long ago."""
@@ -69,7 +69,7 @@ class Volumes(Feature):
 
         Effects: `TierChanged` for accounts with another tier than before.
         """
-        day, worth, known = time_ms // DAY_MS, self._worth, self.floor.accounts.known
+        day, worth, known = time_ms // DAY_MS, self._worth, self.context.accounts.known
         traded: dict[Account, int] = {}
         for fill in fills:
             maker, taker = known(fill.maker_account).owner, known(fill.taker_account).owner
@@ -103,14 +103,14 @@ class Volumes(Feature):
         tier = bisect_right(self._steps, volume)
         if tier != account.tier:
             account.tier = tier
-            self.floor.engine.emit(TierChanged(account.address, tier))
+            self.context.engine.emit(TierChanged(account.address, tier))
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` when the days do not add up, or a tier is not what follows."""
         found: Counter[Account] = Counter()
         for _, traded in self._days:
             found.update(traded)
-        for account in self.floor.accounts.by_index:
+        for account in self.context.accounts.by_index:
             volume = self._units.get(account, 0)
             if found[account] != volume or account.tier != bisect_right(self._steps, volume):
                 raise StateCorrupt(f"account {account.index} has a wrong volume, or a wrong tier")
@@ -123,7 +123,7 @@ class Volumes(Feature):
         return VolumesRecord(sorted(account.index for account in self._units), days)
 
     def restore(self, record: VolumesRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         self._units = dict.fromkeys((accounts[index] for index in record.owners), 0)
         self._days = deque(
             (day, {accounts[index]: units for index, units in traded})

@@ -1,6 +1,6 @@
 """Withdrawals that wait for a rollup block.
 
-    queue.ask(Asked(account, Withdraw(token, units, recipient), source, position))
+    queue.ask(ActionContext(account, Withdraw(token, units, recipient), source, position))
     chosen = queue.take()                                   # for the next rollup block
 
 What was asked for has left the free balance of its account. Owners take turns: whoever withdraws
@@ -13,10 +13,10 @@ from collections import Counter, deque
 from itertools import chain
 from typing import TypeAlias
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.block import Withdrawal
 from outcry.exchange.types.events import Withdrawn
@@ -57,20 +57,20 @@ class WithdrawalQueue(Feature):
     actions = (Withdraw,)
     form = Form("withdrawals", 1, WithdrawalsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        self._fees = [token.payout_fee_units or 0 for token in floor.genesis.tokens]
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self._fees = [token.payout_fee_units or 0 for token in context.genesis.tokens]
         self.urgent = 0
         self._insisting: _Queue = {}
         self._waiting: _Queue = {}
         self._count = 0
-        self.units = [0] * len(floor.supply)
+        self.units = [0] * len(context.supply)
         self.askers: list[bytes] = []  # who asked for those that `take` gave last, by their owners
 
     def __len__(self) -> int:
         return self._count
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Take units out of an account, and let them wait for the next rollup block.
 
         From: an envelope of `account` with scope WITHDRAW.
@@ -79,20 +79,20 @@ class WithdrawalQueue(Feature):
             `UnknownRecipient` for the address of a subaccount, which nobody has a key for, and for
             the vault's; then nothing changed.
         """
-        account, action = asked.account, asked.action
+        account, action = request.account, request.action
         assert isinstance(action, Withdraw)
         token, units = action.token, action.units
         tokens = len(self.units)
         if token >= tokens:
             raise UnknownToken(f"there is no token {token}; tokens are 0..{tokens - 1}")
-        self.floor.money.check_free(account, token, units, "the withdrawal")
+        self.context.money.check_free(account, token, units, "the withdrawal")
         if 2 * action.fee > units:
             raise FeeTooHigh(
                 f"a fee of {action.fee} is more than half of {units} units; {FeeTooHigh.advice}"
             )
         self.check_room(account, 1)
-        recipient = self.floor.accounts.get(action.recipient)
-        if action.recipient == self.floor.vault:
+        recipient = self.context.accounts.get(action.recipient)
+        if action.recipient == self.context.vault:
             raise UnknownRecipient(
                 "the vault cannot pay itself; withdraw to an address of your own"
             )
@@ -101,15 +101,15 @@ class WithdrawalQueue(Feature):
                 "this is the address of a subaccount, which has no key on the chain; transfer the "
                 "tokens to it, or withdraw to an address that has a key"
             )
-        self._put(self._waiting, asked, action)
+        self._put(self._waiting, request, action)
 
-    def insist(self, asked: Asked) -> None:
+    def insist(self, request: ActionContext) -> None:
         """Likewise for units that are free, in a queue of its own, however many wait.
 
         Effects: `Withdrawn`.
         """
-        assert isinstance(asked.action, Withdraw)
-        self._put(self._insisting, asked, asked.action)
+        assert isinstance(request.action, Withdraw)
+        self._put(self._insisting, request, request.action)
 
     def check_room(self, account: Account, count: int) -> None:
         """Errors: `TooManyWithdrawals` when the account's owner cannot ask for `count` more."""
@@ -136,7 +136,7 @@ class WithdrawalQueue(Feature):
             self._count -= 1
             account.withdrawals -= 1
             self.units[withdrawal.token] -= withdrawal.units
-            self.floor.touched.add(account)
+            self.context.touched.add(account)
             chosen.append(withdrawal)
             self.askers.append(owner.address)
         return chosen
@@ -153,14 +153,14 @@ class WithdrawalQueue(Feature):
         """Whether its fee is what its token's network asks for, if that asks for any."""
         return withdrawal.fee >= self._fees[withdrawal.token]
 
-    def _put(self, queue: _Queue, asked: Asked, action: Withdraw) -> None:
-        account, token, units = asked.account, action.token, action.units
-        self.floor.money.take(account, token, units)
-        self.floor.supply[token] -= units
+    def _put(self, queue: _Queue, request: ActionContext, action: Withdraw) -> None:
+        account, token, units = request.account, action.token, action.units
+        self.context.money.take(account, token, units)
+        self.context.supply[token] -= units
         account.withdrawals += 1
         self._enter(queue, account, Withdrawal(action.recipient, token, units, action.fee))
-        told = asked.source, account.address, token, units, action.recipient
-        self.floor.engine.emit(Withdrawn(*told))
+        told = request.source, account.address, token, units, action.recipient
+        self.context.engine.emit(Withdrawn(*told))
 
     def _enter(self, queue: _Queue, account: Account, withdrawal: Withdrawal) -> None:
         queue.setdefault(account.owner, deque()).append((account, withdrawal))
@@ -179,7 +179,7 @@ class WithdrawalQueue(Feature):
         return WithdrawalsRecord(insisting, waiting)
 
     def restore(self, record: WithdrawalsRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         for queue, turns in (
             (self._insisting, record.insisting),
             (self._waiting, record.waiting),

@@ -1,7 +1,7 @@
 """What the exchange does about private notes: it knows their hashes, and what they hold together.
 
-    notes.act(Asked(account, Shield(token, units, address, box), source, position))
-    notes.act(Asked(carrier, spend, source, position))
+    notes.act(ActionContext(account, Shield(token, units, address, box), source, position))
+    notes.act(ActionContext(carrier, spend, source, position))
     notes.check(spend, carrier.address, height)      # what a carrier asks before it sends one
 
 `hidden` falls only by public amounts, and never below 0: so a forged proof takes no money from
@@ -18,7 +18,7 @@ limits follow from the log and from the blocks.
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.fees import Fees
@@ -28,7 +28,7 @@ from outcry.exchange.notes.log import Log, LogRecord
 from outcry.exchange.notes.proofs import Check
 from outcry.exchange.notes.publishing import Publisher
 from outcry.exchange.notes.verifying import Case, Verifier
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.events import Carried, Shielded, Unshielded
 from outcry.exchange.types.faults import (
     DayLimitReached,
@@ -82,21 +82,21 @@ class Notes(Feature):
     actions = (Shield, Spend)
     form = Form("notes", 1, NotesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        tokens = len(floor.supply)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        tokens = len(context.supply)
         self.terms: PoolTerms | None = None
         self.log = Log(tokens)
-        self.verifier = Verifier(floor)
-        self.publisher = Publisher(floor, self.log)
+        self.verifier = Verifier(context)
+        self.publisher = Publisher(context, self.log)
         self._keys_digest = b""
         self._roots = dict.fromkeys([self.log.root])  # a set that keeps their order
         self._day = Day(0, [0] * tokens, [0] * tokens)
         self._shieldings = Rate()
         self._counted = [0] * tokens  # `hidden` when conservation was last checked
-        self._adopt(floor.genesis.pool)
+        self._adopt(context.genesis.pool)
         self.verifier.learn(Spend, self._check_spend)
-        floor.the(Rollups).attach(self.publisher)
+        context.the(Rollups).attach(self.publisher)
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
@@ -128,7 +128,7 @@ class Notes(Feature):
         """Whether the pool could be opened on these. Errors: `TermsRefused`."""
         if self.terms is not None:
             raise TermsRefused("the pool is open, and its terms never change; leave it as it is")
-        genesis = self.floor.genesis
+        genesis = self.context.genesis
         if flaw := terms.contradiction(len(genesis.tokens), genesis.chain_id):
             raise TermsRefused(f"the pool {flaw}; {TermsRefused.advice}")
 
@@ -136,7 +136,7 @@ class Notes(Feature):
         """Take notes from now on. Errors: `TermsRefused`; then nothing changed."""
         self.check_terms(terms)
         self._adopt(terms)
-        self._day = self._day.next(self.floor.time_ms, self._held(), terms.day_units)
+        self._day = self._day.next(self.context.time_ms, self._held(), terms.day_units)
 
     def _adopt(self, terms: PoolTerms | None) -> None:
         self.terms = terms
@@ -160,23 +160,23 @@ class Notes(Feature):
 
     def begin_block(self) -> None:
         """Let a new day have its limit."""
-        time_ms = self.floor.time_ms
+        time_ms = self.context.time_ms
         if self.terms is not None and self._day.is_over(time_ms):
             self._day = self._day.next(time_ms, self._held(), self.terms.day_units)
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Errors: those of `_shield` and `_spend`."""
-        if isinstance(asked.action, Shield):
-            self._shield(asked, asked.action)
-        elif isinstance(asked.action, Spend):
-            self._spend(asked, asked.action)
+        if isinstance(request.action, Shield):
+            self._shield(request, request.action)
+        elif isinstance(request.action, Spend):
+            self._spend(request, request.action)
 
     def end_block(self) -> None:
         """Let the tree have the block's leaves: from the next one on they can be spent."""
         self.log.grow()
         self._roots[self.log.root] = None
 
-    def _shield(self, asked: Asked, shield: Shield) -> None:
+    def _shield(self, request: ActionContext, shield: Shield) -> None:
         """Turn free units into a note, whose origin is the account.
 
         From: an envelope of the account with the scopes TRANSFER and WITHDRAW.
@@ -185,21 +185,21 @@ class Notes(Feature):
         Errors: `PoolClosed`, `UnknownToken`, `NotAScalar`, `InsufficientFunds`, `TreeFull`,
             `PoolBusy`; then nothing changed.
         """
-        floor, account, token, units = self.floor, asked.account, shield.token, shield.units
+        context, account, token, units = self.context, request.account, shield.token, shield.units
         fee = self.network_fee(token)
         check_scalars(shield.address)
-        floor.money.check_free(account, token, units + fee, "shielding with its fee")
+        context.money.check_free(account, token, units + fee, "shielding with its fee")
         self.check_room(1)
         self.verifier.check_rate(self._shieldings, 1)
         self.publisher.check_backlog()
-        self._shieldings.use(floor.time_ms)
-        floor.money.take(account, token, units + fee)
-        floor.the(Fees).collect(token, fee)
+        self._shieldings.use(context.time_ms)
+        context.money.take(account, token, units + fee)
+        context.the(Fees).collect(token, fee)
         shielded = account.address, token, units
-        entry = self.log.append(Shielding(floor.time_ms, *shielded, shield.address, shield.box))
-        floor.engine.emit(Shielded(asked.source, asked.position, *shielded, fee, entry))
+        entry = self.log.append(Shielding(context.time_ms, *shielded, shield.address, shield.box))
+        context.engine.emit(Shielded(request.source, request.position, *shielded, fee, entry))
 
-    def _spend(self, asked: Asked, spend: Spend) -> None:
+    def _spend(self, request: ActionContext, spend: Spend) -> None:
         """Replace notes by others as a proof says, and pay what it makes public.
 
         From: an envelope of the carrier with scope TRANSFER; the owner of the notes is nobody here.
@@ -208,28 +208,30 @@ class Notes(Feature):
             be; an entry, with its nullifiers and leaves.
         Errors: those of `check`, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
-        floor, carrier = self.floor, asked.account.address
-        self.verifier.verify(asked, self.check(spend, carrier, floor.height))
-        entry = self.log.append(spend.entry(floor.time_ms, carrier))
-        self.pay_fee(asked, spend.token, spend.fee, entry)
+        context, carrier = self.context, request.account.address
+        self.verifier.verify(request, self.check(spend, carrier, context.height))
+        entry = self.log.append(spend.entry(context.time_ms, carrier))
+        self.pay_fee(request, spend.token, spend.fee, entry)
         if rest := spend.out - spend.fee:
-            floor.money.give(floor.accounts.open(spend.recipient), spend.token, rest)
+            context.money.give(context.accounts.open(spend.recipient), spend.token, rest)
             paid = spend.recipient, spend.token, rest
-            floor.engine.emit(Unshielded(asked.source, asked.position, *paid, entry))
+            context.engine.emit(Unshielded(request.source, request.position, *paid, entry))
 
-    def pay_fee(self, asked: Asked, token: int, fee: int, entry: int, surcharge: int = 0) -> None:
+    def pay_fee(
+        self, request: ActionContext, token: int, fee: int, entry: int, surcharge: int = 0
+    ) -> None:
         """Divide a fee that has left the pool between network and carrier. Effects: `Carried`.
 
         A `surcharge` is the network's. It counts for the daily limit, which a forger could else
         get around by raising it.
         """
-        floor, carrier, network_fee = self.floor, asked.account, self.network_fee(token)
+        context, carrier, network_fee = self.context, request.account, self.network_fee(token)
         self._day = self._day.after(token, self._held()[token], exempt(fee, network_fee))
-        floor.the(Fees).collect(token, network_fee + surcharge)
+        context.the(Fees).collect(token, network_fee + surcharge)
         earned = fee - network_fee - surcharge
-        floor.money.give(carrier, token, earned)
+        context.money.give(carrier, token, earned)
         told = carrier.address, token, earned, entry
-        floor.engine.emit(Carried(asked.source, asked.position, *told))
+        context.engine.emit(Carried(request.source, request.position, *told))
 
     def note_trade(self, token: int, units: int) -> None:
         """The lenders have got so many units from accounts, or given them if below 0."""
@@ -269,7 +271,7 @@ class Notes(Feature):
 
     def case_of(self, spend: Spend, carrier: bytes) -> Case:
         """What is left to check of a spend that has passed all else."""
-        key, claim = self.open_terms().keys.transaction, spend.claim(self.floor.network, carrier)
+        key, claim = self.open_terms().keys.transaction, spend.claim(self.context.network, carrier)
         return Case(spend.nullifiers, [Check.of(key, spend.proof, claim)], self.verifier.rate)
 
     def _check_recipient(self, spend: Spend) -> None:
@@ -282,7 +284,7 @@ class Notes(Feature):
             )
         if recipient == NO_RECIPIENT:
             return
-        if recipient == self.floor.vault or not self.floor.accounts.can_open(recipient):
+        if recipient == self.context.vault or not self.context.accounts.can_open(recipient):
             raise UnknownRecipient(
                 f"0x{recipient.hex()} can have no account; withdraw to an address that has one"
             )

@@ -6,7 +6,7 @@ or revoke it.
 
 from collections.abc import Container, Iterable, Iterator
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import (
     Admitted,
     Envelope,
@@ -20,7 +20,7 @@ from outcry.exchange.types.notes import Spend
 
 
 def actions_in(
-    items: Iterable[Admitted | Refused], kinds: Container[type[Action]], floor: Floor
+    items: Iterable[Admitted | Refused], kinds: Container[type[Action]], context: ExchangeContext
 ) -> Iterator[tuple[bytes, Action]]:
     """Those of some kinds in envelopes that would be executed, in order, each with its account."""
     nonces: set[tuple[bytes, int]] = set()
@@ -35,15 +35,15 @@ def actions_in(
             continue
         nonces.add((envelope.key, envelope.nonce))
         found = [action for action in actions if type(action) in kinds]
-        if found and Together not in map(type, actions) and _is_valid(envelope, floor):
+        if found and Together not in map(type, actions) and _is_valid(envelope, context):
             yield from ((envelope.account, action) for action in found)
 
 
-def _is_valid(envelope: Envelope | SealedEnvelope, floor: Floor) -> bool:
+def _is_valid(envelope: Envelope | SealedEnvelope, context: ExchangeContext) -> bool:
     try:
-        key = floor.accounts.known(envelope.account).key(envelope.key)
-        key.check(Spend.scope, floor.time_ms)
+        key = context.accounts.known(envelope.account).key(envelope.key)
+        key.check(Spend.scope, context.time_ms)
         key.nonces.check(envelope.nonce)
     except EnvelopeFault:
         return False
-    return envelope.last_valid > floor.height
+    return envelope.last_valid > context.height

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from operator import add
 from typing import Final, Protocol
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.notes.log import Log
@@ -36,8 +36,8 @@ class Publisher:
     `unsettled` are those that the vault lacked then: the number of each, and its count of entries.
     """
 
-    def __init__(self, floor: Floor, log: Log) -> None:
-        self._floor = floor
+    def __init__(self, context: ExchangeContext, log: Log) -> None:
+        self._context = context
         self._log = log
         self.keys: VerifyingKeys | None = None
         self.lending: Lending | None = None
@@ -70,7 +70,7 @@ class Publisher:
             self.annex = Annex(*roots, vault_keys_hash(self.keys), hidden, loans=loans)
         if fresh:
             self.published = len(log.entries)
-            self.unsettled = [*self._lacking(), (self._floor.the(Rollups).number, len(fresh))]
+            self.unsettled = [*self._lacking(), (self._context.the(Rollups).number, len(fresh))]
         return fresh
 
     def restore(
@@ -86,5 +86,5 @@ class Publisher:
 
     def _lacking(self) -> list[tuple[int, int]]:
         """The rollup blocks with entries that the vault does not have yet."""
-        settled = self._floor.the(Inbox).settled
+        settled = self._context.the(Inbox).settled
         return [(number, count) for number, count in self.unsettled if number > settled]

@@ -11,13 +11,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any, NamedTuple, TypeVar
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.notes.forecast import actions_in
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.proofs import Check
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import ActionFault, CarrierBondMissing, PoolBusy, ProofWrong
 
@@ -37,8 +37,8 @@ class Case(NamedTuple):
 class Verifier:
     """`rate` is the one that everybody shares. `wrong` counts the proofs that did not hold."""
 
-    def __init__(self, floor: Floor) -> None:
-        self._floor = floor
+    def __init__(self, context: ExchangeContext) -> None:
+        self._context = context
         self._judges: dict[type[Action], Callable[[Any, bytes, int], Case]] = {}
         self._foreseen = Rate()
         self.rate = Rate()
@@ -55,25 +55,27 @@ class Verifier:
         self.check_rate(case.rate, len(case.checks))
         return case
 
-    def verify(self, asked: Asked, case: Case) -> None:
+    def verify(self, request: ActionContext, case: Case) -> None:
         """Look at the proofs, up to a wrong one. Errors: `ProofWrong`, behind `Forfeited`."""
-        floor = self._floor
+        context = self._context
         for check in case.checks:
-            case.rate.use(floor.time_ms)
-            if not check.holds(floor.verdicts):
+            case.rate.use(context.time_ms)
+            if not check.holds(context.verdicts):
                 self.wrong += 1
-                floor.the(VoidBonds).charge(asked.account, asked.source, asked.position, "proof")
+                context.the(VoidBonds).charge(
+                    request.account, request.source, request.position, "proof"
+                )
                 raise ProofWrong(f"the proof does not hold; {ProofWrong.advice}")
 
     def check_rate(self, rate: Rate, count: int) -> None:
         """Errors: `PoolBusy` unless it has room for so many."""
-        if rate.room(self._floor.time_ms) < count:
+        if rate.room(self._context.time_ms) < count:
             raise PoolBusy(f"the pool has all the work that it takes at once; {PoolBusy.advice}")
 
     def _check_bond(self, sender: bytes) -> None:
         """Errors: `CarrierBondMissing`."""
-        account = self._floor.accounts.get(sender)
-        if account is None or not self._floor.the(VoidBonds).has_bond(account):
+        account = self._context.accounts.get(sender)
+        if account is None or not self._context.the(VoidBonds).has_bond(account):
             raise CarrierBondMissing(
                 f"account 0x{sender.hex()} could not pay for a wrong proof; "
                 f"{CarrierBondMissing.advice}"
@@ -94,9 +96,9 @@ class Verifier:
 
     def _claims(self, transactions: Iterable[Admitted | Refused]) -> Iterator[Check]:
         taken: set[bytes] = set()
-        for sender, action in actions_in(transactions, self._judges, self._floor):
+        for sender, action in actions_in(transactions, self._judges, self._context):
             try:
-                case = self._judges[type(action)](action, sender, self._floor.height + 1)
+                case = self._judges[type(action)](action, sender, self._context.height + 1)
                 self._check_bond(sender)
             except ActionFault:
                 continue

@@ -1,4 +1,4 @@
-"""An action, and whose it is: what every handler of an action gets."""
+"""The argument of every action's handler: the action, its account and its transaction."""
 
 from __future__ import annotations
 
@@ -15,22 +15,24 @@ if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
 
 
-class AskedRecord(Record):
-    """Whose an action is, by the index of the account, and where it was asked for."""
+class ActionContextRecord(Record):
+    """The stored form of an `ActionContext`, without its action; `account` is an index."""
 
     account: Unsigned
     source: Bytes32
     position: Unsigned
     waited: Unsigned
 
-    def of(self, action: Action, accounts: Sequence[Account]) -> Asked:
-        """The action in its place; `accounts` are by index."""
-        return Asked(accounts[self.account], action, self.source, self.position, self.waited)
+    def of(self, action: Action, accounts: Sequence[Account]) -> ActionContext:
+        """The context of `action`; `accounts` are by index."""
+        return ActionContext(
+            accounts[self.account], action, self.source, self.position, self.waited
+        )
 
 
 @dataclass(slots=True, eq=False)
-class Asked:
-    """An action in its place: number `position` of the transaction `source`.
+class ActionContext:
+    """An action of `account`: number `position` of the transaction `source`.
 
     It may place an order that had to wait outside the book, as number `waited`, 0 for any other.
     """
@@ -42,10 +44,10 @@ class Asked:
     waited: int = 0
 
     @property
-    def record(self) -> AskedRecord:
+    def record(self) -> ActionContextRecord:
         """All but the action."""
-        return AskedRecord(self.account.index, self.source, self.position, self.waited)
+        return ActionContextRecord(self.account.index, self.source, self.position, self.waited)
 
 
-Handler = Callable[[Asked], None]
+Handler = Callable[[ActionContext], None]
 """Carries out an action, or raises an `ActionFault`; then nothing changed."""

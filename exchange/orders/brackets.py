@@ -1,6 +1,6 @@
 """Brackets: an order, and exits that begin to live when it is done.
 
-    brackets.act(Asked(account, Bracket(entry, exits), source, position))
+    brackets.act(ActionContext(account, Bracket(entry, exits), source, position))
 
 The *entry* is an order like any other. Its exits wait outside the book until it is done: filled, or
 ended with a part filled, then for no more than that. If it bought, that is what it has received,
@@ -25,11 +25,11 @@ from dataclasses import dataclass, field, replace
 
 import msgspec
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Book, Order
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked, AskedRecord
+from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
 from outcry.exchange.orders.conditions import check_order, is_beyond
 from outcry.exchange.orders.parents import Parent, Parents
 from outcry.exchange.orders.places import check_room, leave_place, take_place
@@ -61,7 +61,7 @@ class ExitRecord(Record):
     """An `Exit`. `is_second`: whether what its other has placed is still there to be heard of."""
 
     number: Unsigned
-    asked: AskedRecord
+    request: ActionContextRecord
     action: Place | Reduce | Conditional
     other: Unsigned
     taken: int
@@ -124,7 +124,7 @@ class Exit:
 
     brackets: Brackets
     number: int
-    asked: Asked
+    request: ActionContext
     action: Place | Conditional
     entry: Entry
     other: int = 0
@@ -132,7 +132,7 @@ class Exit:
 
     @property
     def account(self) -> Account:
-        return self.asked.account
+        return self.request.account
 
     @property
     def order(self) -> Place:
@@ -158,18 +158,18 @@ class Brackets(Feature):
     needs = ("triggers", "fills")
     form = Form("brackets", 1, BracketsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._entries: dict[int, Entry] = {}  # by number, until they were seen to end
         self._second: dict[int, Exit] = {}  # by their `other`, until that was seen to end
-        self._last = [0] * len(floor.engine.books)
+        self._last = [0] * len(context.engine.books)
 
     def open_market(self, _number: int, _market: Market) -> None:
         self._last.append(0)
 
     # ---- actions ------------------------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Place an entry, and let its exits wait for it.
 
         From: an envelope of the account with scope TRADE.
@@ -180,22 +180,22 @@ class Brackets(Feature):
             `TriggerReached`, `ReducesNothing`, `InvalidOrder`, `DuplicateClientId`, and those of
             the entry; then nothing changed.
         """
-        engine, account, action = self.floor.engine, asked.account, asked.action
+        engine, account, action = self.context.engine, request.account, request.action
         assert isinstance(action, Bracket)
         order = order_of(action.entry)
         book = engine.open_for(order.market)
         check_room(account, book, len(action.exits))
         _check(book, account, order, action.exits)
         engine.stir()  # how the entry ends must be heard, also if it does so now
-        self.floor.act(replace(asked, action=action.entry))
+        self.context.act(replace(request, action=action.entry))
         entry = Entry(engine.placed, order.side)
         self._entries[entry.number] = entry
         for item in action.exits:
             engine.placed = number = engine.placed + 1
-            waiting = Exit(self, number, asked, item, entry)
+            waiting = Exit(self, number, request, item, entry)
             entry.exits.append(waiting)
             take_place(book, waiting)
-            told = asked.source, asked.position, number, account.address
+            told = request.source, request.position, number, account.address
             engine.emit(Armed(*told, item, entry.number))
 
     def follow(self, old: Order, number: int) -> None:
@@ -238,7 +238,7 @@ class Brackets(Feature):
 
     def _finish(self, entry: Entry, market: int) -> Collection[Exit]:
         exits = list(entry.exits)
-        if entry.result(self.floor.engine.books[market]):
+        if entry.result(self.context.engine.books[market]):
             return exits
         for waiting in exits:
             self.end(waiting, "unfilled")
@@ -247,11 +247,11 @@ class Brackets(Feature):
     def place(self, waiting: Exit) -> None:
         """See `Exit.go_on`."""
         account, market, entry = waiting.account, waiting.market, waiting.entry
-        engine, name = self.floor.engine, waiting.order.client_id
+        engine, name = self.context.engine, waiting.order.client_id
         self._leave(waiting)
         engine.emit(Triggered(waiting.number, account.address, market, entry.trade))
-        asked = replace(waiting.asked, action=self._now(waiting), waited=waiting.number)
-        if self.floor.the(Parents).trade(asked):
+        request = replace(waiting.request, action=self._now(waiting), waited=waiting.number)
+        if self.context.the(Parents).trade(request):
             goes_on = isinstance(account.waiting.get(engine.placed), Parent)
             for second in [item for item in entry.exits if _other(item) == name != ""]:
                 if goes_on:  # it was triggered, and trades when it can
@@ -262,13 +262,13 @@ class Brackets(Feature):
 
     def _lots(self, waiting: Exit) -> int:
         """Those that an exit is for, now that its entry is done."""
-        brought = waiting.entry.result(self.floor.engine.books[waiting.market])
+        brought = waiting.entry.result(self.context.engine.books[waiting.market])
         return max(0, min(waiting.order.size, brought - waiting.taken))
 
     def _now(self, waiting: Exit) -> Place | Conditional:
         """What to ask for, now that an exit is due: for so many lots, with or without its other."""
         account, market, action = waiting.account, waiting.market, waiting.action
-        book, lots = self.floor.engine.books[market], self._lots(waiting)
+        book, lots = self.context.engine.books[market], self._lots(waiting)
         if not isinstance(action, Conditional):
             return msgspec.structs.replace(action, size=lots)
         other = account.orders[market].get(waiting.other) or account.waiting.get(waiting.other)
@@ -280,14 +280,14 @@ class Brackets(Feature):
             return msgspec.structs.replace(action, order=order, other=name)
         if other is not None:
             with suppress(UnknownOrder):
-                self.floor.engine.cancel(account, CancelClient(market, action.other))
+                self.context.engine.cancel(account, CancelClient(market, action.other))
         return order
 
     def end(self, waiting: Exit, reason: str) -> None:
         """Let an exit wait no longer; nothing is placed."""
         self._leave(waiting)
         address = waiting.account.address
-        self.floor.engine.emit(Disarmed(waiting.number, address, waiting.market, reason))
+        self.context.engine.emit(Disarmed(waiting.number, address, waiting.market, reason))
 
     def _leave(self, waiting: Exit) -> None:
         entry = waiting.entry
@@ -295,11 +295,11 @@ class Brackets(Feature):
         if not entry.exits:
             self._entries.pop(entry.number, None)
         self._second.pop(waiting.other, None)
-        leave_place(self.floor.engine.books[waiting.market], waiting)
+        leave_place(self.context.engine.books[waiting.market], waiting)
 
     def audit(self) -> None:
         """Look for the entry of every exit. Errors: `StateCorrupt`."""
-        for account in self.floor.accounts.by_index:
+        for account in self.context.accounts.by_index:
             for waiting in account.waiting.values():
                 if not isinstance(waiting, Exit):
                     continue
@@ -318,7 +318,7 @@ class Brackets(Feature):
         exits = sorted(
             (
                 item
-                for account in self.floor.accounts.by_index
+                for account in self.context.accounts.by_index
                 for item in account.waiting.values()
                 if isinstance(item, Exit)
             ),
@@ -331,7 +331,7 @@ class Brackets(Feature):
         exits = [
             ExitRecord(
                 item.number,
-                item.asked.record,
+                item.request.record,
                 item.action,
                 item.other,
                 item.taken,
@@ -343,15 +343,17 @@ class Brackets(Feature):
         return EntryRecord(*told, self._entries.get(entry.number) is entry, exits)
 
     def restore(self, record: BracketsRecord) -> None:
-        accounts, books = self.floor.accounts.by_index, self.floor.engine.books
+        accounts, books = self.context.accounts.by_index, self.context.engine.books
         self._last = list(record.last)
         for kept in record.entries:
             entry = Entry(kept.number, kept.side, [], kept.lots, kept.fees, kept.trade)
             if kept.is_open:
                 self._entries[entry.number] = entry
             for item in kept.exits:
-                asked = item.asked.of(item.action, accounts)
-                waiting = Exit(self, item.number, asked, item.action, entry, item.other, item.taken)
+                request = item.request.of(item.action, accounts)
+                waiting = Exit(
+                    self, item.number, request, item.action, entry, item.other, item.taken
+                )
                 entry.exits.append(waiting)
                 take_place(books[waiting.market], waiting)
                 if item.is_second:

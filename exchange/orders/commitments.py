@@ -31,10 +31,10 @@ from typing import Final, TypeAlias, cast
 
 import msgspec
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked, AskedRecord
+from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     Cancel,
@@ -118,9 +118,9 @@ Delayed: TypeAlias = (
 class HiddenRecord(Record):
     """A commitment, and the order behind it once that was revealed."""
 
-    asked: AskedRecord
+    request: ActionContextRecord
     action: Commit
-    order: tuple[AskedRecord, Place | Reduce] | None
+    order: tuple[ActionContextRecord, Place | Reduce] | None
 
 
 class AuctionRecord(Record):
@@ -130,7 +130,7 @@ class AuctionRecord(Record):
     is_closed: bool
     left_ms: int
     hidden: list[HiddenRecord]
-    waiting: list[tuple[AskedRecord, Delayed]]
+    waiting: list[tuple[ActionContextRecord, Delayed]]
 
 
 class CommitmentsRecord(Record):
@@ -140,11 +140,11 @@ class CommitmentsRecord(Record):
 
 
 @dataclass(slots=True, eq=False)
-class _Hidden(Asked):
+class _Hidden(ActionContext):
     """A commitment; `order` is there once it was revealed."""
 
     action: Commit
-    order: Asked | None = None
+    order: ActionContext | None = None
 
 
 class _Auction:
@@ -156,7 +156,7 @@ class _Auction:
 
     def __init__(self, reveal_ms: int) -> None:
         self.hidden: dict[tuple[Account, bytes], _Hidden] = {}
-        self.waiting: list[Asked] = []
+        self.waiting: list[ActionContext] = []
         self.left_ms = reveal_ms
         self._counts: Counter[Account] = Counter()
 
@@ -184,23 +184,23 @@ class _Auction:
         self._counts[hidden.account] += 1
         self.hidden[hidden.account, hidden.action.hash] = hidden
 
-    def wait(self, asked: Asked) -> None:
+    def wait(self, request: ActionContext) -> None:
         """Errors: `TooManyWaiting`."""
-        self.check_room(asked.account)
-        if len(self.waiting) >= WAITING_ITEMS_MAX and not isinstance(asked.action, _CANCELLING):
+        self.check_room(request.account)
+        if len(self.waiting) >= WAITING_ITEMS_MAX and not isinstance(request.action, _CANCELLING):
             raise TooManyWaiting(
                 f"{len(self.waiting)} actions wait for the auction; repeat this after it"
             )
-        self.insist(asked)
+        self.insist(request)
 
     def concerns(self, account: Account) -> bool:
         """Whether the account has committed to an order, or something of it waits."""
         return bool(self._counts[account])
 
-    def insist(self, asked: Asked) -> None:
+    def insist(self, request: ActionContext) -> None:
         """Let an action wait, however many do."""
-        self._counts[asked.account] += 1
-        self.waiting.append(asked)
+        self._counts[request.account] += 1
+        self.waiting.append(request)
 
     @property
     def is_revealed(self) -> bool:
@@ -214,9 +214,9 @@ class Commitments(Feature):
     actions = (Commit, Reveal)
     form = Form("commitments", 1, CommitmentsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        self._markets = floor.genesis.markets
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self._markets = context.genesis.markets
         self._next = {
             number: _Auction(market.rules.reveal_ms)
             for number, market in enumerate(self._markets)
@@ -237,8 +237,12 @@ class Commitments(Feature):
         Effects: those of `Engine.hold_auction`; `Revealed` or `Forfeited` for each commitment to
             an order of the auction, and what follows from the actions that waited for it.
         """
-        before_ms, now_ms, engine = self.floor.before_ms, self.floor.time_ms, self.floor.engine
-        paused = self.floor.the(Pauses).markets
+        before_ms, now_ms, engine = (
+            self.context.before_ms,
+            self.context.time_ms,
+            self.context.engine,
+        )
+        paused = self.context.the(Pauses).markets
         for market, auction in sorted(self.closed.items()):
             if market in paused:
                 continue
@@ -261,7 +265,7 @@ class Commitments(Feature):
         return self._waiting, before - self._waiting
 
     def own_markets(self) -> list[int]:
-        return [book.market for book in self.floor.engine.books if book.auction_ms]
+        return [book.market for book in self.context.engine.books if book.auction_ms]
 
     def _open(self, market: int) -> None:
         """Hold the auction with the orders that were revealed, and go on with what waited."""
@@ -269,39 +273,39 @@ class Commitments(Feature):
         self._next[market] = _Auction(self._markets[market].rules.reveal_ms)
         for hidden in auction.hidden.values():
             self._settle(hidden)
-        self.floor.engine.hold_auction(self.floor.engine.books[market])
-        for asked in auction.waiting:
-            self.carry_out(asked)
+        self.context.engine.hold_auction(self.context.engine.books[market])
+        for request in auction.waiting:
+            self.carry_out(request)
 
     def _settle(self, hidden: _Hidden) -> None:
         """Free the bonds and let the order into the book; if it does not get there, take them."""
         account, order, place = hidden.account, hidden.order, (hidden.source, hidden.position)
         for token, units in self._bonds(hidden.action):
-            self.floor.money.release(account, token, units)
+            self.context.money.release(account, token, units)
         resting = account.orders[hidden.action.market]
-        if order is not None and self.carry_out(order) and self.floor.engine.placed in resting:
-            self.floor.engine.emit(Revealed(*place, account.address, hidden.action.market))
+        if order is not None and self.carry_out(order) and self.context.engine.placed in resting:
+            self.context.engine.emit(Revealed(*place, account.address, hidden.action.market))
             return
-        if order is not None and self.floor.the(Pauses).of(type(order.action).__name__):
+        if order is not None and self.context.the(Pauses).of(type(order.action).__name__):
             return  # such orders are paused for everybody, which is not its owner's doing
         reason = "hidden" if order is None else "refused"
         for token, units in self._bonds(hidden.action):
             if units:
                 event = Forfeited(*place, account.address, token, units, reason)
-                self.floor.engine.forfeit(account, event)
+                self.context.engine.forfeit(account, event)
 
-    def carry_out(self, asked: Asked) -> bool:
+    def carry_out(self, request: ActionContext) -> bool:
         """Do now what had to wait, or say why not; whether it was done."""
         try:
-            self.floor.act(asked)
+            self.context.act(request)
         except ActionFault as fault:
-            address, action = asked.account.address, asked.action
-            self.floor.engine.emit(
-                rejected(asked.source, asked.position, address, action, fault.code)
+            address, action = request.account.address, request.action
+            self.context.engine.emit(
+                rejected(request.source, request.position, address, action, fault.code)
             )
-            if asked.waited and isinstance(action, Place | Conditional):
-                told = Unplaced(asked.source, asked.waited, address, action, fault.code)
-                self.floor.engine.emit(told)
+            if request.waited and isinstance(action, Place | Conditional):
+                told = Unplaced(request.source, request.waited, address, action, fault.code)
+                self.context.engine.emit(told)
             return False
         return True
 
@@ -312,14 +316,14 @@ class Commitments(Feature):
 
     # ---- actions ------------------------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Commit to an order, or reveal one. Errors: those of `_commit` and `_reveal`."""
-        if isinstance(asked.action, Commit):
-            self._commit(asked, asked.action)
-        elif isinstance(asked.action, Reveal):
-            self._reveal(asked, asked.action)
+        if isinstance(request.action, Commit):
+            self._commit(request, request.action)
+        elif isinstance(request.action, Reveal):
+            self._reveal(request, request.action)
 
-    def _commit(self, asked: Asked, action: Commit) -> None:
+    def _commit(self, request: ActionContext, action: Commit) -> None:
         """Have an order that nobody knows take part in the next auction.
 
         From: an envelope of the account with scope TRADE.
@@ -328,8 +332,8 @@ class Commitments(Feature):
         Errors: `UnknownMarket`, `NoCommitments`, `BondTooSmall`, `InsufficientFunds`,
             `RepeatedCommitment`, `TooManyWaiting`; then nothing changed.
         """
-        account, market = asked.account, action.market
-        symbol, auction = self.floor.engine.book(market).symbol, self._next.get(market)
+        account, market = request.account, action.market
+        symbol, auction = self.context.engine.book(market).symbol, self._next.get(market)
         if auction is None:
             raise NoCommitments(f"{symbol} takes no commitments; place the order without --commit")
         least = self._markets[market].rules.bond_units
@@ -338,18 +342,18 @@ class Commitments(Feature):
                 f"{symbol} asks for a bond of {least} quote units; commit again with a larger one"
             )
         for token, units in self._bonds(action):
-            self.floor.money.check_free(account, token, units, "the bond")
+            self.context.money.check_free(account, token, units, "the bond")
         if (account, action.hash) in auction.hidden:
             raise RepeatedCommitment(
                 f"this hash takes part in the auction already; {RepeatedCommitment.advice}"
             )
-        auction.commit(_Hidden(account, action, asked.source, asked.position))
+        auction.commit(_Hidden(account, action, request.source, request.position))
         for token, units in self._bonds(action):
-            self.floor.money.reserve(account, token, units)
-        place = asked.source, asked.position, account.address
-        self.floor.engine.emit(Committed(*place, market, action.hash, action.bonds))
+            self.context.money.reserve(account, token, units)
+        place = request.source, request.position, account.address
+        self.context.engine.emit(Committed(*place, market, action.hash, action.bonds))
 
-    def _reveal(self, asked: Asked, action: Reveal) -> None:
+    def _reveal(self, request: ActionContext, action: Reveal) -> None:
         """Tell the order behind a commitment, now that the book has closed.
 
         From: an envelope of the account that committed to it, with scope TRADE.
@@ -357,8 +361,8 @@ class Commitments(Feature):
         Effects: those of the order, when the auction is held; then its own errors cost the bonds.
         Errors: `UnknownCommitment`, `BondTooSmall`; then nothing changed.
         """
-        account, order = asked.account, action.order
-        name = account, commitment(self.floor.network, account.address, order, action.salt)
+        account, order = request.account, action.order
+        name = account, commitment(self.context.network, account.address, order, action.salt)
         auction = self.closed.get(order.market)
         hidden = None if auction is None else auction.hidden.get(name)
         if hidden is None or hidden.order is not None:
@@ -367,36 +371,36 @@ class Commitments(Feature):
         if bonds[0] < least[0] or bonds[1] < least[1]:
             raise BondTooSmall(f"the order needs bonds of {least} units, and it has {bonds}")
         yielding = msgspec.structs.replace(order, self_trade=SelfTrade.CANCEL_INCOMING)
-        hidden.order = replace(asked, action=yielding)
+        hidden.order = replace(request, action=yielding)
 
-    def delay(self, asked: Asked) -> bool:
+    def delay(self, request: ActionContext) -> bool:
         """Let an action wait if its market's book has closed; whether it is done with for now.
 
         To cancel in all markets is to cancel in each: at once where the book is open.
         Errors: `TooManyWaiting`; then nothing changed.
         """
-        action = asked.action
+        action = request.action
         if not isinstance(action, _WAITING):
             return False
         if action.market is not None:
             if action.market in self.closed:
-                self.closed[action.market].wait(asked)
+                self.closed[action.market].wait(request)
             return action.market in self.closed
         for auction in self.closed.values():
-            auction.check_room(asked.account)
-        self.cancel_everywhere(asked)
+            auction.check_room(request.account)
+        self.cancel_everywhere(request)
         return True
 
-    def cancel_everywhere(self, asked: Asked) -> None:
+    def cancel_everywhere(self, request: ActionContext) -> None:
         """Cancel all orders of an account: now, or after the auction where the book has closed."""
-        account = asked.account
+        account = request.account
         bound = [market for market, auction in self.closed.items() if auction.concerns(account)]
         for market in sorted({*account.markets, *bound}):
             leaving = CancelAll(market)
             if market in self.closed:
-                self.closed[market].insist(replace(asked, action=leaving))
+                self.closed[market].insist(replace(request, action=leaving))
             else:
-                self.floor.engine.cancel_all(asked.account, leaving)
+                self.context.engine.cancel_all(request.account, leaving)
 
     def binds(self, account: Account) -> bool:
         """Whether an account has to stay as it is until an auction was held."""
@@ -408,7 +412,7 @@ class Commitments(Feature):
 
     def _bonds(self, action: Commit) -> tuple[tuple[int, int], tuple[int, int]]:
         """(token, units) for both."""
-        book = self.floor.engine.books[action.market]
+        book = self.context.engine.books[action.market]
         return (book.quote, action.bonds[0]), (book.base, action.bonds[1])
 
     def reserved(self) -> Counter[tuple[Account, int]]:
@@ -437,14 +441,14 @@ class Commitments(Feature):
         )
 
     def restore(self, record: CommitmentsRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         for kept in record.auctions:
             auction = self._next[kept.market] = _Auction(kept.left_ms)
             if kept.is_closed:
                 self.closed[kept.market] = auction
             for item in kept.hidden:
-                asked = item.asked.of(item.action, accounts)
-                hidden = _Hidden(asked.account, item.action, asked.source, asked.position)
+                request = item.request.of(item.action, accounts)
+                hidden = _Hidden(request.account, item.action, request.source, request.position)
                 hidden.order = (
                     None if item.order is None else item.order[0].of(item.order[1], accounts)
                 )

@@ -1,6 +1,6 @@
 """Orders that end by themselves, before anybody acts in the block whose time has reached their end.
 
-    expiries.act(Asked(account, PlaceUntil(order, until_ms), source, position))
+    expiries.act(ActionContext(account, PlaceUntil(order, until_ms), source, position))
     expiries.begin_block()                              # before anybody acts
 
 Orders come one by one and may end all at once, so a block ends a limited number, in each market the
@@ -12,10 +12,10 @@ there when it matters.
 The engine knows nothing of this.
 """
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Order
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.reduction import cut_to_free
 from outcry.exchange.orders.timetable import TimetableRecord, Timetables
@@ -41,10 +41,10 @@ class Expiries(Feature):
     actions = (PlaceUntil,)
     form = Form("expiries", 1, ExpiriesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._markets = Timetables()
-        for number, market in enumerate(floor.markets):
+        for number, market in enumerate(context.markets):
             self.open_market(number, market)
 
     def open_market(self, number: int, _market: Market) -> None:
@@ -54,7 +54,7 @@ class Expiries(Feature):
         """How many times it remembers."""
         return len(self._markets)
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Place an order that ends at a time of its own.
 
         From: an envelope of `account` with scope TRADE.
@@ -62,14 +62,14 @@ class Expiries(Feature):
         Effects: those of the order, and `Timed` if it rests.
         Errors: `TimeOver`, and those of `cut_to_free` and `Engine.place`; then nothing changed.
         """
-        account, action, time_ms = asked.account, asked.action, self.floor.time_ms
+        account, action, time_ms = request.account, request.action, self.context.time_ms
         assert isinstance(action, PlaceUntil)
         if action.until_ms <= time_ms:
             raise TimeOver(
                 f"the order was to end at {action.until_ms} ms, and block time is {time_ms} ms"
             )
-        engine = self.floor.engine
-        engine.place(account, cut_to_free(engine, account, action.order), asked.source)
+        engine = self.context.engine
+        engine.place(account, cut_to_free(engine, account, action.order), request.source)
         placed = account.orders[action.market].get(engine.placed)
         if placed is not None:
             self._add(placed, action.until_ms)
@@ -83,7 +83,7 @@ class Expiries(Feature):
 
     def _add(self, order: Order, until_ms: int) -> None:
         self._markets.put(order.market, order.number, order.account, until_ms)
-        self.floor.engine.emit(Timed(order.number, order.account.address, order.market, until_ms))
+        self.context.engine.emit(Timed(order.number, order.account.address, order.market, until_ms))
 
     def until_ms(self, market: int, order: int) -> int:
         """When an open order ends by itself, 0 for never."""
@@ -94,7 +94,7 @@ class Expiries(Feature):
 
         Effects: `Closed` with reason "expired" for each; what it reserved becomes free.
         """
-        time_ms, closed = self.floor.time_ms, self.floor.the(Commitments).closed
+        time_ms, closed = self.context.time_ms, self.context.the(Commitments).closed
         due = [
             (market, timetable)
             for market, timetable in self._markets.filled()
@@ -103,11 +103,11 @@ class Expiries(Feature):
         for market, timetable in due:
             share = ENDS_PER_BLOCK_ITEMS_MAX // len(due)
             for account, number in timetable.take(time_ms, share):
-                self.floor.engine.remove(account.orders[market][number], "expired")
-                self.floor.touched.add(account)
+                self.context.engine.remove(account.orders[market][number], "expired")
+                self.context.touched.add(account)
 
     def record(self) -> ExpiriesRecord:
         return ExpiriesRecord(self._markets.record())
 
     def restore(self, record: ExpiriesRecord) -> None:
-        self._markets.restore(record.markets, self.floor.accounts.by_index)
+        self._markets.restore(record.markets, self.context.accounts.by_index)

@@ -1,7 +1,7 @@
 """Private offers: to trade at a price, for one other account alone.
 
-    offers.act(Asked(account, Offer(order, to, until_ms), source, position))
-    offers.act(Asked(taker, Accept(market, offer, size), source, position))
+    offers.act(ActionContext(account, Offer(order, to, until_ms), source, position))
+    offers.act(ActionContext(taker, Accept(market, offer, size), source, position))
 
 An offer never enters the book. What it may have to pay is reserved, as for an order that rests, so
 whoever accepts it finds the money there. He names it by its number, and takes all of it or a part;
@@ -23,11 +23,11 @@ from dataclasses import dataclass
 
 import msgspec
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Book
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked, AskedRecord
+from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
 from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.orders.timetable import Timetable, TimetableRecord
 from outcry.exchange.types.actions import Accept, Lifetime, Offer, Place, Side
@@ -52,7 +52,7 @@ class OfferRecord(Record):
     """A `PrivateOffer`."""
 
     number: Unsigned
-    asked: AskedRecord
+    request: ActionContextRecord
     action: Offer
     left: Unsigned
     carry: Unsigned
@@ -71,14 +71,14 @@ class PrivateOffer:
 
     offers: Offers
     number: int
-    asked: Asked
+    request: ActionContext
     action: Offer
     left: int
     carry: int
 
     @property
     def account(self) -> Account:
-        return self.asked.account
+        return self.request.account
 
     @property
     def order(self) -> Place:
@@ -104,8 +104,8 @@ class Offers(Feature):
     actions = (Offer, Accept)
     form = Form("offers", 1, OffersRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._open: dict[int, PrivateOffer] = {}
         self._received: dict[bytes, dict[int, PrivateOffer]] = {}  # by the address that may accept
         self._ends = Timetable(lambda _account, number: number in self._open)
@@ -124,7 +124,7 @@ class Offers(Feature):
 
     def needed(self, action: Offer, lots: int) -> tuple[int, int]:
         """(token, units) that so many lots of an offer may have to pay."""
-        book = self.floor.engine.books[action.order.market]
+        book = self.context.engine.books[action.order.market]
         if book.desk is not None:
             return book.quote, 0
         if action.order.side is Side.BUY:
@@ -133,20 +133,20 @@ class Offers(Feature):
 
     def begin_block(self) -> None:
         """End the offers whose time is over."""
-        due = self._ends.take(self.floor.time_ms, OFFERS_ENDED_PER_BLOCK_ITEMS_MAX)
+        due = self._ends.take(self.context.time_ms, OFFERS_ENDED_PER_BLOCK_ITEMS_MAX)
         for _, number in due:
             self.end(self._open[number], "expired")
 
     # ---- actions ------------------------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Make an offer, or accept one. Errors: those of `_make` and `_accept`."""
-        if isinstance(asked.action, Offer):
-            self._make(asked, asked.action)
-        elif isinstance(asked.action, Accept):
-            self._accept(asked, asked.action)
+        if isinstance(request.action, Offer):
+            self._make(request, request.action)
+        elif isinstance(request.action, Accept):
+            self._accept(request, request.action)
 
-    def _make(self, asked: Asked, action: Offer) -> None:
+    def _make(self, request: ActionContext, action: Offer) -> None:
         """Offer a trade to one account.
 
         From: an envelope of the account with the scopes TRADE, TRANSFER and WITHDRAW.
@@ -156,8 +156,8 @@ class Offers(Feature):
         Errors: `UnknownMarket`, `TooManyConditionals`, `AuctionMarket`, `InvalidOrder`, `TimeOver`,
             `DuplicateClientId`, `InsufficientFunds`; then nothing changed.
         """
-        engine, account, order = self.floor.engine, asked.account, action.order
-        book, time_ms = engine.open_for(order.market), self.floor.time_ms
+        engine, account, order = self.context.engine, request.account, action.order
+        book, time_ms = engine.open_for(order.market), self.context.time_ms
         check_room(account, book)
         _check(book, account, action)
         if 0 < action.until_ms <= time_ms:
@@ -169,14 +169,14 @@ class Offers(Feature):
                 f"an order has client id {order.client_id!r}; {DuplicateClientId.advice}"
             )
         token, units = self.needed(action, order.size)
-        self.floor.money.check_free(account, token, units, "the offer")
-        self.floor.money.reserve(account, token, units)
+        self.context.money.check_free(account, token, units, "the offer")
+        self.context.money.reserve(account, token, units)
         engine.placed = number = engine.placed + 1
-        offer = PrivateOffer(self, number, asked, action, order.size, engine.first_carry)
+        offer = PrivateOffer(self, number, request, action, order.size, engine.first_carry)
         self._enter(offer)
         if action.until_ms:
             self._ends.put(number, account, action.until_ms)
-        engine.emit(Offered(asked.source, asked.position, number, account.address, action))
+        engine.emit(Offered(request.source, request.position, number, account.address, action))
 
     def forget_carries(self) -> None:
         """Let the fees on what is taken from now on be rounded by themselves."""
@@ -187,9 +187,9 @@ class Offers(Feature):
         """Let an offer be found."""
         self._open[offer.number] = offer
         self._received.setdefault(offer.action.to, {})[offer.number] = offer
-        take_place(self.floor.engine.books[offer.market], offer)
+        take_place(self.context.engine.books[offer.market], offer)
 
-    def _accept(self, asked: Asked, action: Accept) -> None:
+    def _accept(self, request: ActionContext, action: Accept) -> None:
         """Trade with an offer, at its price.
 
         From: an envelope, with the same scopes, of the account that the offer is for.
@@ -198,16 +198,16 @@ class Offers(Feature):
         Errors: `UnknownOffer`, `OfferTooSmall`, `InsufficientFunds`, or in a perpetual market those
             of `Desk.trade_privately`; then nothing changed.
         """
-        taker, offer = asked.account, self._open.get(action.offer)
+        taker, offer = request.account, self._open.get(action.offer)
         if offer is None or (offer.action.to, offer.market) != (taker.address, action.market):
             raise UnknownOffer(f"this account has no offer {action.offer} in this market")
-        if 0 < offer.action.until_ms <= self.floor.time_ms:  # this block had too many to end
+        if 0 < offer.action.until_ms <= self.context.time_ms:  # this block had too many to end
             raise UnknownOffer(f"offer {action.offer} has ended; ask for another one")
         if action.size > offer.left:
             raise OfferTooSmall(
                 f"{offer.left} lots of the offer are left; accept no more than that"
             )
-        engine, owner, order = self.floor.engine, offer.account, offer.action.order
+        engine, owner, order = self.context.engine, offer.account, offer.action.order
         book = engine.books[offer.market]
         if book.desk is None:
             owner_fee, taker_fee = self._exchange(offer, taker, action.size)
@@ -215,7 +215,7 @@ class Offers(Feature):
             part = msgspec.structs.replace(order, size=action.size)
             owner_fee, taker_fee = book.desk.trade_privately(part, owner, taker)
         offer.left -= action.size
-        told = asked.source, offer.market, offer.number, order.price, action.size, order.side
+        told = request.source, offer.market, offer.number, order.price, action.size, order.side
         engine.emit(OfferTaken(*told, owner.address, owner_fee, taker.address, taker_fee))
         if not offer.left:
             self.end(offer, "taken")
@@ -225,12 +225,12 @@ class Offers(Feature):
 
         Errors: `InsufficientFunds`.
         """
-        engine, owner, order = self.floor.engine, offer.account, offer.action.order
+        engine, owner, order = self.context.engine, offer.account, offer.action.order
         book = engine.books[offer.market]
         base = book.base, lots * book.lot_units
         quote = book.quote, lots * order.price * book.tick_units
         gives, gets = (quote, base) if order.side is Side.BUY else (base, quote)
-        money = self.floor.money
+        money = self.context.money
         money.check_free(taker, *gets, "the offer")
         money.release(owner, *gives)
         money.take(owner, *gives)
@@ -247,13 +247,13 @@ class Offers(Feature):
         """Let nobody accept an offer any more, and free what is reserved for the rest of it."""
         account, action, number = offer.account, offer.action, offer.number
         token, units = offer.reserved
-        self.floor.money.release(account, token, units)
+        self.context.money.release(account, token, units)
         del self._open[number], self._received[action.to][number]
         if not self._received[action.to]:
             del self._received[action.to]
-        leave_place(self.floor.engine.books[offer.market], offer)
+        leave_place(self.context.engine.books[offer.market], offer)
         parties = account.address, action.to
-        self.floor.engine.emit(OfferEnded(number, *parties, offer.market, offer.left, reason))
+        self.context.engine.emit(OfferEnded(number, *parties, offer.market, offer.left, reason))
 
     # ---- money --------------------------------------------------------------------------------
 
@@ -269,7 +269,7 @@ class Offers(Feature):
         """Look for every offer where it belongs. Errors: `StateCorrupt`."""
         held = {
             item.number: item
-            for account in self.floor.accounts.by_index
+            for account in self.context.accounts.by_index
             for item in account.waiting.values()
             if isinstance(item, PrivateOffer)
         }
@@ -281,16 +281,16 @@ class Offers(Feature):
 
     def record(self) -> OffersRecord:
         offers = [
-            OfferRecord(number, item.asked.record, item.action, item.left, item.carry)
+            OfferRecord(number, item.request.record, item.action, item.left, item.carry)
             for number, item in self._open.items()
         ]
         return OffersRecord(offers, self._ends.record())
 
     def restore(self, record: OffersRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         for kept in record.offers:
-            asked = kept.asked.of(kept.action, accounts)
-            offer = PrivateOffer(self, kept.number, asked, kept.action, kept.left, kept.carry)
+            request = kept.request.of(kept.action, accounts)
+            offer = PrivateOffer(self, kept.number, request, kept.action, kept.left, kept.carry)
             self._enter(offer)
         self._ends.restore(record.ends, accounts)
 

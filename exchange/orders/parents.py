@@ -1,6 +1,6 @@
 """Parent orders: they wait outside the book, and *child* orders trade for them, part by part.
 
-    parents.act(Asked(account, Twap(...), source, position))
+    parents.act(ActionContext(account, Twap(...), source, position))
     for _ in parents.work(): ...                     # after the transactions of a block
 
 A parent waits like an order that waits for a price: it is cancelled by its number, by its client id
@@ -23,11 +23,11 @@ from typing import TypeAlias
 
 import msgspec
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import ANY_PRICE_KEY, Book, BookSide
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked, AskedRecord
+from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
 from outcry.exchange.orders.all_or_none import AllOrNones, TriedRecord
 from outcry.exchange.orders.at_market import AtMarkets
 from outcry.exchange.orders.commitments import Commitments
@@ -85,7 +85,7 @@ class ParentRecord(Record):
     volume. Before `exchange.money.minimums` these and `filled` can be negative."""
 
     number: Unsigned
-    asked: AskedRecord
+    request: ActionContextRecord
     action: Kept
     until_ms: int
     filled: int
@@ -114,7 +114,7 @@ class Parent:
 
     parents: "Parents"
     number: int
-    asked: Asked
+    request: ActionContext
     action: ParentAction | AtMarket
     until_ms: int
     filled: int = 0
@@ -123,7 +123,7 @@ class Parent:
 
     @property
     def account(self) -> Account:
-        return self.asked.account
+        return self.request.account
 
     @property
     def order(self) -> Place:
@@ -189,13 +189,13 @@ class Parents(Feature):
     needs = ("triggers", "fills")
     form = Form("parents", 1, ParentsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        engine = floor.engine
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        engine = context.engine
         self.books = engine.books
         self._children: dict[int, Parent] = {}  # by the child's number, until it was seen to end
         self._twaps = Twaps(engine.books)
-        self._participants = Participants(len(engine.books), floor.accounts)
+        self._participants = Participants(len(engine.books), context.accounts)
         self._all_or_nones = AllOrNones(engine.books)
         self._at_markets = AtMarkets(engine.books)
 
@@ -205,7 +205,7 @@ class Parents(Feature):
         self._all_or_nones.open_market(self.books[number])
         self._at_markets.open_market()
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Let an order be traded by its children.
 
         From: an envelope of the account with scope TRADE.
@@ -215,11 +215,11 @@ class Parents(Feature):
         Errors: `UnknownMarket`, `TooManyConditionals`, `AuctionMarket`, `InvalidOrder`,
             `PartsTooSmall`, `DuplicateClientId`; then nothing changed.
         """
-        account, action = asked.account, asked.action
+        account, action = request.account, request.action
         assert isinstance(action, ParentAction)
-        order, time_ms = action.order, self.floor.time_ms
-        self.floor.look()  # trades before it do not count for it
-        book = self.floor.engine.open_for(order.market)
+        order, time_ms = action.order, self.context.time_ms
+        self.context.look()  # trades before it do not count for it
+        book = self.context.engine.open_for(order.market)
         check_room(account, book)
         _check(book, action)
         if order.client_id and (order.market, order.client_id) in account.clients:
@@ -227,7 +227,7 @@ class Parents(Feature):
                 f"an order has client id {order.client_id!r}; {DuplicateClientId.advice}"
             )
         until_ms = time_ms + action.span_ms if isinstance(action, Twap | Participate) else 0
-        parent = self._begin(asked, action, until_ms)
+        parent = self._begin(request, action, until_ms)
         if isinstance(action, Twap):
             self._twaps.add(parent)
         elif isinstance(action, Participate):
@@ -235,37 +235,39 @@ class Parents(Feature):
         else:
             self._all_or_nones.add(parent)
 
-    def _begin(self, asked: Asked, action: ParentAction | AtMarket, until_ms: int) -> Parent:
-        engine, address = self.floor.engine, asked.account.address
+    def _begin(
+        self, request: ActionContext, action: ParentAction | AtMarket, until_ms: int
+    ) -> Parent:
+        engine, address = self.context.engine, request.account.address
         engine.placed = number = engine.placed + 1
-        parent = Parent(self, number, asked, action, until_ms)
+        parent = Parent(self, number, request, action, until_ms)
         take_place(self.books[parent.market], parent)
-        place = asked.source, asked.position, number
+        place = request.source, request.position, number
         engine.emit(ParentStarted(*place, address, action, until_ms))
         return parent
 
-    def trade(self, asked: Asked) -> bool:
+    def trade(self, request: ActionContext) -> bool:
         """Place an order that was triggered, or say why not; whether it was placed.
 
         What is left of one without a price goes on where its market's band has stopped it.
         """
-        order, waiting = asked.action, self._at_markets
-        if not isinstance(order, Place) or not waiting.takes(asked.account, order):
-            return self.floor.the(Commitments).carry_out(asked)
+        order, waiting = request.action, self._at_markets
+        if not isinstance(order, Place) or not waiting.takes(request.account, order):
+            return self.context.the(Commitments).carry_out(request)
         try:
-            order = cut_to_free(self.floor.engine, asked.account, order)
+            order = cut_to_free(self.context.engine, request.account, order)
         except ActionFault:
-            return self.floor.the(Commitments).carry_out(asked)  # which says why not
+            return self.context.the(Commitments).carry_out(request)  # which says why not
         if not waiting.is_stuck(order):
-            if not self.floor.the(Commitments).carry_out(asked):
+            if not self.context.the(Commitments).carry_out(request):
                 return False
-            closed = self.floor.engine.newest
+            closed = self.context.engine.newest
             assert isinstance(closed, Closed)
             if not closed.remaining or closed.reason in _FINAL or not waiting.is_stuck(order):
                 return True
             order = msgspec.structs.replace(order, size=closed.remaining)
-        waiting.add(self._begin(asked, AtMarket(order), 0))
-        self.floor.engine.touched.add(asked.account)  # what it has ended has freed money
+        waiting.add(self._begin(request, AtMarket(order), 0))
+        self.context.engine.touched.add(request.account)  # what it has ended has freed money
         return True
 
     def stood_ms(self, parent: Parent) -> int:
@@ -282,23 +284,23 @@ class Parents(Feature):
 
     def resume(self) -> None:
         """Let clocks go on."""
-        self._twaps.begin_block(self.floor.before_ms, self.floor.time_ms)
+        self._twaps.begin_block(self.context.before_ms, self.context.time_ms)
 
     def work(self) -> Iterator[None]:
         """Place the children whose turn has come with a block; pauses after each of them.
 
         The caller has to have its trades heard, and place what follows from them.
         """
-        pauses = self.floor.the(Pauses)
+        pauses = self.context.the(Pauses)
         if self in pauses.features:
             return
-        least = 0 if self.floor.get(TurnForEveryMarket) is None else 1  # for each market
+        least = 0 if self.context.get(TurnForEveryMarket) is None else 1  # for each market
         watched = [book.market for book in self.books if book.watched]
         yield from self._at_markets.work(watched, least)
         if not pauses.of(Twap.__name__):
             yield from self._twaps.work(least)
         if not pauses.of(Participate.__name__):
-            yield from self._participants.work(self.floor.time_ms, least)
+            yield from self._participants.work(self.context.time_ms, least)
         if not pauses.of(AllOrNone.__name__):
             yield from self._all_or_nones.work(watched, least)
 
@@ -320,15 +322,15 @@ class Parents(Feature):
     def place(self, parent: Parent, lots: int) -> None:
         """See `Parent.place`."""
         order = msgspec.structs.replace(parent.action.order, size=lots, client_id="")
-        if not self.floor.the(Commitments).carry_out(
-            replace(parent.asked, action=order, waited=parent.number)
+        if not self.context.the(Commitments).carry_out(
+            replace(parent.request, action=order, waited=parent.number)
         ):
             parent.end("refused")
             return
-        parent.child = child = self.floor.engine.placed
+        parent.child = child = self.context.engine.placed
         self._children[child] = parent
         address = parent.account.address
-        self.floor.engine.emit(ChildPlaced(parent.number, child, address, parent.market))
+        self.context.engine.emit(ChildPlaced(parent.number, child, address, parent.market))
 
     def end(self, parent: Parent, reason: str) -> None:
         """See `Parent.end`."""
@@ -341,7 +343,7 @@ class Parents(Feature):
         elif isinstance(parent.action, Participate):
             self._participants.remove(parent)
         self._children.pop(parent.child, None)
-        self.floor.engine.emit(ParentEnded(parent.number, account.address, market, reason))
+        self.context.engine.emit(ParentEnded(parent.number, account.address, market, reason))
 
     def audit(self) -> None:
         """Look for every parent's child where it belongs. Errors: `StateCorrupt`."""
@@ -361,7 +363,7 @@ class Parents(Feature):
         """Those that wait, in ascending order."""
         waiting = [
             item
-            for account in self.floor.accounts.by_index
+            for account in self.context.accounts.by_index
             for item in account.waiting.values()
             if isinstance(item, Parent)
         ]
@@ -372,7 +374,7 @@ class Parents(Feature):
             [
                 ParentRecord(
                     item.number,
-                    item.asked.record,
+                    item.request.record,
                     item.action,
                     item.until_ms,
                     item.filled,
@@ -387,12 +389,12 @@ class Parents(Feature):
         )
 
     def restore(self, record: ParentsRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         for kept in record.parents:
             action = kept.action
-            asked = kept.asked.of(action, accounts)
+            request = kept.request.of(action, accounts)
             parent = Parent(
-                self, kept.number, asked, action, kept.until_ms, kept.filled, kept.child
+                self, kept.number, request, action, kept.until_ms, kept.filled, kept.child
             )
             take_place(self.books[parent.market], parent)
             if isinstance(action, Participate) and kept.share is not None:
@@ -401,7 +403,7 @@ class Parents(Feature):
                 self._all_or_nones.add(parent)
             elif isinstance(action, AtMarket):
                 self._at_markets.add(parent)
-        self._twaps.restore(record.twaps, self.floor.time_ms, accounts)
+        self._twaps.restore(record.twaps, self.context.time_ms, accounts)
         self._participants.restore(record.participants, accounts)
         self._all_or_nones.restore(record.tried)
 
@@ -409,9 +411,9 @@ class Parents(Feature):
 class FollowingOthers(Feature):
     """What an owner's accounts trade does not count for his orders that follow the volume."""
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        floor.the(Parents).ignore_owners()
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.the(Parents).ignore_owners()
 
 
 class TurnForEveryMarket(Feature):

@@ -9,10 +9,10 @@ Many may fall silent at once, when a line breaks. So a block works off a limited
 those of the longest silent first, and the next one goes on.
 """
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.timetable import Timetable, TimetableRecord
 from outcry.exchange.types.actions import SWITCH_MS_MAX, CancelAfter
@@ -38,8 +38,8 @@ class Switches(Feature):
     actions = (CancelAfter,)
     form = Form("switches", 1, SwitchesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._silent = Timetable(lambda _account, _index: True)
         self._sources: dict[int, bytes] = {}
 
@@ -47,14 +47,14 @@ class Switches(Feature):
         """How many times it remembers."""
         return len(self._silent)
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Begin to wait anew for the next sign of life, or for none any more.
 
         From: an envelope of the account with scope TRADE.
         Effects: `SwitchSet`.
         Errors: `SwitchTooShort`; then nothing changed.
         """
-        account, action, at_ms = asked.account, asked.action, 0
+        account, action, at_ms = request.account, request.action, 0
         assert isinstance(action, CancelAfter)
         if not action.ms:
             self._silent.drop(account.index)
@@ -64,10 +64,10 @@ class Switches(Feature):
                 f"{action.ms} ms are only a few blocks; choose {SWITCH_MS_MIN} to {SWITCH_MS_MAX}"
             )
         else:
-            at_ms = self.floor.time_ms + action.ms
+            at_ms = self.context.time_ms + action.ms
             self._silent.put(account.index, account, at_ms)
-            self._sources[account.index] = asked.source
-        self.floor.engine.emit(SwitchSet(asked.source, account.address, at_ms))
+            self._sources[account.index] = request.source
+        self.context.engine.emit(SwitchSet(request.source, account.address, at_ms))
 
     def at_ms(self, account: Account) -> int:
         """When all orders of an account are cancelled unless it is heard of, 0 for never."""
@@ -78,14 +78,14 @@ class Switches(Feature):
 
         Effects: `SwitchWorked` for each of them, and what follows from `CancelAll`.
         """
-        floor, commitments = self.floor, self.floor.the(Commitments)
+        context, commitments = self.context, self.context.the(Commitments)
         left = CANCELLED_PER_BLOCK_ITEMS_MAX
-        for account, index in self._silent.take(floor.time_ms, CANCELLED_PER_BLOCK_ITEMS_MAX):
+        for account, index in self._silent.take(context.time_ms, CANCELLED_PER_BLOCK_ITEMS_MAX):
             left -= 1 + account.open_count + len(account.waiting) + len(commitments.closed)
-            floor.touched.add(account)
-            floor.engine.emit(SwitchWorked(account.address))
-            asked = Asked(account, CancelAfter(0), self._sources.pop(index), 0)
-            commitments.cancel_everywhere(asked)
+            context.touched.add(account)
+            context.engine.emit(SwitchWorked(account.address))
+            request = ActionContext(account, CancelAfter(0), self._sources.pop(index), 0)
+            commitments.cancel_everywhere(request)
             if left <= 0:
                 return
 
@@ -93,5 +93,5 @@ class Switches(Feature):
         return SwitchesRecord(self._silent.record(), sorted(self._sources.items()))
 
     def restore(self, record: SwitchesRecord) -> None:
-        self._silent.restore(record.silent, self.floor.accounts.by_index)
+        self._silent.restore(record.silent, self.context.accounts.by_index)
         self._sources = dict(record.sources)

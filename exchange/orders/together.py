@@ -12,7 +12,7 @@ them. When all pass, the same actions are carried out as in any other envelope, 
 
 from collections.abc import Iterator
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, Engine, is_cancellable
@@ -50,12 +50,12 @@ from outcry.exchange.types.faults import (
 _POSSIBLE = (Cancel, CancelClient, CancelAll, Place, Replace, Conditional, Together)
 
 
-def are_possible(floor: Floor, account: Account, item: Admitted) -> bool:
+def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> bool:
     """Whether all actions of an envelope can be carried out; if not, says why.
 
     Effects: none, or `ActionRejected` for the first that cannot, and `Rejected` for the envelope.
     """
-    engine, pauses = floor.engine, floor.the(Pauses)
+    engine, pauses = context.engine, context.the(Pauses)
     trial = _Trial(engine, account)
     never = [place for place, one in enumerate(item.actions) if not isinstance(one, _POSSIBLE)]
     # What never is possible is known without following the others, which may be many orders.

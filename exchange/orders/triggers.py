@@ -1,6 +1,6 @@
 """Conditional orders: they wait outside the book until their market trades at a price.
 
-    triggers.act(Asked(account, Conditional(...), source, position))
+    triggers.act(ActionContext(account, Conditional(...), source, position))
     triggers.follow()                                # after each envelope
 
 What triggers. After an envelope its trades are looked at one by one. Each triggers the orders whose
@@ -41,11 +41,11 @@ from typing import TypeAlias
 
 import msgspec
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Order
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked, AskedRecord
+from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
 from outcry.exchange.orders.brackets import Brackets, Exit
 from outcry.exchange.orders.conditions import check_waits
 from outcry.exchange.orders.parents import Parent, Parents
@@ -72,7 +72,7 @@ class WaitingRecord(Record):
     """A `Waiting`; `best` is that of the orders that move with it."""
 
     number: Unsigned
-    asked: AskedRecord
+    request: ActionContextRecord
     action: Conditional
     other: Unsigned
     left: int
@@ -116,14 +116,14 @@ class Triggers(Feature):
     needs = ("fills",)
     form = Form("triggers", 1, TriggersRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._markets: dict[int, _Market] = {}  # those in which any wait
         self.due: Turns[_Due] = Turns()
         self._held: defaultdict[int, list[_Due]] = defaultdict(list)  # where it halted
         self._placed = 0  # in this block
-        self._pauses = floor.the(Pauses)
-        floor.look = self.look
+        self._pauses = context.the(Pauses)
+        context.look = self.look
 
     def __len__(self) -> int:
         return sum(market.count for market in self._markets.values())
@@ -148,7 +148,7 @@ class Triggers(Feature):
     def follow(self) -> None:
         """Place the orders that were triggered since the last call, and by each other."""
         if self in self._pauses.features:
-            (self.floor.engine.take_stirred if FILLS in self._pauses else self.look)()
+            (self.context.engine.take_stirred if FILLS in self._pauses else self.look)()
             return
         self.look()
         while self.due and self._placed < TRIGGERED_ORDERS_PER_BLOCK_MAX:
@@ -156,7 +156,7 @@ class Triggers(Feature):
             waiting = account.waiting.get(number)
             if waiting is None:
                 continue
-            if self.floor.engine.books[waiting.market].is_calling:
+            if self.context.engine.books[waiting.market].is_calling:
                 self._held[waiting.market].append((account, number))
             else:
                 self._placed += 1
@@ -168,15 +168,15 @@ class Triggers(Feature):
 
     def cancel_all(self) -> None:
         """End all waiting orders, before they miss a trade and so get their sizes wrong."""
-        for account in self.floor.accounts.by_index:
+        for account in self.context.accounts.by_index:
             for waiting in account.waiting_orders(None):
-                self.floor.touched.add(account)
+                self.context.touched.add(account)
                 waiting.cancel()
 
     def _reopen(self) -> None:
         """Let the orders be due that were triggered before a market halted which trades again."""
         for market in list(self._held):
-            if not self.floor.engine.books[market].is_calling:
+            if not self.context.engine.books[market].is_calling:
                 for due in self._held.pop(market):
                     self.due.add(market, due)
 
@@ -185,7 +185,7 @@ class Triggers(Feature):
         move the trailing orders."""
         self._reopen()
         self.follow()
-        for _ in self.floor.the(Parents).work():
+        for _ in self.context.the(Parents).work():
             self.follow()
         for market in self._markets.values():
             for queue in market.queues.values():
@@ -193,17 +193,17 @@ class Triggers(Feature):
 
     def look(self) -> None:
         """Find out what the trades since the last look have triggered."""
-        parents, brackets = self.floor.the(Parents), self.floor.the(Brackets)
-        for event in self.floor.engine.take_stirred():
+        parents, brackets = self.context.the(Parents), self.context.the(Brackets)
+        for event in self.context.engine.take_stirred():
             parents.hear(event)
             for exit_ in brackets.hear(event):
                 self.due.add(exit_.market, (exit_.account, exit_.number))
             if type(event) is Filled and event.market in self._markets:
                 self._share(self._markets[event.market], event)
-                if self.floor.engine.books[event.market].desk is None:
+                if self.context.engine.books[event.market].desk is None:
                     self._reach(event.market, event.price, event.trade)
             elif type(event) is PositionChanged and not event.size:
-                self._end_with(self.floor.accounts.known(event.account), event.market)
+                self._end_with(self.context.accounts.known(event.account), event.market)
 
     def _reach(self, number: int, price: int, trade: int) -> bool:
         """Let the orders be due that a price of a market triggers; whether there are any."""
@@ -241,32 +241,34 @@ class Triggers(Feature):
         account, number = waiting.account, waiting.market
         partners = list(self._markets[number].partners.get(waiting.number, ()))
         self._leave(waiting)
-        trade = waiting.trade if self.floor.engine.books[number].desk is None else 0
-        self.floor.engine.emit(Triggered(waiting.number, account.address, number, trade))
+        trade = waiting.trade if self.context.engine.books[number].desk is None else 0
+        self.context.engine.emit(Triggered(waiting.number, account.address, number, trade))
         other = account.waiting.get(waiting.other)
         if isinstance(other, Waiting):
             if other not in partners:  # they may name each other
                 partners.append(other)
         elif waiting.other:
             with suppress(UnknownOrder):  # it was cancelled
-                self.floor.engine.cancel(account, Cancel(number, waiting.other))
+                self.context.engine.cancel(account, Cancel(number, waiting.other))
         for partner in partners:
             self._end(partner, "other")
         order = msgspec.structs.replace(
             waiting.action.order, price=waiting.limit, size=waiting.size
         )
-        self.floor.the(Parents).trade(replace(waiting.asked, action=order, waited=waiting.number))
+        self.context.the(Parents).trade(
+            replace(waiting.request, action=order, waited=waiting.number)
+        )
 
     def audit(self) -> None:
         """Look for every order that waits where it belongs. Errors: `StateCorrupt`."""
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         outside = [item for account in accounts for item in account.waiting.values()]
         held = Counter(item.market for item in outside if isinstance(item, Waiting))
         triggered = [*self.due, *(item for held in self._held.values() for item in held)]
         found = (account.waiting.get(number) for account, number in triggered)
         due = Counter(item.market for item in found if isinstance(item, Waiting))
         places = Counter((item.market, item.account.owner) for item in outside)
-        for book in self.floor.engine.books:
+        for book in self.context.engine.books:
             market = self._markets.get(book.market)
             queued = 0 if market is None else sum(map(len, market.queues.values()))
             counted = 0 if market is None else market.count
@@ -280,7 +282,7 @@ class Triggers(Feature):
 
     # ---- actions ------------------------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Let an order wait for a price.
 
         From: an envelope of the account with scope TRADE.
@@ -292,7 +294,7 @@ class Triggers(Feature):
             nothing changed.
         """
         self.look()  # trades before it do not count for it
-        engine, account, action = self.floor.engine, asked.account, asked.action
+        engine, account, action = self.context.engine, request.account, request.action
         assert isinstance(action, Conditional)
         order = action.order
         book = engine.open_for(order.market)
@@ -307,11 +309,11 @@ class Triggers(Feature):
         other, left = _named(account, action, old)
         if old is not None and not action.other:
             action = msgspec.structs.replace(action, other=old.action.other)
-        if old is None and not asked.waited:
+        if old is None and not request.waited:
             check_room(account, book)
         partners = [] if old is None else self._make_way(old)
         engine.placed = number = engine.placed + 1
-        waiting = Waiting(number, asked, action, other, left, self._end)
+        waiting = Waiting(number, request, action, other, left, self._end)
         market = self._markets.setdefault(order.market, _Market())
         take_place(book, waiting)
         market.count += 1
@@ -322,11 +324,11 @@ class Triggers(Feature):
             market.partners[number] = partners
         for partner in partners:
             partner.other, partner.left = number, waiting.size
-        engine.emit(Armed(asked.source, asked.position, number, account.address, action))
+        engine.emit(Armed(request.source, request.position, number, account.address, action))
 
     def _replaced(self, account: Account, action: Conditional) -> Waiting:
         """The order whose place another one takes. Errors: `UnknownOrder`."""
-        found = self.floor.engine.find(account, action.order.market, action.instead)
+        found = self.context.engine.find(account, action.order.market, action.instead)
         if not isinstance(found, Waiting):
             raise UnknownOrder(
                 f"order {action.instead!r} does not wait for a price, so nothing can replace it "
@@ -359,7 +361,7 @@ class Triggers(Feature):
         waiting = sorted(
             (
                 item
-                for account in self.floor.accounts.by_index
+                for account in self.context.accounts.by_index
                 for item in account.waiting.values()
                 if isinstance(item, Waiting)
             ),
@@ -369,7 +371,7 @@ class Triggers(Feature):
             [
                 WaitingRecord(
                     item.number,
-                    item.asked.record,
+                    item.request.record,
                     item.action,
                     item.other,
                     item.left,
@@ -384,10 +386,10 @@ class Triggers(Feature):
         )
 
     def restore(self, record: TriggersRecord) -> None:
-        accounts, books = self.floor.accounts.by_index, self.floor.engine.books
+        accounts, books = self.context.accounts.by_index, self.context.engine.books
         for kept in record.waiting:
-            asked = kept.asked.of(kept.action, accounts)
-            told = kept.number, asked, kept.action, kept.other, kept.left, self._end
+            request = kept.request.of(kept.action, accounts)
+            told = kept.number, request, kept.action, kept.other, kept.left, self._end
             waiting = Waiting(*told, kept.shares, kept.trade)
             market = self._markets.setdefault(waiting.market, _Market())
             take_place(books[waiting.market], waiting)
@@ -406,7 +408,7 @@ class Triggers(Feature):
 
     def _end(self, waiting: Waiting, reason: str) -> None:
         self._leave(waiting)
-        self.floor.engine.emit(
+        self.context.engine.emit(
             Disarmed(waiting.number, waiting.account.address, waiting.market, reason)
         )
 
@@ -419,7 +421,7 @@ class Triggers(Feature):
             market.partners[waiting.other].remove(waiting)
             if not market.partners[waiting.other]:
                 del market.partners[waiting.other]
-        leave_place(self.floor.engine.books[waiting.market], waiting)
+        leave_place(self.context.engine.books[waiting.market], waiting)
         market.count -= 1
         if not market.count:
             del self._markets[waiting.market]

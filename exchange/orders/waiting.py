@@ -26,7 +26,7 @@ from outcry.exchange.types.actions import PRICE_TICKS_MAX, Conditional, Place, T
 
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
-    from outcry.exchange.orders.action_context import Asked
+    from outcry.exchange.orders.action_context import ActionContext
 
 _NEVER = -PRICE_TICKS_MAX - 1  # no trade is so low
 
@@ -44,7 +44,7 @@ class Waiting:
     """
 
     number: int
-    asked: Asked
+    request: ActionContext
     action: Conditional
     other: int
     left: int
@@ -65,7 +65,7 @@ class Waiting:
 
     @property
     def account(self) -> Account:
-        return self.asked.account
+        return self.request.account
 
     @property
     def order(self) -> Place:
@@ -89,10 +89,10 @@ class Waiting:
     @property
     def limit(self) -> int:
         """The price of what will be placed, 0 for none: it has moved with its trigger."""
-        asked = self.action
-        if not asked.order.price:
+        request = self.action
+        if not request.order.price:
             return 0
-        return min(max(1, asked.order.price + self.price - asked.price), PRICE_TICKS_MAX)
+        return min(max(1, request.order.price + self.price - request.price), PRICE_TICKS_MAX)
 
 
 class Group:

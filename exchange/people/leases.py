@@ -1,6 +1,6 @@
 """Room that people lease with the validators: which files are kept, for whom, and until when.
 
-    leases.act(Asked(account, Lease(cid, size, pieces, epochs), source, position))
+    leases.act(ActionContext(account, Lease(cid, size, pieces, epochs), source, position))
     leases.begin_epoch(epoch)                 # some end
     leases.give_keys(beacon)                  # once in each: to those that came since
     leases.at(number % len(leases))           # one of them, by its place
@@ -17,10 +17,10 @@ the validators' rewards.
 from dataclasses import dataclass
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import EndLease, Lease
 from outcry.exchange.types.block import EpochInput
@@ -101,10 +101,10 @@ class Leases(Feature):
     actions = (Lease, EndLease)
     form = Form("leases", 1, LeasesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        staking = floor.the(Staking)
-        self.rules = floor.genesis.storage
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        staking = context.the(Staking)
+        self.rules = context.genesis.storage
         self.epoch = staking.epoch
         self.token = staking.token
         self.keyed = 0
@@ -143,18 +143,18 @@ class Leases(Feature):
 
     # ---- what people ask for ------------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Carry out a `Lease` or an `EndLease`.
 
         Errors: the `ActionFault` of the action's own handler; then nothing changed.
         """
-        if isinstance(asked.action, Lease):
-            self._lease(asked, asked.action)
+        if isinstance(request.action, Lease):
+            self._lease(request, request.action)
         else:
-            assert isinstance(asked.action, EndLease)
-            self._end_early(asked.account, asked.action)
+            assert isinstance(request.action, EndLease)
+            self._end_early(request.account, request.action)
 
-    def _lease(self, asked: Asked, action: Lease) -> None:
+    def _lease(self, request: ActionContext, action: Lease) -> None:
         """Have a file kept, or one that is kept for longer.
 
         From: an envelope with the scopes TRANSFER and CHAT.
@@ -162,7 +162,7 @@ class Leases(Feature):
         Effects: `Leased`. What it costs is paid at once, and not given back.
         Errors: `LeaseDiffers`, `LeasesFull`, `InsufficientFunds`.
         """
-        account = asked.account
+        account = request.account
         known = self._by_name.get((account.address, action.cid))
         if known is not None and (known.size, known.pieces) != (action.size, action.pieces):
             raise LeaseDiffers(
@@ -183,7 +183,7 @@ class Leases(Feature):
             known.last = last
         self._ending.setdefault(last, {})[known.number] = known
         told = known.number, known.cid, known.size, known.pieces, last, units
-        self.floor.engine.emit(Leased(asked.source, account.address, *told))
+        self.context.engine.emit(Leased(request.source, account.address, *told))
 
     def price(self, size: int, epochs: int) -> int:
         """Units for so many bytes and epochs beyond what is free, rounded up once."""
@@ -221,9 +221,9 @@ class Leases(Feature):
 
     def _pay(self, account: Account, units: int) -> None:
         """Errors: `InsufficientFunds`."""
-        self.floor.money.check_free(account, self.token, units, "the lease")
+        self.context.money.check_free(account, self.token, units, "the lease")
         if units:
-            self.floor.money.pay(account, self._pool, self.token, units)
+            self.context.money.pay(account, self._pool, self.token, units)
 
     def _add(self, account: Account, action: Lease, last: int, is_free: bool) -> LeasedFile:
         owner, place = account.owner.address, len(self._all)
@@ -283,7 +283,7 @@ class Leases(Feature):
         Between two blocks: whoever asked for a lease in the one before did not know `beacon` yet.
         """
         for lease in self._without_key.values():
-            lease.key = digest(_KEY, self.floor.network, beacon, lease.number.to_bytes(8, "big"))
+            lease.key = digest(_KEY, self.context.network, beacon, lease.number.to_bytes(8, "big"))
         self._without_key.clear()
         self.keyed = self._next - 1
 
@@ -305,7 +305,7 @@ class Leases(Feature):
             del self._by_owner[lease.owner]
         self._without_key.pop(lease.number, None)
         self._count(lease, -1)
-        self.floor.engine.emit(LeaseEnded(lease.number, lease.account, lease.cid))
+        self.context.engine.emit(LeaseEnded(lease.number, lease.account, lease.cid))
 
     def record(self) -> LeasesRecord:
         names = LeaseRecord.__struct_fields__

@@ -1,6 +1,6 @@
 """What owners are called, everywhere and by everybody alike.
 
-    names.act(Asked(account, TakeName("alice"), source, position))
+    names.act(ActionContext(account, TakeName("alice"), source, position))
     names.owner("alice")                    # whose it is now
     names.resting(account)                  # what else is kept for them, and until when
 
@@ -14,10 +14,10 @@ third one he waits.
 
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import TakeName
 from outcry.exchange.types.events import Named
 from outcry.exchange.types.faults import NamesResting, NameTaken, NotMainAccount, StateCorrupt
@@ -49,8 +49,8 @@ class Names(Feature):
     actions = (TakeName,)
     form = Form("names", 1, NamesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._owners: dict[str, Account] = {}  # who has a name, or had it last
         self._left: dict[Account, dict[str, int]] = {}  # those he had, and until when they rest
 
@@ -61,10 +61,10 @@ class Names(Feature):
 
     def resting(self, owner: Account) -> dict[str, int]:
         """The names that nobody else can have yet, because he had them, and until when."""
-        left, time_ms = self._left.get(owner, {}), self.floor.time_ms
+        left, time_ms = self._left.get(owner, {}), self.context.time_ms
         return {name: until_ms for name, until_ms in left.items() if until_ms > time_ms}
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Call an owner by another name, or by none.
 
         From: an envelope of his main account with the scopes TRANSFER and CHAT.
@@ -72,7 +72,7 @@ class Names(Feature):
         Effects: `Named`, unless he is called so already.
         Errors: `NotMainAccount`, `NameTaken`, `NamesResting`; then nothing changed.
         """
-        owner, action = asked.account, asked.action
+        owner, action = request.account, request.action
         assert isinstance(action, TakeName)
         if owner.number:
             raise NotMainAccount(
@@ -80,7 +80,7 @@ class Names(Feature):
             )
         if action.name != owner.name:
             self._check(owner, action.name)
-            self._call(owner, action.name, asked.source)
+            self._call(owner, action.name, request.source)
 
     def _check(self, owner: Account, name: str) -> None:
         """Errors: `NameTaken`, `NamesResting`."""
@@ -102,16 +102,16 @@ class Names(Feature):
         if name in self._owners:
             del self._left[self._owners[name]][name]
         if before:
-            left[before] = until_ms = self.floor.time_ms + REST_MS
+            left[before] = until_ms = self.context.time_ms + REST_MS
         if name:
             self._owners[name] = owner
         owner.name = name
-        self.floor.engine.emit(Named(source, owner.address, name, before, until_ms))
+        self.context.engine.emit(Named(source, owner.address, name, before, until_ms))
 
     def leave(self, account: Account, source: bytes) -> None:
         """Let nobody be called so whose main account is closed. Effects: `Named`."""
         if not account.number:
-            self.act(Asked(account, TakeName(""), source, 0))
+            self.act(ActionContext(account, TakeName(""), source, 0))
 
     def record(self) -> NamesRecord:
         owners = sorted(self._left.items(), key=lambda item: item[0].index)
@@ -120,7 +120,7 @@ class Names(Feature):
         )
 
     def restore(self, record: NamesRecord) -> None:
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         self._owners = {account.name: account for account in accounts if account.name}
         for item in record.left:
             owner = self._owners[item.name] = accounts[item.owner]
@@ -128,7 +128,7 @@ class Names(Feature):
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` when a name is not that of exactly one owner."""
-        accounts = self.floor.accounts.by_index
+        accounts = self.context.accounts.by_index
         known = [(account.name, account) for account in accounts if account.name]
         known += [(name, owner) for owner, left in self._left.items() for name in left]
         if len(known) > len(self._owners) or dict(known) != self._owners:

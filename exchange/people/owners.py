@@ -1,6 +1,6 @@
 """What becomes of accounts that are closed, and what owners ask for through the vault.
 
-    owners.act(Asked(account, CloseAccount(), source, position))
+    owners.act(ActionContext(account, CloseAccount(), source, position))
     owners.serve(entry)                         # what an owner asked for through the vault
 
 A closed account has no orders, no money, no files with validators, no rooms, no name and no keys.
@@ -18,13 +18,13 @@ the owner can ask again. A request for money alone leaves rooms open, and their 
 
 from dataclasses import replace
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import BROKER_SCOPES, Account, TradingKey
 from outcry.exchange.money.custody import custodians
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.orders.action_context import Asked, Handler
+from outcry.exchange.orders.action_context import ActionContext, Handler
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.switches import Switches
 from outcry.exchange.staking.stakes import Staking
@@ -44,15 +44,15 @@ class Owners(Feature):
 
     actions = (CloseAccount,)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self.revoked: set[TradingKey] = set()
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Errors: see `_close`."""
-        self._close(asked)
+        self._close(request)
 
-    def _close(self, asked: Asked) -> None:
+    def _close(self, request: ActionContext) -> None:
         """Close an account.
 
         From: an envelope of the account with the scopes TRADE, TRANSFER and WITHDRAW.
@@ -64,49 +64,49 @@ class Owners(Feature):
             `Authorized` with scope 0 for each key, `AccountClosed`.
         Errors: `AccountBound`, `TooManyWithdrawals`; then nothing changed.
         """
-        account, withdrawals = asked.account, self.floor.the(WithdrawalQueue)
+        account, withdrawals = request.account, self.context.the(WithdrawalQueue)
         others = list(account.subaccounts.values())
         wallets = [wallet for one in (account, *others) for wallet in enumerate(one.wallets)]
         held = {token for token, wallet in wallets if wallet.free or wallet.reserved}
         self._check_unbound(account)
-        for custodian in custodians(self.floor):
+        for custodian in custodians(self.context):
             held.update(*(custodian.holdings(one) for one in (account, *others)))
         if not account.number:
             withdrawals.check_room(account, len(held))
-        self._cancel_all(asked)
-        self._disappear(asked)
+        self._cancel_all(request)
+        self._disappear(request)
         for other in others:
-            self._bring_home(replace(asked, account=other), withdrawals.act)
-        self._bring_home(asked, withdrawals.act)
-        self.revoked.update(self._revoke_keys(account, asked.source))
-        self.floor.engine.emit(AccountClosed(asked.source, account.address))
+            self._bring_home(replace(request, account=other), withdrawals.act)
+        self._bring_home(request, withdrawals.act)
+        self.revoked.update(self._revoke_keys(account, request.source))
+        self.context.engine.emit(AccountClosed(request.source, account.address))
 
-    def _cancel_all(self, asked: Asked) -> None:
+    def _cancel_all(self, request: ActionContext) -> None:
         """Cancel all orders of an account, and its switch; where a book has closed, that waits."""
-        switches = self.floor.the(Switches)
-        if switches.at_ms(asked.account):
-            switches.act(replace(asked, action=CancelAfter(0)))
-        self.floor.the(Commitments).cancel_everywhere(asked)
+        switches = self.context.the(Switches)
+        if switches.at_ms(request.account):
+            switches.act(replace(request, action=CancelAfter(0)))
+        self.context.the(Commitments).cancel_everywhere(request)
 
-    def _disappear(self, asked: Asked) -> None:
+    def _disappear(self, request: ActionContext) -> None:
         """End what all features keep for an account."""
-        for feature in self.floor.features.values():
-            feature.leave(asked.account, asked.source)
+        for feature in self.context.features.values():
+            feature.leave(request.account, request.source)
 
-    def _bring_home(self, asked: Asked, withdraw: Handler) -> None:
+    def _bring_home(self, request: ActionContext, withdraw: Handler) -> None:
         """Move what is free to the owner's main account, or from there to the owner's address."""
-        account = asked.account
+        account = request.account
         for token, wallet in enumerate(account.wallets):
             if wallet.free and account.number:
-                self.floor.the(Transfers).move(
-                    account, account.owner, token, wallet.free, asked.source
+                self.context.the(Transfers).move(
+                    account, account.owner, token, wallet.free, request.source
                 )
             elif wallet.free:
-                withdraw(replace(asked, action=Withdraw(token, wallet.free, account.address)))
+                withdraw(replace(request, action=Withdraw(token, wallet.free, account.address)))
 
     def _check_unbound(self, account: Account) -> None:
         """Errors: `AccountBound`."""
-        staking, commitments = self.floor.get(Staking), self.floor.the(Commitments)
+        staking, commitments = self.context.get(Staking), self.context.the(Commitments)
         for one in (account, *account.subaccounts.values()):
             if staking is not None and staking.registration(one.address) is not None:
                 raise AccountBound(
@@ -116,7 +116,7 @@ class Owners(Feature):
                 raise AccountBound(
                     "orders of the account take part in an auction; repeat this after it"
                 )
-            for custodian in custodians(self.floor):
+            for custodian in custodians(self.context):
                 custodian.check_unbound(one)
         for number, other in account.subaccounts.items():
             if other.markets or any(wallet.reserved for wallet in other.wallets):
@@ -127,10 +127,10 @@ class Owners(Feature):
         revoked = []
         for public, key in sorted(account.owner.keys.items()):
             if key.scope and account.number in (0, key.subaccount):
-                key.authorize(0, 0, self.floor.time_ms)
+                key.authorize(0, 0, self.context.time_ms)
                 revoked.append(key)
                 owner = account.owner.address
-                self.floor.engine.emit(
+                self.context.engine.emit(
                     Authorized(source, owner, public, 0, 0, key.subaccount, key.broker)
                 )
         return revoked
@@ -145,55 +145,55 @@ class Owners(Feature):
         Effects: `Withdrawn` for each withdrawal, and those of cancelling, revoking and closing;
             none for an address without an account, or an unknown token.
         """
-        account = self.floor.accounts.get(entry.account)
+        account = self.context.accounts.get(entry.account)
         if account is None:
             return
         accounts = (*account.subaccounts.values(), account)
-        self.floor.engine.touched.update(accounts)
+        self.context.engine.touched.update(accounts)
         if entry.kind is EntryKind.WITHDRAW:
             action = Withdraw(entry.token, entry.units, account.address)
-            self._withdraw(Asked(account, action, entry.accumulator, 0), action)
+            self._withdraw(ActionContext(account, action, entry.accumulator, 0), action)
             return
         for one in accounts:
-            asked = Asked(one, CloseAccount(), entry.accumulator, 0)
-            self._cancel_all(asked)
+            request = ActionContext(one, CloseAccount(), entry.accumulator, 0)
+            self._cancel_all(request)
             if entry.kind is EntryKind.CLOSE:
-                self._leave(asked)
-                self._disappear(asked)
-                self._bring_home(asked, self.floor.the(WithdrawalQueue).insist)
+                self._leave(request)
+                self._disappear(request)
+                self._bring_home(request, self.context.the(WithdrawalQueue).insist)
         # Where cancellations come first, transactions of this block were judged already.
         self.revoked.update(self._revoke_keys(account, entry.accumulator))
 
-    def _withdraw(self, asked: Asked, action: Withdraw) -> None:
+    def _withdraw(self, request: ActionContext, action: Withdraw) -> None:
         """Withdraw so many units, or all if it says 0, as far as there are any; orders give way."""
-        if action.token >= len(asked.account.wallets):
+        if action.token >= len(request.account.wallets):
             return
-        wallet = asked.account.wallets[action.token]
-        held = asked.account, action.token
-        bonds = sum(feature.bonds()[held] for feature in self.floor.features.values())
+        wallet = request.account.wallets[action.token]
+        held = request.account, action.token
+        bonds = sum(feature.bonds()[held] for feature in self.context.features.values())
         in_orders = wallet.reserved - bonds
         if in_orders and not 0 < action.units <= wallet.free:
-            self._cancel_all(asked)
-        for custodian in custodians(self.floor):
+            self._cancel_all(request)
+        for custodian in custodians(self.context):
             if not 0 < action.units <= wallet.free:
                 missing = action.units and action.units - wallet.free
-                custodian.give_back(asked.account, action.token, missing, asked.source)
+                custodian.give_back(request.account, action.token, missing, request.source)
         units = min(action.units or wallet.free, wallet.free)
         if units:
-            self.floor.the(WithdrawalQueue).insist(
-                replace(asked, action=Withdraw(action.token, units, action.recipient))
+            self.context.the(WithdrawalQueue).insist(
+                replace(request, action=Withdraw(action.token, units, action.recipient))
             )
 
-    def _leave(self, asked: Asked) -> None:
+    def _leave(self, request: ActionContext) -> None:
         """Let the validator leave that stands behind an account, if there is one."""
-        staking = self.floor.get(Staking)
-        found = None if staking is None else staking.registration(asked.account.address)
+        staking = self.context.get(Staking)
+        found = None if staking is None else staking.registration(request.account.address)
         if staking is not None and found is not None and not found.leaving:
-            staking.act(replace(asked, action=Leave()))
+            staking.act(replace(request, action=Leave()))
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` if a key of a broker may do too much."""
-        for account in self.floor.accounts.by_index:
+        for account in self.context.accounts.by_index:
             for public, key in account.keys.items():
                 if key.broker != NOBODY and key.scope & ~BROKER_SCOPES:
                     raise StateCorrupt(f"a broker's key {public.hex()[:16]} may do too much")

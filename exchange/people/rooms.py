@@ -1,6 +1,6 @@
 """Community rooms: which there are, whose they are, and who looks after them.
 
-    rooms.act(Asked(account, SetRoom("lounge", "Hello", 0, 0, []), source, position))
+    rooms.act(ActionContext(account, SetRoom("lounge", "Hello", 0, 0, []), source, position))
     rooms.leave(account, source)                              # when an account is closed
 
 What is said there never comes here. But every validator keeps it, so there is a limited number of
@@ -16,10 +16,10 @@ from typing import Final
 
 from msgspec import structs
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import CloseRoom, SetRoom
 from outcry.exchange.types.events import RoomClosed, RoomSet
@@ -48,11 +48,11 @@ def bond_units(stake_min: int) -> int:
 
 @dataclass(slots=True, eq=False)
 class Room:
-    """A room that `account` opened at block time `since_ms`, as it `asked` for it last."""
+    """A room that `account` opened at block time `since_ms`, with its last `request`."""
 
     account: Account
     since_ms: int
-    asked: SetRoom
+    request: SetRoom
 
 
 class RoomsRecord(Record):
@@ -69,9 +69,9 @@ class Rooms(Feature):
     actions = (SetRoom, CloseRoom)
     form = Form("rooms", 1, RoomsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        staking = floor.get(Staking)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        staking = context.get(Staking)
         self._token = 0 if staking is None else staking.token
         self.bond = 0 if staking is None else bond_units(staking.stake_min)
         self._open: dict[str, Room] = {}
@@ -83,24 +83,24 @@ class Rooms(Feature):
         """The oldest first."""
         return list(self._open.values())
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Carry out a `SetRoom` or a `CloseRoom`.
 
         Errors: `NoStaking`, `NotMainAccount`, and those of the action's own handler; then nothing
             changed.
         """
-        action = asked.action
+        action = request.action
         if not self.bond:
             raise NoStaking
-        if asked.account.number:
+        if request.account.number:
             raise NotMainAccount("a subaccount cannot have rooms; send this from the main account")
         if isinstance(action, SetRoom):
-            self._set(asked, action)
+            self._set(request, action)
         else:
             assert isinstance(action, CloseRoom)
-            self._close(self._own(asked.account, action.name), asked.source)
+            self._close(self._own(request.account, action.name), request.source)
 
-    def _set(self, asked: Asked, action: SetRoom) -> None:
+    def _set(self, request: ActionContext, action: SetRoom) -> None:
         """Open a room, or change one.
 
         From: an envelope of a main account with the scopes TRANSFER and CHAT.
@@ -108,17 +108,17 @@ class Rooms(Feature):
         Effects: `RoomSet`; the bond of a new one is reserved.
         Errors: `NotYourRoom`, `RoomsFull`, `InsufficientFunds`.
         """
-        account = asked.account
+        account = request.account
         action = structs.replace(action, moderators=sorted(set(action.moderators)))
         if action.name in self._open:
             room = self._own(account, action.name)
-            room.asked = action
+            room.request = action
         else:
             self._reserve(account)
-            room = self._open[action.name] = Room(account, self.floor.time_ms, action)
+            room = self._open[action.name] = Room(account, self.context.time_ms, action)
         like = action.name, action.about, action.slow_ms, action.keep_hours, action.moderators
-        self.floor.engine.emit(
-            RoomSet(asked.source, account.address, *like, room.since_ms, self.bond)
+        self.context.engine.emit(
+            RoomSet(request.source, account.address, *like, room.since_ms, self.bond)
         )
 
     def _own(self, account: Account, name: str) -> Room:
@@ -132,14 +132,14 @@ class Rooms(Feature):
         """Errors: `RoomsFull`, `InsufficientFunds`."""
         if len(self._open) >= ROOMS_ITEMS_MAX:
             raise RoomsFull(f"{ROOMS_ITEMS_MAX} rooms are open; {RoomsFull.advice}")
-        self.floor.money.check_free(account, self._token, self.bond, "the bond of a room")
-        self.floor.money.reserve(account, self._token, self.bond)
+        self.context.money.check_free(account, self._token, self.bond, "the bond of a room")
+        self.context.money.reserve(account, self._token, self.bond)
 
     def _close(self, room: Room, source: bytes) -> None:
         """Let a room end, and free its bond. Effects: `RoomClosed`."""
-        del self._open[room.asked.name]
-        self.floor.money.release(room.account, self._token, self.bond)
-        self.floor.engine.emit(RoomClosed(source, room.account.address, room.asked.name))
+        del self._open[room.request.name]
+        self.context.money.release(room.account, self._token, self.bond)
+        self.context.engine.emit(RoomClosed(source, room.account.address, room.request.name))
 
     def leave(self, account: Account, source: bytes) -> None:
         """Let all rooms of an account end. Effects: `RoomClosed` for each."""
@@ -155,9 +155,11 @@ class Rooms(Feature):
         return found
 
     def record(self) -> RoomsRecord:
-        return RoomsRecord([(item.account.index, item.since_ms, item.asked) for item in self.all()])
+        return RoomsRecord(
+            [(item.account.index, item.since_ms, item.request) for item in self.all()]
+        )
 
     def restore(self, record: RoomsRecord) -> None:
-        accounts = self.floor.accounts.by_index
-        for index, since_ms, asked in record.rooms:
-            self._open[asked.name] = Room(accounts[index], since_ms, asked)
+        accounts = self.context.accounts.by_index
+        for index, since_ms, request in record.rooms:
+            self._open[request.name] = Room(accounts[index], since_ms, request)

@@ -17,7 +17,7 @@ from typing import Final
 from outcry.exchange.matching.book import ANY_PRICE_KEY
 from outcry.exchange.matching.engine import taken
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.orders.action_context import Asked, AskedRecord
+from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
 from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.perpetuals.desk import Desk, Named
 from outcry.exchange.perpetuals.house import House
@@ -37,7 +37,7 @@ class BackstopRecord(Record):
     """A `BackstopOffer`."""
 
     number: Unsigned
-    asked: AskedRecord
+    request: ActionContextRecord
     action: Backstop
     left: Unsigned
     carry: Unsigned
@@ -49,14 +49,14 @@ class BackstopOffer:
 
     backstops: Backstops
     number: int
-    asked: Asked
+    request: ActionContext
     action: Backstop
     left: int
     carry: int = ROUND_UP
 
     @property
     def account(self) -> Account:
-        return self.asked.account
+        return self.request.account
 
     @property
     def order(self) -> Place:
@@ -76,10 +76,10 @@ class Backstops:
     def __init__(self, house: House) -> None:
         self.looks = LOOKS_PER_BLOCK_MAX
         self._house = house
-        self._engine = house.floor.engine
+        self._engine = house.context.engine
         self._queues: dict[tuple[int, int], list[BackstopOffer]] = {}  # by market, direction
 
-    def place(self, desk: Desk, asked: Asked, action: Backstop) -> None:
+    def place(self, desk: Desk, request: ActionContext, action: Backstop) -> None:
         """Let an offer stand.
 
         From: an envelope of the account with scope TRADE.
@@ -88,7 +88,7 @@ class Backstops:
         Errors: `TooManyConditionals`, `InvalidOrder`, `DuplicateClientId`, and those of
             `Desk.check_margin`; then nothing changed.
         """
-        account, order, engine = asked.account, action.order, self._engine
+        account, order, engine = request.account, action.order, self._engine
         check_room(account, desk.contract.book)
         if order.lifetime is not Lifetime.GTC:
             raise InvalidOrder("a backstop offer stands until it is taken; make it GTC")
@@ -96,8 +96,10 @@ class Backstops:
             raise taken(order.client_id)
         desk.check_margin(self._house.of(account), order, desk.mark)
         engine.placed = number = engine.placed + 1
-        self._enter(BackstopOffer(self, number, asked, action, order.size))
-        engine.emit(BackstopPlaced(asked.source, asked.position, number, account.address, action))
+        self._enter(BackstopOffer(self, number, request, action, order.size))
+        engine.emit(
+            BackstopPlaced(request.source, request.position, number, account.address, action)
+        )
 
     def take(self, desk: Desk, price: int, liquidated: Named, lots: int) -> int:
         """Have offers take over so many lots at a price; those that are left."""
@@ -152,11 +154,13 @@ class Backstops:
         """All offers, the oldest first."""
         offers = [offer for queue in self._queues.values() for offer in queue]
         return [
-            BackstopRecord(item.number, item.asked.record, item.action, item.left, item.carry)
+            BackstopRecord(item.number, item.request.record, item.action, item.left, item.carry)
             for item in sorted(offers, key=lambda offer: offer.number)
         ]
 
     def restore(self, record: list[BackstopRecord]) -> None:
         for kept in record:
-            asked = kept.asked.of(kept.action, self._house.floor.accounts.by_index)
-            self._enter(BackstopOffer(self, kept.number, asked, kept.action, kept.left, kept.carry))
+            request = kept.request.of(kept.action, self._house.context.accounts.by_index)
+            self._enter(
+                BackstopOffer(self, kept.number, request, kept.action, kept.left, kept.carry)
+            )

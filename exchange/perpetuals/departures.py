@@ -12,7 +12,7 @@ from typing import Final
 
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.perpetuals.desk import Desk
 from outcry.exchange.perpetuals.funds import Funds
 from outcry.exchange.perpetuals.house import House, in_order
@@ -50,17 +50,17 @@ class Departures:
             self.leaving.move_to_end(margin)
             for contract in margin.contracts():
                 size = margin.size(contract)
-                asked = contract.number, Side.SELL if size > 0 else Side.BUY, 0, abs(size)
-                order = Reduce(*asked, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
+                terms = contract.number, Side.SELL if size > 0 else Side.BUY, 0, abs(size)
+                order = Reduce(*terms, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
                 with suppress(ActionFault):  # nobody offers anything now
                     self._desks[contract].place(margin.account, order, source)
             if not margin.positions:
                 self._pay(margin, self.leaving.pop(margin))
 
     def _pay(self, margin: Margin, source: bytes) -> None:
-        floor, account = self._house.floor, margin.account
+        context, account = self._house.context, margin.account
         for token, units in self._funds.release(margin, source).items():
             if account.number:
-                floor.the(Transfers).move(account, account.owner, token, units, source)
+                context.the(Transfers).move(account, account.owner, token, units, source)
             action = Withdraw(token, units, account.owner.address)
-            floor.the(WithdrawalQueue).insist(Asked(account.owner, action, source, 0))
+            context.the(WithdrawalQueue).insist(ActionContext(account.owner, action, source, 0))

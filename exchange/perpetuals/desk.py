@@ -17,7 +17,7 @@ from outcry.exchange.matching.book import BookSide, Order
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, taken
 from outcry.exchange.matching.fillability import RESTING, check_lifetime
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.perpetuals.house import NOBODY_ASKED, House
+from outcry.exchange.perpetuals.house import NO_SOURCE, House
 from outcry.exchange.perpetuals.margin import Contract, Margin
 from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
 from outcry.exchange.perpetuals.plan import (
@@ -65,7 +65,7 @@ class Desk:
     def __init__(self, house: House, contract: Contract) -> None:
         self.contract = contract
         self._house = house
-        self._engine = house.floor.engine
+        self._engine = house.context.engine
         self._book = contract.book
 
     @property
@@ -104,7 +104,7 @@ class Desk:
         plan = Plan(self._house, self.contract, action.size)
         if not self._book.is_calling:
             plan.match(party, action)
-        margin.forced = number = self._trade(party, action, NOBODY_ASKED, plan)
+        margin.forced = number = self._trade(party, action, NO_SOURCE, plan)
         if plan.left and not self._book.is_calling:
             plan.left = backstop((party, number), plan.left)
         self._finish(party, action, number, plan.left, "")
@@ -344,8 +344,8 @@ class Desk:
         engine.placed = number = engine.placed + 1
         if self._book.watched:  # a parent has to hear how its child ends, also without a trade
             engine.stir()
-        asked = action.side, action.price, action.size, action.lifetime, action.client_id
-        engine.emit(Placed(source, number, account.address, action.market, *asked))
+        terms = action.side, action.price, action.size, action.lifetime, action.client_id
+        engine.emit(Placed(source, number, account.address, action.market, *terms))
         self._house.touch(taker.margin)
         for order, lots, reason in plan.steps:
             if lots:
@@ -384,7 +384,7 @@ class Desk:
     def remove(self, order: Order, reason: str) -> None:
         """End an open order that its account has not cancelled."""
         self._engine.remove(order, reason)
-        self._house.floor.touched.add(order.account)
+        self._house.context.touched.add(order.account)
 
     def end_beyond_band(self) -> None:
         """End the orders that the mark has left so far behind that they cannot trade any more."""

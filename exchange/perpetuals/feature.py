@@ -17,11 +17,11 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.perpetuals import records
@@ -38,7 +38,7 @@ from outcry.exchange.perpetuals.guards import (
     OPENING_UPDATES,
     Guard,
 )
-from outcry.exchange.perpetuals.house import NOBODY_ASKED, House, in_order
+from outcry.exchange.perpetuals.house import NO_SOURCE, House, in_order
 from outcry.exchange.perpetuals.isolation import Isolation
 from outcry.exchange.perpetuals.liquidations import Liquidations
 from outcry.exchange.perpetuals.margin import Contract, Margin, up
@@ -67,19 +67,19 @@ class Perpetuals(PerpetualQueries, Custodian):
     actions = (AddMargin, RemoveMargin, SetLeverage, Isolate, Backstop)
     form = Form("perpetuals", 1, PerpetualsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        token, address = margin_token(floor.genesis), insurance_address(floor.network)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        token, address = margin_token(context.genesis), insurance_address(context.network)
         assert token is not None, "see `is_in`"
-        accounts, is_development = floor.accounts, floor.genesis.chain_id in DEVELOPMENT_CHAINS
+        accounts, is_development = context.accounts, context.genesis.chain_id in DEVELOPMENT_CHAINS
         insurance = accounts.open(address) if accounts.can_open(address) else accounts.fees
-        floor.the(Rollups).ask(self, insurance)
-        self._terms = {terms.market: terms for terms in terms_of(floor.genesis)}
+        context.the(Rollups).ask(self, insurance)
+        self._terms = {terms.market: terms for terms in terms_of(context.genesis)}
         self._opening_updates = DEVELOPMENT_OPENING_UPDATES if is_development else OPENING_UPDATES
         self._is_listed = False
         self._markets = {}
         self._desks: dict[Contract, Desk] = {}
-        self.house = house = House(floor, token, insurance)
+        self.house = house = House(context, token, insurance)
         self.alarms = Alarms(house)
         self._funds = Funds(house)
         self.backstops = Backstops(house)
@@ -94,12 +94,12 @@ class Perpetuals(PerpetualQueries, Custodian):
     def open_market(self, number: int, market: Market) -> None:
         if not market.is_perpetual:
             return
-        house, book = self.house, self.floor.engine.books[number]
+        house, book = self.house, self.context.engine.books[number]
         contract = house.contracts[number] = Contract(self._terms[market], book)
         book.desk = self._desks[contract] = desk = Desk(house, contract)
         book.call()
         self.alarms.watch(contract)
-        funding = Funding(self.floor.genesis.funding_ms)
+        funding = Funding(self.context.genesis.funding_ms)
         self._markets[number] = PerpetualMarket(house, contract, desk, Guard(), funding)
 
     def own_markets(self) -> Iterable[int]:
@@ -113,28 +113,32 @@ class Perpetuals(PerpetualQueries, Custodian):
 
     def begin_block(self) -> None:
         """Update the prices if a second has begun; with the first block, open the markets."""
-        floor = self.floor
+        context = self.context
         if not self._is_listed:
             self._list()
         self.backstops.looks = LOOKS_PER_BLOCK_MAX
-        self.liquidations.losses.begin_day(floor.time_ms)
-        if floor.before_ms // UPDATE_MS < floor.time_ms // UPDATE_MS:
+        self.liquidations.losses.begin_day(context.time_ms)
+        if context.before_ms // UPDATE_MS < context.time_ms // UPDATE_MS:
             self._update()
         else:
             self.liquidations.resume()
 
     def _list(self) -> None:
         """They come behind all markets that there are; one whose name is taken is left out."""
-        floor, self._is_listed = self.floor, True
-        taken = {market.symbol for market in floor.markets}
+        context, self._is_listed = self.context, True
+        taken = {market.symbol for market in context.markets}
         for market in self._terms:
-            if market.symbol not in taken and len(floor.markets) < MARKETS_EVER_ITEMS_MAX:
-                floor.open_market(market)
+            if market.symbol not in taken and len(context.markets) < MARKETS_EVER_ITEMS_MAX:
+                context.open_market(market)
 
     def _update(self) -> None:
         """See the module."""
-        floor, oracle, triggers = self.floor, self.floor.the(Oracle), self.floor.the(Triggers)
-        paused = floor.the(Pauses).markets
+        context, oracle, triggers = (
+            self.context,
+            self.context.the(Oracle),
+            self.context.the(Triggers),
+        )
+        paused = context.the(Pauses).markets
         markets = [
             market
             for number, market in self._markets.items()
@@ -149,7 +153,7 @@ class Perpetuals(PerpetualQueries, Custodian):
             self._markets[number].read_index(oracle.read(number))
         good = [market.contract for market in markets if market.contract.is_good]
         for market in markets:
-            market.funding.update(self.house, market.contract, floor.before_ms, floor.time_ms)
+            market.funding.update(self.house, market.contract, context.before_ms, context.time_ms)
         triggers.follow_marks([(contract.number, contract.mark) for contract in good])
         self.liquidations.review_orders()
         self.liquidations.run(self.alarms.due(), [item for item in good if item.book.is_calling])
@@ -166,7 +170,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         for margin in in_order(self.house.margins.values()):
             if collateral is not None and contract in margin.posted:
                 units = margin.posted[contract] * collateral.lot_units
-                self._funds.move(margin, collateral.token, -units, NOBODY_ASKED)
+                self._funds.move(margin, collateral.token, -units, NO_SOURCE)
         self._markets[contract.number].end()
 
     def end_block(self) -> None:
@@ -181,9 +185,9 @@ class Perpetuals(PerpetualQueries, Custodian):
 
     # ---- actions ------------------------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Carry out one of the `actions`. Errors: see where it leads; then nothing changed."""
-        margin, action, source = self.house.of(asked.account), asked.action, asked.source
+        margin, action, source = self.house.of(request.account), request.action, request.source
         if isinstance(action, AddMargin):
             self._funds.add(margin, action.token, action.units, source)
             self.departures.leaving.pop(margin, None)
@@ -194,13 +198,13 @@ class Perpetuals(PerpetualQueries, Custodian):
         elif isinstance(action, Isolate):
             desk = self._desk(action.order.market)
             check_leverage(desk.contract, action.leverage)
-            self.departures.leaving.pop(self._isolation.open(desk, asked, action), None)
+            self.departures.leaving.pop(self._isolation.open(desk, request, action), None)
         elif isinstance(action, Backstop):
-            self.backstops.place(self._desk(action.order.market), asked, action)
+            self.backstops.place(self._desk(action.order.market), request, action)
 
     def _desk(self, number: int) -> Desk:
         """Errors: `UnknownMarket`, `NotPerpetual`."""
-        return self.find(self.floor.engine.open_for(number).market).desk
+        return self.find(self.context.engine.open_for(number).market).desk
 
     def _set_leverage(self, margin: Margin, contract: Contract, times: int, source: bytes) -> None:
         """Choose a leverage.
@@ -218,7 +222,9 @@ class Perpetuals(PerpetualQueries, Custodian):
             raise MarginShort(f"this needs {-left} units of margin more; add it, or close a part")
         margin.leverage = trial.leverage
         self.house.touch(margin)
-        self.floor.engine.emit(LeverageSet(source, margin.account.address, contract.number, times))
+        self.context.engine.emit(
+            LeverageSet(source, margin.account.address, contract.number, times)
+        )
 
     # ---- margin as its owner's money ----------------------------------------------------------
 
@@ -324,12 +330,12 @@ class Perpetuals(PerpetualQueries, Custodian):
         )
 
     def restore(self, record: PerpetualsRecord) -> None:
-        house, accounts = self.house, self.floor.accounts.by_index
+        house, accounts = self.house, self.context.accounts.by_index
         self._is_listed = record.is_listed
         for kept in record.contracts:
             records.restore_contract(self._markets[kept.market], kept)
             if kept.guard.state == ENDED:
-                self.floor.engine.close_book(kept.market)
+                self.context.engine.close_book(kept.market)
         margins = [records.restore_margin(house, kept) for kept in record.margins]
         house.recount()
         self._isolation.accounts.update(item.account for item in margins if item.isolated)

@@ -85,7 +85,7 @@ def pay(house: House, contract: Contract, rate: int) -> None:
     """One instalment. Effects: `Funded`."""
     contract.funding += rate * contract.lot_worth
     contract.drift += abs(rate) * contract.lot_worth
-    house.floor.engine.emit(Funded(contract.number, rate, contract.mark))
+    house.context.engine.emit(Funded(contract.number, rate, contract.mark))
 
 
 def _settle_some(house: House, contract: Contract, minute: int) -> None:

@@ -43,7 +43,7 @@ class Funds:
                     f"the insurance could buy only {max(0, room) // contract.lot_worth} lots more "
                     f"of token {token}; add no more than that, or dollars"
                 )
-        house.floor.money.check_free(margin.account, token, units, "the margin")
+        house.context.money.check_free(margin.account, token, units, "the margin")
         self.move(margin, token, units, source)
 
     def remove(self, margin: Margin, token: int, units: int, source: bytes) -> None:
@@ -74,7 +74,7 @@ class Funds:
         else:
             contract, collateral = self._priced(token)
             house.post(margin, contract, units // collateral.lot_units, margin.account)
-        house.floor.engine.emit(MarginMoved(source, margin.account.address, token, units))
+        house.context.engine.emit(MarginMoved(source, margin.account.address, token, units))
 
     def release(self, margin: Margin, source: bytes) -> dict[int, int]:
         """Move all out of a margin without positions; the units by token."""

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from operator import attrgetter
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.gains import Gains
 from outcry.exchange.perpetuals.margin import SCALE, Contract, Margin
@@ -22,8 +22,8 @@ from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM
 from outcry.primitives.codec import AMOUNT_MAX
 
-INSURANCE_SHARE_PPM: Final = 100_000  # of each fee, rounded down; the till gets the rest
-NOBODY_ASKED: Final = bytes(32)  # the source of what the exchange does by itself
+INSURANCE_SHARE_PPM: Final = 100_000  # of each fee, rounded down; the fee collector gets the rest
+NO_SOURCE: Final = bytes(32)  # the source of what the exchange does by itself
 
 
 def in_order(margins: Iterable[Margin]) -> list[Margin]:
@@ -44,8 +44,8 @@ class House:
     margins with open orders are among the `reviewed`, the one whose turn is next first.
     """
 
-    def __init__(self, floor: Floor, token: int, insurance: Account) -> None:
-        self.floor = floor
+    def __init__(self, context: ExchangeContext, token: int, insurance: Account) -> None:
+        self.context = context
         self.token = token
         self.insurance = insurance
         self.contracts: dict[int, Contract] = {}
@@ -80,7 +80,7 @@ class House:
         """Something about a margin, or the orders of its account, has changed."""
         self.changed.add(margin)
         self._uncounted.add(margin)
-        self.floor.touched.add(margin.account)
+        self.context.touched.add(margin.account)
 
     # ---- money --------------------------------------------------------------------------------
 
@@ -92,7 +92,7 @@ class House:
     def take_from(self, account: Account, units: int) -> None:
         """Take free units out of a wallet, which margins were or will be credited with; below 0
         give them."""
-        self.floor.money.change(account, self.token, -units, 0)
+        self.context.money.change(account, self.token, -units, 0)
         self.held += units
 
     def pay_in(self, margin: Margin, units: int) -> None:
@@ -104,7 +104,7 @@ class House:
         """Move lots of collateral from a wallet into a margin, or below 0 the other way."""
         collateral = contract.terms.collateral
         assert collateral is not None, "only its own asset is posted with a contract"
-        self.floor.money.change(wallet_of, collateral.token, -lots * collateral.lot_units, 0)
+        self.context.money.change(wallet_of, collateral.token, -lots * collateral.lot_units, 0)
         contract.posted += lots
         margin.posted[contract] = margin.posted.get(contract, 0) + lots
         if not margin.posted[contract]:
@@ -115,8 +115,8 @@ class House:
         share = fee * INSURANCE_SHARE_PPM // PPM
         self.credit(margin, -fee)
         self.take_from(self.insurance, -share)
-        self.take_from(self.floor.till, share - fee)
-        self.floor.engine.collected[self.token] += fee - share
+        self.take_from(self.context.fee_collector, share - fee)
+        self.context.engine.collected[self.token] += fee - share
 
     # ---- positions ----------------------------------------------------------------------------
 
@@ -130,7 +130,7 @@ class House:
             contract.pot += due
             self._uncounted.add(margin)
             address = margin.account.address
-            self.floor.engine.emit(FundingSettled(address, contract.number, told(-due)))
+            self.context.engine.emit(FundingSettled(address, contract.number, told(-due)))
 
     def fill(
         self, margin: Margin, contract: Contract, lots: int, price: int, fee: int, cause: str
@@ -141,7 +141,7 @@ class House:
             position that ends. Those outside the book hear of it.
         """
         if contract.book.watched:
-            self.floor.engine.stir()
+            self.context.engine.stir()
         self.settle(margin, contract)
         size = margin.size(contract)
         if size * (size + lots) < 0:
@@ -163,7 +163,7 @@ class House:
         if fee:
             self._charge(margin, fee)
         held = old + lots, 0 if position is None else told(position.cost), told(realised)
-        self.floor.engine.emit(
+        self.context.engine.emit(
             PositionChanged(margin.account.address, contract.number, lots, price, *held, fee, cause)
         )
         if position is not None:
@@ -180,7 +180,7 @@ class House:
             self.take_from(self.insurance, -units)
         for order in margin.account.open_orders(contract.number):
             if order.number in margin.reducing:
-                self.floor.engine.remove(order, "position")
+                self.context.engine.remove(order, "position")
 
     def close_all(self, contract: Contract) -> None:
         """End all positions in a market at its mark, which changes the value of none."""

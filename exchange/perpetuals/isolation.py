@@ -11,10 +11,10 @@ free balance of the main account.
 
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.transfers import Transfers
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.perpetuals.desk import Desk
 from outcry.exchange.perpetuals.funds import Funds
-from outcry.exchange.perpetuals.house import NOBODY_ASKED, House, in_order
+from outcry.exchange.perpetuals.house import NO_SOURCE, House, in_order
 from outcry.exchange.perpetuals.margin import Contract, Margin
 from outcry.exchange.types.events import Isolated, LeverageSet
 from outcry.exchange.types.faults import IsolationRefused
@@ -28,10 +28,10 @@ class Isolation:
     def __init__(self, house: House, funds: Funds) -> None:
         self.accounts: set[Account] = set()
         self._house = house
-        self._floor = house.floor
+        self._context = house.context
         self._funds = funds
 
-    def open(self, desk: Desk, asked: Asked, action: Isolate) -> Margin:
+    def open(self, desk: Desk, request: ActionContext, action: Isolate) -> Margin:
         """Give a subaccount margin, and place an order there, all or nothing; that margin.
 
         From: an envelope of a main account with the scopes TRADE and TRANSFER.
@@ -39,10 +39,14 @@ class Isolation:
         Effects: `Isolated`, `Transferred`, `MarginMoved`, `LeverageSet`, and those of the order.
         Errors: those of `trial` and of `Desk.check`; then nothing changed.
         """
-        house, owner, contract = self._house, asked.account, desk.contract
+        house, owner, contract = self._house, request.account, desk.contract
         trial = self.trial(owner, contract, action.units, action.leverage)
         desk.check(trial, action.order)
-        transfers, emit, source = self._floor.the(Transfers), self._floor.engine.emit, asked.source
+        transfers, emit, source = (
+            self._context.the(Transfers),
+            self._context.engine.emit,
+            request.source,
+        )
         account = transfers.own(owner, trial.account.number)
         assert account is not None, "see `_idle`"
         margin = house.of(account)
@@ -62,7 +66,7 @@ class Isolation:
         """
         if owner.number:
             raise IsolationRefused("a subaccount has none of its own; send this from the main one")
-        self._floor.money.check_free(owner, self._house.token, units, "the isolated position")
+        self._context.money.check_free(owner, self._house.token, units, "the isolated position")
         margins = [self._house.margins.get(account) for account in owner.subaccounts.values()]
         known = next((item for item in margins if item and item.isolated is contract), None)
         trial = Margin(self._idle(owner)) if known is None else known.copy()
@@ -80,9 +84,9 @@ class Isolation:
         """
         keyed = {key.subaccount for key in owner.keys.values() if key.scope}
         for number in range(SUBACCOUNTS_PER_OWNER_MAX, 0, -1):
-            address = subaccount_address(self._floor.network, owner.address, number)
+            address = subaccount_address(self._context.network, owner.address, number)
             account = owner.subaccounts.get(number)
-            if number in keyed or not self._floor.accounts.can_open(address):
+            if number in keyed or not self._context.accounts.can_open(address):
                 continue
             if account is None:
                 account = Account(0, address, len(owner.wallets))
@@ -99,11 +103,11 @@ class Isolation:
 
     def end_block(self) -> None:
         """Send the money of those home that are done. Effects: `MarginMoved`, `Transferred`."""
-        for margin in in_order(map(self._house.of, self.accounts & self._floor.touched)):
+        for margin in in_order(map(self._house.of, self.accounts & self._context.touched)):
             account = margin.account
             if margin.positions or not self._house.contracts.keys().isdisjoint(account.markets):
                 continue
             self.accounts.remove(account)
             margin.isolated, margin.leverage = None, {}
-            for token, units in self._funds.release(margin, NOBODY_ASKED).items():
-                self._floor.the(Transfers).move(account, account.owner, token, units, NOBODY_ASKED)
+            for token, units in self._funds.release(margin, NO_SOURCE).items():
+                self._context.the(Transfers).move(account, account.owner, token, units, NO_SOURCE)

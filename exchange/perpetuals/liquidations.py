@@ -158,16 +158,16 @@ class Liquidations:
 
         A market without a good price trades no liquidations: they can only be deleveraged.
         """
-        contract, engine = step.contract, self._house.floor.engine
+        contract, engine = step.contract, self._house.context.engine
         desk, side = self._desks[contract], Side.BUY if step.lots > 0 else Side.SELL
         self._cancel(margin, desk)
         if not contract.is_good:
             return False
-        asked = contract.number, side, step.price, abs(step.lots)
+        terms = contract.number, side, step.price, abs(step.lots)
         equity, needed = margin.health()
         named = margin.account.address, contract.number, engine.placed + 1
-        engine.emit(Liquidating(*named, side, asked[3], step.price, told(equity), told(needed)))
-        order = Reduce(*asked, Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
+        engine.emit(Liquidating(*named, side, terms[3], step.price, told(equity), told(needed)))
+        order = Reduce(*terms, Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
         if not desk.force(margin, order, partial(self._backstops.take, desk, step.price)):
             return True
         self.offered[margin] = contract

@@ -50,7 +50,7 @@ class Losses:
         self.day = self.insured = self.shared = 0
         self.today: Counter[int] = Counter()
         self._house = house
-        self._emit = house.floor.engine.emit
+        self._emit = house.context.engine.emit
         self._causes: dict[Margin, _Cause] = {}
         self._gains: dict[_Side, dict[Margin, int]] = {}  # of those on the other side
         self._purchases: Counter[Contract] = Counter()

@@ -30,8 +30,8 @@ class PerpetualMarket:
 
         Effects: `PriceStateChanged`.
         """
-        floor, guard, before = self.house.floor, self.guard, self.guard.state
-        guard.update(reading, floor.time_ms, floor.time_ms - floor.before_ms, opening_updates)
+        context, guard, before = self.house.context, self.guard, self.guard.state
+        guard.update(reading, context.time_ms, context.time_ms - context.before_ms, opening_updates)
         self.follow_guard()
         self.published = self.published or guard.mark
         if guard.state == HALTED:
@@ -74,15 +74,15 @@ class PerpetualMarket:
 
         Effects: those of `CancelAll` and `House.close_all`, `PriceStateChanged`.
         """
-        floor, contract = self.house.floor, self.contract
+        context, contract = self.house.context, self.contract
         for owner in owners_in(contract.book):
             for account in (owner, *owner.subaccounts.values()):
-                floor.touched.add(account)
-                floor.engine.cancel_all(account, CancelAll(contract.number))
+                context.touched.add(account)
+                context.engine.cancel_all(account, CancelAll(contract.number))
                 for order in account.open_orders(contract.number):  # that of a liquidation
                     self.desk.remove(order, "withdrawn")
         self.house.close_all(contract)
-        floor.engine.close_book(contract.number)
+        context.engine.close_book(contract.number)
         self.guard.state = ENDED
         self.follow_guard()
         self._tell()
@@ -90,4 +90,4 @@ class PerpetualMarket:
     def _tell(self) -> None:
         guard = self.guard
         changed = PriceStateChanged(self.contract.number, guard.state, guard.reason, guard.mark)
-        self.house.floor.engine.emit(changed)
+        self.house.context.engine.emit(changed)

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.perpetuals.views import ReportView
@@ -63,16 +63,16 @@ class Oracle(Feature):
     needs = ("epochs",)
     form = Form("oracle", 1, OracleRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        self._inbox = floor.the(Inbox)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self._inbox = context.the(Inbox)
         self._holders = self._inbox.holders
         self._reports: dict[int, dict[int, Report]] = {}  # by market and place
-        is_development = floor.genesis.chain_id in DEVELOPMENT_CHAINS
+        is_development = context.genesis.chain_id in DEVELOPMENT_CHAINS
         self._sources_min = 1 if is_development else SOURCES_MIN
 
     def own_markets(self) -> list[int]:
-        return [number for number, market in enumerate(self.floor.markets) if market.is_perpetual]
+        return [number for number, market in enumerate(self.context.markets) if market.is_perpetual]
 
     def begin_epoch(self, epoch: EpochInput) -> None:
         """Forget what was reported from places that have changed hands."""
@@ -85,10 +85,10 @@ class Oracle(Feature):
 
     def hear_prices(self, reported: Reported) -> None:
         """Take over a validator's prices. A clock that is ahead does not make them last longer."""
-        markets, place = self.floor.markets, reported.validator
+        markets, place = self.context.markets, reported.validator
         if place >= len(self._inbox.powers):
             return
-        time_ms = min(reported.time_ms, self.floor.time_ms)
+        time_ms = min(reported.time_ms, self.context.time_ms)
         for price in reported.prices:
             if price.market < len(markets) and markets[price.market].is_perpetual:
                 self._reports.setdefault(price.market, {})[place] = Report(place, time_ms, price)
@@ -112,7 +112,7 @@ class Oracle(Feature):
     def verdict(self, report: Report) -> str:
         """`COUNTS`, or why a report does not."""
         price = report.price
-        if self.floor.time_ms - report.time_ms > AGE_MS_MAX:
+        if self.context.time_ms - report.time_ms > AGE_MS_MAX:
             return "old"
         if not 0 < price.ticks <= MARK_TICKS_MAX:
             return "no price"

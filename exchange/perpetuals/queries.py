@@ -4,7 +4,7 @@ from bisect import bisect_left
 from itertools import islice
 from typing import Final
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
 from outcry.exchange.perpetuals.alarms import Alarms
@@ -39,7 +39,7 @@ WARNING_PERCENT: Final = 150  # of the maintenance margin; with less equity an a
 class PerpetualQueries:
     """The reading side; `Perpetuals` has the state that it reads."""
 
-    floor: Floor
+    context: ExchangeContext
     house: House
     alarms: Alarms
     liquidations: Liquidations
@@ -49,7 +49,7 @@ class PerpetualQueries:
 
     def find(self, number: int) -> PerpetualMarket:
         """Errors: `UnknownMarket`, `NotPerpetual`."""
-        symbol = self.floor.engine.book(number).symbol
+        symbol = self.context.engine.book(number).symbol
         if number not in self._markets:
             raise NotPerpetual(f"{symbol} is a spot market; {NotPerpetual.advice}")
         return self._markets[number]
@@ -60,7 +60,7 @@ class PerpetualQueries:
 
     def market(self, number: int) -> PerpetualView:
         """Errors: those of `find`."""
-        market, time_ms = self.find(number), self.floor.time_ms
+        market, time_ms = self.find(number), self.context.time_ms
         contract, guard, funding = market.contract, market.guard, market.funding
         near = (margin.health() for margin in self.alarms.near if contract in margin.positions)
         return PerpetualView(
@@ -81,15 +81,15 @@ class PerpetualQueries:
 
     def reports(self, number: int) -> list[ReportView]:
         """The newest of each validator that has made one. Errors: those of `find`."""
-        return self.floor.the(Oracle).views(self.find(number).contract.number)
+        return self.context.the(Oracle).views(self.find(number).contract.number)
 
     def margin(self, address: bytes) -> MarginView:
         """That of an account. Errors: `UnknownAccount`."""
-        return self._view(self._margin(self.floor.accounts.known(address)))
+        return self._view(self._margin(self.context.accounts.known(address)))
 
     def margins(self, address: bytes) -> list[MarginView]:
         """That of an account, then those of its isolated subaccounts. Errors: `UnknownAccount`."""
-        account = self.floor.accounts.known(address)
+        account = self.context.accounts.known(address)
         others = [other for _, other in sorted(account.subaccounts.items())]
         isolated = [other for other in others if other in self._isolation.accounts]
         return [self._view(self._margin(one)) for one in (account, *isolated)]
@@ -102,7 +102,7 @@ class PerpetualQueries:
         Errors: `UnknownAccount`, `LeverageTooHigh`, `PriceUncertain` before the first price, and
             those of `find` and `Isolation.trial`.
         """
-        account, market = self.floor.accounts.known(address), self.find(order.market)
+        account, market = self.context.accounts.known(address), self.find(order.market)
         contract, before = market.contract, self._margin(account).copy()
         if not contract.mark:
             raise PriceUncertain(
@@ -127,13 +127,13 @@ class PerpetualQueries:
     def funds(self) -> FundsView:
         """All money, counted account by account."""
         house, losses, token = self.house, self.liquidations.losses, self.house.token
-        accounts, staking = self.floor.accounts.by_index, self.floor.genesis.staking
+        accounts, staking = self.context.accounts.by_index, self.context.genesis.staking
         elsewhere = sum(
             item.wallets[token].free + item.wallets[token].reserved for item in accounts
         )
         if staking is not None and staking.token == token:
             elsewhere += sum(item.bonded + item.unbonding for item in accounts)
-        if (notes := self.floor.get(Notes)) is not None:
+        if (notes := self.context.get(Notes)) is not None:
             elsewhere += notes.publisher.held()[token]
         wallets = enumerate(house.insurance.wallets)
         return FundsView(
@@ -143,8 +143,8 @@ class PerpetualQueries:
             {other: wallet.free for other, wallet in wallets if wallet.free and other != token},
             sum(margin.value() for margin in house.margins.values()),
             house.pots(),
-            self.floor.supply[token] - elsewhere,
-            self.floor.supply[token],
+            self.context.supply[token] - elsewhere,
+            self.context.supply[token],
             losses.insured,
             losses.shared,
         )
@@ -195,7 +195,7 @@ class PerpetualQueries:
             tuple(_position(margin, contract) for contract in margin.contracts()),
             tuple(posted),
             tuple(
-                BackstopView(one.asked.source, one.number, one.order, one.left) for one in offers
+                BackstopView(one.request.source, one.number, one.order, one.left) for one in offers
             ),
             {contract.number: _leverage(margin, contract) for contract in contracts},
         )

@@ -145,7 +145,7 @@ def _position_record(contract: Contract, held: Position) -> PositionRecord:
 
 
 def restore_margin(house: House, kept: MarginRecord) -> Margin:
-    margin, contracts = house.of(house.floor.accounts.by_index[kept.account]), house.contracts
+    margin, contracts = house.of(house.context.accounts.by_index[kept.account]), house.contracts
     margin.cash, margin.reducing = narrow(kept.cash), set(kept.reducing)
     margin.posted = {contracts[market]: lots for market, lots in kept.posted}
     margin.leverage = {contracts[market]: times for market, times in kept.leverage}

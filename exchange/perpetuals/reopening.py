@@ -30,7 +30,7 @@ def reopen(house: House, desk: Desk) -> None:
 
     Effects: `Reopened`, those of `Desk.meet`, and `Closed` for what is left of IOC orders.
     """
-    contract, book, engine = desk.contract, desk.contract.book, house.floor.engine
+    contract, book, engine = desk.contract, desk.contract.book, house.context.engine
     engine.emit(Reopened(book.market))
     most = 1 + sum(1 for side in (book.bids, book.asks) for _ in side.orders())
     for _ in range(ROUNDS_MAX):

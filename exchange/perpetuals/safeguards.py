@@ -11,7 +11,7 @@
 Those modules ask `House.is_safeguarded`.
 """
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.perpetuals.feature import Perpetuals
 from outcry.exchange.perpetuals.house import in_order
@@ -34,9 +34,9 @@ class PerpetualSafeguards(Feature):
 
     form = Form("safeguards", 1, SafeguardsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        perpetuals = floor.the(Perpetuals)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        perpetuals = context.the(Perpetuals)
         self._house = house = perpetuals.house
         self._leaving = perpetuals.departures.leaving
         house.is_safeguarded = True
@@ -62,7 +62,7 @@ class PerpetualSafeguards(Feature):
         return SafeguardsRecord(reviewed, [margin.index for margin in self._leaving])
 
     def restore(self, record: SafeguardsRecord) -> None:
-        house, accounts = self._house, self.floor.accounts.by_index
+        house, accounts = self._house, self.context.accounts.by_index
         house.reviewed.update((house.of(accounts[index]), None) for index in record.reviewed)
         for index in record.leaving:
             self._leaving.move_to_end(house.of(accounts[index]))

@@ -93,7 +93,7 @@ class BackstopView:
 
     source: bytes
     order: int
-    asked: Place
+    request: Place
     left: int
 
 

@@ -14,7 +14,7 @@ The vault needs these numbers again, so two signatures under them prove nothing.
 
 from msgspec import field
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
 from outcry.exchange.staking.stakes import Staking
@@ -51,11 +51,11 @@ class Convictions(Feature):
     needs = ("epochs",)
     form = _ConvictionsForm("convictions", 1, ConvictionsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._wrong: dict[int, int] = {}
         self._reused: list[tuple[int, int]] = []
-        self._epoch = floor.the(Staking).epoch
+        self._epoch = context.the(Staking).epoch
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
@@ -70,7 +70,7 @@ class Convictions(Feature):
         """
         skipped, self._epoch = epoch.epoch - self._epoch - 1, epoch.epoch
         if skipped > 0:
-            first = self.floor.the(Rollups).number + 1
+            first = self.context.the(Rollups).number + 1
             self._reused.append((first, first + UNSETTLED_ITEMS_MAX + skipped))
 
     def is_reused(self, number: int) -> bool:
@@ -85,22 +85,22 @@ class Convictions(Feature):
             is not reused; the proof.
         Effects: `Slashed` and `LeaveAnnounced`; or the validator is not heard until the next epoch.
         """
-        accusation, staking = observation.accusation, self.floor.the(Staking)
+        accusation, staking = observation.accusation, self.context.the(Staking)
         if accusation is None or self._wrong.get(validator) == staking.epoch:
             return
         accused = staking.accountable(accusation.anchor)
         if not accused or self.is_reused(accusation.number):
             return
-        if accusation.is_true(self.floor.genesis.chain_id, self.floor.vault):
+        if accusation.is_true(self.context.genesis.chain_id, self.context.vault):
             for operator in accused:
                 staking.convict(operator)
         else:
             self._wrong[validator] = staking.epoch
 
     def record(self) -> ConvictionsRecord:
-        behind = self._epoch - self.floor.the(Staking).epoch
+        behind = self._epoch - self.context.the(Staking).epoch
         return ConvictionsRecord(sorted(self._wrong.items()), list(self._reused), behind)
 
     def restore(self, record: ConvictionsRecord) -> None:
         self._wrong, self._reused = dict(record.wrong), list(record.reused)
-        self._epoch = self.floor.the(Staking).epoch + record.behind
+        self._epoch = self.context.the(Staking).epoch + record.behind

@@ -1,6 +1,6 @@
 """What operators with four fifths of the power resolve: to open the pool, move, or end a pause.
 
-    resolutions.act(Asked(operator, OpenPool(terms), source, position))
+    resolutions.act(ActionContext(operator, OpenPool(terms), source, position))
     resolutions.support()                    # what is voted for, and by whom
     resolutions.moving                       # the successor, once there is one
 
@@ -17,12 +17,12 @@ from typing import Final
 
 from msgspec.structs import astuple
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.notes import Notes
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis
@@ -69,8 +69,8 @@ class Resolutions(Feature):
     needs = ("epochs",)
     form = Form("resolutions", 1, ResolutionsRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
         self._votes: dict[tuple[bytes, str], AnyMotion] = {}  # by operator and kind
         self.moving: Moving | None = None
 
@@ -87,7 +87,7 @@ class Resolutions(Feature):
     def begin_epoch(self, epoch: EpochInput) -> None:
         self._votes = {key: vote for key, vote in self._votes.items() if key[0] in epoch.holders}
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Count a vote, or take votes back.
 
         From: the operator of a validator in the set, with scope STAKE.
@@ -95,12 +95,12 @@ class Resolutions(Feature):
         Effects: `Voted`, and with four fifths of the power what the motion says; or `Abstained`.
         Errors: `NoVote`, `MotionRefused`, those of `Notes.check_terms`; then nothing changed.
         """
-        operator, motion = asked.account.address, asked.action
-        if operator not in self.floor.the(Inbox).holders:
+        operator, motion = request.account.address, request.action
+        if operator not in self.context.the(Inbox).holders:
             raise NoVote(f"0x{operator.hex()} operates no validator of this epoch; {NoVote.advice}")
         if not isinstance(motion, AnyMotion):
             self._votes = {key: vote for key, vote in self._votes.items() if key[0] != operator}
-            self.floor.engine.emit(Abstained(asked.source, operator))
+            self.context.engine.emit(Abstained(request.source, operator))
             return
         self._check(motion)
         self._votes[operator, motion.kind] = motion
@@ -109,31 +109,31 @@ class Resolutions(Feature):
         if is_resolved:
             self._carry_out(motion)
         told = motion.kind, motion.name(), ppm, is_resolved
-        self.floor.engine.emit(Voted(asked.source, operator, *told))
+        self.context.engine.emit(Voted(request.source, operator, *told))
 
     def _check(self, motion: AnyMotion) -> None:
         """Errors: `MotionRefused`, those of `Notes.check_terms`."""
-        floor = self.floor
+        context = self.context
         if isinstance(motion, OpenPool):
             self._notes().check_terms(motion.terms)
         elif isinstance(motion, Resume):
-            pauses = floor.the(Pauses).in_force
+            pauses = context.the(Pauses).in_force
             if not any(one.height == motion.height and not one.is_ending for one in pauses):
                 raise MotionRefused(
                     f"no pause of height {motion.height} waits for a resolution; outcry status "
                     "lists the pauses"
                 )
-        elif motion.network == floor.network or motion.vault == floor.vault:
+        elif motion.network == context.network or motion.vault == context.vault:
             raise MotionRefused("a network cannot move to itself; found its successor first")
         elif (
             motion.notice_days < NOTICE_DAYS_MIN
-            and floor.genesis.chain_id not in DEVELOPMENT_CHAINS
+            and context.genesis.chain_id not in DEVELOPMENT_CHAINS
         ):
             raise MotionRefused(f"owners need time to leave; give {NOTICE_DAYS_MIN} days or more")
 
     def _notes(self) -> Notes:
         """Errors: `MotionRefused`."""
-        notes = self.floor.get(Notes)
+        notes = self.context.get(Notes)
         if notes is None:
             raise MotionRefused("this network's vault cannot pay notes; move to a new vault first")
         return notes
@@ -143,9 +143,9 @@ class Resolutions(Feature):
         if isinstance(motion, OpenPool):
             self._notes().open(motion.terms)
         elif isinstance(motion, Resume):
-            self.floor.the(Pauses).end_with_epoch(motion.height)
+            self.context.the(Pauses).end_with_epoch(motion.height)
         else:
-            ends_ms = max(self.ends_ms, self.floor.time_ms + motion.notice_days * DAY_MS)
+            ends_ms = max(self.ends_ms, self.context.time_ms + motion.notice_days * DAY_MS)
             self.moving = Moving(motion.network, motion.vault, motion.node, ends_ms)
 
     def support(self) -> list[Support]:
@@ -155,7 +155,7 @@ class Resolutions(Feature):
 
     def _support(self, motion: AnyMotion) -> Support:
         """The part of the power is rounded down."""
-        inbox = self.floor.the(Inbox)
+        inbox = self.context.the(Inbox)
         powers = dict(zip(inbox.holders, inbox.powers, strict=True))
         operators = tuple(key[0] for key, vote in self._votes.items() if vote == motion)
         power = sum(powers.get(operator, 0) for operator in operators)
@@ -183,6 +183,6 @@ class ResumeVotes(Feature):
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
         return Resolutions.is_in(genesis)
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Count a vote. Errors: those of `Resolutions.act`."""
-        self.floor.the(Resolutions).act(asked)
+        self.context.the(Resolutions).act(request)

@@ -13,7 +13,7 @@ the reserve stays there.
 
 from collections.abc import Sequence
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.block import WeightInput
 from outcry.exchange.types.events import Rewarded
@@ -44,12 +44,12 @@ class Rewards:
     with.
     """
 
-    def __init__(self, floor: Floor, genesis: StakingGenesis) -> None:
+    def __init__(self, context: ExchangeContext, genesis: StakingGenesis) -> None:
         self._genesis = genesis
-        self._floor = floor
-        self.reserve = floor.accounts.open(reserve_address(floor.network))
-        self.pool = floor.accounts.open(pool_address(floor.network))
-        floor.touched.update((self.reserve, self.pool))
+        self._context = context
+        self.reserve = context.accounts.open(reserve_address(context.network))
+        self.pool = context.accounts.open(pool_address(context.network))
+        context.touched.update((self.reserve, self.pool))
         self.since_ms: int | None = None
 
     def pay(
@@ -88,12 +88,12 @@ class Rewards:
         total, paid = sum(item.weight for item in weights), 0
         if not units or not total:
             return 0
-        self._floor.touched.add(payer)
+        self._context.touched.add(payer)
         for item in weights:
             part = units * item.weight // total
-            account = self._floor.accounts.get(item.operator)
+            account = self._context.accounts.get(item.operator)
             if part and account is not None:
-                self._floor.money.pay(payer, account, token, part)
+                self._context.money.pay(payer, account, token, part)
                 paid += part
-                self._floor.engine.emit(Rewarded(item.operator, token, part, source))
+                self._context.engine.emit(Rewarded(item.operator, token, part, source))
         return paid

@@ -1,6 +1,6 @@
 """Stakes of validators: locked, slashed, released, and rewarded, to the unit.
 
-    staking.act(Asked(account, Join(keys, stake), source, position))
+    staking.act(ActionContext(account, Join(keys, stake), source, position))
     staking.begin_epoch(EpochInput(...))                 # before all else in that block
     staking.roster()                                     # who can be in the next set
 
@@ -21,12 +21,12 @@ Who is in a set, and who deserves what, is decided elsewhere and comes with `Epo
 
 from dataclasses import dataclass
 
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.registry import Registrant, Registry, RegistryRecord, view
 from outcry.exchange.staking.rewards import Rewards
 from outcry.exchange.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
@@ -96,29 +96,29 @@ class Staking(Feature):
     actions = (Join, TopUp, Leave, Unjail, RotateKeys)
     form = Form("stakes", 1, StakesRecord)
 
-    def __init__(self, floor: Floor) -> None:
-        super().__init__(floor)
-        genesis = floor.genesis.staking
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        genesis = context.genesis.staking
         assert genesis is not None
-        check_founders(floor.validators, len(genesis.operators))
+        check_founders(context.validators, len(genesis.operators))
         self.epoch = FIRST_EPOCH
         self.token = genesis.token
         self.stake_min = genesis.stake_min
-        self.rewards = Rewards(floor, genesis)
+        self.rewards = Rewards(context, genesis)
         self._genesis = genesis
-        self._registry = Registry(floor.network)
-        self._emit = floor.engine.emit
+        self._registry = Registry(context.network)
+        self._emit = context.engine.emit
         self._moved: set[Account] = set()  # whose stake changed since it was counted
         self._digest = b""  # of the registry, empty when that has changed
         self._elects = False  # whether the next set is elected after this block
-        for operator, validator in zip(genesis.operators, floor.validators, strict=True):
-            account = floor.accounts.open(operator.account)
+        for operator, validator in zip(genesis.operators, context.validators, strict=True):
+            account = context.accounts.open(operator.account)
             registrant = Registrant(account, validator.consensus, validator.node_record())
             registrant.is_genesis = registrant.is_listed = True
             registrant.last_epoch = FIRST_EPOCH
             registrant.unbacked = operator.stake
             self._registry.add(registrant)
-            floor.touched.add(account)
+            context.touched.add(account)
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
@@ -127,12 +127,12 @@ class Staking(Feature):
 
     # ---- what operators ask for ---------------------------------------------------------------
 
-    def act(self, asked: Asked) -> None:
+    def act(self, request: ActionContext) -> None:
         """Carry out what an operator asks for.
 
         Errors: the `ActionFault` of the action's own handler; then nothing changed.
         """
-        account, action, source = asked.account, asked.action, asked.source
+        account, action, source = request.account, request.action, request.source
         if isinstance(action, Join):
             self._join(account, action, source)
         elif isinstance(action, RotateKeys):
@@ -275,7 +275,7 @@ class Staking(Feature):
             self._digest = b""
 
     def _bond(self, account: Account, units: int, reason: str) -> None:
-        self.floor.money.take(account, self.token, units)
+        self.context.money.take(account, self.token, units)
         account.bonded += units
         self._touch(account)
         self._emit(StakeChanged(account.address, units, "bonded", reason))
@@ -297,13 +297,13 @@ class Staking(Feature):
         account = registrant.account
         units = account.bonded + account.unbonding
         account.bonded = account.unbonding = 0
-        self.floor.money.give(account, self.token, units)
+        self.context.money.give(account, self.token, units)
         self._registry.remove(registrant)
         self._touch(account)
         self._emit(StakeChanged(account.address, units, "released", registrant.leaving))
 
     def _touch(self, account: Account) -> None:
-        self.floor.touched.add(account)
+        self.context.touched.add(account)
         self._moved.add(account)
 
     # ---- epochs and blocks --------------------------------------------------------------------
@@ -320,8 +320,8 @@ class Staking(Feature):
         Checks: `check`, before anything of the block was carried out.
         Effects: `Released`, `Slashed`, `Jailed`, `Rewarded`, `EpochClosed`, `StakeChanged`.
         """
-        rollup = self.floor.the(Rollups).number + 1  # names this epoch's set; this block cuts it
-        settled = self.floor.the(Inbox).settled
+        rollup = self.context.the(Rollups).number + 1  # names this epoch's set; this block cuts it
+        settled = self.context.the(Inbox).settled
         self.epoch = given.epoch
         for operator in given.released:  # decided before the verdicts, which may jail it again
             registrant = self._registry.get(operator)
@@ -331,8 +331,8 @@ class Staking(Feature):
         for verdict in given.verdicts:
             self._punish(verdict)
         reserve = self.rewards.reserve.wallets[self.token].free
-        outside = self.floor.supply[self.token] - reserve
-        emitted, fees = self.rewards.pay(given.weights, self.floor.time_ms, outside)
+        outside = self.context.supply[self.token] - reserve
+        emitted, fees = self.rewards.pay(given.weights, self.context.time_ms, outside)
         self._emit(EpochClosed(self.epoch, emitted, fees))
         holders = set(given.holders)
         for registrant in self._registry.all():
@@ -361,7 +361,7 @@ class Staking(Feature):
             bonded = min(units, account.bonded)
             account.bonded -= bonded
             account.unbonding -= units - bonded
-            self.floor.money.give(self.rewards.reserve, self.token, units)
+            self.context.money.give(self.rewards.reserve, self.token, units)
             self._touch(account)
             self._emit(Slashed(account.address, units, ppm))
 
@@ -416,7 +416,7 @@ class Staking(Feature):
             for registrant in self._registry.all():
                 registrant.is_listed = True
         if self.rewards.since_ms is None:
-            self.rewards.since_ms = self.floor.time_ms
+            self.rewards.since_ms = self.context.time_ms
 
     # ---- what must hold -----------------------------------------------------------------------
 
@@ -439,7 +439,7 @@ class Staking(Feature):
         out of date."""
         if self._digest and self._digest != self._registry.digest():
             raise StateCorrupt("the digest of all registrations is out of date")
-        for account in self.floor.accounts.by_index:
+        for account in self.context.accounts.by_index:
             registrant = self._registry.get(account.address)
             unbonding = registrant is not None and registrant.release_epoch is not None
             if min(account.bonded, account.unbonding) < 0:
@@ -454,7 +454,7 @@ class Staking(Feature):
 
     def restore(self, record: StakesRecord) -> None:
         self.epoch, self.rewards.since_ms = record.epoch, record.since_ms
-        self._registry.restore(record.registry, self.floor.accounts)
+        self._registry.restore(record.registry, self.context.accounts)
         self._digest = b""
 
     # ---- questions ----------------------------------------------------------------------------

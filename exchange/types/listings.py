@@ -6,7 +6,7 @@ from typing import Annotated
 import msgspec
 
 from outcry.exchange.types.actions import Action, MarketId, TokenId
-from outcry.exchange.types.events.account_event import Told
+from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.exchange.types.genesis import (
     ExchangeGenesis,
@@ -52,21 +52,21 @@ class CloseMarket(Action, tag=49):
     market: MarketId
 
 
-class MarketOpened(Told, tag=80):
+class MarketOpened(AccountEvent, tag=80):
     """Orders are taken in a new market; `bond` units of the stake token are reserved for it."""
 
     market: Unsigned
     bond: Unsigned
 
 
-class MarketClosed(Told, tag=81):
+class MarketClosed(AccountEvent, tag=81):
     """A market takes no more orders, and the `bond` of the account that opened it is free."""
 
     market: Unsigned
     bond: Unsigned
 
 
-class MarketBondFreed(Told, tag=82):
+class MarketBondFreed(AccountEvent, tag=82):
     """The `bond` of a market is free, and the market open: the account that had opened it was
     closed some epochs ago."""
 

@@ -9,7 +9,7 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry.exchange.types.actions import Action, TokenId
-from outcry.exchange.types.events.account_event import Told
+from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.notes import Spend
 from outcry.exchange.types.scopes import Scope
@@ -151,14 +151,14 @@ class Expose(Action, tag=71):
     secrets: _Names
 
 
-class RoundHeld(Told, tag=130):
+class RoundHeld(AccountEvent, tag=130):
     """An account has liquidated so many `positions`, as `entry` of the pool's log."""
 
     positions: Unsigned
     entry: Unsigned
 
 
-class BidSet(Told, tag=131):
+class BidSet(AccountEvent, tag=131):
     """An account's bid for a token has so many `units` set aside now; none if it has ended."""
 
     token: Unsigned
@@ -166,7 +166,7 @@ class BidSet(Told, tag=131):
     units: Unsigned
 
 
-class PledgesBought(Told, tag=132):
+class PledgesBought(AccountEvent, tag=132):
     """An account's bid has bought `units` of a token, for `paid` units of the token `paid_in`."""
 
     token: Unsigned
@@ -175,7 +175,7 @@ class PledgesBought(Told, tag=132):
     paid: Unsigned
 
 
-class FinderRewarded(Told, tag=133):
+class FinderRewarded(AccountEvent, tag=133):
     """An account got `units` of a token from the sale of what its rounds had taken."""
 
     token: Unsigned

@@ -2,7 +2,7 @@
 
 from typing import Final, Literal
 
-from outcry.exchange.types.events.account_event import Told
+from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.faults import ActionFault, EnvelopeFault
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 
@@ -34,7 +34,7 @@ FILLS: Final = Pause("feature", "fills")
 """The last resort for what even paused triggers do: tell waiting orders what has traded."""
 
 
-class Paused(Told, tag=140):
+class Paused(AccountEvent, tag=140):
     """A pause has begun with this block. `account` is its owner, or zeros if it has none."""
 
     kind: str

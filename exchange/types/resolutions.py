@@ -5,7 +5,7 @@ from typing import Annotated, ClassVar, Final, TypeAlias
 import msgspec
 
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.events.account_event import Told
+from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.exchange.types.scopes import Scope
@@ -82,7 +82,7 @@ class Moving(Record):
     ends_ms: Unsigned
 
 
-class Voted(Told, tag=120):
+class Voted(AccountEvent, tag=120):
     """An operator is for a `motion`, which so much of the power supports now."""
 
     kind: str
@@ -91,7 +91,7 @@ class Voted(Told, tag=120):
     is_resolved: bool
 
 
-class Abstained(Told, tag=121):
+class Abstained(AccountEvent, tag=121):
     """An operator is for nothing any more."""
 
 

@@ -135,30 +135,30 @@ def waiting_orders(node: NodeFace, account: Account) -> list[WaitingOrderView]:
     bounds them."""
     markets = node.exchange.markets
     return [
-        waiting_order(item, markets[order_of(item.asked).market].symbol)
+        waiting_order(item, markets[order_of(item.request).market].symbol)
         for item in account.waiting_orders
     ]
 
 
 def waiting_order(waiting: WaitingOrder, symbol: str) -> WaitingOrderView:
     """One of them; `symbol` is its market's."""
-    asked, order = waiting.asked, order_of(waiting.asked)
+    request, order = waiting.request, order_of(waiting.request)
     when: WhenText = "filled"
-    if isinstance(asked, Conditional):
-        when = "rises" if asked.when == Trigger.RISES else "falls"
+    if isinstance(request, Conditional):
+        when = "rises" if request.when == Trigger.RISES else "falls"
     return WaitingOrderView(
         envelope=hexed(waiting.source),
         order=waiting.order,
         market=symbol,
         when=when,
         trigger=waiting.trigger,
-        trail=asked.trail if isinstance(asked, Conditional) else 0,
+        trail=request.trail if isinstance(request, Conditional) else 0,
         side=side_text(order.side),
         price=waiting.limit,
         size=waiting.size,
         lifetime=Lifetime(order.lifetime).name.lower(),
         client_id=order.client_id,
-        other=asked.other if isinstance(asked, Conditional) else "",
+        other=request.other if isinstance(request, Conditional) else "",
         reduce_only=isinstance(order, Reduce),
         entry=waiting.entry,
     )
@@ -168,26 +168,26 @@ def parent_orders(node: NodeFace, account: Account) -> list[ParentOrderView]:
     """The account's orders that others trade for, oldest first; the exchange bounds them."""
     markets = node.exchange.markets
     return [
-        parent_order(item, markets[item.asked.order.market].symbol)
+        parent_order(item, markets[item.request.order.market].symbol)
         for item in account.parent_orders
     ]
 
 
 def parent_order(parent: ParentOrder, symbol: str) -> ParentOrderView:
     """One of them; `symbol` is its market's."""
-    asked, order = parent.asked, parent.asked.order
+    request, order = parent.request, parent.request.order
     return ParentOrderView(
         envelope=hexed(parent.source),
         order=parent.order,
         market=symbol,
-        kind=KINDS[type(asked)],
+        kind=KINDS[type(request)],
         side=side_text(order.side),
         price=order.price,
         size=order.size,
         filled=parent.filled,
         client_id=order.client_id,
-        slices=asked.slices if isinstance(asked, Twap) else 0,
-        rate_ppm=asked.rate_ppm if isinstance(asked, Participate) else 0,
+        slices=request.slices if isinstance(request, Twap) else 0,
+        rate_ppm=request.rate_ppm if isinstance(request, Participate) else 0,
         until_ms=parent.until_ms,
     )
 

@@ -1,4 +1,4 @@
-"""The ASGI application of a node: all routes and the stream, behind one door.
+"""The ASGI application of a node: all routes and the stream, behind one middleware.
 
 application = build_application(node)
 await nursery.start(application.run)      # what the streams live from
@@ -32,7 +32,7 @@ from outcry.node.api.loans import LOAN_ROUTES
 from outcry.node.api.margin import MARGIN_ROUTES
 from outcry.node.api.markets import MARKET_ROUTES
 from outcry.node.api.meta import META_ROUTES
-from outcry.node.api.middleware import BODIES_BYTES_MAX, Door
+from outcry.node.api.middleware import BODIES_BYTES_MAX, Middleware
 from outcry.node.api.names import NAME_ROUTES
 from outcry.node.api.openapi import openapi_document
 from outcry.node.api.oracle import ORACLE_ROUTES
@@ -63,7 +63,7 @@ from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.node.telemetry.repetition import tell_repeated
 
 STREAM_PATH: Final = "/v1/stream"
-_DOOR: Final = Shown(
+_MIDDLEWARE: Final = Shown(
     frozenset({"answers", "by_status", "by_code", "guarded"}),
     {"by_status": "status", "by_code": "code"},
 )
@@ -137,23 +137,25 @@ class Application:
             metrics=lambda: (metric for source in self.sources for metric in source()),
             directory=directory,
         )
-        self.door = Door(services)
+        self.middleware = Middleware(services)
         self.hub = Hub(node, make_channels(services))
-        self.streams = Streams(services, self.hub, self.door)
-        self.posts = Posts(self.door, self.proxies, self.bodies, ENVELOPE_ROUTES)
+        self.streams = Streams(services, self.hub, self.middleware)
+        self.posts = Posts(self.middleware, self.proxies, self.bodies, ENVELOPE_ROUTES)
         starlette = Starlette(
             routes=[
                 *(
-                    StarletteRoute(path, self.door.endpoint(by_method), methods=list(by_method))
+                    StarletteRoute(
+                        path, self.middleware.endpoint(by_method), methods=list(by_method)
+                    )
                     for path, by_method in _by_path(ROUTES).items()
                 ),
                 WebSocketRoute(STREAM_PATH, self.streams.serve),
                 *installed_page().routes(Start()),
             ],
-            exception_handlers={HTTPException: self.door.refuse_http},
+            exception_handlers={HTTPException: self.middleware.refuse_http},
         )
         starlette.router.redirect_slashes = False
-        self._app = self.door.admitting(starlette)
+        self._app = self.middleware.admitting(starlette)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         self.proxies.look_behind(scope)
@@ -162,14 +164,14 @@ class Application:
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Spread the node's updates to the streams until cancelled; then end the streams."""
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(tell_repeated, (self.door.log_mistakes, self.hub.log_failed))
+            nursery.start_soon(tell_repeated, (self.middleware.log_mistakes, self.hub.log_failed))
             try:
                 await self.hub.run(task_status=task_status)
             finally:
                 self.streams.stop()
 
     def _metrics(self) -> Iterator[Metric]:
-        yield from from_statistics("outcry_api", self.door.statistics(), _DOOR)
+        yield from from_statistics("outcry_api", self.middleware.statistics(), _MIDDLEWARE)
         yield from from_statistics("outcry_api_allowance", self.allowance.statistics(), _ALLOWANCE)
         yield from from_statistics("outcry_api_stream", self.streams.statistics(), _STREAMS)
         yield from from_statistics("outcry_api_bodies", self.bodies.statistics(), _SHARES)

@@ -113,7 +113,11 @@ def _margin(exchange: Exchange, found: Margin, asker: bytes) -> MarginView:
         ],
         backstops=[
             backstop_view(
-                item.source, item.order, item.asked, item.left, markets[item.asked.market].symbol
+                item.source,
+                item.order,
+                item.request,
+                item.left,
+                markets[item.request.market].symbol,
             )
             for item in found.backstops
         ],
@@ -136,17 +140,19 @@ def _position(found: Position, symbol: str) -> PositionView:
     )
 
 
-def backstop_view(source: bytes, order: int, asked: Place, left: int, symbol: str) -> BackstopView:
+def backstop_view(
+    source: bytes, order: int, request: Place, left: int, symbol: str
+) -> BackstopView:
     """A backstop offer that has `left` lots; `symbol` is its market's."""
     return BackstopView(
         envelope=hexed(source),
         order=order,
         market=symbol,
-        side=side_text(asked.side),
-        price=asked.price,
-        size=asked.size,
+        side=side_text(request.side),
+        price=request.price,
+        size=request.size,
         remaining=left,
-        client_id=asked.client_id,
+        client_id=request.client_id,
     )
 
 
@@ -195,8 +201,8 @@ async def read_preview(call: Call[PreviewQuery, Nothing]) -> PreviewView:
     address = unhexed(query.address)
     kind = Reduce if query.reduce_only == "true" else Place
     lifetime = Lifetime.GTC if query.price else Lifetime.IOC
-    asked = perpetual_id(exchange, query.market), _SIDES[query.side], query.price, query.size
-    order = kind(*asked, lifetime, SelfTrade.CANCEL_RESTING, "")
+    request = perpetual_id(exchange, query.market), _SIDES[query.side], query.price, query.size
+    order = kind(*request, lifetime, SelfTrade.CANCEL_RESTING, "")
     found = perpetuals_of(exchange).preview(address, order, query.leverage or 0, query.isolated)
     _check_figures(found.after)
     refusal: Refusal | None = None if found.refusal is None else action_refusal(*found.refusal)

@@ -1,4 +1,4 @@
-"""Everything that holds for all requests alike: allowance, size, deadline, faults, guard.
+"""The middleware of all HTTP requests: rate limit, size limit, deadline and error handling.
 
 A request passes the allowance of its client, is read within bounds, checked against its route,
 answered within a deadline; whatever goes wrong leaves as a refusal (`node.api.refusals`).
@@ -61,7 +61,7 @@ Endpoint = Callable[[Request], Awaitable[Response]]
 
 
 @dataclass(frozen=True)
-class DoorStatistics:
+class MiddlewareStatistics:
     """Answers to HTTP requests.
 
     answers      answers since start
@@ -76,8 +76,8 @@ class DoorStatistics:
     guarded: int
 
 
-class Door:
-    """Makes endpoints of routes and counts what leaves through them."""
+class Middleware:
+    """Turns routes into Starlette endpoints, and counts their responses."""
 
     def __init__(self, services: Services) -> None:
         self._services = services
@@ -233,8 +233,8 @@ class Door:
         keeping = varying(names) if _NO_STORE[0] in names else [_NO_STORE]
         return [*headers, *standing.headers(), _NO_SNIFFING, *keeping]
 
-    def statistics(self) -> DoorStatistics:
-        return DoorStatistics(
+    def statistics(self) -> MiddlewareStatistics:
+        return MiddlewareStatistics(
             self._by_status.total(), dict(self._by_status), dict(self._by_code), self._guarded
         )
 

@@ -37,24 +37,24 @@ def offers(node: NodeFace, address: bytes, before: int | None = None) -> OfferLi
     held = exchange.offers(address, before)
     oldest = next((item.offer for item in held if item.owner != address), None)
     has_more = oldest is not None and bool(exchange.offers(address, oldest))
-    views = [_offer(item, markets[item.asked.order.market].symbol) for item in held]
+    views = [_offer(item, markets[item.request.order.market].symbol) for item in held]
     return OfferList(views, oldest if has_more else None)
 
 
 def _offer(held: Held, symbol: str) -> OfferView:
-    asked, order = held.asked, held.asked.order
+    request, order = held.request, held.request.order
     return OfferView(
         envelope=hexed(held.source),
         offer=held.offer,
         market=symbol,
         owner=hexed(held.owner),
-        to=hexed(asked.to),
+        to=hexed(request.to),
         side=side_text(order.side),
         price=order.price,
         size=order.size,
         left=held.left,
         client_id=order.client_id,
-        until_ms=asked.until_ms,
+        until_ms=request.until_ms,
     )
 
 

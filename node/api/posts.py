@@ -5,8 +5,8 @@
 Nearly all requests to a busy node look alike: one of them after the other, of known length and
 type, for a route that takes envelopes. For each the general way costs ten times what it would need.
 So exactly this shape is recognised as it arrives, and everything else left to the general way: any
-odd header, a body that takes a while, requests that come together. `node.api.middleware` decides about
-both, and a client cannot tell which way a request went.
+odd header, a body that takes a while, requests that come together. `node.api.middleware` decides
+about both, and a client cannot tell which way a request went.
 """
 
 import re
@@ -25,7 +25,7 @@ from anycorn.tcp_server import TCPServer
 
 from outcry.node.api.connection import Connection
 from outcry.node.api.integers import FORMS, PARAMETER, Integers
-from outcry.node.api.middleware import Door, Headers, client_of
+from outcry.node.api.middleware import Headers, Middleware, client_of
 from outcry.node.api.origins import ORIGIN, SHARING
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.route import Media, Route
@@ -57,8 +57,10 @@ class Post(NamedTuple):
 class Posts:
     """Knows ordinary posts to `routes`, and their answers."""
 
-    def __init__(self, door: Door, proxies: Proxies, bodies: Shares, routes: Iterable[Route]):
-        self._door = door
+    def __init__(
+        self, middleware: Middleware, proxies: Proxies, bodies: Shares, routes: Iterable[Route]
+    ):
+        self._middleware = middleware
         self._proxies = proxies
         self.bodies = bodies
         self._routes = {
@@ -102,7 +104,7 @@ class Posts:
 
     async def answer(self, post: Post, body: bytes, client: str) -> bytes:
         """All bytes of the answer."""
-        response, headers = await self._door.answer_post(
+        response, headers = await self._middleware.answer_post(
             post.route, post.kind, body, client, post.integers
         )
         headers += SHARING if post.is_from_page else ()

@@ -29,7 +29,7 @@ def _moving_view(moving: Moving) -> MovingView:
 
 
 async def read_resolutions(call: Call[Nothing, Nothing]) -> ResolutionsView:
-    found = call.node.exchange.floor.get(Resolutions)
+    found = call.node.exchange.context.get(Resolutions)
     if found is None:
         return ResolutionsView([], None)
     moving = None if found.moving is None else _moving_view(found.moving)

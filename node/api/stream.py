@@ -33,7 +33,7 @@ from outcry.node.api.faults import (
 )
 from outcry.node.api.hub import Hub, Subscription
 from outcry.node.api.integers import Integers, form_in, written
-from outcry.node.api.middleware import Door, client_of
+from outcry.node.api.middleware import Middleware, client_of
 from outcry.node.api.outbox import LargeUpdates, Outbox
 from outcry.node.api.refusals import refusal_of
 from outcry.node.api.route import JSON, Services, read_body
@@ -104,10 +104,10 @@ class StreamStatistics:
 class Streams:
     """All streams of a node."""
 
-    def __init__(self, services: Services, hub: Hub, door: Door) -> None:
+    def __init__(self, services: Services, hub: Hub, middleware: Middleware) -> None:
         self._services = services
         self._hub = hub
-        self._door = door
+        self._middleware = middleware
         self._shares = Shares("streams", STREAMS_MAX)
         self._large = LargeUpdates()
         self._open: set[_Stream] = set()
@@ -123,7 +123,7 @@ class Streams:
                 raise refused(standing, "requests")
             integers = form_in(websocket.scope["query_string"])
         except RemoteFault as refusal:
-            await websocket.send_denial_response(self._door.refuse(refusal))
+            await websocket.send_denial_response(self._middleware.refuse(refusal))
             return
         with self._shares.hold(client) as held:
             if held.more():
@@ -131,11 +131,11 @@ class Streams:
                 return
             has_some = self._shares.of(client)
             fault = ShareUsed("streams") if has_some else TooManyStreams(STREAMS_MAX)
-        await websocket.send_denial_response(self._door.refuse(fault))
+        await websocket.send_denial_response(self._middleware.refuse(fault))
 
     async def _serve_admitted(self, websocket: WebSocket, client: str, integers: Integers) -> None:
         outbox = Outbox(self._services.unread.hold(client), self._large)
-        stream = _Stream(websocket, outbox, integers, self._services, self._hub, self._door)
+        stream = _Stream(websocket, outbox, integers, self._services, self._hub, self._middleware)
         self._open.add(stream)
         try:
             await websocket.accept()
@@ -175,7 +175,7 @@ class _Stream:
         integers: Integers,
         services: Services,
         hub: Hub,
-        door: Door,
+        middleware: Middleware,
     ) -> None:
         self._websocket = websocket
         self.outbox = outbox
@@ -184,7 +184,7 @@ class _Stream:
         self._connection = connection_of(websocket.scope)
         self._services = services
         self._hub = hub
-        self._door = door
+        self._middleware = middleware
         self._subscriptions: dict[Topic, Subscription] = {}
         self._second = 0
         self._in_second = 0
@@ -247,8 +247,8 @@ class _Stream:
         except RemoteFault as fault:
             self._refuse(fault, id_of(text) if request is None else request.id)
         except Exception as error:  # guard: a mistake in one operation must not end the node
-            self._door.log_mistakes.exception(type(error).__name__, op=type(request).__name__)
-            self._refuse(self._door.count_mistake(), None if request is None else request.id)
+            self._middleware.log_mistakes.exception(type(error).__name__, op=type(request).__name__)
+            self._refuse(self._middleware.count_mistake(), None if request is None else request.id)
 
     def _count_message(self) -> None:
         """Errors: `TooManyRequests`."""

@@ -5,8 +5,8 @@
     after = fee_totals(exchange)
     fee_shares(before, after, exchange, result.events)
 
-The company gets all that is left in the till (`exchange.money.fees`). So what somebody sends to the
-till's own address ends there, too.
+The company gets all that is left in the fee collector (`exchange.money.fees`). So what somebody
+sends to the fee collector's own address ends there, too.
 """
 
 from collections import Counter
@@ -39,7 +39,11 @@ def fee_shares(
     before: Totals, after: Totals, exchange: Exchange, events: Iterable[Event]
 ) -> tuple[FeeShare, ...]:
     """What has come between two totals, in a block with these `events`."""
-    found, genesis, till = Counter[tuple[bytes, int]](), exchange.genesis, exchange.floor.till
+    found, genesis, fee_collector = (
+        Counter[tuple[bytes, int]](),
+        exchange.genesis,
+        exchange.context.fee_collector,
+    )
     accounts = genesis.fees.fund, genesis.fee_account
     for account, old, new in zip(accounts, before, after, strict=True):
         for token, units in enumerate(new):
@@ -47,6 +51,6 @@ def fee_shares(
     for event in events:
         if type(event) in _COMING:
             to = event.recipient if isinstance(event, Transferred) else event.account  # type: ignore[union-attr]
-            if to == till.address:
+            if to == fee_collector.address:
                 found[genesis.fee_account, event.token] += event.units  # type: ignore[union-attr]
     return tuple(FeeShare(*key, units) for key, units in found.items() if units)

@@ -12,7 +12,7 @@ from typing import Final
 
 import trio
 
-from outcry.node.worker_pool import Crew, Job
+from outcry.node.worker_pool import Job, WorkerPool
 from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.loans import proving
 from outcry.privacy.loans.proposals import Task
@@ -27,24 +27,24 @@ class Provers:
     def __init__(self, setup: proving.Setup, keys: ProvingKeys) -> None:
         self._setup = setup
         self._keys = keys
-        self._crew = Crew(LIQUIDATIONS)
+        self._workers = WorkerPool(LIQUIDATIONS)
 
     @property
     def running(self) -> int:
         """How many workers answer."""
-        return self._crew.running
+        return self._workers.running
 
     async def run(self, workers: int) -> None:
         """Keep so many workers, until cancelled."""
         async with trio.open_nursery() as nursery:
             for _ in range(workers):
-                nursery.start_soon(self._crew.keep_one, self._setup)
+                nursery.start_soon(self._workers.keep_one, self._setup)
 
     async def prove(self, tasks: Sequence[Task]) -> list[bytes]:
         """One for each task. Errors: `Untrue`."""
         questions = [proving.question_of(task) for task in tasks]
         proofs: list[bytes] = []
-        for question, found in zip(questions, await self._crew.ask(questions), strict=True):
+        for question, found in zip(questions, await self._workers.ask(questions), strict=True):
             alone = partial(proving.answer, self._keys, question)
             proofs.append(found if found is not None else await trio.to_thread.run_sync(alone))
         return proofs

@@ -85,7 +85,7 @@ class CarryingAccount:
     def has_bond(self) -> bool:
         """Whether the account is there, and could pay for a wrong proof."""
         account = self._exchange.accounts.get(self.address)
-        return account is not None and self._exchange.floor.the(VoidBonds).has_bond(account)
+        return account is not None and self._exchange.context.the(VoidBonds).has_bond(account)
 
     async def authorize(self) -> None:
         """See to it that the key may carry. Errors: `CarrierBusy`."""

@@ -3,8 +3,9 @@
     nursery.start_soon(proofs.run, 2)
     verdicts = await proofs.of_block(exchange, transactions, time_ms)
 
-Workers (`node.worker_pool`) start with the first proof, so a node that sees none has none. What they do
-not answer is checked in a thread by the same function: no verdict depends on who has reached it.
+Workers (`node.worker_pool`) start with the first proof, so a node that sees none has none. What
+they do not answer is checked in a thread by the same function: no verdict depends on who has
+reached it.
 """
 
 from collections.abc import Sequence
@@ -15,7 +16,7 @@ import trio
 
 from outcry.exchange import Admitted, Exchange, Refused
 from outcry.node.execution.rehearsal import is_failure_of_block
-from outcry.node.worker_pool import Crew, Job
+from outcry.node.worker_pool import Job, WorkerPool
 from outcry.privacy import checks
 
 TURN_ITEMS_MAX: Final = 8  # proofs for one worker at a time; more are shared with others, or wait
@@ -41,7 +42,7 @@ class Proofs:
     """The checks of one node. Without `run` it has only threads."""
 
     def __init__(self) -> None:
-        self._crew = Crew(PROOFS)
+        self._workers = WorkerPool(PROOFS)
         self._needed = trio.Event()
         self._offered = trio.Semaphore(OFFERED_ITEMS_MAX)
         self._checked = 0
@@ -52,7 +53,7 @@ class Proofs:
         await self._needed.wait()
         async with trio.open_nursery() as nursery:
             for _ in range(workers):
-                nursery.start_soon(self._crew.keep_one, checks.SETUP)
+                nursery.start_soon(self._workers.keep_one, checks.SETUP)
 
     async def of_block(
         self, exchange: Exchange, transactions: Sequence[Admitted | Refused], time_ms: int
@@ -81,7 +82,7 @@ class Proofs:
     async def _verdicts(self, questions: list[bytes]) -> list[bool]:
         self._needed.set()
         verdicts = []
-        for question, finding in zip(questions, await self._crew.ask(questions), strict=True):
+        for question, finding in zip(questions, await self._workers.ask(questions), strict=True):
             answer = finding or await trio.to_thread.run_sync(checks.answer, question)
             verdicts.append(answer == checks.RIGHT)
             self._checked += 1
@@ -89,4 +90,4 @@ class Proofs:
         return verdicts
 
     def statistics(self) -> ProofStatistics:
-        return ProofStatistics(self._checked, self._delegated, self._crew.running)
+        return ProofStatistics(self._checked, self._delegated, self._workers.running)

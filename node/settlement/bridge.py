@@ -69,7 +69,7 @@ async def _close_when_cancelled(chain: "Chain") -> None:
 
 def _is_reused(node: "Node", number: int) -> bool:
     """Whether a rollup block with this number may have been signed before a joint restart."""
-    convictions = node.exchange.floor.get(Convictions)
+    convictions = node.exchange.context.get(Convictions)
     return convictions is not None and convictions.is_reused(number)
 
 

@@ -39,7 +39,7 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
     members = len(node.members)
     observed = None if node.observer is None else node.observer.statistics()
     consumed = node.exchange.inbox.next_index
-    resolutions = node.exchange.floor.get(Resolutions)
+    resolutions = node.exchange.context.get(Resolutions)
     return Status(
         name=node.name,
         role=node.role,

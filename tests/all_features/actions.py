@@ -180,7 +180,7 @@ def _offer(draw: Draw) -> Action:
 
 @generates(core.Accept, "offers")
 def _accept(draw: Draw) -> Action:
-    offers, takers = draw.exchange.floor.the(Offers), [draw.trader() for _ in range(4)]
+    offers, takers = draw.exchange.context.the(Offers), [draw.trader() for _ in range(4)]
     received = [(taker, offer) for taker in takers for offer in offers.received(taker.address)]
     if not received:
         return core.Accept(*draw.own_order(), 1)

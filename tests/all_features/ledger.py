@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, VerdictInput
-from outcry.exchange.context import till_address
+from outcry.exchange.context import fee_collector_address
 from outcry.exchange.perpetuals.margin import SCALE
 from outcry.exchange.perpetuals.terms import insurance_address, margin_token
 from outcry.exchange.staking.rewards import pool_address, reserve_address
@@ -25,7 +25,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require
 from tests.all_features.mandates import ANY, Mandates
 
-NOBODY_ASKED = bytes(32)
+NO_SOURCE = bytes(32)
 WALLET, STAKE, MARGIN, POSITION = "wallet", "stake", "margin", "position"
 DISCOUNT_PERCENT_MAX = 5  # below the mark, if collateral is sold
 
@@ -58,10 +58,13 @@ class Ledger:
         self.exchange, self.mandates = exchange, Mandates(genesis, network)
         self.dollars = margin_token(genesis)
         self.stake_token = 0 if genesis.staking is None else genesis.staking.token
-        self.till, self.insurance = till_address(network), insurance_address(network)
+        self.fee_collector, self.insurance = (
+            fee_collector_address(network),
+            insurance_address(network),
+        )
         self.pool, self.reserve = pool_address(network), reserve_address(network)
         self.collectors = {genesis.fee_account, genesis.fees.fund, self.pool, self.insurance}
-        """These also get shares of fees, which no event tells; the till pays them."""
+        """These also get shares of fees, which no event tells; the fee collector pays them."""
         self.balances = held_in(exchange)
         self.supply = [0] * len(genesis.tokens)
         self.orders: dict[int, Order] = {}
@@ -96,7 +99,7 @@ class Ledger:
             if more < 0 and key in self.understated:
                 self.losses += more
                 require(self.losses >= 0, "margins have paid more than was lost")
-            elif more and not collects and account != self.till:
+            elif more and not collects and account != self.fee_collector:
                 raise Violation(f"{kind} {token} of {account.hex()} has {more:+} without a reason")
 
     def add(self, account: bytes, kind: str, token: int, units: int) -> None:
@@ -276,7 +279,7 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     if owner_of(event.recipient) == owner_of(event.account):
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
-    if event.source != NOBODY_ASKED or not returns:
+    if event.source != NO_SOURCE or not returns:
         ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.move(event.account, event.recipient, event.token, event.units)
 
@@ -326,12 +329,14 @@ def _received(ledger: Ledger, event: events.FeeShared) -> None:
 @rule(events.Forfeited)
 def _forfeited(ledger: Ledger, event: events.Forfeited) -> None:
     """Rule: a void envelope, a wrong proof and a commitment without its order cost their bond.
-    It goes to the fee account, or waits in the till while fees are paused."""
+    It goes to the fee account, or waits in the fee collector while fees are paused."""
     bond = "commitment" if event.reason in ("hidden", "refused") else event.reason
     ledger.mandates.use(event.source, event.account, event.units, (bond, event.token))
     exchange = ledger.exchange
     keeper = (
-        ledger.till if exchange.fees in exchange.pauses.features else exchange.genesis.fee_account
+        ledger.fee_collector
+        if exchange.fees in exchange.pauses.features
+        else exchange.genesis.fee_account
     )
     ledger.move(event.account, keeper, event.token, event.units)
 
@@ -352,7 +357,7 @@ def _slashed(ledger: Ledger, event: events.Slashed) -> None:
     """Rule: a verdict costs its part of a stake, and a true accusation all of it."""
     block, stake = ledger.block, ledger.balances[event.operator, STAKE, ledger.stake_token]
     parts = [one.slash_ppm for one in ledger.verdicts if one.operator == event.operator]
-    vault = ledger.exchange.genesis.chain_id, ledger.exchange.floor.vault
+    vault = ledger.exchange.genesis.chain_id, ledger.exchange.context.vault
     if any(
         seen.accusation and seen.accusation.is_true(*vault) for _, seen in block.observations[:1]
     ):

@@ -5,7 +5,7 @@ from contextlib import AbstractContextManager, contextmanager
 from unittest.mock import patch
 
 from outcry.exchange.money.money import Money
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.percentage_of_volume import Participants
 from outcry.exchange.orders.reduction import cut_to_free
@@ -29,11 +29,11 @@ def exit_in_closed_market() -> AbstractContextManager[object]:
     """A triggered order is cut to the free balance where nothing catches its refusal."""
     trade = Parents.trade
 
-    def cutting_first(parents: Parents, asked: Asked) -> bool:
-        order = asked.action
-        if isinstance(order, Place) and parents._at_markets.takes(asked.account, order):
-            cut_to_free(parents.floor.engine, asked.account, order)
-        return trade(parents, asked)
+    def cutting_first(parents: Parents, request: ActionContext) -> bool:
+        order = request.action
+        if isinstance(order, Place) and parents._at_markets.takes(request.account, order):
+            cut_to_free(parents.context.engine, request.account, order)
+        return trade(parents, request)
 
     return patch.object(Parents, "trade", cutting_first)
 
@@ -43,10 +43,10 @@ def endless_market_end() -> AbstractContextManager[object]:
     end = PerpetualMarket.end
 
     def cancelling_first(market: PerpetualMarket) -> None:
-        floor, book = market.house.floor, market.contract.book
+        context, book = market.house.context, market.contract.book
         while (level := book.bids.best or book.asks.best) is not None:
-            floor.touched.add(level.head.account)
-            floor.engine.cancel_all(level.head.account, CancelAll(book.market))
+            context.touched.add(level.head.account)
+            context.engine.cancel_all(level.head.account, CancelAll(book.market))
         end(market)
 
     return patch.object(PerpetualMarket, "end", cancelling_first)

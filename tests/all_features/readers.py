@@ -155,7 +155,7 @@ class RollupReader:
         for account in ledger.exchange.accounts.by_index:
             address, (payee, units) = account.address, self._balances.leaf(account.index)
             owner = ledger.mandates.owner_of(address)
-            if address not in (ledger.till, ledger.pool, ledger.reserve, ledger.insurance):
+            if address not in (ledger.fee_collector, ledger.pool, ledger.reserve, ledger.insurance):
                 require(payee in (address, owner), f"another one can take {address.hex()}")
                 for token in self._tokens:
                     missing[owner, token] += ledger.owned(address, token) - units[token]

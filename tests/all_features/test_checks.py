@@ -79,17 +79,18 @@ def pays_without_event(pay, money, payer, recipient, token, units):
     pay(money, payer, recipient, token, units + bool(payer.wallets[token].free > units))
 
 
-def pays_another_account(act, transfers, asked):
-    if isinstance(asked.action, Pay):
-        asked = replace(
-            asked, action=structs.replace(asked.action, to=transfers.floor.till.address)
+def pays_another_account(act, transfers, request):
+    if isinstance(request.action, Pay):
+        request = replace(
+            request,
+            action=structs.replace(request.action, to=transfers.context.fee_collector.address),
         )
-    act(transfers, asked)
+    act(transfers, request)
 
 
-def trades_more(place, expiries, asked):
-    order = structs.replace(asked.action.order, size=min(2**40, 2 * asked.action.order.size))
-    place(expiries, replace(asked, action=structs.replace(asked.action, order=order)))
+def trades_more(place, expiries, request):
+    order = structs.replace(request.action.order, size=min(2**40, 2 * request.action.order.size))
+    place(expiries, replace(request, action=structs.replace(request.action, order=order)))
 
 
 def charges_more(fill, house, margin, contract, lots, price, fee, cause):

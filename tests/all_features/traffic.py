@@ -285,7 +285,7 @@ TRANSACTIONS: dict[type, tuple[float, Callable[[Traffic], Transaction]]] = {
 def _deposit(traffic: Traffic) -> None:
     draw = traffic.draw
     token = draw.one(*TOKENS, len(TOKENS))
-    supply = draw.exchange.floor.supply[token % len(TOKENS)]
+    supply = draw.exchange.context.supply[token % len(TOKENS)]
     traffic.inbox.add(draw.address(), token, draw.one(1, 10**9, AMOUNT_MAX - supply, AMOUNT_MAX))
 
 

@@ -8,7 +8,7 @@ import msgspec
 from msgspec import inspect, structs
 
 from outcry.exchange import Exchange
-from outcry.exchange.context import till_address
+from outcry.exchange.context import fee_collector_address
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.staking.rewards import pool_address, reserve_address
@@ -33,7 +33,10 @@ T = TypeVar("T")
 SUBACCOUNTS = (0, 1, 16)
 ADDRESSES = (
     *(subaccount_address(NETWORK, owner, number) for owner in OWNERS[3:] for number in SUBACCOUNTS),
-    *(of(NETWORK) for of in (till_address, insurance_address, pool_address, reserve_address)),
+    *(
+        of(NETWORK)
+        for of in (fee_collector_address, insurance_address, pool_address, reserve_address)
+    ),
     VAULT,
     b"\x57" * 20,
 )

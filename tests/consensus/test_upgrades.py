@@ -261,7 +261,7 @@ def test_nonsense_is_no_announcement(noise, with_head):
     assert found is None or is_announcement(wire)
 
 
-# ---- laws ----------------------------------------------------------------------------------------
+# ---- invariants ---------------------------------------------------------------------------------
 
 RULES = st.lists(st.sampled_from([TWO, THREE, OTHER]), max_size=3)
 SAID = st.dictionaries(st.integers(0, 5), RULES, max_size=5)

@@ -20,7 +20,7 @@ TAG = 9_999  # of an action that no release will have
 RULES = f'''"""The version after the newest one: people can greet."""
 
 from outcry.exchange.feature import Feature
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.types.actions import Action
 
@@ -32,7 +32,7 @@ class Greet(Action, tag={TAG}):
 class Greetings(Feature):
     actions = (Greet,)
 
-    def act(self, asked: Asked) -> None:
+    def act(self, asked: ActionContext) -> None:
         """Nothing comes of it."""
 
 

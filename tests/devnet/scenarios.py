@@ -1,5 +1,5 @@
-"""Steps of scenarios, most of them in perpetual markets. Each waits for a condition, and goes on if a
-price is stale for a moment."""
+"""Steps of scenarios, most of them in perpetual markets. Each waits for a condition, and goes on if
+a price is stale for a moment."""
 
 import json
 import subprocess

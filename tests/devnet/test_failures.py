@@ -15,7 +15,7 @@ from tests.devnet.scenarios import start_load
 pytestmark = pytest.mark.cluster
 
 MARKET = "XOM-USD"
-BLOCKS_APART = 10  # between two steps of a drill
+BLOCKS_APART = 10  # between two steps of a scenario
 
 
 async def status(cluster, name):

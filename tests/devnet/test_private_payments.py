@@ -12,7 +12,7 @@ from outcry.client import Viewer
 from outcry.devnet.crash.audit import agreed, roots_at
 from outcry.devnet.creation import TOKENS
 from outcry.devnet.payments.cheat import EXECUTED
-from outcry.devnet.payments.scenario import Drill, punished, run_drill
+from outcry.devnet.payments.scenario import Scenario, punished, run_scenario
 from outcry.devnet.traders import wallet_of
 from tests.devnet.scenarios import says, until
 from tests.devnet.test_joining import events, quiet
@@ -47,7 +47,7 @@ async def test_only_a_validator_can_be_the_cheat(outcry_cluster):
 
 
 async def entry_of_a_payment(cluster, name):
-    """One of the drill's people pays itself, and asks no other node than this one."""
+    """One of the scenario's people pays itself, and asks no other node than this one."""
     async with Viewer.connect(cluster.node(name).api) as viewer:
         await until(viewer.status, lambda status: status.ready)
         purse = viewer.purse(wallet_of("private payer 0", viewer.network))
@@ -59,7 +59,7 @@ async def entry_of_a_payment(cluster, name):
 @pytest.mark.full
 async def test_nothing_stops_the_payments_and_nodes_that_come_back_have_them_all(outcry_clusters):
     cluster = outcry_clusters(validators=5, gateways=1, traders=0, epoch_ms=EPOCH_MS)
-    report = await run_drill(cluster, Drill(payments=PAYMENTS, wrong=5), quiet)
+    report = await run_scenario(cluster, Scenario(payments=PAYMENTS, wrong=5), quiet)
     print(report)
     assert (report.payments, failed(report.checks), cluster.dead()) == (PAYMENTS, [], [])
     assert len(report.carried) > 1

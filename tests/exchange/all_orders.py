@@ -218,6 +218,6 @@ def play(seed: int, hear: Callable[[World, BlockResult], None]) -> None:
 def _numbers(exchange: Exchange, address: bytes) -> list[int]:
     """Those of the orders and offers that an account can do something about."""
     account = exchange.accounts.known(address)
-    received = exchange.floor.the(Offers).received(address)
+    received = exchange.context.the(Offers).received(address)
     found = [*account.open_orders(), *account.waiting_orders(), *received]
     return [item.number for item in found] or [0]

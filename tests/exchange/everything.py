@@ -16,7 +16,7 @@ from typing import Any
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, EntryKind, Exchange, Void
 from outcry.exchange.admission import check_actions
-from outcry.exchange.context import till_address
+from outcry.exchange.context import fee_collector_address
 from outcry.exchange.envelope import NOBODY, Envelope, Scope
 from outcry.exchange.orders.commitments import commitment, least_bonds
 from outcry.exchange.staking.rewards import pool_address, reserve_address
@@ -91,7 +91,7 @@ from tests.exchange.staking_world import VALIDATORS, StakingWorld, unproved
 from tests.exchange.world import NETWORK, Trader, make_genesis
 
 COMPANY, FUND = Trader(111).address, Trader(112).address  # both trade, too
-POOLS = till_address(NETWORK), pool_address(NETWORK), reserve_address(NETWORK)
+POOLS = fee_collector_address(NETWORK), pool_address(NETWORK), reserve_address(NETWORK)
 UNTOLD = {COMPANY, FUND, *POOLS}  # they get fees, and no event says so
 BROKER = b"\xb0" * 20
 EVERYTHING = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW | Scope.CHAT | Scope.STAKE

@@ -48,8 +48,8 @@ def fall(world: World, *bids: Place):
 def going_on(world: World) -> list[tuple[str, int]]:
     """(client id, lots left) of what Alice still wants to be rid of."""
     found = world.exchange.account(world.alice.address).parent_orders
-    assert {type(item.asked) for item in found} <= {AtMarket}
-    return [(item.asked.order.client_id, item.asked.order.size - item.filled) for item in found]
+    assert {type(item.request) for item in found} <= {AtMarket}
+    return [(item.request.order.client_id, item.request.order.size - item.filled) for item in found]
 
 
 def test_it_waits_where_nobody_offers_a_price_within_the_band(world):

@@ -59,7 +59,7 @@ def bracket(entry: Action | None = None, market: int = PLAIN) -> Bracket:
 def waiting(world: World) -> list[tuple[str, int, int]]:
     """(client id, size, number of the entry) of what Alice has waiting."""
     view = world.exchange.account(world.alice.address)
-    orders = [(item, getattr(item.asked, "order", item.asked)) for item in view.waiting_orders]
+    orders = [(item, getattr(item.request, "order", item.request)) for item in view.waiting_orders]
     return [(order.client_id, item.size, item.entry) for item, order in orders]
 
 

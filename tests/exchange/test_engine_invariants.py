@@ -1,4 +1,4 @@
-"""The engine against the slow book, and the laws of money, over random flows."""
+"""The engine against the slow book, and the invariants of money, over random flows."""
 
 from random import Random
 

@@ -1,4 +1,4 @@
-"""The laws of tiers, rebates, referrals and the split, over random histories."""
+"""The invariants of tiers, rebates, referrals and the split, over random histories."""
 
 from collections import Counter
 
@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from outcry.exchange.context import till_address
+from outcry.exchange.context import fee_collector_address
 from outcry.exchange.money.volumes import DAYS
 from outcry.exchange.types.actions import Refer
 from outcry.exchange.types.events import FeeShared, Filled
@@ -15,7 +15,7 @@ from tests.exchange.fee_world import DAY_MS, FUND, FeeWorld, make_rules
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE
 
 MARKET = Market("A-B", BASE, QUOTE, 7, 3, 1_237, 23_456)
-TILL = till_address(NETWORK)
+FEE_COLLECTOR = fee_collector_address(NETWORK)
 
 traders = st.integers(0, 2)
 trades = st.lists(
@@ -127,6 +127,6 @@ def test_no_unit_of_a_fee_is_lost(rules, brought, trades):
     fees = world.exchange.fees.statistics()
     for token in (BASE, QUOTE):
         net = fees.collected[token] - fees.traders[token] - fees.waiting[token]
-        assert world.free(TILL)[token] == fees.waiting[token] <= 9
+        assert world.free(FEE_COLLECTOR)[token] == fees.waiting[token] <= 9
         assert world.free(FUND)[token] == fees.fund[token] == net * rules.fund_ppm // PPM
         assert world.free(FEES)[token] == fees.company[token] == net - fees.fund[token]

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.exchange import Exchange
-from outcry.exchange.context import till_address
+from outcry.exchange.context import fee_collector_address
 from outcry.exchange.money.volumes import DAYS
 from outcry.exchange.types.actions import Refer, Transfer
 from outcry.exchange.types.events import Filled, Referred, TierChanged
@@ -24,7 +24,7 @@ from tests.exchange.world import (
     sell,
 )
 
-TILL = till_address(NETWORK)
+FEE_COLLECTOR = fee_collector_address(NETWORK)
 
 
 def fee(result) -> tuple[int, int]:
@@ -209,7 +209,7 @@ def test_without_stakes_the_company_gets_what_the_fund_leaves():
     world.trade(world.alice, world.bob, 50, 1_000)
     assert world.free(FUND) == [2, 10]
     assert world.free(FEES) == [18, 90]
-    assert world.free(TILL) == [0, 0]
+    assert world.free(FEE_COLLECTOR) == [0, 0]
 
 
 def test_an_audit_finds_a_unit_that_went_astray():
@@ -217,8 +217,8 @@ def test_an_audit_finds_a_unit_that_went_astray():
     world.trade(world.alice, world.bob, 50, 1_000)
     accounts = world.exchange.accounts
     accounts.fees.wallets[QUOTE].free -= 1
-    accounts.known(TILL).wallets[QUOTE].free += 1
-    with pytest.raises(StateCorrupt, match="till"):
+    accounts.known(FEE_COLLECTOR).wallets[QUOTE].free += 1
+    with pytest.raises(StateCorrupt, match="fee collector"):
         world.exchange.fees.audit()
 
 
@@ -249,7 +249,7 @@ def test_rules_that_make_no_sense_are_refused(changes, why):
 def test_a_stranger_may_give_money_to_the_till():
     """It goes where lost bonds go."""
     world = FeeWorld()
-    world.run(report=[world.chain.add(TILL, QUOTE, 7)])
+    world.run(report=[world.chain.add(FEE_COLLECTOR, QUOTE, 7)])
     assert world.free(FEES)[QUOTE] == 7
 
 

@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange import EntryKind, Observation
-from outcry.exchange.context import Floor
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.exchange import Exchange
 from outcry.exchange.money.inbox import ENTRIES_AHEAD_MAX, Inbox, check_chained
 from outcry.exchange.types.events import Deposited
@@ -20,7 +20,7 @@ ANN = b"\x0a" * 20
 
 def inbox(*powers: int) -> Inbox:
     """That of validators with these powers."""
-    return Inbox(Floor(make_genesis(powers=list(powers)), NETWORK, (), bytes(20)))
+    return Inbox(ExchangeContext(make_genesis(powers=list(powers)), NETWORK, (), bytes(20)))
 
 
 @pytest.fixture
@@ -172,7 +172,7 @@ def test_accounts_get_dense_indexes_in_the_order_of_their_first_deposit():
         chain.add(owner, BASE, 1)
     world.run(report=chain.entries)
     indexes = [world.exchange.account(a).index for a in (FEES, b"\x05" * 20, b"\x04" * 20)]
-    assert indexes == [0, 2, 3]  # the till of the fees is there before anybody else
+    assert indexes == [0, 2, 3]  # the fee collector of the fees is there before anybody else
 
 
 @given(st.lists(st.tuples(st.integers(0, 3), st.integers(0, 6), st.integers(0, 6)), max_size=30))

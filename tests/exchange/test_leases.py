@@ -26,7 +26,7 @@ def alice(world):
 @settings(max_examples=25, deadline=None)
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
-def test_whatever_people_lease_the_laws_hold(seed):
+def test_whatever_people_lease_the_invariants_hold(seed):
     live(seed)
 
 

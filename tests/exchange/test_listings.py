@@ -138,7 +138,7 @@ def test_a_market_has_to_fit_the_network(world, alice, wrong, says):
     assert codes(world.ask(alice, asked)) == ["E287"]
     assert world.exchange.account(alice.address).balances == before
     with pytest.raises(listings.MarketRefused, match=says):
-        world.exchange.floor.the(listings.Listings)._check(asked)
+        world.exchange.context.the(listings.Listings)._check(asked)
 
 
 def test_the_bond_has_to_be_there(world, alice):
@@ -272,6 +272,6 @@ def test_it_trades_by_the_rules_of_a_market_without_regular_auctions():
     world.run(alice.authorize(ALL))
     assert codes(world.ask(alice, LISTED)) == []
     assert world.exchange.markets[NEW].rules == halting
-    assert world.exchange.floor.cancels_first == [1, NEW]
+    assert world.exchange.context.cancels_first == [1, NEW]
     for _ in range(10):
         world.run()

@@ -65,7 +65,7 @@ class KeepsOrders(dict):
 def test_self_trade_prevention_that_makes_no_progress_fails_the_block(rules):
     world = World(markets=[Market("BASE-QUOTE", 0, 1, 1_000, 2, 1_000, 2_000, rules)])
     world.run(world.alice.envelope(sell(100, 1)))
-    orders = world.exchange.floor.accounts.open(world.alice.address).orders
+    orders = world.exchange.context.accounts.open(world.alice.address).orders
     orders[0] = KeepsOrders(orders[0])
     exchange, crossing = world.exchange, world.alice.envelope(buy(100, 1))
     with pytest.raises(StateCorrupt, match="has not ended after"):
@@ -75,10 +75,10 @@ def test_self_trade_prevention_that_makes_no_progress_fails_the_block(rules):
 def test_a_closed_market_costs_a_block_next_to_nothing():
     def lines(markets):
         world = World()
-        world.version, floor = 6, world.exchange.floor
+        world.version, context = 6, world.exchange.context
         for number in range(markets):
             market = Market(f"BASE-QUOTE{number}", 0, 1, 1_000, 2, 1_000, 2_000, BANDED)
-            floor.engine.close_book(floor.open_market(market))
+            context.engine.close_book(context.open_market(market))
         world.run()
         return steps(world, buy(5, 1))
 

@@ -120,4 +120,4 @@ def test_a_name_with_two_owners_stops_everything(world):
     call(world, world.alice, "ann")
     world.exchange.accounts.known(world.bob.address).name = "ann"
     with pytest.raises(StateCorrupt, match="exactly one owner"):
-        world.exchange.floor.the(Names).audit()
+        world.exchange.context.the(Names).audit()

@@ -170,7 +170,7 @@ def test_scheduled_work_that_raises_pauses_its_feature(monkeypatch):
 
 def test_work_that_fails_after_any_trade_is_paused_and_not_one_market_after_the_other(monkeypatch):
     network = Network()
-    plant(monkeypatch, Fees, "end_block", lambda fees: fees.floor.engine.fills())
+    plant(monkeypatch, Fees, "end_block", lambda fees: fees.context.engine.fills())
     assert (network.trade(), network.trade(SECOND)) == (1, 1)
     assert network.paused == ["feature fees"]
 
@@ -185,7 +185,7 @@ def test_a_loop_that_would_never_end_fails_at_its_bound(monkeypatch):
 def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_it(monkeypatch):
     network = Network()
     monkeypatch.setattr(
-        Transfers, "act", lambda transfers, asked: transfers.floor.money.give(asked.account, 0, 1)
+        Transfers, "act", lambda transfers, asked: transfers.context.money.give(asked.account, 0, 1)
     )
     network.run(network.bob.envelope(buy(5, 1)), network.alice.envelope(TRANSFER))
     assert network.paused == ["action Transfer"]
@@ -300,7 +300,7 @@ def test_epochs_that_a_paused_feature_misses_excuse_no_double_signature(monkeypa
     for operator in network.operators:
         network.ask(operator, Resume(height))
     assert of(network.begin(), Resumed)
-    assert network.exchange.floor.the(Convictions).record().reused == []
+    assert network.exchange.context.the(Convictions).record().reused == []
 
 
 def test_a_verdict_waits_for_the_end_of_a_pause_of_stakes(monkeypatch):
@@ -367,7 +367,7 @@ def test_a_block_that_executes_in_its_trial_gets_no_pause():
 
 def test_a_node_stops_if_the_accounting_fails_whatever_is_paused():
     network = Network()
-    network.exchange.floor.supply[QUOTE] += 1
+    network.exchange.context.supply[QUOTE] += 1
     with pytest.raises(StateCorrupt, match="whatever is paused"):
         rehearse(network.exchange, next_block(network))
 

@@ -40,7 +40,7 @@ class Voting(StakingWorld):
 
     @property
     def resolutions(self):
-        return self.exchange.floor.the(Resolutions)
+        return self.exchange.context.the(Resolutions)
 
     def vote(self, motion, operators=range(4)):
         """The event of the last vote."""
@@ -131,7 +131,7 @@ def test_a_snapshot_keeps_votes_and_the_move(opening):
     world = Voting(vault_version=2)
     world.vote(MOVE)
     world.vote(opening, [2, 0])
-    again = restored(world.exchange).floor.the(Resolutions)
+    again = restored(world.exchange).context.the(Resolutions)
     assert (again.moving, again.support()) == (
         world.resolutions.moving,
         world.resolutions.support(),

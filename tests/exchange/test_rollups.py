@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.exchange.context import till_address
+from outcry.exchange.context import fee_collector_address
 from outcry.exchange.money import rollups
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
@@ -89,7 +89,7 @@ def test_what_belongs_to_nobody_is_the_companys():
     world = StakingWorld(reserve=50_000)
     world.begin()
     staking = world.exchange.staking
-    for address in (till_address(NETWORK), staking.rewards.pool.address):
+    for address in (fee_collector_address(NETWORK), staking.rewards.pool.address):
         assert leaf_of(world, address)[0] == FEES
     assert leaf_of(world, staking.rewards.reserve.address) == (FEES, (50_000, 0))
 

@@ -161,6 +161,6 @@ def test_whoever_leaves_by_a_rollup_block_takes_the_bond_along(world, alice):
 
 def test_a_bond_without_a_room_stops_everything(world, alice):
     world.ask(alice, LOUNGE)
-    world.exchange.floor.the(Rooms)._open.clear()
+    world.exchange.context.the(Rooms)._open.clear()
     with pytest.raises(StateCorrupt, match="should have reserved"):
         world.exchange.audit()

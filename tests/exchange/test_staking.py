@@ -5,7 +5,7 @@ import pytest
 
 from outcry.exchange import Admitted, BlockInput, Exchange
 from outcry.exchange.envelope import Scope
-from outcry.exchange.orders.action_context import Asked
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.registry import REGISTRATIONS_ITEMS_MAX, Registrant
 from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.staking.stakes import BACKING_EPOCHS_MAX
@@ -239,7 +239,9 @@ def crowd(world: StakingWorld, count: int, stake: int, first: int = 1_000) -> li
         world.run(report=[deposit for _, deposit in found[start : start + 60]])
     for number, (address, _) in enumerate(found, first):
         account = world.exchange.accounts.known(address)
-        world.exchange.staking.act(Asked(account, Join(unproved(number), stake), bytes(32), 0))
+        world.exchange.staking.act(
+            ActionContext(account, Join(unproved(number), stake), bytes(32), 0)
+        )
     world.run()
     return [address for address, _ in found]
 

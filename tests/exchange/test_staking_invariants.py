@@ -1,4 +1,5 @@
-"""The laws of stakes and rewards over random histories; every step is audited and replayed."""
+"""The invariants of stakes and rewards over random histories; every step is audited and
+replayed."""
 
 from collections import Counter
 from typing import Any
@@ -290,4 +291,4 @@ class Stakes(RuleBasedStateMachine):
 Stakes.TestCase.settings = settings(
     max_examples=settings.default.max_examples // 3, stateful_step_count=60
 )
-test_stakes_and_rewards_keep_their_laws_over_any_history = Stakes.TestCase
+test_stakes_and_rewards_keep_their_invariants_over_any_history = Stakes.TestCase

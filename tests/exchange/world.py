@@ -233,8 +233,8 @@ class World:
 
 def restored(exchange: Exchange, data: bytes | None = None) -> Exchange:
     """A copy made of its snapshot, or another one of the same network."""
-    floor = exchange.floor
-    network = floor.genesis, floor.network, floor.validators, floor.vault
+    context = exchange.context
+    network = context.genesis, context.network, context.validators, context.vault
     return restore(take(exchange) if data is None else data, *network)
 
 

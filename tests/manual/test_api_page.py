@@ -17,7 +17,7 @@ from tests.manual.pages import PAGES
 from tests.test_tidy import ROOT
 
 PAGE = PAGES["docs/api.md"]
-ROOMS = ("cli", "client", "node", "settlement")  # whose variables the page lists
+PACKAGES = ("cli", "client", "node", "settlement")  # whose variables the page lists
 TOO_LONG, MISTAKE = 1009, 1011  # closed by the server before the stream hears of it; never due
 
 
@@ -75,7 +75,7 @@ def test_an_event_of_an_account_has_a_row_with_its_fields(name: str) -> None:
 
 
 def test_every_variable_has_a_row() -> None:
-    paths = [path for room in ROOMS for path in (ROOT / room).rglob("*.py")]
+    paths = [path for package in PACKAGES for path in (ROOT / package).rglob("*.py")]
     known = {name for path in paths for name in re.findall(r"OUTCRY_[A-Z_]+", path.read_text())}
     assert len(known) > 5
     assert {name for name in rows("The command in scripts") if name.startswith("OUTCRY")} == known

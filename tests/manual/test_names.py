@@ -9,7 +9,7 @@ import pytest
 from outcry.node.api.application import ROUTES
 from outcry.node.config import Config
 from tests.manual.pages import GENERATED, PAGES, prose
-from tests.test_tidy import FILES, PRODUCT, ROOMS, ROOT
+from tests.test_tidy import FILES, PACKAGES, PRODUCT, ROOT
 
 ERRORS = PAGES["docs/errors.md"]
 CODES = set(re.findall(r"^\| `(E\d{3})` `", ERRORS, re.MULTILINE))
@@ -38,18 +38,18 @@ def gone(page: str) -> list[str]:
         if setting not in SECTIONS.get(section, ()):
             found.append(f"[{section}] {setting}")
     for file in re.findall(r"`((?:\w+/)+\w+\.(?:py|vy|json|toml|yml))`", text):
-        if file.split("/")[0] in ROOMS and Path(file) not in FILES:
+        if file.split("/")[0] in PACKAGES and Path(file) not in FILES:
             found.append(file)
     found += [name for name in re.findall(r"`(\w+(?:\.\w+)+)`", text) if not is_module(name)]
     return found
 
 
 def is_module(name: str) -> bool:
-    """Whether a dotted name that begins with a room is a module, or something that one has."""
-    room, *inside = name.split(".")
-    if room not in ROOMS or name.endswith((".py", ".db", ".json", ".toml", ".md", ".yml")):
+    """Whether a dotted name that begins with a package is a module, or something that one has."""
+    package, *inside = name.split(".")
+    if package not in PACKAGES or name.endswith((".py", ".db", ".json", ".toml", ".md", ".yml")):
         return True  # not a name of ours
-    place = ROOT / room
+    place = ROOT / package
     for part in inside:
         if (place / part).is_dir() or (place / f"{part}.py").exists():
             place = place / part

@@ -99,7 +99,7 @@ def forgive_what_is_refused_anyway() -> AbstractContextManager[None]:
 
 def charge_for_every_key() -> AbstractContextManager[None]:
     def take(self, void):
-        account = self.floor.accounts.known(void.admitted.transaction.account)
+        account = self.context.accounts.known(void.admitted.transaction.account)
         self.charge(account, void.id, 0, "void")
 
     return patched((VoidBonds, "take", take))

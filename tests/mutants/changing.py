@@ -103,8 +103,8 @@ def _found(world: "_Sets", epochs: int) -> Finding | None:
         world.go_on(epochs)
     except LocalFault as fault:
         return Finding("no-local-fault", str(fault))
-    for name, law in _LAWS.items():
-        for sentence in law(world):
+    for name, invariant in _LAWS.items():
+        for sentence in invariant(world):
             return Finding(name, sentence)
     return None
 
@@ -325,7 +325,7 @@ def _repeated(make, identity, parent) -> Block:
     )
 
 
-# ---- the laws ---------------------------------------------------------------------------------
+# ---- the invariants -----------------------------------------------------------------------------
 
 
 def _no_refusals(world: _Sets) -> Iterator[str]:

@@ -143,13 +143,13 @@ def hold_the_auction_after_one_reveal() -> AbstractContextManager[None]:
 def enter_as_revealed() -> AbstractContextManager[None]:
     reveal = Commitments._reveal
 
-    def reveal_last(self, asked, action):
-        reveal(self, asked, action)
+    def reveal_last(self, request, action):
+        reveal(self, request, action)
         hidden = self.closed[action.order.market].hidden
         name = next(
             name
             for name, item in hidden.items()
-            if item.order and item.order.source == asked.source
+            if item.order and item.order.source == request.source
         )
         hidden[name] = hidden.pop(name)
 

@@ -96,7 +96,7 @@ def _wait() -> Finding | None:
 def share_by_percentage() -> AbstractContextManager[None]:
     def shares(self, token):
         kept = -(-self._owed[token] // PPM)
-        net = self.floor.engine.collected[token] - self._traders[token] - kept
+        net = self.context.engine.collected[token] - self._traders[token] - kept
         return net * self._validators_ppm // PPM, net * self._rules.fund_ppm // PPM
 
     return patched((Fees, "_shares", shares))

@@ -56,7 +56,7 @@ class Closing:
 
 
 @dataclass
-class Laws:
+class Invariants:
     """Looks at one closing after the other; remembers by itself what must be remembered."""
 
     _silent: dict[bytes, int] = field(default_factory=lambda: defaultdict(int))
@@ -66,8 +66,8 @@ class Laws:
     _since: dict[bytes, int] = field(default_factory=dict)
 
     def judge(self, closing: Closing) -> Finding | None:
-        """The first law that does not hold."""
-        laws = {
+        """The first invariant that does not hold."""
+        invariants = {
             "quality": self._quality,
             "score": self._score,
             "idleness": self._idleness,
@@ -84,8 +84,8 @@ class Laws:
             "queue": self._queue,
             "quorum": self._quorum,
         }
-        for name, law in laws.items():
-            for sentence in law(closing):
+        for name, invariant in invariants.items():
+            for sentence in invariant(closing):
                 return Finding(name, f"epoch {closing.measured.epoch}: {sentence}")
         return None
 

@@ -1,7 +1,7 @@
 """Mistakes in the rules of loans.
 
 loan-story   a test of `tests.exchange.loans` that tells what the guard is for
-loan-laws    one of the laws in `tests.exchange.loans.history`, in random days
+loan-invariants    one of the invariants in `tests.exchange.loans.history`, in random days
 
 Those that the statements could have are in `tests.privacy.statements`, and the vault's in
 `tests.settlement.planted_pool`.
@@ -62,7 +62,7 @@ class Days(_Calm, notes.Days):
     """The random history of a seed."""
 
     def run(self) -> Finding | None:
-        return self._found("loan-laws", lambda: play(self.seed))
+        return self._found("loan-invariants", lambda: play(self.seed))
 
 
 def attack(which):
@@ -169,7 +169,7 @@ MUTANTS = [
         for name, mistake, story, change in STORIES
     ),
     *(
-        Mutant(name, mistake, "own", partial(rewritten, change), Days(), "loan-laws")
+        Mutant(name, mistake, "own", partial(rewritten, change), Days(), "loan-invariants")
         for name, mistake, change in ACCOUNTING
     ),
 ]

@@ -78,7 +78,7 @@ def credit_what_was_consumed() -> AbstractContextManager[None]:
             if deposit.index < first and block.height > REMEMBERED_HEIGHTS
         ]
         for deposit in seen:
-            self.floor.the(Deposits).credit(deposit)
+            self.context.the(Deposits).credit(deposit)
         return result
 
     return patched((Exchange, "apply", apply_and_credit))

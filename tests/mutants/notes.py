@@ -1,7 +1,7 @@
 """Mistakes in the rules of private notes.
 
 note-story   a test of `tests.exchange.notes` that tells what the guard is for
-note-laws    one of the laws in `tests.exchange.notes.history`, in random days
+note-invariants    one of the invariants in `tests.exchange.notes.history`, in random days
 """
 
 from collections.abc import Callable
@@ -68,7 +68,7 @@ class Days(_Calm, BySeed):
     seed: int = 0
 
     def run(self) -> Finding | None:
-        return self._found("note-laws", lambda: play(self.seed))
+        return self._found("note-invariants", lambda: play(self.seed))
 
 
 STORIES = [  # name, the mistake, the test, and what is changed
@@ -110,7 +110,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Check.holds, "verdicts.get(self.name)", "verdicts.get(self.name, True)")),
     ("wrong-proofs-free", "A wrong proof costs nothing.",
      proofs.test_a_wrong_proof_costs_its_carrier_a_bond_and_nothing_else_happens,
-     (Verifier.verify, "floor.the(VoidBonds).charge", "")),
+     (Verifier.verify, "context.the(VoidBonds).charge", "")),
     ("proofs-on-credit", "Who has no bond left has proofs checked.",
      proofs.test_no_proof_is_checked_for_who_cannot_pay_for_a_wrong_one,
      (VoidBonds.has_bond, "not self._units", "True")),
@@ -159,7 +159,7 @@ MUTANTS = [
         for name, mistake, test, change in STORIES
     ),
     *(
-        Mutant(name, mistake, "own", partial(rewritten, change), Days(), "note-laws")
+        Mutant(name, mistake, "own", partial(rewritten, change), Days(), "note-invariants")
         for name, mistake, change in ACCOUNTING
     ),
 ]

@@ -111,9 +111,9 @@ def _a_moment_late(begin_block):
     """What a feature does as a block begins, as if this came a millisecond earlier."""
 
     def begin(self):
-        self.floor.time_ms -= 1
+        self.context.time_ms -= 1
         begin_block(self)
-        self.floor.time_ms += 1
+        self.context.time_ms += 1
 
     return begin
 

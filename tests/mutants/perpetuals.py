@@ -1,7 +1,7 @@
 """Mistakes with perpetual futures: twenty that other exchanges have made, and those of accounting.
 
 story        the test of `tests.exchange.perpetuals.test_mistakes` with the same number
-any-law      one of the laws in `tests.exchange.perpetuals.books`, in random histories
+any-invariant      one of the invariants in `tests.exchange.perpetuals.books`, in random histories
 """
 
 import inspect
@@ -87,7 +87,7 @@ class Histories(_Calm, BySeed):
         try:
             play(self.seed)
         except Broken as broken:
-            return Finding("any-law", str(broken)[:200])
+            return Finding("any-invariant", str(broken)[:200])
         return None
 
 
@@ -101,9 +101,9 @@ _LAST_TRADE = """last = [item for item in self.house.contracts.values() if item 
     guard.update(reading,"""
 _SPOT_PRICE = """spot = self.account.orders and contract.book.desk._engine.books[0].bids.best
         total += contract.backing(lots * (spot.quote_per_lot if spot else contract.lot_worth))"""
-_COOLING = """if self._house.floor.time_ms < vars(self).setdefault("cool", {}).get(margin, 0):
+_COOLING = """if self._house.context.time_ms < vars(self).setdefault("cool", {}).get(margin, 0):
         return True
-    self.cool[margin] = self._house.floor.time_ms + 30_000
+    self.cool[margin] = self._house.context.time_ms + 30_000
     self._withdraw(margin)
     self.losses"""
 
@@ -197,7 +197,7 @@ MUTANTS = [
         for number, name, mistake, source, *changes in ELSEWHERE
     ),
     *(
-        Mutant(name, mistake, "own", partial(rewritten, *changes), Histories(), "any-law")
+        Mutant(name, mistake, "own", partial(rewritten, *changes), Histories(), "any-invariant")
         for name, mistake, *changes in ACCOUNTING
     ),
 ]

@@ -1,6 +1,6 @@
 """Epochs after one another through the real `judge` and `elect`, among operators of all kinds.
 
-Society(7).run()      # what a law of docs/participation.md says of the network that the seed gives
+Society(7).run()      # which invariant of docs/participation.md the seed's network breaks
 Society(7).calm()     # everybody has the same stake, does all, and nobody comes or goes
 """
 
@@ -19,7 +19,7 @@ from outcry.consensus.participation import (
 )
 from tests.consensus.participation.registry import STAKE, founded, key, operator
 from tests.mutants.engines import BySeed, Finding
-from tests.mutants.invariants import ONE, STAKE_MIN, Closing, Laws
+from tests.mutants.invariants import ONE, STAKE_MIN, Closing, Invariants
 
 EPOCHS = 16
 DUE = 40  # chances at every duty in an epoch; a few of them at proposing
@@ -60,13 +60,13 @@ class _Life:
             self._register(number, STAKE if dice is None else dice.randint(9, 14) * STAKE // 10)
             if dice is None:
                 self._standings[operator(number)] = Standing(operator(number), ONE, 0, 0, 0, 0)
-        self._laws = Laws()
+        self._invariants = Invariants()
 
     def go_on(self) -> Finding | None:
         for _ in range(self._epochs):
             if self._dice is not None:
                 self._happen(self._dice)
-            found = self._laws.judge(self._close())
+            found = self._invariants.judge(self._close())
             if found is not None:
                 return found
         return None

@@ -122,7 +122,7 @@ def share_each_blocks_fees() -> AbstractContextManager[None]:
 
     def shares(self, token):
         seen = self.__dict__.setdefault("seen", Counter())
-        units = self.floor.engine.collected[token]
+        units = self.context.engine.collected[token]
         new, seen[token] = units - seen[token], units
         return self._to_pool[token] + new * self._validators_ppm // PPM, 0
 

@@ -49,7 +49,7 @@ OTHER_CHECKS = {"fees", "catches-up", "contradiction", "set-certificate"} | {
     "seeds-unknown",
     "ties-unknown",
 }
-LAWS = "".join(
+INVARIANTS = "".join(
     str(module.__doc__)
     for module in (
         twins_checks,
@@ -140,13 +140,13 @@ def test_every_mutant_says_what_it_is_and_where_it_is_from():
         assert mutant.mistake.endswith(".")
         assert mutant.source
         known = mutant.check in NAMES or mutant.check in OTHER_CHECKS
-        assert known or f"\n{mutant.check} " in LAWS, mutant.check
+        assert known or f"\n{mutant.check} " in INVARIANTS, mutant.check
     assert read_places().keys() <= MUTANTS.keys()
 
 
 @pytest.mark.parametrize("seed", range(20))
 @pytest.mark.exhaustive
-def test_the_laws_of_an_epoch_hold_in_any_society(seed):
+def test_the_invariants_of_an_epoch_hold_in_any_society(seed):
     assert Society(seed).run() is None
     assert Society(seed, founders=5).run() is None
     assert Treasury(seed).run() is None

@@ -34,26 +34,26 @@ class Trading(BySeed):
         return "exchange"
 
     def run(self) -> Finding | None:
-        floor = _Floor()
+        book = _Book()
         dice = random.Random(self.seed)
         for _ in range(ACTIONS):
-            account = dice.choice(floor.accounts)
+            account = dice.choice(book.accounts)
             if dice.random() < 0.1:
-                floor.engine.cancel_all(account, CancelAll(None))
+                book.engine.cancel_all(account, CancelAll(None))
             else:
                 side, price = dice.choice(list(Side)), dice.randint(95, 105)
-                floor.place(account, side, price, dice.randint(1, 40))
-        return floor.judge()
+                book.place(account, side, price, dice.randint(1, 40))
+        return book.judge()
 
     def calm(self) -> Finding | None:
-        floor = _Floor()
+        book = _Book()
         for size in range(1, 40):
-            floor.place(floor.accounts[0], Side.SELL, 100, size)
-            floor.place(floor.accounts[1], Side.BUY, 100, size)
-        return floor.judge()
+            book.place(book.accounts[0], Side.SELL, 100, size)
+            book.place(book.accounts[1], Side.BUY, 100, size)
+        return book.judge()
 
 
-class _Floor:
+class _Book:
     """One market and those who trade on it."""
 
     def __init__(self) -> None:

@@ -83,7 +83,7 @@ def stop_watching_with_the_first() -> AbstractContextManager[None]:
 
     def careless(self, waiting):
         leave(self, waiting)
-        self.floor.engine.books[waiting.market].watched = 0
+        self.context.engine.books[waiting.market].watched = 0
 
     return patched((Triggers, "_leave", careless))
 

@@ -52,7 +52,7 @@ def test_a_defect_alone_comes_out_as_it_is():
 
 
 def test_every_code_in_the_table_is_that_of_a_local_fault():
-    for room in ERRORS.rooms():
+    for room in ERRORS.packages():
         ERRORS.load(room)
     known, waiting = {}, [Fault]
     while waiting:

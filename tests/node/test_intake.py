@@ -212,7 +212,7 @@ async def test_an_account_has_as_many_sealed_orders_under_way_as_it_has_bonds(wo
     """Each may turn out void, and all have to open it then."""
     await fund(world, STAKE_MIN)
     group = world.node.unsealing.groups.of(1)
-    world.node.exchange.floor.the(VoidBonds)._units = {STAKE_TOKEN: STAKE_MIN // 3}
+    world.node.exchange.context.the(VoidBonds)._units = {STAKE_TOKEN: STAKE_MIN // 3}
 
     def order(nonce):
         actions = [CancelAll(None)]

@@ -259,7 +259,7 @@ def test_what_differs_from_a_batch_in_one_field_is_none(house):
 
 def fail_at_height_2(monkeypatch, error):
     def begin_block(expiries):
-        if expiries.floor.height == 2:
+        if expiries.context.height == 2:
             raise error
 
     monkeypatch.setattr(Expiries, "begin_block", begin_block)
@@ -311,7 +311,7 @@ async def test_an_archive_is_not_believed_that_a_block_has_failed(
 
 async def test_a_rehearsed_block_is_stored_before_the_next_one_can_fail(house, monkeypatch):
     fail_at_height_2(monkeypatch, KeyError("a defect"))
-    monkeypatch.setattr(Switches, "begin_block", lambda one: 1 // (one.floor.height - 4))
+    monkeypatch.setattr(Switches, "begin_block", lambda one: 1 // (one.context.height - 4))
     commits, house.ledger = house.commits(6, []), house.make_ledger()
     house.ledger.rehearse_at(2)
     house.ledger.proofs.of_block = slow_verdicts

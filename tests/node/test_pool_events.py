@@ -41,7 +41,7 @@ def test_all_but_fees_and_bonds_are_flows():
 def test_the_company_hears_of_the_fee_and_of_what_is_sent_to_the_till():
     world = filled()
     exchange, before = world.exchange, fee_totals(world.exchange)
-    events = world.carry(world.spend(700, exchange.floor.till.address)).events
+    events = world.carry(world.spend(700, exchange.context.fee_collector.address)).events
     shares = fee_shares(before, fee_totals(exchange), exchange, events)
     assert shares == (FeeShare(FEES, BASE, FEE + 700),)
     assert exchange.account(FEES).balances[BASE] == (2 * FEE + 700, 0)

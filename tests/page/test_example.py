@@ -62,9 +62,9 @@ def install(project):
 
 
 def test_the_example_places_an_order_with_the_packed_package(cluster, tmp_path):
-    doors = [f"@outcry/protocol{door[1:]}" for door in install(tmp_path)["exports"]]
-    (tmp_path / "doors.mjs").write_text("".join(f'import "{door}";\n' for door in doors))
-    run("node", tmp_path / "doors.mjs")
+    entries = [f"@outcry/protocol{entry[1:]}" for entry in install(tmp_path)["exports"]]
+    (tmp_path / "entries.mjs").write_text("".join(f'import "{entry}";\n' for entry in entries))
+    run("node", tmp_path / "entries.mjs")
 
     wallet = funded(cluster.layout)
     with program(cluster, wallet):  # which cancels the order at its end

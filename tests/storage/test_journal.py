@@ -148,7 +148,7 @@ def test_pruned_slots_stay_closed_after_a_restart(path):
 
 @given(st.lists(st.tuples(st.integers(0, 5), st.binary(max_size=1)), max_size=30))
 def test_the_first_value_of_every_slot_stays(tmp_path_factory, writes):
-    path = tmp_path_factory.mktemp("law") / "journal.db"
+    path = tmp_path_factory.mktemp("invariant") / "journal.db"
     journal = Journal.open(path, OWNER, NETWORK, once=("vote",))
     first: dict[bytes, bytes] = {}
     for number, value in writes:

@@ -409,7 +409,7 @@ def test_a_summary_knows_the_last_slot_of_every_kind(source: Path) -> None:
     assert not found["safety"].once
 
 
-# ---- laws --------------------------------------------------------------------------------------
+# ---- invariants ---------------------------------------------------------------------------------
 
 STEPS = st.lists(
     st.tuples(st.just("write"), st.sampled_from([*ONCE, "safety"]), st.integers(0, 12))
@@ -446,7 +446,7 @@ def closed(path: Path) -> set[tuple[str, int]]:
 def test_export_and_import_are_the_identity(
     tmp_path_factory: pytest.TempPathFactory, steps: list[tuple[str, str, int]]
 ) -> None:
-    folder = tmp_path_factory.mktemp("law")
+    folder = tmp_path_factory.mktemp("invariant")
     history(folder / "a.db", steps)
     before, shut = contents(folder / "a.db"), closed(folder / "a.db")
     export_journal(folder / "a.db", folder / "moved", OWNER, NETWORK)
@@ -463,7 +463,7 @@ def test_a_closed_slot_never_opens(
     here: list[tuple[str, str, int]],
     there: list[tuple[str, str, int]],
 ) -> None:
-    folder = tmp_path_factory.mktemp("law")
+    folder = tmp_path_factory.mktemp("invariant")
     history(folder / "a.db", shared + there)
     history(folder / "b.db", shared + here)
     shut, before = closed(folder / "b.db"), contents(folder / "b.db")

@@ -1,10 +1,10 @@
 """Private loans around the move of the prices.
 
-async with lending(cluster, viewer, 40, progress) as drill:
-    async with drill.killing():
+async with lending(cluster, viewer, 40, progress) as scenario:
+    async with scenario.killing():
         ...                              # prices fall
-        await drill.settle(wait_s)
-    report = await drill.report()
+        await scenario.settle(wait_s)
+    report = await scenario.report()
 """
 
 from collections.abc import AsyncIterator
@@ -33,15 +33,15 @@ ROUNDS_PAGE_ITEMS: Final = 200
 @asynccontextmanager
 async def lending(
     cluster: Cluster, viewer: Viewer, borrowers: int, progress: Progress
-) -> AsyncIterator["LoanDrill"]:
+) -> AsyncIterator["LoanScenario"]:
     """So many have borrowed. Errors: `NoLoans`, `NotReadyInTime`, and those of `client`."""
     async with gather(cluster, await viewer.loans(), borrowers, progress) as people:
         first = await count(viewer, people)
         await people.borrow(first.loans, progress)
-        yield LoanDrill(cluster, viewer, people, (first, await count(viewer, people)), progress)
+        yield LoanScenario(cluster, viewer, people, (first, await count(viewer, people)), progress)
 
 
-class LoanDrill:
+class LoanScenario:
     """`counts` are from before the people did anything, and from after their loans."""
 
     def __init__(

@@ -17,7 +17,7 @@ from outcry.exchange.types.actions import (
     Replace,
     Reveal,
 )
-from outcry.exchange.types.events.account_event import Told as Told
+from outcry.exchange.types.events.account_event import AccountEvent as AccountEvent
 from outcry.exchange.types.events.accounts import AccountClosed as AccountClosed
 from outcry.exchange.types.events.accounts import Transferred as Transferred
 from outcry.exchange.types.events.fees import FeeShared as FeeShared
@@ -155,7 +155,7 @@ Event = (
     | Shielded
     | Carried
     | Unshielded
-    | Told
+    | AccountEvent
 )
 
 

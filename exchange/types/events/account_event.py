@@ -1,10 +1,10 @@
-"""Events that tell themselves: an account hears their fields, and nobody writes a view for them."""
+"""The base of events that an account's stream publishes field by field, without a view."""
 
 from outcry.primitives.codec import Bytes20, Bytes32, Record
 
 
-class Told(Record):
-    """Something that `account` has brought about with the transaction `source`.
+class AccountEvent(Record):
+    """An event that `account` has caused with the transaction `source`.
 
     What a later version of the protocol adds inherits from this. A field `market` is a number.
     """

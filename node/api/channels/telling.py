@@ -106,7 +106,7 @@ Telling = Callable[[Any, Names], Told]
 
 def tell(event: Event, names: Names) -> Told:
     """Whom an event concerns, and what it says to them."""
-    kind = happened.Told if isinstance(event, happened.Told) else type(event)
+    kind = happened.AccountEvent if isinstance(event, happened.AccountEvent) else type(event)
     return _TABLE[kind](event, names)
 
 
@@ -270,7 +270,7 @@ def _rejected(event: happened.Rejected | happened.ActionRejected, _: Names) -> R
     return replace(view, position=event.position, client_id=event.client_id)
 
 
-def _as_it_is(event: happened.Told, names: Names) -> OtherView:
+def _as_it_is(event: happened.AccountEvent, names: Names) -> OtherView:
     """An event of a kind without a view: its name in small letters, and its fields."""
     told = {name: getattr(event, name) for name in event.__struct_fields__}
     source, _ = told.pop("source"), told.pop("account")
@@ -414,7 +414,7 @@ _ENTRIES: Final[list[Entry]] = [
     _nobody(happened.Funded, "`funding_settled` tells each account its part"),
     _nobody(happened.PriceStateChanged, "channel `perpetual` tells it to all who watch the market"),
     # what later versions of the protocol add
-    _account(happened.Told, _as_it_is),
+    _account(happened.AccountEvent, _as_it_is),
     # markets
     _nobody(happened.Halted, "the book tells it to all who watch the market"),
     _nobody(happened.Reopened, "the book tells it to all who watch the market"),

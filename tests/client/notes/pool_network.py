@@ -1,6 +1,6 @@
 """A network with an open pool that runs in a thread: real exchange, routes, carrier and checks.
 
-It has two doors, as if it had two nodes. A test makes one of them lie by setting an attribute of
+It has two APIs, as if it had two nodes. A test makes one of them lie by setting an attribute of
 its `pool`. Blocks come when something waits, and their states are signed at once.
 """
 
@@ -65,7 +65,7 @@ class Mask:
 
 
 class PoolNetwork:
-    """`nodes` are the doors, at `urls`."""
+    """`nodes` are the APIs, at `urls`."""
 
     def __init__(self, world: World) -> None:
         self.world = world

@@ -43,19 +43,19 @@ def saved(net, tmp_path):
     return lambda: Wallet.load(tmp_path / "wallet.json", "secret")
 
 
-def offers(net, door: int, **changes) -> None:
+def offers(net, node: int, **changes) -> None:
     """Let a node change its offer to carry."""
 
     def view():
         told = net.pool.view()
         return replace(told, carrier=replace(told.carrier, **changes) if changes else None)
 
-    net.nodes[door].pool.view = view
+    net.nodes[node].pool.view = view
 
 
-def carries(net, carry, doors=(0, 1)) -> None:
-    for door in doors:
-        net.nodes[door].pool.carry = carry
+def carries(net, carry, nodes=(0, 1)) -> None:
+    for node in nodes:
+        net.nodes[node].pool.carry = carry
 
 
 # ---- among honest nodes -----------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""Random days of lending, borrowing and falling prices, with the laws that hold throughout.
+"""Random days of lending, borrowing and falling prices, with the invariants that hold throughout.
 
 The world counts all money after every block, and lets a restored exchange do the same. Beside that:
 

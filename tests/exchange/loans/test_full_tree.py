@@ -105,7 +105,7 @@ def test_the_fee_doubles_only_for_the_token_and_direction_that_are_used(fill, ga
 def test_who_raises_the_fee_gets_none_of_it_back_as_carrier(fill):
     world = lent(version=6)
     spoiler = world.person(ETH=0.001)
-    collected = fill(world).exchange.floor.engine.collected
+    collected = fill(world).exchange.context.engine.collected
     before, earned = collected[ETH_TOKEN], world.balance(world.carrier, ETH_TOKEN)[0]
     for count in range(1, 13):
         world.carry(fake(spoiler, FEE + surcharges(world)[1] + 7))

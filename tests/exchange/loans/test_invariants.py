@@ -1,4 +1,4 @@
-"""The laws of `tests.exchange.loans.history` hold whatever people and prices do."""
+"""The invariants of `tests.exchange.loans.history` hold whatever people and prices do."""
 
 from collections import Counter
 

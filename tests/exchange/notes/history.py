@@ -33,10 +33,10 @@ TOKENS = BASE, QUOTE
 
 
 class Broken(AssertionError):
-    """A law does not hold."""
+    """An invariant does not hold."""
 
 
-def law(name, holds):
+def invariant(name, holds):
     if not holds:
         raise Broken(name)
 
@@ -62,12 +62,12 @@ class History:
         steps = [self.shield, self.pay, self.pay, self.pay, self.lie, self.sleep, self.publish]
         self.dice.choice(steps if self.notes else [self.shield])()
         view, accounts = self.world.notes.view(), self.world.exchange.accounts.by_index
-        law("hidden", view.hidden == tuple(map(self.hidden, TOKENS)))
+        invariant("hidden", view.hidden == tuple(map(self.hidden, TOKENS)))
         for token in TOKENS:
             self.lowest[token] = min(self.lowest[token], self.hidden(token))
             held = sum(account.wallets[token].free for account in accounts)
-            law("conserved", held + view.hidden[token] == self.supply[token])
-            law("daily", view.may_leave[token] == min(self.room[token], view.hidden[token]))
+            invariant("conserved", held + view.hidden[token] == self.supply[token])
+            invariant("daily", view.may_leave[token] == min(self.room[token], view.hidden[token]))
 
     def hidden(self, token):
         return sum(note.units for note in self.notes if note.token == token)
@@ -100,7 +100,7 @@ class History:
         if leaving > self.room[token]:
             self.refuse(spend, DayLimitReached)
             return
-        law("daily", codes(world.carry(spend)) == [])
+        invariant("daily", codes(world.carry(spend)) == [])
         self.room[token] -= leaving
         self.notes = [note for note in self.notes if note not in spent]
         paid = dice.randint(0, total - spend.out)
@@ -117,15 +117,17 @@ class History:
             nullifiers = note.nullifier, world.scalar(), world.scalar()
             wrong = world.spend(fee=fee, token=note.token, nullifiers=nullifiers, proof=WRONG)
             before = list(world.notes.entries)
-            law("refused", codes(world.carry(wrong)) == [ProofWrong.code])
-            law("refused", world.notes.entries == before)
+            invariant("refused", codes(world.carry(wrong)) == [ProofWrong.code])
+            invariant("refused", world.notes.entries == before)
             self.refusals.add(ProofWrong)
 
     def refuse(self, spend, fault):
         world = self.world
         before = world.state()
-        law("refused", codes(world.carry(spend, time_ms=world.exchange.time_ms)) == [fault.code])
-        law("refused", world.state() == before)
+        invariant(
+            "refused", codes(world.carry(spend, time_ms=world.exchange.time_ms)) == [fault.code]
+        )
+        invariant("refused", world.state() == before)
         self.refusals.add(fault)
 
     def sleep(self):
@@ -145,12 +147,12 @@ class History:
         entries, tree = list(map(decode_entry, known.entries)), NoteTree()
         tree.append([leaf for entry in entries for leaf in leaves_of(entry)])
         used = Nullifiers(item for entry in entries for item in nullifiers_of(entry))
-        law("published", known.annex.notes == to_word(tree.root))
-        law("published", known.annex.nullifiers == used.root)
-        law("published", not any(note.nullifier in used for note in self.notes))
+        invariant("published", known.annex.notes == to_word(tree.root))
+        invariant("published", known.annex.nullifiers == used.root)
+        invariant("published", not any(note.nullifier in used for note in self.notes))
         for token in TOKENS:
             held = sum(known.leaf(index)[1][token] for index in range(len(known)))
-            law("published", held + known.annex.hidden[token] == self.supply[token])
+            invariant("published", held + known.annex.hidden[token] == self.supply[token])
 
 
 def play(seed):

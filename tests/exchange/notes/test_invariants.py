@@ -1,4 +1,4 @@
-"""The laws of `tests.exchange.notes.history` hold whatever people do."""
+"""The invariants of `tests.exchange.notes.history` hold whatever people do."""
 
 import pytest
 from hypothesis import given, settings

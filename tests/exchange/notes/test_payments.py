@@ -103,7 +103,7 @@ def test_nothing_is_paid_to_an_address_that_can_have_no_account():
     world = filled()
     with patch("outcry.exchange.money.accounts.ACCOUNTS_ITEMS_MAX", len(world.exchange.accounts)):
         world.refuses(world.bob, world.spend(1, STRANGER), faults.UnknownRecipient)
-    world.exchange.floor.vault = STRANGER
+    world.exchange.context.vault = STRANGER
     world.refuses(world.bob, world.spend(1, STRANGER), faults.UnknownRecipient)
 
 

@@ -1,6 +1,7 @@
 """A second set of books for perpetual futures, kept from events by the formulas of the manual.
 
-Each event is held against the laws as it is entered. A law that does not hold raises `Broken`.
+Each event is held against the invariants as it is entered. An invariant that does not hold raises
+`Broken`.
 """
 
 from collections import Counter, defaultdict
@@ -29,7 +30,7 @@ COLLATERAL = {  # the market that prices a token, the units of a lot, the percen
     ETH_TOKEN: (ETH, 10**5, 80),
     XOM: (XOM_PERP, 10**8, 50),
 }
-LAWS = {
+INVARIANTS = {
     1: "money", 2: "sizes", 3: "solvent", 4: "leaves", 5: "pots", 6: "wallets", 7: "initial",
     8: "staying", 9: "healthier", 10: "unharmed", 11: "parts", 12: "instalments", 13: "mark",
     14: "affordable", 15: "no-error", 16: "honest-index", 17: "band", 18: "gains",
@@ -37,14 +38,14 @@ LAWS = {
 
 
 class Broken(AssertionError):
-    """Law `check` does not hold."""
+    """Invariant `check` does not hold."""
 
     def __init__(self, number, sentence):
-        super().__init__(f"law {number}: {sentence}")
-        self.check = LAWS[number]
+        super().__init__(f"invariant {number}: {sentence}")
+        self.check = INVARIANTS[number]
 
 
-def law(number, holds, sentence):
+def invariant(number, holds, sentence):
     if not holds:
         raise Broken(number, sentence)
 
@@ -162,10 +163,10 @@ class Books:
         if event.units < 0 and any(event.source):  # else the market of the collateral has ended
             equity, needed = self.health(holder)
             debtors = [one for one in self.holders.values() if self.value(one) < 0]
-            law(3, not debtors, "money leaves while somebody has less than nothing")
-            law(8, self.real(holder) >= 0, "open profit was taken out")
-            law(8, 10 * equity >= self.notional(holder), "less than a tenth has stayed")
-            law(10, equity >= needed, "a withdrawal leaves an account to be liquidated")
+            invariant(3, not debtors, "money leaves while somebody has less than nothing")
+            invariant(8, self.real(holder) >= 0, "open profit was taken out")
+            invariant(8, 10 * equity >= self.notional(holder), "less than a tenth has stayed")
+            invariant(10, equity >= needed, "a withdrawal leaves an account to be liquidated")
 
     def _funded(self, event):
         for holder in self.holders.values():
@@ -176,7 +177,7 @@ class Books:
     def _fundingsettled(self, event):
         holder = self.holders[event.account]
         held = holder.held[event.market]
-        law(12, held.due == -event.units, f"{event.units} were settled, {-held.due} are due")
+        invariant(12, held.due == -event.units, f"{event.units} were settled, {-held.due} are due")
         holder.cash += event.units
         held.settled -= event.units
         self.pots -= event.units
@@ -185,35 +186,39 @@ class Books:
         holder, market = self.holders[event.account], event.market
         held = holder.held.setdefault(market, Held())
         old, (had, needed) = held.size, self.health(holder)
-        law(12, not held.due, "a position trades before its funding is settled")
+        invariant(12, not held.due, "a position trades before its funding is settled")
         spent = event.lots * event.price * TICK_UNITS[market]
         held.size, held.cost = old + event.lots, held.cost + spent + event.realised
         held.spent, held.realised = held.spent + spent, held.realised + event.realised
         holder.cash += event.realised - event.fee
         self.fees += event.fee
-        law(1, (held.size, held.cost) == (event.size, event.cost), f"{event} does not add up")
+        invariant(1, (held.size, held.cost) == (event.size, event.cost), f"{event} does not add up")
         if not held.size:
-            law(11, held.realised == -held.spent, "other profit was realised than was made")
+            invariant(11, held.realised == -held.spent, "other profit was realised than was made")
             del holder.held[market]
         equity, needs = self.health(holder)
         gain = self.worth(market, event.lots) - spent
         self.gains[event.account] += gain
         is_near = 20 * abs(event.price - self.marks[market]) <= self.marks[market]
-        law(17, is_near or self.version < 6, f"{event} is far from {self.marks[market]}")
+        invariant(17, is_near or self.version < 6, f"{event} is far from {self.marks[market]}")
         if event.cause == "trade":
-            law(3, self.value(holder) >= 0, "a trade leaves less than nothing")
-            law(7, abs(held.size) < abs(old) or self.free(holder) >= 0, "risk without margin")
-            law(10, had < needed or equity >= needs, "a trade leaves an account to be liquidated")
+            invariant(3, self.value(holder) >= 0, "a trade leaves less than nothing")
+            invariant(7, abs(held.size) < abs(old) or self.free(holder) >= 0, "risk without margin")
+            invariant(
+                10, had < needed or equity >= needs, "a trade leaves an account to be liquidated"
+            )
         elif event.cause in ("liquidation", "deleveraging"):
-            law(9, had < needed or event.account in self.judged, "a healthy account was liquidated")
-            law(9, had <= 0 or equity * needed >= had * (needs - 1), "it is less healthy now")
+            invariant(
+                9, had < needed or event.account in self.judged, "a healthy account was liquidated"
+            )
+            invariant(9, had <= 0 or equity * needed >= had * (needs - 1), "it is less healthy now")
         else:
-            law(13, gain >= 0, "somebody's lots were closed at a worse price than the mark")
+            invariant(13, gain >= 0, "somebody's lots were closed at a worse price than the mark")
 
     def _liquidating(self, event):
         """A step is taken whole, also if its first lots find a better price than it asks."""
         equity, needed = self.health(self.holders[event.account])
-        law(9, event.equity == equity < needed, "a healthy account is liquidated")
+        invariant(9, event.equity == equity < needed, "a healthy account is liquidated")
         self.judged.add(event.account)
 
     def _collateralsold(self, event):
@@ -229,42 +234,52 @@ class Books:
         holder = self.holders[event.account]
         holder.cash -= event.units
         equity, needed = self.health(holder)
-        law(14, self.value(holder) >= 0, "somebody has paid more than was there")
-        law(14, event.reason != "profit" or equity >= needed, "a winner lost maintenance margin")
+        invariant(14, self.value(holder) >= 0, "somebody has paid more than was there")
+        invariant(
+            14, event.reason != "profit" or equity >= needed, "a winner lost maintenance margin"
+        )
         self.gains[event.account] -= event.units
         if event.reason == "profit" and self.version >= 6:
-            law(18, self.gains[event.account] >= 0, "a winner has paid more than the gain")
+            invariant(18, self.gains[event.account] >= 0, "a winner has paid more than the gain")
 
     # ---- after a block ------------------------------------------------------------------------
 
     def compare(self, world):
-        """Hold the books against the laws, and the exchange against the books."""
+        """Hold the books against the invariants, and the exchange against the books."""
         holders, exchange = self.holders.values(), world.exchange
         for market in TIERS:
             sizes = [holder.held[market].size for holder in holders if market in holder.held]
-            law(2, not sum(sizes), f"the sizes in market {market} are {sizes}")
-        law(3, all(self.value(holder) >= 0 for holder in holders), "somebody has less than nothing")
+            invariant(2, not sum(sizes), f"the sizes in market {market} are {sizes}")
+        invariant(
+            3, all(self.value(holder) >= 0 for holder in holders), "somebody has less than nothing"
+        )
         pots = self.pots + sum(held.due for one in holders for held in one.held.values())
-        law(5, pots >= 0, f"funding pays out {-pots} more than it takes in")
+        invariant(5, pots >= 0, f"funding pays out {-pots} more than it takes in")
         insurance = world.insured - self.wallets[INSURANCE, USD_TOKEN]
         kept = sum(map(self.value, holders)) + world.perpetuals.house.pots() + insurance
         fees = exchange.fees.statistics().collected[USD_TOKEN]
-        law(1, kept + fees == self.paid_in, f"{kept} and {fees} fees are left of {self.paid_in}")
+        invariant(
+            1, kept + fees == self.paid_in, f"{kept} and {fees} fees are left of {self.paid_in}"
+        )
         for address, holder in self.holders.items():
             margin = world.perpetuals.house.of(exchange.accounts.known(address))
-            law(1, margin.health() == self.health(holder), "the exchange has other books")
+            invariant(1, margin.health() == self.health(holder), "the exchange has other books")
             for token, wallet in enumerate(exchange.accounts.known(address).wallets):
                 units = wallet.free + wallet.reserved
-                law(6, units == self.wallets[address, token], "a wallet has changed by itself")
+                invariant(
+                    6, units == self.wallets[address, token], "a wallet has changed by itself"
+                )
 
     def compare_leaves(self, world):
         """A rollup block was cut, without a withdrawal that still waits."""
         accounts = world.exchange.accounts
         leaves = [world.balances.leaf(account.index)[1] for account in accounts.by_index]
-        law(4, min(map(min, leaves)) >= 0, "a leaf is negative")
+        invariant(4, min(map(min, leaves)) >= 0, "a leaf is negative")
         sums = [sum(units) for units in zip(*leaves, strict=True)]
-        law(4, sums == world.exchange.floor.supply, f"the leaves come to {sums}")
+        invariant(4, sums == world.exchange.context.supply, f"the leaves come to {sums}")
         for address, holder in self.holders.items():
             has = holder.posted + Counter({USD_TOKEN: self.value(holder)})
             owned = tuple(self.wallets[address, token] + has[token] for token in range(len(sums)))
-            law(4, leaves[accounts.known(address).index] == owned, "a leaf is not what one has")
+            invariant(
+                4, leaves[accounts.known(address).index] == owned, "a leaf is not what one has"
+            )

@@ -1,6 +1,6 @@
 """Some people do what they like in perpetual markets, while prices jump and validators fail.
 
-seen = play(seed)           # raises `Broken` if a law does not hold
+seen = play(seed)           # raises `Broken` if an invariant does not hold
 """
 
 from random import Random
@@ -23,7 +23,7 @@ from tests.exchange.perpetual_world import (
     reduce,
     stop,
 )
-from tests.exchange.perpetuals.books import COLLATERAL, TICK_UNITS, Books, Broken, law
+from tests.exchange.perpetuals.books import COLLATERAL, TICK_UNITS, Books, Broken, invariant
 
 STEPS = 70
 JUMPS = ((2, 4, 6), (4, 6, 8, 8, 30), (5, 30, 95, 300, 900))  # of 1000, in prices
@@ -139,7 +139,9 @@ class History:
             world.tick(said=[prices] * 3 + [{at: draw.choice((0, 1, 10**9)) for at in prices}])
             for at, price in prices.items():
                 view = world.market(at)
-                law(16, view.index == price or view.state == "ended", f"the index is {view.index}")
+                invariant(
+                    16, view.index == price or view.state == "ended", f"the index is {view.index}"
+                )
         elif kind < 0.9:
             lost = draw.choice(self.markets)
             known = {at: price for at, price in prices.items() if at != lost}

@@ -1,4 +1,4 @@
-"""The laws of docs/perpetuals.md. `books` holds each event of a history against them."""
+"""The invariants of docs/perpetuals.md. `books` holds each event of a history against them."""
 
 from collections import Counter
 
@@ -26,7 +26,7 @@ RARE = {
 
 
 @pytest.mark.long
-def test_all_laws_hold_after_every_event_of_random_histories_and_nothing_is_rare():
+def test_all_invariants_hold_after_every_event_of_random_histories_and_nothing_is_rare():
     assert sum(map(play, SEEDS), Counter()).keys() >= RARE
 
 
@@ -99,7 +99,7 @@ def test_less_than_a_third_can_say_anything_and_the_index_is_good_and_honest(hon
         Reported(at, 0, [Price(BTC, ticks, 0, 3)]) for at, ticks in said if ticks is not None
     ]
     exchange.apply(BlockInput(2, 0, (), version=3, prices=tuple(reports)))
-    reading = exchange.floor.the(Oracle).read(BTC)
+    reading = exchange.context.the(Oracle).read(BTC)
     assert reading.state == "good"
     assert min(price for _, price in honest) <= reading.index <= max(price for _, price in honest)
 

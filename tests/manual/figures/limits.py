@@ -66,7 +66,8 @@ FIGURES = [
     f"| {_host.STREAMS_MAX:,} |",
     f"| {_ping.STREAMS_MAX} streams, {_ping.PINGS_PER_SECOND:.0f} in a second on each |",
     f"at most {PEERS.connections_max + _handshakes.HANDSHAKES_MAX} file descriptors: "
-    f"{PEERS.connections_max} of known peers, and {_handshakes.HANDSHAKES_MAX} during the handshake",
+    f"{PEERS.connections_max} of known peers, "
+    f"and {_handshakes.HANDSHAKES_MAX} during the handshake",
     # Work and memory
     f"| {_budget.STRANGERS_MS_PER_SECOND / 1_000:g} of a core |",
     f"more than {_budget.DEBT_S_MAX:.0f} s behind",
