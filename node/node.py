@@ -118,12 +118,18 @@ class Node:
         clock: Clock | None = None,
     ) -> None:
         """`state` is that of the newest usable snapshot in `folder`, or of the genesis."""
-        self.config, self._clock = config, clock or Clock()
-        self.name, self.role = config.node.name, config.node.role
-        self.genesis, self.network = genesis, genesis.network_id()
-        self.index, self.feed = index, Feed()
-        self._p2p, self._keys = network, keys
-        self.signer, signing = keys.signer, keys.signing()
+        self.config = config
+        self._clock = clock or Clock()
+        self.name = config.node.name
+        self.role = config.node.role
+        self.genesis = genesis
+        self.network = genesis.network_id()
+        self.index = index
+        self.feed = Feed()
+        self._p2p = network
+        self._keys = keys
+        self.signer = keys.signer
+        signing = keys.signing()
         self.members = Members(genesis, signing.public if self.role == "validator" else b"")
         self._check_keys()
         self.participation = state.participation
@@ -134,7 +140,8 @@ class Node:
         self.validators = Validators(genesis, self.exchange, self.participation, index, awaited)
         key = signing if self.role == "validator" else None
         self.unsealing = Unsealing(signing.public, keys.sealing, network)
-        at_hand, timing = self.mempool.__contains__, config.timing.timing()
+        at_hand = self.mempool.__contains__
+        timing = config.timing.timing()
         self.replica = Replica(agreement(genesis), key, at_hand, timing, self._opens_seed)
         self.ledger = Ledger(
             state,

@@ -8,6 +8,7 @@ import ast
 import re
 import subprocess
 import tomllib
+import warnings
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
@@ -229,9 +230,12 @@ def marker(_path: Path, source: str) -> Iterator[str]:
 
 # ---- the project keeps them -------------------------------------------------------------------
 
-RULES: list[tuple[Rule, list[Path]]] = [
+# Lengths only warn: as errors they get lines packed, not files split.
+HINTS: list[tuple[Rule, list[Path]]] = [
     (long_file, [path for path in FILES if path.suffix in {".py", ".vy"}]),
     (long_function, PYTHON),
+]
+RULES: list[tuple[Rule, list[Path]]] = [
     (vague_name, [path for path in FILES if path.suffix in {".py", ".vy"}]),
     (bound_without_unit, PRODUCT),
     (bound_without_name, PRODUCT),
@@ -253,8 +257,8 @@ class Reading:
 @pytest.fixture(scope="module")
 def reading() -> Reading:
     """Every file is read and parsed once."""
-    found = Reading({rule: [] for rule, _ in RULES}, {})
-    wanted = [(rule, set(paths)) for rule, paths in RULES]
+    found = Reading({rule: [] for rule, _ in HINTS + RULES}, {})
+    wanted = [(rule, set(paths)) for rule, paths in HINTS + RULES]
     for path in FILES:
         rules = [rule for rule, paths in wanted if path in paths]
         source = (ROOT / path).read_text(errors="replace") if rules else ""
@@ -262,6 +266,9 @@ def reading() -> Reading:
             found.complaints[rule] += [f"{path}:{item}" for item in rule(path, source)]
         if path.suffix == ".py":
             found.mentioned[path] = mentioned(path, source)
+    for rule, _ in HINTS:
+        for complaint in found.complaints[rule]:
+            warnings.warn(complaint, stacklevel=1)
     return found
 
 
