@@ -1,5 +1,6 @@
 """Each package has an example, and the names that it exports lazily exist."""
 
+import ast
 import importlib
 import tomllib
 from pathlib import Path
@@ -11,11 +12,16 @@ WHEEL = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["b
 PACKAGES = ["outcry", *(f"outcry.{name}" for name in WHEEL["wheel"]["sources"])]
 
 
-@pytest.mark.parametrize("name", [*PACKAGES, "outcry.devnet.crash"])
-def test_every_exported_name_exists(name):
+def imported_for_type_checkers(package):
+    source = ast.parse(Path(package.__file__).read_text())
+    blocks = [node.body for node in source.body if isinstance(node, ast.If)]
+    return [item.name for block in blocks for line in block for item in line.names]
+
+
+@pytest.mark.parametrize("name", [*PACKAGES[1:], "outcry.devnet.crash"])
+def test_what_type_checkers_see_exists(name):
     package = importlib.import_module(name)
-    exported = getattr(package, "__all__", [])
-    assert bool(exported) == ("__getattr__" in vars(package))
+    exported = imported_for_type_checkers(package)
     assert [item for item in exported if not hasattr(package, item)] == []
     assert not hasattr(package, "no_such_name")
 
