@@ -1,7 +1,8 @@
 """Markets that people open while the network lives.
 
-    listings.act(ActionContext(account, OpenMarket("XOM-USD2", 0, 1, 100, 1, 500, 1_000), source,
-    position)) listings.act(ActionContext(account, CloseMarket(64), source, position))
+    opening = OpenMarket("XOM-USD2", 0, 1, 100, 1, 500, 1_000)
+    listings.act(ActionContext(account, opening, source, position))
+    listings.act(ActionContext(account, CloseMarket(64), source, position))
 
 Any account may open a market between two tokens. It trades by the rules of the genesis' first
 market without regular auctions, its fees are no lower and no higher than those of the genesis, and

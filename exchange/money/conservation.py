@@ -1,6 +1,6 @@
 """What came into the exchange less what went out is what it holds: nobody makes money, or loses it.
 
-books = Conservation(floor)
+books = Conservation(context)
 books.check(counting)         # after each block
 books.audit(features)         # whenever somebody wants to count again
 """

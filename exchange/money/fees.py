@@ -10,8 +10,7 @@ leave it at the end of the block:
    brought others a part of what they pay, who get a part back themselves. Each sum is the floor of
    all that was earned, less what was paid: so many small fees bring what one large one brings. What
    they have earned beyond whole units stays in the fee collector. Together these parts are half of
-   a fee at
-   most: whoever trades with himself loses the other half.
+   a fee at most: an owner who trades between two accounts loses the other half.
 2. Of what is left so far, the floor of their share goes to the validators; it waits in a pool until
    an epoch ends. The development fund gets its share in the same way, as a part of what the
    validators leave, so that both can be paid from any single unit.

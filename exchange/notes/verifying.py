@@ -1,7 +1,7 @@
 """Who may have proofs checked, how many, and what a wrong one costs.
 
     verifier.learn(Spend, judge)                         # once, by the feature of an action
-    verifier.verify(asked, verifier.check(action, sender, height))
+    verifier.verify(request, verifier.check(action, sender, height))
 
 A judge checks all that is cheap. Only what has passed it, from a sender who could pay a bond, has
 its proofs looked at.

@@ -1,6 +1,6 @@
 """Isolated margin: a subaccount for one market, which opens and closes itself.
 
-    isolation.open(desk, asked, Isolate(order, units, leverage))
+    isolation.open(desk, request, Isolate(order, units, leverage))
     isolation.end_block()
 
 It is an account like any other, so nothing that happens to it reaches its owner's other money. It

@@ -32,7 +32,7 @@ class Greet(Action, tag={TAG}):
 class Greetings(Feature):
     actions = (Greet,)
 
-    def act(self, asked: ActionContext) -> None:
+    def act(self, request: ActionContext) -> None:
         """Nothing comes of it."""
 
 

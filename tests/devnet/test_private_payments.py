@@ -26,7 +26,7 @@ def failed(checks):
     return [check for check in checks if not check.holds]
 
 
-def test_the_drill_fails_if_a_wrong_proof_passes_or_costs_less_than_a_bond():
+def test_the_scenario_fails_if_a_wrong_proof_passes_or_costs_less_than_a_bond():
     assert failed(punished(2, Counter(E131=2), [BOND, BOND])) == []
     assert len(failed(punished(2, Counter({"E131": 1, EXECUTED: 1}), [BOND, BOND]))) == 1
     assert len(failed(punished(2, Counter(E131=2), [BOND]))) == 1

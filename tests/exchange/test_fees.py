@@ -246,7 +246,7 @@ def test_rules_that_make_no_sense_are_refused(changes, why):
         Exchange(make_genesis(fees=make_rules(**changes)), NETWORK)
 
 
-def test_a_stranger_may_give_money_to_the_till():
+def test_a_stranger_may_give_money_to_the_fee_collector():
     """It goes where lost bonds go."""
     world = FeeWorld()
     world.run(report=[world.chain.add(FEE_COLLECTOR, QUOTE, 7)])

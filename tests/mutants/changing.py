@@ -103,7 +103,7 @@ def _found(world: "_Sets", epochs: int) -> Finding | None:
         world.go_on(epochs)
     except LocalFault as fault:
         return Finding("no-local-fault", str(fault))
-    for name, invariant in _LAWS.items():
+    for name, invariant in _INVARIANTS.items():
         for sentence in invariant(world):
             return Finding(name, sentence)
     return None
@@ -469,7 +469,7 @@ def _liveness(world: _Sets) -> Iterator[str]:
         yield f"{missing} of {len(world.submitted)} envelopes are not executed"
 
 
-_LAWS = {
+_INVARIANTS = {
     "set-in-force": _set_in_force,
     "no-refusals": _no_refusals,
     "agreement": _agreement,

@@ -1,7 +1,7 @@
 """Mistakes in the rules of loans.
 
-loan-story   a test of `tests.exchange.loans` that tells what the guard is for
-loan-invariants    one of the invariants in `tests.exchange.loans.history`, in random days
+loan-story       a test of `tests.exchange.loans` that tells what the guard is for
+loan-invariants  one of the invariants in `tests.exchange.loans.history`, in random days
 
 Those that the statements could have are in `tests.privacy.statements`, and the vault's in
 `tests.settlement.planted_pool`.

@@ -1,7 +1,7 @@
 """Mistakes in the rules of private notes.
 
-note-story   a test of `tests.exchange.notes` that tells what the guard is for
-note-invariants    one of the invariants in `tests.exchange.notes.history`, in random days
+note-story       a test of `tests.exchange.notes` that tells what the guard is for
+note-invariants  one of the invariants in `tests.exchange.notes.history`, in random days
 """
 
 from collections.abc import Callable

@@ -1,7 +1,7 @@
 """Mistakes with perpetual futures: twenty that other exchanges have made, and those of accounting.
 
-story        the test of `tests.exchange.perpetuals.test_mistakes` with the same number
-any-invariant      one of the invariants in `tests.exchange.perpetuals.books`, in random histories
+story            the test of `tests.exchange.perpetuals.test_mistakes` with the same number
+any-invariant    one of the invariants in `tests.exchange.perpetuals.books`, in random histories
 """
 
 import inspect

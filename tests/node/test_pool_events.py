@@ -38,7 +38,7 @@ def test_all_but_fees_and_bonds_are_flows():
     assert [row[1:4] for row in rows] == wanted
 
 
-def test_the_company_hears_of_the_fee_and_of_what_is_sent_to_the_till():
+def test_the_company_hears_of_the_fee_and_of_what_is_sent_to_the_fee_collector():
     world = filled()
     exchange, before = world.exchange, fee_totals(world.exchange)
     events = world.carry(world.spend(700, exchange.context.fee_collector.address)).events
