@@ -5,6 +5,7 @@ from contextlib import asynccontextmanager
 import pytest
 
 from outcry.cli import _connect
+from outcry.cli._option_groups import OwnerSendOptions
 from outcry.client.faults import RefusedByNode
 
 
@@ -34,13 +35,13 @@ async def work(made):
     return made[-1]
 
 
-def test_what_is_urgent_is_sent_once_more(tries, tmp_path, capsys):
-    _connect.send(work, "done", "", tmp_path, wait=True, as_json=False, is_urgent=True)
+def test_what_is_urgent_is_sent_once_more(tries, capsys):
+    _connect.send(work, "done", OwnerSendOptions(), is_urgent=True)
     assert tries == [1, 2]
     assert "executed: done" in capsys.readouterr().out
 
 
-def test_anything_else_is_refused_at_once(tries, tmp_path):
+def test_anything_else_is_refused_at_once(tries):
     with pytest.raises(RefusedByNode, match="nonce"):
-        _connect.send(work, "done", "", tmp_path, wait=True, as_json=False)
+        _connect.send(work, "done", OwnerSendOptions())
     assert tries == [1]

@@ -39,7 +39,7 @@ class Both:
         told = enumerate(self.tells if self.is_closed else [])
         return [ClaimView(1, index, "", *paid, 0, [], "paid") for index, paid in told]
 
-    async def close(self):
+    async def close_account(self):
         self.is_closed = True
 
     async def account(self, _address):

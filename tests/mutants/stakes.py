@@ -69,7 +69,7 @@ def pay_by_stake() -> AbstractContextManager[None]:
         staked = [
             type(item)(item.operator, account.bonded)
             for item in weights
-            if (account := self._floor.accounts.get(item.operator)) is not None
+            if (account := self._context.accounts.get(item.operator)) is not None
         ]
         return split(self, payer, token, units, staked, source)
 
