@@ -32,7 +32,7 @@ def missing(words: list[str]) -> str:
     command, rest = CLI, list(words)
     if rest[0] == "--through-vault":  # an option of `outcry` itself, with its value
         del rest[:2]
-    while hasattr(command, "get_command") and rest and rest[0] != "…":
+    while hasattr(command, "get_command") and rest and rest[0] not in ("…", "--help"):
         if command.name == "account" and rest[0] not in command.commands:
             rest.insert(0, "show")  # which may be left out
         word = rest.pop(0)
@@ -40,6 +40,7 @@ def missing(words: list[str]) -> str:
         if command is None:
             return word
     known = {name for one in command.params for name in (*one.opts, *one.secondary_opts)}
+    known.add("--help")
     return next((word for word in rest if word.startswith("--") and word not in known), "")
 
 

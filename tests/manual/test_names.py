@@ -6,6 +6,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
+import outcry.client
 from outcry.node.api.application import ROUTES
 from outcry.node.config import Config
 from tests.manual.pages import GENERATED, PAGES, prose
@@ -49,6 +50,8 @@ def is_module(name: str) -> bool:
     package, *inside = name.split(".")
     if package not in PACKAGES or name.endswith((".py", ".db", ".json", ".toml", ".md", ".yml")):
         return True  # not a name of ours
+    if package == "outcry" and inside[0] in outcry.client.__all__:
+        return True
     place = ROOT / package
     for part in inside:
         if (place / part).is_dir() or (place / f"{part}.py").exists():
