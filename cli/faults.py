@@ -4,6 +4,8 @@ RemoteFault
   EvidenceInvalid    E475  the evidence file is damaged, or does not prove a contradiction
   EvidenceUnknown    E476  no such proof is known, or its key is not known as a validator's
   WaitedInVain       E477  a validator did not reach the expected state in time
+  KuboUnreachable    E488  no Kubo answers at the address of --ipfs
+  KuboRefused        E410  Kubo did not pin the file
 LocalFault
   NodeExists         E467  the command would overwrite keys, a configuration or a genesis
   NotAValidator      E478  the configuration is not that of a validator
@@ -33,6 +35,26 @@ class WaitedInVain(RemoteFault, code="E477"):
     """The request was executed, but the validator has not reached the expected state."""
 
     advice = "do not repeat it, but see what the validator waits for: outcry validator status NAME"
+
+
+class KuboUnreachable(RemoteFault, code="E488"):
+    """No Kubo answers at the address of `--ipfs`."""
+
+    def __init__(self, address: str) -> None:
+        super().__init__(
+            f"no Kubo answers at {address}; start it with ipfs daemon, or give --ipfs the address "
+            "of its RPC API, which is not that of its gateway"
+        )
+
+
+class KuboRefused(RemoteFault, code="E410"):
+    """Kubo did not pin the file."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(
+            f"Kubo did not pin the file: {reason}; read Kubo's log for the cause, then repeat the "
+            "command"
+        )
 
 
 class NodeExists(LocalFault, code="E467"):

@@ -1,5 +1,7 @@
 """`outcry file`: files that nodes store for you, and that everyone can download."""
 
+import os
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -121,8 +123,6 @@ def get(
 
     The file is written only when it is complete and matches the CID.
     """
-    from outcry.cli._run import run
-
     _check(cid)
     try:
         opener = bytes.fromhex(key.removeprefix("0x"))
@@ -137,16 +137,88 @@ def get(
     if target.exists():
         raise typer.BadParameter(f"{target} exists; give another name with --to")
 
-    async def work() -> int:
-        async with open_viewer(options.node) as viewer:
-            with transferred("downloading") as progress:
-                return await viewer.get_file(cid, target, key=opener, progress=progress)
-
-    size = run(work)
+    size = _download(options.node, cid, target, opener)
     if options.as_json:
         print_json({"cid": cid, "file": str(target), "size": size})
     else:
         typer.echo(f"written {size_text(size)} to {target}")
+
+
+def _download(node: str, cid: str, target: Path, key: bytes = b"") -> int:
+    """Write a file of the network to `target`; its size."""
+    from outcry.cli._run import run
+
+    async def work() -> int:
+        async with open_viewer(node) as viewer:
+            with transferred("downloading") as progress:
+                return await viewer.get_file(cid, target, key=key, progress=progress)
+
+    return run(work)
+
+
+@app.command("pin", epilog="Example: outcry file pin report.pdf --ipfs http://127.0.0.1:5001")
+def pin(
+    options: QueryOptions,
+    source: Annotated[
+        str,
+        typer.Argument(metavar="FILE|CID", help="A file of yours, or the CID of one on a node."),
+    ],
+    ipfs: Annotated[
+        str,
+        typer.Option(
+            "--ipfs",
+            envvar="OUTCRY_IPFS",
+            metavar="ADDRESS",
+            help="URL or multiaddress of the RPC API of your Kubo.",
+        ),
+    ] = "http://127.0.0.1:5001",
+) -> None:
+    """Pin a file in your own Kubo, under the CID that it has on nodes.
+
+    Kubo offers the file to everyone on IPFS, so encrypt secret files first.
+    """
+    from tempfile import TemporaryDirectory
+
+    from outcry.cli._kubo import Kubo
+    from outcry.cli._run import sigterm_interrupts
+    from outcry.primitives.cid import to_text
+
+    cid = _cid_unless_file(source)
+    try:
+        kubo = Kubo(ipfs)
+    except ValueError as error:
+        examples = "http://127.0.0.1:5001 or /ip4/127.0.0.1/tcp/5001"
+        raise typer.BadParameter(f"{error}; write it as {examples}", param_hint="--ipfs") from None
+    with closing(kubo), ExitStack() as cleanup:
+        kubo.check()
+        path = Path(source)
+        if cid is not None:
+            path = Path(cleanup.enter_context(TemporaryDirectory(prefix="outcry-"))) / "file"
+            _download(options.node, to_text(cid), path)
+        try:
+            with sigterm_interrupts(), transferred("pinning") as progress:
+                pinned = to_text(kubo.pin(path, cid, progress))
+            size = path.stat().st_size
+        except OSError as error:
+            raise typer.BadParameter(f"{path} cannot be read: {error.strerror}") from None
+    if options.as_json:
+        print_json({"cid": pinned, "size": size})
+    else:
+        typer.echo(f"pinned {size_text(size)}: {pinned}")
+
+
+def _cid_unless_file(source: str) -> bytes | None:
+    """None for the name of a file, else the CID in `source`. Errors: BadParameter, exit code 2."""
+    from outcry.primitives.cid import from_text
+
+    if os.path.isfile(source):  # Path.is_file raises for a name that is too long
+        return None
+    try:
+        return from_text(source.removeprefix("/ipfs/"))
+    except ValueError:
+        raise typer.BadParameter(
+            "that is neither a file nor a CID; outcry file list shows the CIDs of your files"
+        ) from None
 
 
 @app.command("list", epilog="Example: outcry file list --json")

@@ -36,6 +36,7 @@ _EXITS = {
     "E455": EXIT_NOT_THERE,  # a request through the vault may have arrived
     "E456": EXIT_NOT_THERE,  # a deposit is on the chain, but not credited yet
     "E186": EXIT_NOT_THERE,  # a private payment may still be executed
+    "E488": EXIT_NOT_THERE,  # no Kubo answered
     "E913": EXIT_NOT_THERE,  # no Dask scheduler answered
     "E460": EXIT_WRONG_USE,  # an amount that does not fit
     "E461": EXIT_WRONG_USE,  # no such token or market

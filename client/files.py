@@ -53,7 +53,7 @@ async def put(nodes: Nodes, path: Path, sign: Sign, progress: Progress) -> FileV
     Errors: OSError where it cannot be read; `RefusedByNode`, `NodeUnreachable`, `NodeMisbehaved`.
     """
     with path.open("rb") as file:
-        cid, size = await trio.to_thread.run_sync(_name, file, UNIXFS_V1)
+        cid, size = await trio.to_thread.run_sync(identify, file, UNIXFS_V1)
 
         async def pieces() -> AsyncIterator[bytes]:
             file.seek(0)
@@ -131,7 +131,7 @@ def measure(path: Path) -> tuple[bytes, int, bytes]:
     """CID and size of a file, and the root of the tree over its pieces. Blocks. Errors: OSError."""
     tree = PieceTree()
     with path.open("rb") as file:
-        cid, size = _name(file, UNIXFS_V1, tree.add)
+        cid, size = identify(file, UNIXFS_V1, tree.add)
     return cid, size, tree.finish()
 
 
@@ -152,10 +152,10 @@ async def _first(nodes: Nodes, ask: Callable[[str], Awaitable[T]]) -> T:
     raise problem
 
 
-def _name(
+def identify(
     file: BinaryIO, profile: Profile, hear: Callable[[bytes], None] = lambda _: None
 ) -> tuple[bytes, int]:
-    """The CID and the size of a file that was cut so; `hear` gets its bytes. Runs in a thread."""
+    """The CID of a file under a profile, and its size; `hear` gets its bytes. Blocks."""
     file.seek(0)
     cutter = Cutter(profile)
     while piece := file.read(PIECE_BYTES):
@@ -166,9 +166,14 @@ def _name(
     return root, cutter.size
 
 
+def profile_of(file: BinaryIO, root: bytes) -> Profile | None:
+    """The profile under which a file has the CID `root`, if there is one. Blocks."""
+    return next((one for one in _PROFILES if identify(file, one)[0] == root), None)
+
+
 def _is_named(file: BinaryIO, root: bytes) -> bool:
     """Whether `root` is the CID of a file, however it was cut; at its end afterwards."""
-    if any(_name(file, profile)[0] == root for profile in _PROFILES):
+    if profile_of(file, root):
         return True
     if codec_of(root) != RAW or file.tell() > CHUNK_BYTES_MAX:
         return False

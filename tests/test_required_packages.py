@@ -18,7 +18,6 @@ IMPORTED_AS = {
     "pytest-trio": "pytest_trio",
     "ipfshttpclient": "ipfshttpclient",
 }
-ABSENT = {"ipfshttpclient": "arrives with the IPFS storage work"}
 
 
 def imported(source: str) -> set[str]:
@@ -51,13 +50,10 @@ def users() -> dict[str, list[str]]:
 
 @pytest.mark.parametrize("package", IMPORTED_AS)
 def test_a_required_package_is_used(users: dict[str, list[str]], package: str) -> None:
-    print(f"\n{package}: {ABSENT.get(package, '')} {len(users[package])} files")
+    print(f"\n{package}: {len(users[package])} files")
     for place in users[package]:
         print(f"  {place}")
-    if package in ABSENT:
-        assert users[package] == [], f"{package} has come: take it out of ABSENT"
-    else:
-        assert users[package]
+    assert users[package]
 
 
 def test_a_use_is_an_import_not_a_mention() -> None:
