@@ -10,6 +10,7 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import cache
@@ -217,6 +218,24 @@ def _loggers_follow_their_configuration() -> Iterator[None]:
             lambda *args, **kw: configure(*args, **(kw | {"cache_logger_on_first_use": False})),
         )
         yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _servers_log_apart() -> Iterator[None]:
+    """What servers in other threads log is in a failure's report, never in a command's output."""
+    processors = structlog.get_config()["processors"]
+    *steps, render = processors
+
+    def render_apart(logger, method, event):
+        line = render(logger, method, event)
+        if threading.current_thread() is threading.main_thread():
+            return line
+        os.write(sys.__stderr__.fileno(), f"{line}\n".encode(errors="replace"))
+        raise structlog.DropEvent
+
+    structlog.configure(processors=[*steps, render_apart])
+    yield
+    structlog.configure(processors=processors)
 
 
 @pytest.fixture(autouse=True, scope="session")

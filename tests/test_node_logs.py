@@ -1,9 +1,11 @@
-"""If a test on real nodes fails, its report has the last lines of their logs."""
+"""If a test fails, its report has the last lines of its nodes' logs."""
 
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+import structlog
 
 TESTS = """
 import os
@@ -36,3 +38,12 @@ def test_a_failure_shows_the_logs_of_its_cluster_and_those_written_meanwhile(tmp
     lines = set(done.stdout.splitlines())
     assert {"quiet 99", "fresh 99"} <= lines, done.stdout + done.stderr
     assert not {"quiet 0", "unrelated 99"} & lines
+
+
+def test_a_server_in_another_thread_writes_nothing_into_the_output_of_a_command(capsys):
+    log = structlog.get_logger()
+    with ThreadPoolExecutor(1) as server:
+        server.submit(log.info, "of_the_server").result()
+    log.info("of_the_command")
+    [line] = capsys.readouterr().out.splitlines()
+    assert "of_the_command" in line
