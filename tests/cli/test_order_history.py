@@ -16,14 +16,6 @@ from tests.node.api_world import Trader, World, buy, sell
 Outcry = Callable[..., Any]
 
 
-async def make_blocks(world: World) -> None:
-    """For whatever is sent."""
-    while True:
-        if world.node.waiting:
-            await world.block()
-        await trio.sleep(0.01)
-
-
 @pytest.fixture(scope="module")
 def alice(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[str]]:
     """Options that name her wallet, and a node that knows her: she has had a stop that was
@@ -41,7 +33,7 @@ def alice(tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[str]]:
         await world.do(alice, CancelAll(None))
         await world.do(alice, sell(300, 2))
         await world.do(alice, buy(300, 1))
-        nursery.start_soon(make_blocks, world)
+        nursery.start_soon(world.make_blocks)
         urls.append(await nursery.start(serve_api, world.node, "127.0.0.1", 0))
 
     Wallet(bytes([1]) * 32, bytes([101]) * 32).save(place / "wallet.json", "secret", light=True)

@@ -381,6 +381,14 @@ class World:
         async with self.turn:
             return await self._next_block(told)
 
+    async def make_blocks(self) -> None:
+        """Execute whatever is sent, until cancelled; no block is made while nothing waits."""
+        while True:
+            async with self.turn:
+                if self.node.waiting:
+                    await self._next_block({})
+            await trio.sleep(0.005)
+
     async def _next_block(self, told: dict[str, Any]) -> BlockUpdate:
         node = self.node
         waiting = [name for name in node.waiting if not node.mempool.is_executed(name)]

@@ -25,13 +25,6 @@ async def world(tmp_path):
 @asynccontextmanager
 async def trading(world, number=1):
     """The SDK for Alice, or another trader; a block is made for whatever is sent."""
-
-    async def make_blocks():
-        while True:
-            if world.node.waiting:
-                await world.block()
-            await trio.sleep(0.01)
-
     wallet = Wallet(bytes([number]) * 32, bytes([number + 100]) * 32)
     url = world.url.replace("ws://", "http://").removesuffix("/v1/stream")
     with trio.fail_after(DEADLINE_S):
@@ -39,7 +32,7 @@ async def trading(world, number=1):
             RemoteTrader.connect(url, wallet, sealed=False) as trader,
             trio.open_nursery() as nursery,
         ):
-            nursery.start_soon(make_blocks)
+            nursery.start_soon(world.make_blocks)
             yield trader
             nursery.cancel_scope.cancel()
 

@@ -72,19 +72,12 @@ async def test_an_account_hears_what_becomes_of_them(world):
 @asynccontextmanager
 async def alice_on(world):
     """Her program, connected; blocks are made for what it sends."""
-
-    async def make_blocks():
-        while True:
-            if world.node.waiting:
-                await world.block()
-            await trio.sleep(0.01)
-
     wallet = Wallet(bytes([1]) * 32, bytes([101]) * 32)
     async with (
         RemoteTrader.connect(http(world), wallet, sealed=False) as trader,
         trio.open_nursery() as nursery,
     ):
-        nursery.start_soon(make_blocks)
+        nursery.start_soon(world.make_blocks)
         with trio.fail_after(DEADLINE_S):
             yield trader
         nursery.cancel_scope.cancel()

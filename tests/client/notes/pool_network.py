@@ -38,7 +38,6 @@ USD = 10**6
 NETWORK_FEE = USD // 100
 FEE = 2 * NETWORK_FEE  # of a node that carries
 DAY_UNITS = 100_000 * USD
-LOOK_S = 0.005
 _POINTS_FROM = 448  # in a verifying key: those for the constant and the inputs
 
 
@@ -127,13 +126,7 @@ class PoolNetwork:
         await self.world.fund(self.patron)
         for node in self.nodes:
             self.urls.append(await nursery.start(serve_api, node, "127.0.0.1", 0))
-        nursery.start_soon(self._make_blocks)
-
-    async def _make_blocks(self) -> None:
-        while True:
-            if self.world.node.waiting:
-                await self.world.block()
-            await trio.sleep(LOOK_S)
+        nursery.start_soon(self.world.make_blocks)
 
 
 @contextmanager
