@@ -18,6 +18,7 @@ from tests.page.wallet import MAINNET, NAME, BrowserWallet, connect, funded, ins
 SIGN, SEND = "eth_signTypedData_v4", "eth_sendTransaction"
 SWITCH, ADD = "wallet_switchEthereumChain", "wallet_addEthereumChain"
 SUBMIT = re.compile(r"/v1/envelopes(\?|$)")
+OUTCOME = "**/v1/envelopes/*"
 REFUSAL = {"code": "E116", "message": "not now", "next": "try again"}
 USD = 10**6
 ROLLUP_MS = 90_000
@@ -118,30 +119,34 @@ def test_a_repeated_withdrawal_says_that_it_has_found_the_first(cluster, sign_in
         route.fetch()
         route.fulfill(status=400, json={"error": REFUSAL})
 
-    def repeat():
-        button(dialog, "Make another withdrawal").click()
-        dialog.get_by_label("Amount").fill("2")
-        button(dialog, "Withdraw USD").click()
-
     page = sign_in(wallet=funded(cluster.layout, {"USD": 7}))
     dialog = page.get_by_role("dialog")
     expect_free(page, "USD", "7")
     page.wallet.asked()
     page.route(SUBMIT, execute_and_refuse)
+    # Otherwise the page may learn of the execution before it gets the refusal.
+    page.route(OUTCOME, lambda route: route.fulfill(json={"state": "sequenced", "rejections": []}))
     button(page, "Withdraw USD").click()
     dialog.get_by_label("Amount").fill("2")
     button(dialog, "Withdraw USD").click()
     expect(dialog).to_contain_text("Not now")
     expect(page.locator("[data-title=Free]")).to_have_text(["5"])
-    repeat()
+    page.unroute(OUTCOME)
+    button(dialog, "Make another withdrawal").click()
+    dialog.get_by_label("Amount").fill("2")
+    button(dialog, "Withdraw USD").click()
     expect(dialog).to_contain_text("was executed after all, so no second one was made")
     assert page.wallet.asked() == [SIGN]
 
+    held = []
     page.unroute(SUBMIT)
-    page.route(SUBMIT, lambda route: route.fulfill(json={}))  # no receipt: its outcome is unknown
+    page.route(SUBMIT, lambda route: held.append(route))
     with page.expect_request(SUBMIT):
         button(dialog, "Withdraw USD").click()
-    repeat()
+    button(dialog, "Make another withdrawal").click()
+    dialog.get_by_label("Amount").fill("2")  # a late answer does not erase it
+    held[0].fulfill(json={})  # no receipt: its outcome is unknown
+    button(dialog, "Withdraw USD").click()
     expect(dialog).to_contain_text("is still under way, so no second one was made")
     assert page.wallet.asked() == [SIGN]
 

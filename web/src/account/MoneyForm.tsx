@@ -54,11 +54,15 @@ export function MoneyForm(props: Props) {
     if (!units || mistake || obstacle || available === undefined) return;
     void run(async () => {
       await send(token, units, () => (isMore.value = false));
-      text.value = "";
+      if (!isMore.value) text.value = ""; // otherwise it is the amount of the next one
     });
   };
+  const showEmptyForm = () => {
+    text.value = "";
+    isMore.value = true;
+  };
   if (shown.length > 0 && !isMore.value && !problem) {
-    return <Sent kind={kind} shown={shown} onMore={() => (isMore.value = true)} />;
+    return <Sent kind={kind} shown={shown} onMore={showEmptyForm} />;
   }
   return (
     <form class="stack money-form" onSubmit={submit}>
