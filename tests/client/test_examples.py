@@ -5,6 +5,7 @@ import os
 import signal
 import subprocess
 import sys
+from collections.abc import Callable
 from itertools import count
 from pathlib import Path
 
@@ -15,8 +16,9 @@ import outcry
 from outcry import client
 from outcry.chat import Share
 from outcry.client import Trader, Wallet
+from outcry.node.api.hub import Hub
 from tests.client.single_node import ROOT, SingleNode
-from tests.released.examples import each_edition
+from tests.released.examples import TODAY, each_edition
 
 EXAMPLES = sorted((ROOT / "docs" / "examples").glob("*.py"))
 OURS = {path.parent.name for path in ROOT.glob("*/__init__.py")}
@@ -192,29 +194,52 @@ async def raise_prices(seller: Trader, buyer: Trader) -> None:
         await buyer.wait_executed((await buyer.buy("BTC-USD", "0.01", price)).id)
 
 
+@pytest.fixture
+def subscribed(monkeypatch: pytest.MonkeyPatch) -> set[str]:
+    """The channels that have got a subscriber, on a node that is slow to subscribe to accounts."""
+    channels, subscribe = set(), Hub.subscribe
+
+    async def slowly(hub, topic, *others):
+        await trio.sleep(2 if topic.channel == "account" else 0)
+        subscription = await subscribe(hub, topic, *others)
+        channels.add(topic.channel)
+        return subscription
+
+    monkeypatch.setattr(Hub, "subscribe", slowly)
+    return channels
+
+
 @each_edition("answer.py", "notify.py")
 @pytest.mark.process
 def test_bots_answer_in_a_room_and_tell_an_owner_of_his_trades(
-    network: SingleNode, tmp_path: Path, examples: Path
+    network: SingleNode, tmp_path: Path, examples: Path, subscribed: set[str]
 ) -> None:
+    def is_ready() -> bool:
+        """Released bots greet before they subscribe, and miss a trade in between."""
+        assert "account" in subscribed or examples != TODAY
+        return "account" in subscribed
+
     wallets = {name: Wallet.create() for name in ("bot", "owner", "other")}
     for name, wallet in wallets.items():
         wallet.save(tmp_path / name, "secret", light=True)
         network.bank.fund(wallet, 10**10)
         trio.run(prepare, network, wallet)
+    subscribed.clear()
     words = [network.url, str(tmp_path / "bot")]
     bots = [
         begin(examples / "answer.py", *words, "BTC-USD", OUTCRY_PASSPHRASE="secret"),
         begin(examples / "notify.py", *words, wallets["owner"].address, OUTCRY_PASSPHRASE="secret"),
     ]
     try:
-        trio.run(be_served, network, wallets, tmp_path)
+        trio.run(be_served, network, wallets, tmp_path, is_ready)
     finally:
         for bot in bots:
             end(bot)
 
 
-async def be_served(network: SingleNode, wallets: dict[str, Wallet], folder: Path) -> None:
+async def be_served(
+    network: SingleNode, wallets: dict[str, Wallet], folder: Path, is_ready: Callable[[], bool]
+) -> None:
     """Trade, hear of it, and ask for the price."""
     bot = wallets["bot"].address
     with trio.fail_after(STEP_TIMEOUT_S):
@@ -230,6 +255,8 @@ async def be_served(network: SingleNode, wallets: dict[str, Wallet], folder: Pat
                 assert (
                     await anext(messages)
                 ).text == "you will get a message for each of your trades"
+                while not is_ready():
+                    await trio.sleep(0.05)
                 await owner.wait_executed((await owner.sell("BTC-USD", "0.01", "50000")).id)
                 await other.wait_executed((await other.buy("BTC-USD", "0.01", "50000")).id)
                 assert (await anext(messages)).text == "sell 0.01 BTC-USD at 50000"
