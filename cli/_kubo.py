@@ -4,8 +4,11 @@ The client is synchronous, which suits a command that does one thing. A node use
 `storage.ipfs_daemon` instead, whose requests can be cancelled.
 """
 
+import os
 import warnings
 from collections.abc import Callable
+from functools import partial
+from http import HTTPStatus
 from ipaddress import ip_address
 from pathlib import Path
 from typing import Any, BinaryIO, Final
@@ -24,6 +27,7 @@ from outcry.primitives.unixfs import UNIXFS_V1
 CONNECT_S_MAX: Final = 3
 SILENCE_S_MAX: Final = 120  # longer without a byte from Kubo: E488
 REASON_CHARACTERS_MAX: Final = 200  # of Kubo's reason for a refusal: the rest is cut off
+_NEEDS_LOGIN: Final = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _PORTS: Final = {"http": 80, "https": 443}
 # The client does not check the shape of an answer, and lets errors in its body through.
 _BROKEN: Final = (
@@ -34,6 +38,10 @@ _BROKEN: Final = (
     TypeError,
     ValueError,
 )
+
+
+class FileChangedError(Exception):
+    """The file was written to while it was read. No OSError: the client would hide that."""
 
 
 class Kubo:
@@ -66,26 +74,30 @@ class Kubo:
     def pin(self, path: Path, cid: bytes | None, progress: Progress) -> bytes:
         """Add a file and pin it; its CID, which is `cid`, or else the one that nodes give it.
 
-        If Kubo computes another CID, nothing is pinned. Errors: OSError.
+        If Kubo computes another CID, nothing is stored. Errors: OSError, `FileChangedError`.
         """
         with path.open("rb") as file:
+            upload = partial(_Upload, file, os.fstat(file.fileno()), progress)
             profile = (cid and profile_of(file, cid)) or UNIXFS_V1
             cid = cid or identify(file, profile)[0]
-            upload = _Upload(file, path.stat().st_size, progress)
             options = {
-                "pin": False,
                 "cid_version": profile.version,
                 "raw_leaves": profile.version == 1,
                 "chunker": f"size-{profile.chunk_bytes}",
                 "opts": {"hash": "sha2-256", "max-file-links": str(profile.width)},
             }
-            added: bytes = self._request(
-                lambda: from_text(self._client.add(upload, **options)["Hash"])
-            )
+            self._add(upload(), cid, only_hash=True, pin=False, **options)
+            # Pinned at once, the blocks are safe from Kubo's garbage collection. But it would pin
+            # a CID of version 0, which `ipfs pin rm` does not find by the CID that is printed.
+            self._add(upload(), cid, pin=profile.version == 1, **options)
+        if profile.version == 0:
+            self._request(lambda: self._client.pin.add(to_text(cid), offline=True)["Pins"])
+        return cid
+
+    def _add(self, upload: "_Upload", cid: bytes, **options: object) -> None:
+        added = self._request(lambda: from_text(self._client.add(upload, **options)["Hash"]))
         if added != cid:
             raise KuboRefused(f"it computes the CID {to_text(added)}, not {to_text(cid)}")
-        self._request(lambda: self._client.pin.add(to_text(added), offline=True)["Pins"])
-        return cid
 
     def _request(self, send: Callable[[], Any]) -> Any:
         try:
@@ -94,22 +106,32 @@ class Kubo:
                 return send()
         except exceptions.ErrorResponse as error:
             raise KuboRefused(harmless(str(error)[:REASON_CHARACTERS_MAX])) from None
+        except exceptions.StatusError as error:
+            if error.original.response.status_code in _NEEDS_LOGIN:
+                raise KuboRefused("its API needs a login, which is not supported") from None
+            raise KuboUnreachable(self._address) from None
         except _BROKEN:
             raise KuboUnreachable(self._address) from None
 
 
 class _Upload:
-    """A file that is read from its start, and reports how much has been read."""
+    """A file that is read from its start, and reports how much has been read.
 
-    def __init__(self, file: BinaryIO, size: int, progress: Progress) -> None:
+    If it is no longer as it was `before`, the upload breaks off with `FileChangedError`.
+    """
+
+    def __init__(self, file: BinaryIO, before: os.stat_result, progress: Progress) -> None:
         self._file = file
-        self._size = size
+        self._before = before
         self._progress = progress
         file.seek(0)
 
     def read(self, size: int) -> bytes:
         piece = self._file.read(size)
-        self._progress(self._file.tell(), self._size)
+        now, before = os.fstat(self._file.fileno()), self._before
+        if (now.st_size, now.st_mtime_ns) != (before.st_size, before.st_mtime_ns):
+            raise FileChangedError
+        self._progress(self._file.tell(), before.st_size)
         return piece
 
 

@@ -179,7 +179,7 @@ def pin(
     """
     from tempfile import TemporaryDirectory
 
-    from outcry.cli._kubo import Kubo
+    from outcry.cli._kubo import FileChangedError, Kubo
     from outcry.cli._run import sigterm_interrupts
     from outcry.primitives.cid import to_text
 
@@ -201,6 +201,8 @@ def pin(
             size = path.stat().st_size
         except OSError as error:
             raise typer.BadParameter(f"{path} cannot be read: {error.strerror}") from None
+        except FileChangedError:
+            raise typer.BadParameter(f"{path} has changed while it was read; pin a copy") from None
     if options.as_json:
         print_json({"cid": pinned, "size": size})
     else:
@@ -213,6 +215,8 @@ def _cid_unless_file(source: str) -> bytes | None:
 
     if os.path.isfile(source):  # Path.is_file raises for a name that is too long
         return None
+    if os.path.isdir(source):
+        raise typer.BadParameter("a folder cannot be pinned; pack it into one file, as with tar")
     try:
         return from_text(source.removeprefix("/ipfs/"))
     except ValueError:

@@ -95,7 +95,8 @@ class RecordedDaemon:
 
     failures    for the next requests, in turn: "refuse" is a refusal with a message, "hang" no
                 answer, "half" one that ends early, "page" that of another kind of server,
-                "endless" one without end, "other" JSON of another shape, "ok" a proper answer
+                "endless" one without end, "other" JSON of another shape, "login" a denial of
+                access, "ok" a proper answer
     refused     blocks that it never takes
     """
 
@@ -143,6 +144,8 @@ class RecordedDaemon:
                 status, answer = 500, _refusal("no space left on device")
             case "other":
                 status, answer = 200, b'{"Version":"0.1"}'
+            case "login":
+                status, answer = 403, b"Kubo RPC Access Denied"
             case "page":
                 status, answer = 502, b"<html>Bad gateway</html>"
             case "hang":

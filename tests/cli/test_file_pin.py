@@ -3,6 +3,7 @@
 import json
 import random
 from dataclasses import replace
+from itertools import count
 from pathlib import Path
 
 import pytest
@@ -94,10 +95,52 @@ def test_a_wrong_address_is_wrong_use(outcry, address):
     assert (done.code, "--ipfs" in done.err, "hush" in done.err) == (2, True, False)
 
 
-@pytest.mark.parametrize("source", ["missing.pdf", ".", "b" * 5_000], ids=lambda name: name[:11])
+@pytest.mark.parametrize("source", ["missing.pdf", "b" * 5_000], ids=lambda name: name[:11])
 def test_what_is_neither_a_file_nor_a_cid_is_wrong_use(outcry, source):
     done = outcry("file", "pin", source, "--ipfs", f"127.0.0.1:{reserve_port()}")
     assert (done.code, "neither a file" in done.err) == (2, True)
+
+
+def test_a_folder_is_wrong_use(outcry):
+    done = outcry("file", "pin", ".", "--ipfs", f"127.0.0.1:{reserve_port()}")
+    assert (done.code, "a folder cannot" in done.err) == (2, True)
+
+
+@needs_kubo
+def test_garbage_collection_between_requests_takes_nothing(kubo, tmp_path, monkeypatch):
+    request = _kubo.Kubo._request
+
+    def after_collecting(self, send):
+        ask(kubo, "repo/gc")
+        return request(self, send)
+
+    monkeypatch.setattr(_kubo.Kubo, "_request", after_collecting)
+    cid = _kubo.Kubo(kubo).pin(write(tmp_path / "file", 600_000, seed=4), None, no_progress)
+    assert is_pinned(kubo, cid, "recursive")
+
+
+@needs_kubo
+@pytest.mark.parametrize("reads", [0, 1], ids=["at the check", "at the upload"])
+def test_a_file_that_grows_is_not_pinned(outcry, kubo, tmp_path, monkeypatch, reads):
+    path, add, counter = write(tmp_path / "log", 5_000, seed=5), _kubo.Kubo._add, count()
+
+    def after_writing(*arguments, **options):
+        if next(counter) == reads:
+            write(path, 6_000, seed=5)
+        add(*arguments, **options)
+
+    monkeypatch.setattr(_kubo.Kubo, "_add", after_writing)
+    monkeypatch.chdir(tmp_path)
+    before = ask(kubo, "pin/ls", type="recursive").json()
+    done = outcry("file", "pin", "log", "--ipfs", kubo)
+    assert (done.code, "log has changed" in done.err) == (2, True)
+    assert ask(kubo, "pin/ls", type="recursive").json() == before
+
+
+def test_a_kubo_that_needs_a_login_is_not_called_absent(outcry):
+    with RecordedDaemon() as daemon:
+        daemon.failures = ["login"]
+        assert "needs a login" in outcry("file", "pin", __file__, "--ipfs", daemon.url).err
 
 
 @needs_kubo
