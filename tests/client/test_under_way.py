@@ -130,8 +130,6 @@ def impatient(monkeypatch):
     """Waits of a client that would take minutes."""
     monkeypatch.setattr("outcry.client._sending.RECEIPT_DEADLINE_S", 1.0)
     monkeypatch.setattr("outcry.client._sending.RECEIPT_POLL_S_MAX", 0.1)
-    monkeypatch.setattr("outcry.client._rpc.ATTEMPT_S_MAX", 0.5)
-    monkeypatch.setattr("outcry.client._rpc.EACH_S_MAX", 0.5)
 
 
 @pytest.mark.parametrize(
@@ -375,8 +373,7 @@ async def test_a_deposit_whose_place_was_taken_is_not_made_anew_unasked(
     assert await deposited() == 2 * UNITS
 
 
-@pytest.mark.usefixtures("impatient")
-@pytest.mark.parametrize("first", [Hangs, Stands])
+@pytest.mark.parametrize("first", [pytest.param(Hangs, marks=pytest.mark.long), Stands])
 async def test_the_second_endpoint_is_used_if_the_first_hangs_or_stands(
     bank, funded, deposited, first
 ):

@@ -15,6 +15,7 @@ from outcry.node.api.posts import Posts
 from tests.node.api_world import Trader, buy
 from tests.node.test_api_server import WAIT_S, dialled, serving
 
+ANSWER = object()  # in place of a piece: wait for one error before sending more
 PAUSE_S = 0.03
 LAST = b"GET /livez HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"
 TYPE = b"Content-Type: application/json\r\n"
@@ -107,6 +108,9 @@ async def heard(world, *pieces):
         with trio.fail_after(WAIT_S):
             try:
                 for piece in pieces:
+                    if piece is ANSWER:
+                        data += await error_answer(stream)
+                        continue
                     await stream.send_all(piece)
                     await trio.sleep(PAUSE_S)
                 while b"\r\n\r\n" not in data.removeprefix(b"HTTP/1.1 100"):
@@ -120,6 +124,15 @@ async def heard(world, *pieces):
             except trio.BrokenResourceError:
                 pass
     return stable(data)
+
+
+async def error_answer(stream):
+    data = b""
+    async for chunk in stream:
+        data += chunk
+        if data.endswith(b"}}"):
+            break
+    return data
 
 
 def stable(data):
@@ -273,7 +286,7 @@ async def test_a_connection_ends_after_so_many_requests_of_either_way(
 ):
     monkeypatch.setattr(servers, "REQUESTS_PER_CONNECTION_MAX", 3)
     async with serving(tmp_path) as world:
-        general, own, short = await both_ways(world, [post(BAD)] * 4)
+        general, own, short = await both_ways(world, [post(BAD), ANSWER] * 3 + [post(BAD)])
         assert general == own
         assert own[0][0].count(b"HTTP/1.1 400") == 3
         assert own[0][0].count(b"connection: close") == 1
