@@ -107,7 +107,8 @@ class Kubo:
         except exceptions.ErrorResponse as error:
             raise KuboRefused(harmless(str(error)[:REASON_CHARACTERS_MAX])) from None
         except exceptions.StatusError as error:
-            if error.original.response.status_code in _NEEDS_LOGIN:
+            response = getattr(error.original, "response", None)
+            if response is not None and response.status_code in _NEEDS_LOGIN:
                 raise KuboRefused("its API needs a login, which is not supported") from None
             raise KuboUnreachable(self._address) from None
         except _BROKEN:
