@@ -194,7 +194,7 @@ class RiskView(msgspec.Struct, frozen=True):
     stakes. `in_orders` is the part that orders reserve, and `exposure` the part that is not in the
     reference token. `value_at_risk` is the part of the value that one day in twenty costs or more,
     `maximum_drawdown` the deepest fall below an earlier peak, and `sharpe_ratio` that of a year.
-    docs/risk.md has the formulas.
+    docs/trading/risk.md has the formulas.
     """
 
     address: Hex20
@@ -223,7 +223,7 @@ class ValueHistory(msgspec.Struct, frozen=True):
 
     `points` are at the beginnings of intervals, oldest first, at the last prices of trades. The
     last one is after the block at `height`, with positions at their marks. A point that the node
-    cannot tell is left out: docs/risk.md says which.
+    cannot tell is left out: docs/trading/risk.md says which.
     """
 
     owner: Hex20

@@ -37,8 +37,8 @@ class MessageView(msgspec.Struct, frozen=True, omit_defaults=True):
 
     `signed` are the bytes that the key has signed; they include the messages that this one follows,
     so a client can check everything without trusting the node. From `until_ms` on, the message is
-    not shown any more. `type` says what kind of message it is, and docs/chat.md describes the
-    fields that belong to it.
+    not shown any more. `type` says what kind of message it is, and docs/trading/chat.md describes
+    the fields that belong to it.
     """
 
     cid: Cid

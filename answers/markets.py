@@ -77,12 +77,12 @@ class AuctionView(msgspec.Struct, frozen=True):
 class BookView(msgspec.Struct, frozen=True):
     """The best levels of a book as [price in ticks, quantity in lots], the best first.
 
-    `checksum` is a CRC-32 over the best levels: docs/api.md says how to compute it. `auction` is
-    null unless bids and asks have crossed, which happens only while orders wait for an auction. If
-    the market has halted or not opened yet, it opens with an auction at block time `reopens_ms`,
-    otherwise that is 0. `band` has the lowest and the highest price at which orders can trade, or
-    is null. While the book is `closed`, committed orders are revealed for an auction, and all
-    others wait.
+    `checksum` is a CRC-32 over the best levels: docs/programming/api.md says how to compute it.
+    `auction` is null unless bids and asks have crossed, which happens only while orders wait for an
+    auction. If the market has halted or not opened yet, it opens with an auction at block time
+    `reopens_ms`, otherwise that is 0. `band` has the lowest and the highest price at which orders
+    can trade, or is null. While the book is `closed`, committed orders are revealed for an auction,
+    and all others wait.
 
     If `group` is above 1, a level holds the orders of that many ticks: bids are rounded down to a
     multiple of it, asks up. On a side with more than 5,000 prices the last level is `partial`.

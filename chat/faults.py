@@ -41,7 +41,8 @@ class MalformedMessage(ChatFault, code="E801"):
     """The chat message is malformed."""
 
     advice = (
-        "install the newest release, then send it again. For your own client, see docs/formats.md"
+        "install the newest release, then send it again. For your own client, see "
+        "docs/internals/formats.md"
     )
 
 

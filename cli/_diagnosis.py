@@ -74,12 +74,14 @@ def _stalled(told: "Status") -> Iterator[Finding]:
         advice = "check this machine's firewall, and ask the operators of the other validators"
         yield fail("blocks", what, advice)
     elif told.role == "validator" and not (told.signing or told.signer_trouble):
-        advice = "if a third of the power signs nothing, see docs/backup.md, Joint restart"
+        advice = (
+            "if a third of the power signs nothing, see docs/operations/backup.md, Joint restart"
+        )
         yield fail("blocks", f"{what}, and this validator signs nothing", advice)
     else:
         advice = (
             "see whether all nodes stand still: outcry status --node URL-OF-ANOTHER-NODE; if a "
-            "third of the power signs nothing, see docs/backup.md, Joint restart"
+            "third of the power signs nothing, see docs/operations/backup.md, Joint restart"
         )
         yield fail("blocks", what, advice)
 

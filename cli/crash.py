@@ -158,7 +158,9 @@ def _show(report: "CrashReport") -> None:
         f"left. Traders shared a loss of {report.shared} {token}."
     )
     if "0" not in (report.shared, report.insurance):
-        typer.echo("The insurance pays only so much for a market in a day; see docs/perpetuals.md.")
+        typer.echo(
+            "The insurance pays only so much for a market in a day; see docs/trading/perpetuals.md."
+        )
     if report.loans is not None:
         _show_rounds(report.loans, token)
     print_table(

@@ -34,7 +34,9 @@ def register(app: App) -> None:
 def deploy(
     network: Annotated[
         Path,
-        typer.Argument(metavar="FILE", help="The network file (TOML), see docs/own-network.md."),
+        typer.Argument(
+            metavar="FILE", help="The network file (TOML), see docs/operations/own-network.md."
+        ),
     ],
     rpc: RpcOption,
     to: Annotated[
@@ -54,7 +56,7 @@ def deploy(
     """Deploy the vault of a new network to an EVM chain, and write the network's genesis.
 
     The wallet pays for the gas. If the command is interrupted, repeat it: it continues where it
-    stopped, and pays for nothing twice. docs/own-network.md explains each step.
+    stopped, and pays for nothing twice. docs/operations/own-network.md explains each step.
     """
     check_target(to)
     if to.exists():

@@ -21,7 +21,7 @@ def replay_flow(
     file: Annotated[
         Path,
         typer.Argument(
-            exists=True, dir_okay=False, help="CSV file with orders, see docs/devnet.md."
+            exists=True, dir_okay=False, help="CSV file with orders, see docs/operations/devnet.md."
         ),
     ],
     directory: DirectoryOption = UP_DIRECTORY,

@@ -60,7 +60,8 @@ def pool(
     """Vote to open private payments, with the keys of a ceremony that you have verified.
 
     Operators with four fifths of the power have to give the same file and amounts, which never
-    change afterwards. Repeat an option for each token; docs/own-network.md has the defaults.
+    change afterwards. Repeat an option for each token; docs/operations/own-network.md has the
+    defaults.
     """
     from outcry.exchange.types.resolutions import OpenPool
     from outcry.node.founding.pool import pool_terms

@@ -30,7 +30,7 @@ ROWS_DEFAULT = 100
 
 
 class Futures:
-    """One network's perpetual futures. docs/perpetuals.md has their rules."""
+    """One network's perpetual futures. docs/trading/perpetuals.md has their rules."""
 
     _nodes: Nodes
     _known: KnownMarkets

@@ -26,7 +26,7 @@ _TIMES_MS: Final = range(1 << 47)  # a later one has no date
 
 
 class Loans:
-    """One network's loans. docs/loans.md has their rules."""
+    """One network's loans. docs/trading/loans.md has their rules."""
 
     _nodes: Nodes
     genesis: NetworkGenesis

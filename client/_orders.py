@@ -50,7 +50,7 @@ SLICE_S_DEFAULT = 10  # so far apart are slices unless told, or as far as the mo
 
 
 class Orders(Viewer):
-    """Places orders for an account. docs/orders.md describes each kind."""
+    """Places orders for an account. docs/trading/orders.md describes each kind."""
 
     address: bytes
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class Pool:
-    """One network's private payments. docs/private-payments.md has their rules."""
+    """One network's private payments. docs/trading/private-payments.md has their rules."""
 
     _nodes: Nodes
     genesis: NetworkGenesis

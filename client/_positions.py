@@ -48,7 +48,7 @@ _WHOLE = "position"  # the exits of a whole position are "position-profit" and "
 
 
 class Positions(Orders):
-    """A wallet that trades with leverage. docs/perpetuals.md has the rules."""
+    """A wallet that trades with leverage. docs/trading/perpetuals.md has the rules."""
 
     _submitter: Submitter
     _number: int

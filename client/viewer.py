@@ -91,7 +91,8 @@ class Viewer(Listener, Futures, Pool, Loans):
     """One network, read through its nodes, without a wallet. Made by `connect`.
 
     A call raises `NodeUnreachable`, `NodeMisbehaved` or `RefusedByNode` if no node gives an answer.
-    docs/sdk.md lists the errors that many calls share; each method names its other ones.
+    docs/programming/sdk.md lists the errors that many calls share; each method names its other
+    ones.
     """
 
     genesis: NetworkGenesis

@@ -1,4 +1,4 @@
-"""The replica: one validator's part in the agreement, without I/O (docs/consensus.md).
+"""The replica: one validator's part in the agreement, without I/O (docs/internals/consensus.md).
 
 It reads from top to bottom as an event does: what comes in, what the clock brings, proposals,
 votes, timeouts, certificates and what they commit, epochs, and then what runs beside the
@@ -506,7 +506,7 @@ class Replica:
         From: validators that were asked; they can delay this one by an epoch, and no more.
         Checks: that their places are those of this epoch; that the journal has what they heard.
         Effects: at a quorum, signs from now on. If the journal lacks something, it watches.
-        Source: docs/consensus.md, Journal recovery.
+        Source: docs/internals/consensus.md, Journal recovery.
         """
         state, effects, answers = self._state, list[Effect](), arrived.answers
         if arrived.epoch != state.committee.epoch:
@@ -664,7 +664,7 @@ class Replica:
         Checks: shape, author, signature, certificates, report links, time (`Validity`).
         Effects: adopts its certificates; votes, or fetches what is missing first.
         Errors: `BadBlock`, `NotTheLeader`, `BadCertificate`, `BadReport`, `BadVoteSignature`.
-        Source: Jolteon, figure 2; docs/consensus.md, The rules.
+        Source: Jolteon, figure 2; docs/internals/consensus.md, The rules.
         """
         block = decode_block(payload, self._state.committee.network)
         if block.height <= self._state.tree.tip.height:
@@ -821,7 +821,7 @@ class Replica:
         Effects: at a quorum, forms the certificate, commits by it, enters the next round. One
             that comes after the certificate is kept for the blocks to come.
         Errors: `RoundTooFar`, `UnknownValidator`, `BadVoteSignature`, `Equivocation` (evidence).
-        Source: Jolteon, figure 2; docs/consensus.md, The rules.
+        Source: Jolteon, figure 2; docs/internals/consensus.md, The rules.
         """
         vote = codec.decode(Vote, payload, bytes_max=VOTE_BYTES_MAX)
         safety = self._state.safety
@@ -913,7 +913,7 @@ class Replica:
         Effects: adopts higher certificates; joins if more than a third of the power, and so an
             honest validator, gave up; at a quorum forms and broadcasts the timeout certificate.
         Errors: `RoundTooFar`, `BadVoteSignature`, `BadCertificate`, `Equivocation`.
-        Source: Jolteon, section 4.2; docs/consensus.md, The rules.
+        Source: Jolteon, section 4.2; docs/internals/consensus.md, The rules.
         """
         timeout = codec.decode(Timeout, payload, bytes_max=TIMEOUT_BYTES_MAX)
         state = self._state
@@ -964,7 +964,7 @@ class Replica:
         Checks: epoch, quorum, signatures, its quorum certificate.
         Effects: adopts it and enters the next round.
         Errors: `BadCertificate`, `BadVoteSignature`.
-        Source: Jolteon, section 4.2; docs/consensus.md, The rules.
+        Source: Jolteon, section 4.2; docs/internals/consensus.md, The rules.
         """
         certificate = codec.decode(TimeoutCertificate, payload, bytes_max=2 * CERTIFICATE_BYTES_MAX)
         state = self._state
@@ -1074,7 +1074,7 @@ class Replica:
             the next one or by `high_qc`.
         Effects: commits by the two-chain rule; votes for a block of the current round.
         Errors: `BadChain` and those of a proposal; blocks before the wrong one are kept.
-        Source: docs/consensus.md, The rules.
+        Source: docs/internals/consensus.md, The rules.
         """
         state, high_qc = self._state, arrived.high_qc
         newest = None
@@ -1148,7 +1148,7 @@ class Replica:
         Checks: that its blocks and certificates make the end block final.
         Effects: commits up to the end block and begins the next epoch.
         Errors: `BadHandover`, those of a block and of a certificate.
-        Source: docs/consensus.md, Epochs.
+        Source: docs/internals/consensus.md, Epochs.
         """
         handover = decode_handover(payload)
         state = self._state
@@ -1280,7 +1280,7 @@ class Replica:
         Checks: epoch, signature, distance.
         Effects: asks the author for links that are missing below it.
         Errors: `BadVoteSignature`, `BadReport`, `Equivocation` (with evidence).
-        Source: docs/consensus.md, The setting.
+        Source: docs/internals/consensus.md, The setting.
         """
         link = decode_link(payload)
         if link.epoch != self._state.committee.epoch:
@@ -1390,7 +1390,7 @@ class Replica:
         Checks: epoch, that the height is of the epoch, signature.
         Effects: at a quorum, forms the certificate for a later block.
         Errors: `WrongEpoch`, `BadVoteSignature`, `Equivocation`; `RootMismatch` stops this node.
-        Source: docs/consensus.md, The setting.
+        Source: docs/internals/consensus.md, The setting.
         """
         vote = codec.decode(CheckpointVote, payload, bytes_max=CHECKPOINT_BYTES_MAX)
         if vote.epoch > self._state.committee.epoch:
@@ -1449,7 +1449,7 @@ class Replica:
         Checks: epoch, signature.
         Effects: at a quorum for the set computed here, forms the certificate for a later block.
         Errors: `BadVoteSignature`, `Equivocation` (with evidence).
-        Source: docs/consensus.md, Validator sets.
+        Source: docs/internals/consensus.md, Validator sets.
         """
         vote = codec.decode(SetVote, payload, bytes_max=SET_VOTE_BYTES_MAX)
         if vote.epoch != self._state.committee.epoch:

@@ -1,6 +1,6 @@
 """What a validator must never forget, and the two rules that depend on it.
 
-Source: docs/consensus.md, The rules.
+Source: docs/internals/consensus.md, The rules.
 
 An honest validator signs at most one vote or timeout per round, never votes for a block that
 could conflict with one that may be final, and never claims in a timeout less than it has seen.
@@ -20,7 +20,7 @@ SAFETY_KEY = b""
 
 
 class SafetyState(Record):
-    """The durable record (docs/consensus.md, Durable state)."""
+    """The durable record (docs/internals/consensus.md, Durable state)."""
 
     epoch: Unsigned
     last_voted_round: Unsigned

@@ -1,4 +1,5 @@
-"""Whether a block is valid: by itself, and on its parent (docs/consensus.md, The rules)."""
+"""Whether a block is valid: by itself, and on its parent (docs/internals/consensus.md, The
+rules)."""
 
 from outcry.consensus._epochs import Beginning, Epochs
 from outcry.consensus._links import LinkPool

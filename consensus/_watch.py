@@ -1,6 +1,6 @@
 """Silence while it is not known what a key has signed: the doppelgaenger wait.
 
-Source: docs/consensus.md, Journal recovery.
+Source: docs/internals/consensus.md, Journal recovery.
 
 What this key has signed before is not known for sure, and another process may still be signing
 with it. So nothing is signed until an epoch begins after this process did: in it every slot is

@@ -1,4 +1,4 @@
-"""Blocks: a leader's proposal, identified by its CID (docs/formats.md, Blocks).
+"""Blocks: a leader's proposal, identified by its CID (docs/internals/formats.md, Blocks).
 
 A block is one strict DAG-CBOR array:
 

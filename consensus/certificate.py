@@ -1,7 +1,9 @@
-"""Votes and timeouts, and the certificates that a quorum of them makes (docs/consensus.md).
+"""Votes and timeouts, and the certificates that a quorum of them makes.
 
 What is signed always contains the epoch and the round: a certificate whose round stood outside
 the signature could be moved to another round.
+
+See docs/internals/consensus.md.
 """
 
 import itertools

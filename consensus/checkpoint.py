@@ -1,7 +1,9 @@
-"""Checkpoints: more than two thirds of the power computed the same state (docs/consensus.md).
+"""Checkpoints: more than two thirds of the power computed the same state.
 
 State roots are no part of a block's validity, so that agreement never waits for execution.
 Validators sign (height, root) after executing; a certificate travels in a later block.
+
+See docs/internals/consensus.md.
 """
 
 import itertools

@@ -35,7 +35,7 @@ VACANT = Validator(bytes(32), 0)
 
 
 class Committee:
-    """Validators by place, with integer power (docs/consensus.md, The setting).
+    """Validators by place, with integer power (docs/internals/consensus.md, The setting).
 
     A place may be vacant: then its power is 0, and nobody signs for it. `set` is what the
     committee was made from where the set can change.

@@ -142,7 +142,8 @@ class RootMismatch(LocalFault, code="E350"):
     """Two thirds of the power computed another state than this validator."""
 
     advice = (
-        "keep the data directory, and upgrade (docs/upgrading.md). Without a newer release, "
+        "keep the data directory, and upgrade (docs/operations/upgrading.md). Without a newer "
+        "release, "
         "report this with the log"
     )
 
@@ -179,7 +180,7 @@ class RestartBelowOwnBlock(LocalFault, code="E357"):
 
     advice = (
         "send the others the output of outcry restart plan. If they have restarted already, see "
-        "docs/backup.md, Nodes that did not sign"
+        "docs/operations/backup.md, Nodes that did not sign"
     )
 
 

@@ -1,4 +1,4 @@
-"""Votes that came after their certificate was made (docs/participation.md).
+"""Votes that came after their certificate was made (docs/internals/participation.md).
 
 A certificate holds the first votes that make a quorum. Others arrive a little later, and they
 are evidence of participation too: a block carries those for blocks below it that were certified

@@ -1,6 +1,6 @@
 """The leaders of rounds: a rotation over power that passes over those who failed.
 
-Source: docs/consensus.md, Leaders.
+Source: docs/internals/consensus.md, Leaders.
 
 The rotation is CometBFT's proposer priority: in every round each validator gains its power in
 priority, the one with the most leads and pays the total for it. So over any long span everybody

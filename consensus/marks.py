@@ -6,7 +6,7 @@
 A validator's own memory is its journal. One that was restored from a backup is older than what was
 signed since, and nothing in it says so: the others know better. So a validator that starts asks
 them before it signs anything, and waits for the next epoch if its journal lacks a mark
-(docs/consensus.md, Journal recovery).
+(docs/internals/consensus.md, Journal recovery).
 
 A mark carries the signature. Otherwise one dishonest validator could silence all that start.
 """

@@ -42,7 +42,7 @@ class ReportLink(Record):
     `time_ms` is its clock; `observation` is opaque here (the exchange knows it). Of what was opened
     since the link before, the validators in the bit mask `gave` sent their shares in time;
     `withheld` names those who did not. `answer` is opaque, too: to a storage challenge, see
-    docs/participation.md, an announcement (see `consensus.announcement`), or prices (see
+    docs/internals/participation.md, an announcement (see `consensus.announcement`), or prices (see
     `primitives.prices`).
     """
 

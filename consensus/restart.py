@@ -1,6 +1,6 @@
 """The certificate of a joint restart, which takes the place of a handover.
 
-Source: docs/consensus.md, Joint restart.
+Source: docs/internals/consensus.md, Joint restart.
 
 Validators that were restored from backups may have signed anything in the epochs since. So the
 epoch that a restart begins is later than all that the network can have reached, and the epochs in

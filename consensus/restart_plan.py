@@ -9,7 +9,7 @@ The entries have to be durable before a signature leaves, and before the node st
 only from this node's own storage, where the replica has put them after its checks. Other operators
 add nothing but signatures.
 
-Source: docs/consensus.md, Joint restart.
+Source: docs/internals/consensus.md, Joint restart.
 """
 
 from collections.abc import Callable, Sequence

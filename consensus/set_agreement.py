@@ -1,6 +1,6 @@
 """Agreement on the validators of the next epoch.
 
-Source: docs/consensus.md, Validator sets.
+Source: docs/internals/consensus.md, Validator sets.
 
 The set of epoch e + 1 follows from what was committed in epoch e - 1. Every validator
 computes it while epoch e runs and signs the set's digest; more than two thirds of the power of

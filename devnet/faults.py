@@ -288,7 +288,9 @@ class LineUnreadable(DevnetFault, code="E933"):
     """A file with prices or orders, or a line in it, cannot be read."""
 
     def __init__(self, path: Path, number: int, why: str) -> None:
-        super().__init__(f"{path}, line {number}: {why}; correct the file: see docs/devnet.md")
+        super().__init__(
+            f"{path}, line {number}: {why}; correct the file: see docs/operations/devnet.md"
+        )
 
 
 class TooManyTraders(DevnetFault, code="E934"):

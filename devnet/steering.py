@@ -31,7 +31,7 @@ FAULTS: Final[tuple[str, ...]] = get_args(SourceFault)
 class SteeringRefused(DevnetFault, code="E939"):
     """Simulated prices cannot be steered in this way, or their steering file cannot be read."""
 
-    advice = "correct what the message names: see docs/oracle.md"
+    advice = "correct what the message names: see docs/operations/oracle.md"
 
 
 def steer(layout: Layout, prices: Mapping[str, str | Fraction | None]) -> None:

@@ -182,7 +182,7 @@ class LogSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """See `node.files.pruning`; docs/storage.md says what is kept in any case."""
+    """See `node.files.pruning`; docs/operations/storage.md says what is kept in any case."""
 
     keep: Annotated[
         str,

@@ -237,13 +237,13 @@ class SnapshotInvalid(RemoteFault, code="E437"):
 class ConfigInvalid(LocalFault, code="E430"):
     """`node.toml` cannot be read, or a setting is unknown or out of range."""
 
-    advice = "correct what the message names: see docs/settings.md"
+    advice = "correct what the message names: see docs/operations/settings.md"
 
 
 class DirectoryInvalid(LocalFault, code="E439"):
     """`directory.toml` cannot be read, or lists an address that is not for the public."""
 
-    advice = "correct what the message names, or remove the file: see docs/settings.md"
+    advice = "correct what the message names, or remove the file: see docs/operations/settings.md"
 
 
 class PortTaken(LocalFault, code="E422"):
@@ -260,7 +260,8 @@ class GenesisInvalid(LocalFault, code="E431"):
     """The genesis, or the file for founding a network, is unreadable or contradicts itself."""
 
     advice = (
-        "correct what the message names (docs/own-network.md), or get genesis.json again from a "
+        "correct what the message names (docs/operations/own-network.md), or get genesis.json "
+        "again from a "
         "node"
     )
 

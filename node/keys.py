@@ -1,11 +1,11 @@
-"""A node's keys: made once, kept in one keystore (docs/keys.md).
+"""A node's keys: made once, kept in one keystore (docs/operations/keys.md).
 
 keys = create_keys()
 save_keys(path, keys, passphrase)
 keys = load_keys(path, passphrase)
 
 The consensus key and the EVM key may be elsewhere: `split_keys` takes them out of a keystore, and
-`node.signing.opening` says who signs then (docs/remote-signer.md).
+`node.signing.opening` says who signs then (docs/operations/remote-signer.md).
 """
 
 import secrets
@@ -35,7 +35,7 @@ _NAMES = ("consensus", "network", "sealing", "anchor", "evm")
 _CONSENSUS_PUBLIC = "consensus_public"  # stands in a keystore in place of the secret
 _EVM_MISSING = (
     "the keystore has no EVM key; set signer and address under [evm] in node.toml, as "
-    "docs/remote-signer.md describes"
+    "docs/operations/remote-signer.md describes"
 )
 _SECRET_BYTES = 32
 SCRYPT_N = 1 << 17  # cost of a passphrase: a second or so
@@ -168,7 +168,7 @@ def following_keys(
     if keys.signer is not None:
         raise KeysMismatch(
             "a validator whose consensus key is on another machine cannot change it while it runs; "
-            "docs/remote-signer.md says what to do instead"
+            "docs/operations/remote-signer.md says what to do instead"
         )
     made = replace(create_keys(), evm=keys.evm)
     save_keys(waiting, made, passphrase, scrypt_n=scrypt_n)

@@ -199,7 +199,9 @@ class HandshakesExceeded(PeerFault, code="E513"):
     What each address may always open does not count. The node closes one.
     """
 
-    advice = "no action is needed. If it lasts for hours, see the gateways in docs/limits.md"
+    advice = (
+        "no action is needed. If it lasts for hours, see the gateways in docs/operations/limits.md"
+    )
 
     def __init__(self, limit: float, unit: str) -> None:
         super().__init__(f"there are more than {limit:g} new connections {unit}")

@@ -46,7 +46,7 @@ class Record(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields
 class Malformed(RemoteFault, code="E001"):
     """The fields, types or encoding of a record are wrong."""
 
-    advice = "correct what the message names: see docs/formats.md"
+    advice = "correct what the message names: see docs/internals/formats.md"
 
 
 class Oversized(RemoteFault, code="E002"):

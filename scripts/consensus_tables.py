@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Write the state diagrams of docs/consensus.md from `consensus.states`; `--check` compares."""
+"""Write the state diagrams of docs/internals/consensus.md from `consensus.states`; `--check`
+compares."""
 
 import sys
 from collections.abc import Mapping
@@ -8,7 +9,7 @@ from pathlib import Path
 
 from outcry.consensus.states import BALLOTS, VOICES
 
-PAGE = Path(__file__).resolve().parent.parent / "docs" / "consensus.md"
+PAGE = Path(__file__).resolve().parent.parent / "docs" / "internals" / "consensus.md"
 BEGIN = "<!-- tables: made by scripts/consensus_tables.py -->\n"
 END = "<!-- /tables -->\n"
 

@@ -1,4 +1,4 @@
-"""Writes what follows from the code: actions into docs/formats.md, the state into docs/state.txt.
+"""Writes the actions into docs/internals/formats.md, and the state into state.txt beside it.
 
 .venv/bin/python scripts/formats.py
 """
@@ -17,7 +17,7 @@ from outcry.exchange.protocol import VERSIONS
 from outcry.node.execution.state import PARTICIPATION, UPGRADES
 from outcry.primitives.sections import Form
 
-PAGE = Path(__file__).resolve().parent.parent / "docs" / "formats.md"
+PAGE = Path(__file__).resolve().parent.parent / "docs" / "internals" / "formats.md"
 STATE = PAGE.with_name("state.txt")
 
 
@@ -76,7 +76,7 @@ def written(page: str) -> str:
     page, count = re.subn(
         r"```actions\n.*?^```", lambda _: block, page, flags=re.DOTALL | re.MULTILINE
     )
-    assert count == 1, f"docs/formats.md has {count} blocks of actions"
+    assert count == 1, f"docs/internals/formats.md has {count} blocks of actions"
     return page
 
 

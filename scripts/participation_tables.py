@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Write the tables of docs/participation.md from `consensus.participation`; `--check` compares."""
+"""Write the tables of docs/internals/participation.md from `consensus.participation`; `--check`
+compares."""
 
 import itertools
 import sys
@@ -21,7 +22,7 @@ from outcry.consensus.participation import (
 from outcry.consensus.participation.score import SHARE_FLOOR
 from outcry.primitives.validator_set import Member, ValidatorSet
 
-PAGE = Path(__file__).resolve().parent.parent / "docs" / "participation.md"
+PAGE = Path(__file__).resolve().parent.parent / "docs" / "internals" / "participation.md"
 STAKE = 100_000
 RULES = Rules(stake_min=1_000)
 EPOCHS_MAX = 120  # until powers have settled, or an outsider has two thirds

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Write what the SDK's classes define: the types of `client.synchronous`, and the reference in
-docs/sdk.md. `--check` compares."""
+docs/programming/sdk.md. `--check` compares."""
 
 import ast
 import inspect
@@ -22,7 +22,7 @@ from outcry.client.private._listener import Listener
 
 ROOT = Path(__file__).resolve().parent.parent
 TYPES = ROOT / "client" / "synchronous.pyi"
-PAGE = ROOT / "docs" / "sdk.md"
+PAGE = ROOT / "docs" / "programming" / "sdk.md"
 BEGIN = "<!-- reference: made by scripts/sdk.py -->\n"
 END = "<!-- /reference -->\n"
 CLASSES = [Viewer, Trader, Chain, Private, Purse, Stream, Listener]
@@ -291,7 +291,7 @@ def _shown(default: object) -> str:
 
 
 def page_with_reference(text: str) -> str:
-    """docs/sdk.md with the reference as it has to be."""
+    """docs/programming/sdk.md with the reference as it has to be."""
     before, _, rest = text.partition(BEGIN)
     after = rest.partition(END)[2]
     return f"{before}{BEGIN}\n{reference()}\n\n{END}{after}"

@@ -6,7 +6,7 @@
     await chain.send(notes_call(keys, claim, proof, recipient, fee, gaps), pool.address)
 
 Anybody may send the calls. What the pool refuses is a `TransactionReverted` with a reason that
-docs/vault.md explains. Views are synchronous: run them in a thread.
+docs/internals/vault.md explains. Views are synchronous: run them in a thread.
 """
 
 from collections.abc import Sequence

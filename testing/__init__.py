@@ -8,7 +8,7 @@
             ...
             outcry_node.advance(seconds=60)
 
-Without pytest, write `with local_node() as node:`. See docs/testing.md.
+Without pytest, write `with local_node() as node:`. See docs/programming/testing.md.
 """
 
 from typing import TYPE_CHECKING

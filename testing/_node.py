@@ -39,7 +39,7 @@ RECURSION_FRAMES_MAX = 10_240
 class LocalNodeMisused(DevnetFault, code="E940"):
     """A test asks a node in its own process for what it cannot do."""
 
-    advice = "correct what the message names: see docs/testing.md"
+    advice = "correct what the message names: see docs/programming/testing.md"
 
 
 class LocalNode:

@@ -18,8 +18,8 @@ if possible in the order of their time, and call `tend` afterwards. `authorize` 
 account has on the chain, without those of brokers; do not rely on a node for this. With `read_ms` a
 message ends so long after it was read, and after 30 days if nobody reads it.
 
-`docs/private-rooms.md` says what is promised, and to whom. Only programs that import this package
-load vodozemac, the library of Olm and Megolm.
+`docs/trading/private-rooms.md` says what is promised, and to whom. Only programs that import this
+package load vodozemac, the library of Olm and Megolm.
 """
 
 from outcry.chat.bodies import Attach as Attach

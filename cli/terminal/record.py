@@ -3,7 +3,7 @@
     await Records(viewer).of(account)      # "+3.2% in 30 days, at worst 4.8% below its best"
 
 It includes orders that the account never showed to a room. The node computes it from the chain
-(docs/risk.md).
+(docs/trading/risk.md).
 """
 
 import math

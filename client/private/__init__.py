@@ -6,7 +6,7 @@
         await private.say(friends, "hello")
         await private.say("@bob", "only for you")
 
-`docs/private-rooms.md` says what that promises. Only who uses it loads the libraries of it.
+`docs/trading/private-rooms.md` says what that promises. Only who uses it loads the libraries of it.
 """
 
 from outcry.client.private._keeper import Happened as Happened

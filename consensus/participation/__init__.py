@@ -4,8 +4,8 @@
     election = elect(rules, in_force, judgement.standings, candidates, epoch=in_force.epoch + 1)
     election.set.powers(), election.reasons[operator]
 
-Everything is pure and in integers; docs/participation.md derives it. Stakes are numbers here and
-operators ids: where the money is, who signs and what was in the blocks is the caller's.
+Everything is pure and in integers; docs/internals/participation.md derives it. Stakes are numbers
+here and operators ids: where the money is, who signs and what was in the blocks is the caller's.
 """
 
 from outcry.consensus.participation.duties import DUTIES as DUTIES

@@ -1,6 +1,6 @@
 """What validators owe in every epoch, and how it is counted from committed blocks.
 
-Source: docs/participation.md, Duties.
+Source: docs/internals/participation.md, Duties.
 
     duties = [kind(members, misses_max=0) for kind in DUTIES]
     for facts in blocks: duty.see(facts)
@@ -259,7 +259,7 @@ class OpenDuty(Duty[SharesRecord]):
 
     Blocks do not hold shares, so this goes by what the links of others say of them. The peers are
     ranked by how much of it they saw withheld, and the one in the middle is believed: liars are
-    less than half of them (`docs/participation.md`).
+    less than half of them (`docs/internals/participation.md`).
     """
 
     name = "open"

@@ -1,9 +1,11 @@
-"""The next set: who enters, who goes, and how much power each has (docs/participation.md).
+"""The next set: who enters, who goes, and how much power each has.
 
     election = elect(rules, in_force, judgement.standings, roster, epoch=in_force.epoch + 1)
     election.set, election.reasons[operator]
 
 Pure and exact: everybody who has executed the same blocks computes the same set.
+
+See docs/internals/participation.md.
 """
 
 from collections.abc import Mapping, Sequence

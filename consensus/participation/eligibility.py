@@ -1,4 +1,4 @@
-"""Candidates for the next set, and their order (docs/participation.md, Power)."""
+"""Candidates for the next set, and their order (docs/internals/participation.md, Power)."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,8 +1,10 @@
-"""What an epoch does to its members: scores, jail, slashes and rewards (docs/participation.md).
+"""What an epoch does to its members: scores, jail, slashes and rewards.
 
     judgement = judge(rules, measured, measured_set, standings)
 
 Pure: the same blocks give the same judgement on every validator.
+
+See docs/internals/participation.md.
 """
 
 from collections.abc import Collection, Mapping

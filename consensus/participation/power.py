@@ -1,4 +1,4 @@
-"""How stakes, scores and time in the set become power (docs/participation.md, Power).
+"""How stakes, scores and time in the set become power (docs/internals/participation.md, Power).
 
     raw = {operator: raw_power(stake, median, score, ramp_sixths(since, epoch))}
     powers = water_filled(raw, cap_of(len(raw)))

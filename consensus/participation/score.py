@@ -1,10 +1,12 @@
-"""How well a validator did in an epoch, and what is remembered of it (docs/participation.md).
+"""How well a validator did in an epoch, and what is remembered of it.
 
     q = quality({"vote": Tally(95, 100), "propose": Tally(9, 10)})
     score = risen(score, q)
 
 The quality of an epoch is a weighted geometric mean: a duty that is left undone cannot be bought
 back with another. The score follows it slowly upwards and fast downwards.
+
+See docs/internals/participation.md.
 """
 
 from collections.abc import Collection, Mapping

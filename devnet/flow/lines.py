@@ -1,4 +1,4 @@
-"""A line of order flow: a trader's request and its time. docs/devnet.md describes the file.
+"""A line of order flow: a trader's request and its time (docs/operations/devnet.md).
 
 time_ms,trader,action,id,side,size,price,lifetime
 0,alice,place,a1,sell,5,1.02,

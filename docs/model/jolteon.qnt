@@ -1,4 +1,4 @@
-// The agreement of docs/consensus.md (Jolteon, two-chain HotStuff) as a model that can be simulated.
+// The agreement of docs/internals/consensus.md (Jolteon, two-chain HotStuff) as a model that can be simulated.
 //
 // The whole network is one value, `World`; what a replica does with a message is a pure function
 // from world to world; a step hands one message to some replicas, one after the other. So the

@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus. docs/monitoring.md shows how to use them.
+# Alerting rules for Prometheus. docs/operations/monitoring.md shows how to use them.
 # The scrape job of the nodes must be called "outcry", with an interval of at most 15 s.
 groups:
   - name: outcry-agreement
@@ -47,7 +47,7 @@ groups:
           summary: "{{ $labels.instance }} has proof that a validator signed twice"
           description: >-
             outcry evidence list names the validator as soon as a final block has the proof. If it
-            is yours, stop every process with its keys at once, and read docs/backup.md before you
+            is yours, stop every process with its keys at once, and read docs/operations/backup.md before you
             start one again.
       - alert: OutcryValidatorAccused
         expr: max by (job, validator) (outcry_validator_accused) > 0
@@ -57,7 +57,7 @@ groups:
           summary: "Final blocks prove that {{ $labels.validator }} signed twice"
           description: >-
             If it is yours, two processes use its keys, or its journal was copied: stop both at
-            once, and read docs/backup.md. If it is another operator's, tell them, and add up how
+            once, and read docs/operations/backup.md. If it is another operator's, tell them, and add up how
             much power is left: agreement tolerates faults of less than a third.
 
   - name: outcry-own-validators
@@ -71,7 +71,7 @@ groups:
           description: >-
             It signs nothing and earns nothing until you ask for its release. Find the cause with
             outcry score NAME --explain, and repair it. When the node has caught up, run outcry
-            validator unjail. If the validator signed twice, read docs/backup.md first.
+            validator unjail. If the validator signed twice, read docs/operations/backup.md first.
       - alert: OutcryStakeShort
         expr: outcry_own_stake_short > 0
         labels:
@@ -157,7 +157,7 @@ groups:
             machine, check that signer first with outcry signer status. After a journal was imported
             or lost, the validator waits for the next epoch: let it run. If this lasts longer than
             an epoch, no epoch begins (see OutcryNoCommits), or the node does not catch up: look at
-            its peers. docs/backup.md has the details.
+            its peers. docs/operations/backup.md has the details.
       - alert: OutcryUpgradeNeeded
         expr: outcry_ledger_protocol_stops_before_epoch > 0
         labels:
@@ -166,7 +166,7 @@ groups:
           summary: "{{ $labels.instance }} stops before epoch {{ $value }}: it needs a newer release"
           description: >-
             A version of the protocol that this program does not know will start then; that is
-            certain. Install a release that knows it, and restart the node: see docs/upgrading.md.
+            certain. Install a release that knows it, and restart the node: see docs/operations/upgrading.md.
       - alert: OutcryPaused
         expr: outcry_exchange_pauses > 0
         labels:
@@ -175,7 +175,7 @@ groups:
           summary: "{{ $labels.instance }}: a block has failed, and a part of the exchange is paused"
           description: >-
             The rest of the exchange goes on. Run outcry status to see what is paused, and report
-            the event block_failed from the node's log. docs/recovery.md says how a pause ends.
+            the event block_failed from the node's log. docs/operations/recovery.md says how a pause ends.
       - alert: OutcryMissesVotes
         expr: >-
           quantile by (job, validator) (0.5,
@@ -236,7 +236,7 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free"
           description: >-
             A validator that cannot write its journal stops. Delete nothing in the data directory.
-            Free space elsewhere, lower keep and pinned_gb (docs/storage.md), or stop the node and
+            Free space elsewhere, lower keep and pinned_gb (docs/operations/storage.md), or stop the node and
             move its whole folder to a larger disk.
 
   - name: outcry-network
@@ -378,4 +378,4 @@ groups:
           summary: "{{ $labels.instance }} cannot read private positions"
           description: >-
             Look for watch_report_refused in the log: the account of the node's EVM key needs a
-            deposit. If all validators lack the key, too few of them take part: see docs/loans.md.
+            deposit. If all validators lack the key, too few of them take part: see docs/trading/loans.md.

@@ -1,4 +1,4 @@
-"""Perpetual futures as one feature of the exchange. docs/perpetuals.md has the rules.
+"""Perpetual futures as one feature of the exchange. docs/trading/perpetuals.md has the rules.
 
 A *price update* is what the first block of a new second does, before its inbox and transactions:
 

@@ -1,4 +1,4 @@
-"""A joint restart in the files of a stopped node (docs/backup.md, Joint restart).
+"""A joint restart in the files of a stopped node (docs/operations/backup.md, Joint restart).
 
     with open_stopped(config, genesis, key, last_rollup(config, genesis).height) as node:
         loss = node.loss_above(node.plan.best.height)

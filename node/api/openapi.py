@@ -16,7 +16,8 @@ _ABOUT: Final = (
     "The HTTP API of a node of an Outcry network. Integers are JSON numbers below 2^63, bytes are "
     "hex after 0x, and CIDs are base32 text. Each refusal has a code that never changes its "
     "meaning: docs/errors.md lists them all. For live data there is a WebSocket at /v1/stream, "
-    "which docs/api.md describes. Pages of any origin may call all routes but /metrics, without "
+    "which docs/programming/api.md describes. Pages of any origin may call all routes but "
+    "/metrics, without "
     "credentials."
 )
 _INTEGERS: Final = {

@@ -57,7 +57,9 @@ async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
     try:
         spend: Spend = codec.decode(_CARRIED, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
     except Malformed as fault:
-        raise BadRequest(f"this is not a spend: {fault.sentence}; see docs/api.md") from None
+        raise BadRequest(
+            f"this is not a spend: {fault.sentence}; see docs/programming/api.md"
+        ) from None
     call.services.allowance.spend_proof(call.client)
     return await call.node.pool.carry(spend)
 

@@ -239,7 +239,7 @@ class _Stream:
             if text is None:
                 raise BadRequest("this stream takes no binary messages; send JSON text")
             data = text.encode(errors="surrogatepass")
-            request = read_body(JSON, Request, data, page="docs/api.md")
+            request = read_body(JSON, Request, data, page="docs/programming/api.md")
             with trio.move_on_after(OPERATION_DEADLINE_S):
                 await self._answer(request)
                 return

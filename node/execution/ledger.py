@@ -268,7 +268,7 @@ class Ledger:
                 version=version,
                 epoch=start,
                 meaning="this node stops before that epoch; install a release that knows this "
-                "version, as docs/upgrading.md describes",
+                "version, as docs/operations/upgrading.md describes",
             )
 
     async def _envelopes(

@@ -3,8 +3,8 @@
     plan = load_network_file(Path("network.toml"))
     plan.founding, plan.tokens
 
-docs/own-network.md shows one. Amounts in it are whole tokens; the tables `fees` and `storage`, and
-the `rules` of a market, have the names and units of the genesis.
+docs/operations/own-network.md shows one. Amounts in it are whole tokens; the tables `fees` and
+`storage`, and the `rules` of a market, have the names and units of the genesis.
 """
 
 from collections.abc import Mapping
@@ -133,7 +133,7 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The whole file. What `silence_s` and `deadline_s` mean is in docs/vault.md."""
+    """The whole file. What `silence_s` and `deadline_s` mean is in docs/internals/vault.md."""
 
     name: Name
     fee_account: Address
@@ -213,7 +213,7 @@ def load_network_file(path: Path) -> NetworkPlan:
         what = f"{found.at(text)}{found.sentence}"
     except (TextUnreadable, Malformed) as error:
         what = str(error)
-    raise GenesisInvalid(f"{path}: {what}; docs/own-network.md shows such a file")
+    raise GenesisInvalid(f"{path}: {what}; docs/operations/own-network.md shows such a file")
 
 
 def _read(path: Path) -> str:

@@ -2,7 +2,7 @@
 
     price = price_of(market, terms.tick, [(source.kind, quote), ...], now_ms, is_development=False)
 
-Source: docs/oracle.md, What a validator reports.
+Source: docs/operations/oracle.md, What a validator reports.
 """
 
 from collections.abc import Iterable, Sequence

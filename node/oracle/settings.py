@@ -1,4 +1,4 @@
-"""`[oracle]` in node.toml: where a validator gets prices from. docs/oracle.md has all forms.
+"""`[oracle]` in node.toml: where a validator gets prices from (docs/operations/oracle.md).
 
 [oracle]
 source = ["coinbase", "kraken", "bitstamp:https://mirror.example.org", "own-book"]

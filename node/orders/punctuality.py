@@ -1,6 +1,6 @@
 """Which validators send their shares in time, as this one's report says it.
 
-The others' reports together decide how the duty "open" counts (docs/participation.md).
+The others' reports together decide how the duty "open" counts (docs/internals/participation.md).
 
     punctuality.expect(height, items, epoch, now_ms)      # a batch is final
     punctuality.heard(height, place, shares, now_ms)      # somebody's shares in it came

@@ -4,7 +4,7 @@
     found = assess(index, genesis.exchange.markets, holder, reference=1)
 
 Balances, flows and prices all follow from the blocks, so every node comes to the same figures.
-docs/risk.md has the formulas. This is reporting: floats, never part of the state.
+docs/trading/risk.md has the formulas. This is reporting: floats, never part of the state.
 """
 
 from outcry.node.risk.assessment import Assessment as Assessment

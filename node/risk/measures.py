@@ -1,7 +1,7 @@
 """Value at risk, Sharpe ratio, maximum drawdown: pure functions of daily figures.
 
 A measure that too little is known for has no figure and a reason. The formulas are
-those of docs/risk.md, with their sources.
+those of docs/trading/risk.md, with their sources.
 """
 
 from collections.abc import Sequence

@@ -9,5 +9,5 @@ a digest of it, and signs one thing for each slot, whatever the node says.
     service    the signer's process
     remote     the node's end; fits `primitives.signer.Signer`
 
-docs/remote-signer.md says how it is set up, and what it protects from.
+docs/operations/remote-signer.md says how it is set up, and what it protects from.
 """

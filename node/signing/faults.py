@@ -14,7 +14,7 @@ from outcry.primitives.faults import LocalFault, RemoteFault
 class SignerUnusable(LocalFault, code="E407"):
     """A signer's key, secret or address is missing, readable by others, or not its own."""
 
-    advice = "correct what the message names: see docs/remote-signer.md"
+    advice = "correct what the message names: see docs/operations/remote-signer.md"
 
 
 class SigningRefused(RemoteFault, code="E409"):

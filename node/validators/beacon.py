@@ -1,4 +1,4 @@
-"""Randomness for an epoch's leaders, which nobody can foresee or choose (docs/consensus.md).
+"""Randomness for an epoch's leaders, which nobody can foresee or choose.
 
     seed = deal_seed(network, group, place)       # into the first block that a validator leads
     due = seeds.see(block)                        # with one block of an epoch: all of them
@@ -9,6 +9,8 @@ open it. What blocks bring for half an epoch counts; the keys are released when 
 So whoever can still deal knows no other's key, and nobody can take a key back: one honest validator
 suffices. The keys of one epoch are part of the set that is computed at its end, and so choose who
 leads first in the epoch after the next.
+
+See docs/internals/consensus.md.
 """
 
 from collections.abc import Iterable

@@ -1,4 +1,4 @@
-"""What validators did, what it costs and earns them, and the next set (docs/participation.md).
+"""What validators did, what it costs and earns them, and the next set.
 
     participation = Participation(genesis)
     epoch = participation.before(block, excused)          # verdicts, with an epoch's first block
@@ -9,6 +9,8 @@
 Here consensus, which knows who did their duty, meets the exchange, which holds the stakes. All of
 it follows from committed blocks, inside execution, alike on every node: what was measured in
 epoch e - 1 is judged with the first block of e, agreed on while e runs, in force in e + 1.
+
+See docs/internals/participation.md.
 """
 
 from array import array

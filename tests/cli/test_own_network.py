@@ -1,4 +1,5 @@
-"""docs/own-network.md, from top to bottom: founders' keys, the vault, the genesis, the nodes."""
+"""docs/operations/own-network.md, from top to bottom: founders' keys, the vault, the genesis, the
+nodes."""
 
 import json
 import os
@@ -27,7 +28,7 @@ from tests.test_tidy import ROOT
 
 NAMES = ("ann", "ben", "cy")
 START_S_MAX = 90
-PAGE = (ROOT / "docs" / "own-network.md").read_text()
+PAGE = (ROOT / "docs" / "operations" / "own-network.md").read_text()
 
 
 @pytest.fixture(scope="module")

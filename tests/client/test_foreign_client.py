@@ -1,4 +1,5 @@
-"""The client of docs/signing.md, which shares no code with ours, trades through a node's API."""
+"""The client of docs/programming/signing.md, which shares no code with ours, trades through a
+node's API."""
 
 from pathlib import Path
 from typing import Any

@@ -1,4 +1,4 @@
-"""docs/sdk.md has every method of the SDK, with what its docstring says."""
+"""docs/programming/sdk.md has every method of the SDK, with what its docstring says."""
 
 import re
 
@@ -20,7 +20,7 @@ from outcry.exchange.types.actions import (
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT
 
-PAGE = (ROOT / "docs" / "sdk.md").read_text()
+PAGE = (ROOT / "docs" / "programming" / "sdk.md").read_text()
 
 
 def test_the_reference_is_fresh(sdk_script) -> None:

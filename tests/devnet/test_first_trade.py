@@ -1,4 +1,4 @@
-"""The first trade, typed as the README and docs/first-trade.md have it."""
+"""The first trade, typed as the README and docs/trading/first-trade.md have it."""
 
 import json
 import os
@@ -12,7 +12,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 README = (ROOT / "README.md").read_text()
-PAGE = (ROOT / "docs" / "first-trade.md").read_text()
+PAGE = (ROOT / "docs" / "trading" / "first-trade.md").read_text()
 TRADE_S_MAX = 120
 
 

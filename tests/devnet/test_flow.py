@@ -279,7 +279,7 @@ def flow_of(path, text):
 
 
 def test_the_example_in_the_documentation_comes_to_the_trades_that_it_names(tmp_path):
-    page = (DOCS / "devnet.md").read_text()
+    page = (DOCS / "operations" / "devnet.md").read_text()
     (example,) = re.findall(rf"^```csv\n({HEAD}\n.+?)^```$", page, re.M | re.S)
     market = Market3()
     for line in flow_of(tmp_path / "example.csv", example):

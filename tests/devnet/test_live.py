@@ -134,7 +134,7 @@ def test_the_walk_is_the_same_for_a_seed_and_stays_near_its_start():
 
 
 def test_recorded_prices_come_when_they_did_and_then_again(tmp_path):
-    page = (DOCS / "devnet.md").read_text()
+    page = (DOCS / "operations" / "devnet.md").read_text()
     (example,) = re.findall(r"^```csv\n(time_ms,price\n.+?)^```$", page, re.M | re.S)
     file = tmp_path / "prices.csv"
     file.write_text(example)

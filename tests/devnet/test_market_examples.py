@@ -32,7 +32,7 @@ from outcry.exchange.types.genesis import Market
 from tests.exchange.world import BASE, QUOTE, Trader, World, codes, place, sell
 
 DOCS = Path(__file__).parents[2] / "docs"
-PAGES = "markets.md", "orders.md"
+PAGES = "trading/markets.md", "trading/orders.md"
 EXAMPLES = [
     example
     for page in PAGES

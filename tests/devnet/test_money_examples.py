@@ -1,4 +1,4 @@
-"""The examples in docs/fees.md come out as they are printed, on a new devnet."""
+"""The examples in docs/trading/fees.md come out as they are printed, on a new devnet."""
 
 import re
 from collections.abc import Iterator
@@ -17,7 +17,7 @@ from outcry.exchange.types.genesis import PPM, rates
 from tests.exchange.staking_world import VALIDATORS, make_staking
 from tests.exchange.world import NETWORK, Trader, World, codes, make_genesis, place
 
-PAGE = (Path(__file__).parents[2] / "docs" / "fees.md").read_text()
+PAGE = (Path(__file__).parents[2] / "docs" / "trading" / "fees.md").read_text()
 EXAMPLES = re.findall(r"^```\n(.+?)^```$", PAGE, re.M | re.S)
 XOM, USD = 0, 1
 FUNDS = "10000000"

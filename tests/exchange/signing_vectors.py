@@ -1,4 +1,4 @@
-"""The vectors of docs/signing.md, computed by the code that traders and validators run.
+"""The vectors of docs/programming/signing.md, computed by the code that traders and validators run.
 
 python -m tests.exchange.signing_vectors        # writes vectors.json anew
 """
@@ -48,7 +48,7 @@ from outcry.primitives.validator_set import (
 )
 
 FILE = Path(__file__).with_name("vectors.json")
-PAGE = Path(__file__).resolve().parents[2] / "docs" / "signing.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs" / "programming" / "signing.md"
 CHAIN_ID = 31_337
 NETWORK = bytes(range(32))
 OWNER = EvmKey(b"\x11" * 32)
@@ -221,7 +221,8 @@ def vectors() -> dict[str, Any]:
 
 
 def client_on_the_page() -> dict[str, Any]:
-    """The functions of the small client in docs/signing.md, which imports nothing of ours."""
+    """The functions of the small client in docs/programming/signing.md, which imports nothing of
+    ours."""
     source = "\n".join(re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL))
     assert "outcry" not in re.findall(r"^(?:from|import) (\w+)", source, re.MULTILINE)
     found: dict[str, Any] = {}

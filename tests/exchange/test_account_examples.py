@@ -1,4 +1,4 @@
-"""The examples in docs/accounts.md come out as they are printed."""
+"""The examples in docs/trading/accounts.md come out as they are printed."""
 
 import re
 from pathlib import Path
@@ -12,7 +12,7 @@ from outcry.exchange.types.events import Filled
 from outcry.exchange.types.genesis import Market
 from tests.exchange.world import QUOTE, Trader, World, codes, place
 
-PAGE = Path(__file__).parents[2] / "docs" / "accounts.md"
+PAGE = Path(__file__).parents[2] / "docs" / "trading" / "accounts.md"
 BLOCKS = re.findall(r"^```(\w*)\n(.+?)^```$", PAGE.read_text(), re.M | re.S)
 EXAMPLES = [text for language, text in BLOCKS if not language]
 LINE = re.compile(r"(?:(?P<broker>dora) for )?(?P<owner>\w+)(?:/(?P<number>\d+))? (?P<asked>.+)")

@@ -1,4 +1,5 @@
-"""What docs/signing.md says is what Outcry signs: its code gives the same bytes, on its own."""
+"""What docs/programming/signing.md says is what Outcry signs: its code gives the same bytes, on its
+own."""
 
 import json
 from typing import Any

@@ -1,4 +1,5 @@
-"""docs/api.md has every route, channel, operation, event, variable and exit code that there is."""
+"""docs/programming/api.md has every route, channel, operation, event, variable and exit code that
+there is."""
 
 import re
 from typing import get_args
@@ -16,7 +17,7 @@ from outcry.node.config import ApiSection
 from tests.manual.pages import PAGES
 from tests.test_tidy import ROOT
 
-PAGE = PAGES["docs/api.md"]
+PAGE = PAGES["docs/programming/api.md"]
 PACKAGES = ("cli", "client", "node", "settlement")  # whose variables the page lists
 TOO_LONG, MISTAKE = 1009, 1011  # closed by the server before the stream hears of it; never due
 

@@ -24,9 +24,13 @@ CLAIM = re.compile(
 MEASURED = {"docs/benchmarks.md"}  # its figures come from the commands beside them
 
 
+def file_of(page: str) -> Path:
+    return (FOLDER / page.removeprefix("docs/").lower().replace("-", "_")).with_suffix(".py")
+
+
 def figures_of(page: str) -> SimpleNamespace:
-    """What `figures/` has for a page: `docs/own-network.md` is in `own_network.py`."""
-    path = FOLDER / f"{Path(page).stem.lower().replace('-', '_')}.py"
+    """What `figures/` has for a page, in folders like those of `docs/`."""
+    path = file_of(page)
     if not path.exists():
         return SimpleNamespace(FIGURES=[], EXPLAINED={})
     spec = importlib.util.spec_from_file_location(f"_figures_{path.stem}", path)
@@ -58,8 +62,7 @@ def test_every_limit_on_the_page_is_the_programs(page):
 
 
 def test_every_file_of_figures_belongs_to_a_page():
-    stems = {Path(page).stem.lower().replace("-", "_") for page in PAGES}
-    assert {path.stem for path in FOLDER.glob("*.py")} <= stems
+    assert set(FOLDER.rglob("*.py")) <= set(map(file_of, PAGES))
 
 
 def test_a_limit_that_nothing_computes_is_found():

@@ -1,4 +1,4 @@
-"""docs/orders.md has every kind of order, and every control."""
+"""docs/trading/orders.md has every kind of order, and every control."""
 
 import pytest
 from typer.main import get_command
@@ -6,7 +6,7 @@ from typer.main import get_command
 from outcry.cli.main import app
 from tests.manual.pages import PAGES
 
-PAGE = PAGES["docs/orders.md"]
+PAGE = PAGES["docs/trading/orders.md"]
 TABLE = PAGE.partition("\n## ")[0]
 GROUPS = get_command(app).commands
 COMMON = {"--node", "--wallet", "--account", "--subaccount", "--wait", "--json"}

@@ -134,7 +134,9 @@ def close_up_places() -> AbstractContextManager[None]:
 
 
 def _mutant(name: str, mistake: str, plant, check: str, engine: Society | None = None) -> Mutant:
-    return Mutant(name, mistake, "docs/participation.md", plant, engine or Society(), check)
+    return Mutant(
+        name, mistake, "docs/internals/participation.md", plant, engine or Society(), check
+    )
 
 
 MUTANTS = [

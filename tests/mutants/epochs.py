@@ -61,7 +61,7 @@ MUTANTS = [
     Mutant(
         "handover-without-consecutive-certificates",
         "An epoch is over when any two blocks after its end are certified.",
-        "docs/consensus.md",
+        "docs/internals/consensus.md",
         end_without_consecutive_rounds,
         Directed(scenario(epoch_ms=300, dead=(3,), weather=Weather(drop_ppm=100_000))),
         "handover-proof",

@@ -1,4 +1,4 @@
-"""What docs/participation.md says of the closing of an epoch, once more and in other words.
+"""The rules of docs/internals/participation.md for closing an epoch, stated independently.
 
 quality       q is the weighted geometric mean of the duties that had a chance
 score         a tenth of the way up, half of the way down; newcomers start at a half

@@ -88,7 +88,7 @@ MUTANTS = [
     Mutant(
         "fee-rounded-up-per-fill",
         "Every fill's fee is rounded up by itself, so many small fills cost more than one.",
-        "docs/fees.md",
+        "docs/trading/fees.md",
         round_every_fee_up,
         Trading(),
         "fees",

@@ -155,7 +155,9 @@ def forget_who_left_in_jail() -> AbstractContextManager[None]:
 
 
 def _mutant(name: str, mistake: str, plant, check: str, engine: Society | None = None) -> Mutant:
-    return Mutant(name, mistake, "docs/participation.md", plant, engine or Society(), check)
+    return Mutant(
+        name, mistake, "docs/internals/participation.md", plant, engine or Society(), check
+    )
 
 
 MUTANTS = [

@@ -96,7 +96,7 @@ MUTANTS = [
     Mutant(
         "proposal-not-journaled",
         "A leader keeps its proposal in memory only.",
-        "docs/consensus.md",
+        "docs/internals/consensus.md",
         lambda: not_journaled("proposal"),
         Directed(scenario(*CRASHES)),
         "one-signature-per-slot",

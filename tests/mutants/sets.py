@@ -268,7 +268,7 @@ def judge_by_the_present_places() -> AbstractContextManager[None]:
 
 
 def _mutant(name: str, mistake: str, plant, check: str, engine=None) -> Mutant:
-    return Mutant(name, mistake, "docs/consensus.md", plant, engine or Changing(), check)
+    return Mutant(name, mistake, "docs/internals/consensus.md", plant, engine or Changing(), check)
 
 
 MUTANTS = [

@@ -1,6 +1,6 @@
 """Epochs after one another through the real `judge` and `elect`, among operators of all kinds.
 
-Society(7).run()      # which invariant of docs/participation.md the seed's network breaks
+Society(7).run()      # which invariant of docs/internals/participation.md the seed's network breaks
 Society(7).calm()     # everybody has the same stake, does all, and nobody comes or goes
 """
 

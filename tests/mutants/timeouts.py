@@ -192,7 +192,7 @@ MUTANTS = [
     Mutant(
         "timeout-not-durable",
         "A timeout leaves before the journal knows of it.",
-        "docs/consensus.md",
+        "docs/internals/consensus.md",
         lambda: not_journaled("timeout"),
         Directed(
             scenario(
@@ -214,7 +214,7 @@ MUTANTS = [
     Mutant(
         "high-tc-lost-in-full-restart",
         "The journal keeps the highest quorum certificate but no timeout certificate.",
-        "docs/consensus.md",
+        "docs/internals/consensus.md",
         write_no_timeout_certificate,
         BLACKOUT,
         "liveness-after-heal",

@@ -14,7 +14,7 @@ from tests.node.api_world import MARKET, Trader, buy
 from tests.node.test_api_orders import done, trading
 from tests.node.test_api_stream import serving
 
-PAGE = Path(__file__).parents[2] / "docs" / "orders.md"
+PAGE = Path(__file__).parents[2] / "docs" / "trading" / "orders.md"
 
 
 @pytest.fixture

@@ -347,7 +347,7 @@ async def test_garbage_gets_an_error_and_the_stream_goes_on(world):
 async def test_a_refusal_names_the_request_even_if_its_operation_is_unknown(world):
     async with connected(world) as client:
         told = await client.ask(op="nope", id=5)
-        assert (told["id"], told["error"]["next"]) == (5, "see docs/api.md")
+        assert (told["id"], told["error"]["next"]) == (5, "see docs/programming/api.md")
 
 
 async def test_an_unknown_market_and_a_second_subscription_are_refused(world):

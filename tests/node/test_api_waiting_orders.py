@@ -16,7 +16,7 @@ from tests.node.api_client import connected
 from tests.node.api_world import MARKET, Trader, buy, sell
 from tests.node.test_api_stream import serving
 
-PAGE = Path(__file__).parents[2] / "docs" / "orders.md"
+PAGE = Path(__file__).parents[2] / "docs" / "trading" / "orders.md"
 DEADLINE_S = 60.0
 
 

@@ -35,7 +35,7 @@ def test_systemd_leaves_a_node_down_where_starting_it_again_does_not_help() -> N
 
 
 def test_the_page_has_every_exit_code() -> None:
-    page = (OPERATIONS.parent / "node.md").read_text()
+    page = (OPERATIONS / "node.md").read_text()
     codes = re.findall(r"^\| (\d) \|.*\| (.*) \|$", page, re.MULTILINE)
     assert [int(code) for code, _ in codes] == list(Exit)
     again = {int(code) for code, advice in codes if advice in ("yes", "as you like")}

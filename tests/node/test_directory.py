@@ -56,7 +56,7 @@ def devnet(folder, evm_kind="embedded"):
 
 
 async def test_the_example_of_the_manual_is_told(tmp_path):
-    [example] = re.findall(r"```toml\n(nodes = .*?)```", PAGES["docs/settings.md"], re.S)
+    [example] = re.findall(r"```toml\n(nodes = .*?)```", PAGES["docs/operations/settings.md"], re.S)
     assert await told(tmp_path, loaded(tmp_path, example)) == {
         "nodes": ["https://a.example.org", "https://b.example.org"],
         "chain": {

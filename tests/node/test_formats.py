@@ -1,4 +1,4 @@
-"""What docs/formats.md says of our bytes is what they are."""
+"""What docs/internals/formats.md says of our bytes is what they are."""
 
 import re
 import sys
@@ -32,7 +32,7 @@ from outcry.storage import export_heights
 from outcry.storage.snapshots import Manifest
 from tests.node.api_world import Trader, World, buy, open_world, sell
 
-PAGE = (Path(__file__).parents[2] / "docs" / "formats.md").read_text()
+PAGE = (Path(__file__).parents[2] / "docs" / "internals" / "formats.md").read_text()
 FENCED = re.findall(r"^```(\w*)\n(.*?)^```$", PAGE, re.M | re.S)
 LISTED = "".join(text for language, text in FENCED if language in {"records", "actions"})
 RECORDS = [line.partition("   #")[0] for line in LISTED.splitlines()]

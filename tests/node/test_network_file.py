@@ -19,7 +19,7 @@ from outcry.settlement import Deployment, TokenDeployment
 from tests.saved_files import SAVED
 from tests.test_tidy import ROOT
 
-PAGE = (ROOT / "docs" / "own-network.md").read_text()
+PAGE = (ROOT / "docs" / "operations" / "own-network.md").read_text()
 NAMES = ("ann", "ben", "cy", "dee")
 DEPLOYMENT = Deployment(
     chain_id=5,

@@ -18,7 +18,7 @@ from outcry.p2p import Limits
 FOLDER = Path(__file__).resolve().parents[2] / "docs" / "operations"
 DASHBOARD = json.loads((FOLDER / "dashboard.json").read_text())
 ALERTS = yaml.safe_load((FOLDER / "alerts.yml").read_text())
-PAGE = (FOLDER.parent / "monitoring.md").read_text()
+PAGE = (FOLDER / "monitoring.md").read_text()
 PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
 RULES = [rule for group in ALERTS["groups"] for rule in group["rules"]]
 ROWS = {"Agreement", "Own validators", "Validators", "Journal and disk", "Network", "Execution"}

@@ -1,4 +1,4 @@
-"""The example in docs/risk.md comes out as it is printed."""
+"""The example in docs/trading/risk.md comes out as it is printed."""
 
 import re
 from pathlib import Path
@@ -7,7 +7,7 @@ from outcry.node.risk import Assessment, Holder, assess
 from outcry.storage import DAY_MS
 from tests.node.api_world import Trader, World, buy, open_world, sell, withdraw
 
-PAGE = Path(__file__).parents[2] / "docs" / "risk.md"
+PAGE = Path(__file__).parents[2] / "docs" / "trading" / "risk.md"
 FLOW = re.compile(r"alice (deposits|withdraws) (\d+) (BTC|USD) on day (\d+)")
 TOKENS = {"USD": (0, 10**6), "BTC": (1, 10**8)}  # id, and units of one
 BLOCK_MS = 4 * 3_600_000

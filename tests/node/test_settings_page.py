@@ -1,4 +1,4 @@
-"""docs/settings.md has every setting of node.toml, as the program takes it."""
+"""docs/operations/settings.md has every setting of node.toml, as the program takes it."""
 
 import json
 import re
@@ -8,7 +8,7 @@ import msgspec
 
 from outcry.node.config import Config, load_config
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs" / "settings.md").read_text()
+PAGE = (Path(__file__).resolve().parents[2] / "docs" / "operations" / "settings.md").read_text()
 NEEDED, NOTHING = "required", "nothing"
 
 

@@ -1,6 +1,6 @@
 """What the vault's calls cost: whole transactions on the embedded chain, at Prague's prices.
 
-pytest -s tests/settlement/test_vault_gas.py      prints the table of docs/vault.md
+pytest -s tests/settlement/test_vault_gas.py      prints the table of docs/internals/vault.md
 """
 
 import re
@@ -22,7 +22,7 @@ from tests.settlement.test_pool_loans import GRACE_S, LOANS
 
 SIGNERS = 16
 DEPTH = 20  # a million accounts
-PAGE = Path(__file__).parents[2] / "docs" / "vault.md"
+PAGE = Path(__file__).parents[2] / "docs" / "internals" / "vault.md"
 TOLERANCE = 0.005  # addresses and hashes have more zeros at one time than at another
 
 

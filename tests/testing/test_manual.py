@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-PAGE = Path(__file__).parents[2] / "docs" / "testing.md"
+PAGE = Path(__file__).parents[2] / "docs" / "programming" / "testing.md"
 FAILING = "def test_that_fails(outcry_node):\n    assert outcry_node.height == 0\n"
 
 

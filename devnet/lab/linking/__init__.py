@@ -4,7 +4,7 @@
     survey(entries).rows                   # a real log: how far it narrows withdrawals down
 
 The observer gets entries and nothing else; only the judge of a simulation knows the owners
-(docs/linking.md).
+(docs/internals/linking.md).
 """
 
 from outcry.devnet.lab.linking.simulation import Simulation as Simulation

@@ -6,7 +6,7 @@
 
 Each validator is a real replica with a real exchange and a real account of participation of its
 own, fed by committed blocks and signed envelopes only; a profile decides what it hears and says,
-when it runs, and what its operator asks for (docs/participation.md).
+when it runs, and what its operator asks for (docs/internals/participation.md).
 """
 
 from outcry.devnet.lab.participation.cast import Cast as Cast

@@ -14,7 +14,8 @@ CHANGE_PART = 12  # of the power at most one such part changes hands in an epoch
 
 
 def check_change(history: History, _calendar: Calendar) -> Check:
-    """No epoch moves more power than docs/participation.md allows, counted from the sets alone."""
+    """No epoch moves more power than docs/internals/participation.md allows, counted from the sets
+    alone."""
     asked = "no epoch moves more than a twelfth of the power, or one entrant's; exits are exempt"
     moves = [(new.epoch, *_moved(old, new)) for old, new in pairwise(history.epochs)]
     if not moves:
@@ -78,7 +79,8 @@ def _filled(powers: Mapping[str, int], cap: int) -> dict[str, Fraction]:
 
 
 def cap_for(members: int) -> int:
-    """The most power of one member (docs/participation.md): min(1.5 / n, 0.24), 0.30 for four."""
+    """The most power of one member (docs/internals/participation.md): min(1.5 / n, 0.24), 0.30 for
+    four."""
     if members < 4:
         return POWER_TOTAL
     share = Fraction(30, 100) if members == 4 else min(Fraction(3, 2 * members), Fraction(24, 100))

@@ -154,10 +154,11 @@ def _with_sets(dice: random.Random, scenario: Scenario) -> Scenario:
 def _with_stakes(dice: random.Random, scenario: Scenario) -> Scenario:
     """The scenario with power that is earned.
 
-    By scores, 22% of the validators or more can have a third of the power (docs/participation.md):
-    so no more of them are faulty. And honest validators that faults keep away must not be jailed as
-    idle until the rest is too few: if any validator is faulty, three epochs last longer than all
-    faults. If none is, those that are left make a sound set, and epochs are short.
+    By scores, 22% of the validators or more can have a third of the power
+    (docs/internals/participation.md): so no more of them are faulty. And honest validators that
+    faults keep away must not be jailed as idle until the rest is too few: if any validator is
+    faulty, three epochs last longer than all faults. If none is, those that are left make a sound
+    set, and epochs are short.
     """
     allowed = len(scenario.powers) * FAULTY_PERCENT_MAX // 100
     liars = tuple(

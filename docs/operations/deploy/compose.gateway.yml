@@ -1,4 +1,4 @@
-# A gateway follows the network and serves traders, without a vote. docs/node.md has the steps.
+# A gateway follows the network and serves traders, without a vote. docs/operations/node.md has the steps.
 services:
   gateway:
     image: outcry

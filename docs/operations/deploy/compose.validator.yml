@@ -1,4 +1,4 @@
-# A validator. docs/node.md has the steps. Never run two with the same keys: that can cost the stake.
+# A validator. docs/operations/node.md has the steps. Never run two with the same keys: that can cost the stake.
 services:
   validator:
     image: outcry

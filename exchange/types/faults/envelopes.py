@@ -37,7 +37,10 @@ class MalformedEnvelope(EnvelopeFault, code="E101"):
     does not have it yet.
     """
 
-    advice = "compare its fields with docs/formats.md, and the protocol version with: outcry status"
+    advice = (
+        "compare its fields with docs/internals/formats.md, and the protocol version with: "
+        "outcry status"
+    )
 
 
 class WrongNetwork(EnvelopeFault, code="E102"):
@@ -92,7 +95,7 @@ class OversizedEnvelope(EnvelopeFault, code="E106"):
 class BadSignature(EnvelopeFault, code="E107"):
     """The signature is not that of the named key or owner."""
 
-    advice = "sign exactly the bytes that docs/signing.md describes, with that key"
+    advice = "sign exactly the bytes that docs/programming/signing.md describes, with that key"
 
 
 class UnknownAccount(EnvelopeFault, code="E108"):

@@ -18,7 +18,7 @@ from outcry.exchange.types.faults.orders import ActionFault
 class NoLoans(ActionFault, code="E133"):
     """Loans need a pool of private notes, a dollar token, BTC or ETH, and a newer protocol."""
 
-    advice = "use a network that has them: see docs/loans.md"
+    advice = "use a network that has them: see docs/trading/loans.md"
 
     def __init__(self) -> None:
         super().__init__(f"this network has no loans; {self.advice}")
@@ -27,7 +27,7 @@ class NoLoans(ActionFault, code="E133"):
 class DeedMalformed(ActionFault, code="E134"):
     """The token or the amounts do not fit what a proof does with a position or with lenders."""
 
-    advice = "make it with outcry loan or outcry lend, or see docs/formats.md"
+    advice = "make it with outcry loan or outcry lend, or see docs/internals/formats.md"
 
 
 class PricesMoved(ActionFault, code="E135"):
@@ -63,7 +63,7 @@ class NoWatcher(ActionFault, code="E139"):
 class RoundMalformed(ActionFault, code="E143"):
     """The sums of a liquidation round are not those of its proofs, or cannot be true."""
 
-    advice = "make it with outcry loan liquidate, or see docs/formats.md"
+    advice = "make it with outcry loan liquidate, or see docs/internals/formats.md"
 
 
 class BidRefused(ActionFault, code="E144"):

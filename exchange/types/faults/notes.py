@@ -28,7 +28,7 @@ class PoolClosed(ActionFault, code="E120"):
 class NotAScalar(ActionFault, code="E121"):
     """A hash in a private payment is not below the order of BN254."""
 
-    advice = "make it with outcry private, or see docs/formats.md"
+    advice = "make it with outcry private, or see docs/internals/formats.md"
 
 
 class SpendExpired(ActionFault, code="E122"):

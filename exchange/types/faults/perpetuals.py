@@ -50,7 +50,7 @@ class CollateralRefused(ActionFault, code="E217"):
     Collateral comes in whole lots, and all of it together is worth no more than the insurance has.
     """
 
-    advice = "add dollars instead, or a token that docs/perpetuals.md lists"
+    advice = "add dollars instead, or a token that docs/trading/perpetuals.md lists"
 
 
 class LeverageTooHigh(ActionFault, code="E218"):

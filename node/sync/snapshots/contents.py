@@ -203,6 +203,6 @@ def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) 
         raise StorageMismatch(
             f"the stored blocks begin at height {oldest.height}, and no snapshot in "
             f"{folder.directory} is intact; restore that folder from a backup, or let the node "
-            "join the network again as docs/storage.md describes"
+            "join the network again as docs/operations/storage.md describes"
         )
     return State.first(genesis)

@@ -1,4 +1,5 @@
-"""Who enters, who goes and with how much power: one fact of docs/participation.md a test."""
+"""Who enters, who goes and with how much power: one fact of docs/internals/participation.md a
+test."""
 
 import dataclasses
 

@@ -1,4 +1,4 @@
-"""The tables of docs/participation.md are what the code computes today."""
+"""The tables of docs/internals/participation.md are what the code computes today."""
 
 import importlib.util
 import re

@@ -40,7 +40,7 @@ def test_the_careful_hide_among_hundreds_and_are_not_warned(rows):
 def test_the_manual_shows_this_run(rows):
     for row in rows.values():
         told = f"| {row.habit} | {row.found_out:.1%} | {row.expected:.1%} | {row.owners} |"
-        assert told in PAGES["docs/linking.md"]
+        assert told in PAGES["docs/internals/linking.md"]
 
 
 def test_a_seed_gives_one_result():

@@ -1,4 +1,5 @@
-"""The invariants of docs/perpetuals.md. `books` holds each event of a history against them."""
+"""The invariants of docs/trading/perpetuals.md. `books` holds each event of a history against
+them."""
 
 from collections import Counter
 

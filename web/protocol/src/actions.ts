@@ -1,4 +1,4 @@
-// What an envelope can ask for: the actions of docs/formats.md, but for those of validators.
+// What an envelope can ask for: the actions of traders (docs/internals/formats.md).
 //
 // Markets and tokens are ids, prices ticks, sizes lots, addresses hex. An `OrderName` is the number
 // that the exchange gave an order, or your client id.

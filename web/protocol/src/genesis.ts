@@ -4,7 +4,8 @@ import type { Units } from "./amounts.ts";
 import { encode, hex, unhex, type Value } from "./codec.ts";
 import { digest } from "./hashing.ts";
 
-// The records of docs/formats.md, with their fields in order. To hash the values of a document as
+// The records of docs/internals/formats.md, with their fields in order.
+// To hash the values of a document as
 // they come would not do: a node could exchange the names of two fields.
 const [TEXT, BYTES, NUMBER, UNITS, FLAG] = ["text", "bytes", "number", "units", "flag"] as const;
 const TOKEN = {

@@ -1,4 +1,4 @@
-// The number with which each action begins: its tag in docs/formats.md.
+// The number with which each action begins: its tag in docs/internals/formats.md.
 
 export const KIND = {
   place: 1,

@@ -1,4 +1,4 @@
-// The margin that an order needs in a perpetual market, by the rules of docs/perpetuals.md.
+// The margin that an order needs in a perpetual market, by the rules of docs/trading/perpetuals.md.
 // The form needs it at each keystroke, and for money that is not in the margin yet.
 
 import type { MarginView, PerpetualView, Side } from "@outcry/protocol";

@@ -152,7 +152,7 @@ test("closing needs no margin, and counts towards the most that can be traded", 
 });
 
 test("the liquidation price counts the order, its fee, and money that is yet to come", () => {
-  // As in docs/perpetuals.md: 1 BTC from 60,000 with 810 USD is liquidated above 59,500.
+  // As in docs/trading/perpetuals.md: 1 BTC from 60,000 with 810 USD is liquidated above 59,500.
   const after = (lots: number, usd: bigint, margin?: MarginView) =>
     liquidationAfter(margin, STAKE, { lots, cash: (usd - 60n * BigInt(lots)) * USD });
   assert.equal(after(1_000, 810n), 595_353);

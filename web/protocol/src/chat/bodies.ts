@@ -33,7 +33,11 @@ export interface Kind<T> {
 }
 
 export function malformed(why: string): Refused {
-  return new Refused("E801", `The chat message is malformed: ${why}.`, "see docs/formats.md");
+  return new Refused(
+    "E801",
+    `The chat message is malformed: ${why}.`,
+    "see docs/internals/formats.md",
+  );
 }
 
 function refuse(expected: string): never {

@@ -1,4 +1,5 @@
-// Public chat rooms and files: the same bytes as the Python SDK's. docs/chat.md has the rules.
+// Public chat rooms and files: the same bytes as the Python SDK's.
+// docs/trading/chat.md has the rules.
 
 export * from "./bodies.ts";
 export { cidBytes, cidText } from "./cid.ts";

@@ -1,4 +1,5 @@
-// Direct messages and groups, end-to-end encrypted; docs/private-rooms.md says what is promised.
+// Direct messages and groups, end-to-end encrypted.
+// docs/trading/private-rooms.md says what is promised.
 // A browser is a device like those of the terminal and the Python SDK, and talks with them.
 //
 //   const messenger = await Messenger.open({ network: network.idBytes, account, seed }, {

@@ -1,5 +1,0 @@
-"""The limits on docs/backup.md."""
-
-from outcry.cli.restart import VALID_S_MAX
-
-FIGURES = [f"up to {VALID_S_MAX // 3_600} hours"]

@@ -1,0 +1,59 @@
+"""The limits and defaults on docs/internals/consensus.md."""
+
+from outcry.consensus import Evidence, Slot, Timing
+from outcry.consensus._pacemaker import GATHER_MS_MAX, TELL_MS, Pacemaker
+from outcry.consensus._replica import BLOCK_PAUSE_MS
+from outcry.consensus._watch import WATCH_MARGIN_MS
+from outcry.consensus.block import BLOCK_EVIDENCE_ITEMS_MAX
+from outcry.consensus.evidence import Said
+from outcry.consensus.late import LATE_ROUNDS_MAX, LATE_VOTES_ITEMS_MAX
+from outcry.consensus.leaders import (
+    PENALTY_GROWTH,
+    PENALTY_ROUNDS,
+    PENALTY_ROUNDS_MAX,
+    SKIPPED_ROUNDS_MAX,
+)
+from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
+from outcry.consensus.timing import RIDE_MS_MAX, ROUND_TIMEOUT_MS_MAX
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
+from outcry.node.agreement.pace import BUSY_PERCENT_MAX, BUSY_PERCENT_MIN, PAUSE_MS_MAX
+from outcry.node.sync.requests import QUIET_MS_MAX
+from outcry.primitives import codec
+from outcry.primitives.cid import CID_BYTES
+
+USUAL = Timing()
+EVERY = {1_000: "every second"}
+SECONDS = {5_000: "five seconds"}
+GROWTH = {2: "doubles"}
+HALF_MORE = {USUAL.round_timeout_ms * 3 // 2: "grows by half"}
+
+_SAID = Said(bytes(CID_BYTES), bytes(64))
+_LARGEST = len(codec.encode(Evidence(Slot.VOTE, 2**63 - 1, 2**63 - 1, 31, _SAID, _SAID)))
+
+FIGURES = [
+    f"another gateway every {QUIET_MS_MAX // 1_000} s",
+    f"more than {SKIPPED_AHEAD_MS_MAX // 3_600_000} hours beyond",
+    f"at most the next {UNSETTLED_ITEMS_MAX + 1}, and one more",
+    f"{EVERY[USUAL.resend_ms]} while the round lasts",
+    f"at least every {Pacemaker(USUAL).idle_ride_due_ms} ms to tell the time",
+    f"does not come within {RIDE_MS_MAX} ms",
+    f"every {USUAL.report_interval_ms} ms with something to report, "
+    f"otherwise {EVERY[USUAL.report_idle_ms]}",
+    f"busy for more than {BUSY_PERCENT_MIN}% of its time",
+    f"up to {PAUSE_MS_MAX} ms more, at {BUSY_PERCENT_MAX}%",
+    f"if that is {TELL_MS} ms late with its proposal",
+    f"waits up to {GATHER_MS_MAX} ms until a quorum has reported",
+    f"in time ({USUAL.round_timeout_ms / 1_000} s at first)",
+    f"one every {BLOCK_PAUSE_MS} ms",
+    f"at most {LATE_VOTES_ITEMS_MAX} each, for certified ancestors of the last "
+    f"{LATE_ROUNDS_MAX} rounds",
+    f"below {-(-_LARGEST // 100) * 100} bytes whatever was signed",
+    f"at most {BLOCK_EVIDENCE_ITEMS_MAX} pieces in a block",
+    f"passed over for {PENALTY_ROUNDS} rounds. Each further failure in a row "
+    f"{GROWTH[PENALTY_GROWTH]} that, up to {PENALTY_ROUNDS_MAX:,} rounds",
+    f"Of a gap of more than {SKIPPED_ROUNDS_MAX} rounds, only the last {SKIPPED_ROUNDS_MAX} count",
+    f"more than {SECONDS[WATCH_MARGIN_MS]} of block time",
+    f"within {SECONDS[WATCH_MARGIN_MS]}.",
+    f"The time limit {HALF_MORE[USUAL.patience(1)]} with each round given up in a row, "
+    f"to at most {ROUND_TIMEOUT_MS_MAX // 1_000} s",
+]

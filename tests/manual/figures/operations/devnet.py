@@ -1,0 +1,87 @@
+"""Limits and defaults in docs/operations/devnet.md; `tests/devnet/` runs its files of orders and
+prices."""
+
+import inspect
+
+from outcry.cli import crash
+from outcry.cli import devnet as cli
+from outcry.cli.devnet_payments import payments
+from outcry.cli.participation import participation
+from outcry.devnet.crash import CrashPlan, crowd
+from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
+from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
+from outcry.devnet.flow.sending import TRADERS_MAX
+from outcry.devnet.live import bots, perpetuals, quoting, session
+from outcry.devnet.outcomes import TROUBLE_S_MAX
+from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
+from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
+from outcry.devnet.traders import FUNDS_TOKENS
+from outcry.exchange.perpetuals.guards import CALM_UPDATES, JUMP_PPM_MAX
+from outcry.exchange.types.actions import CLIENT_ID_CHARS_MAX
+from outcry.node.oracle.walk import FIRST_PRICES
+from outcry.primitives.tables import ROWS_MAX
+from outcry.settlement import _evm_faucet as faucet
+
+_NUMBERS = {1: "", 2: "two ", 5: "five "}
+_MILLION = {1_000_000: "a million"}
+_UP = {name: item.default for name, item in inspect.signature(cli.up).parameters.items()}
+_LOAD = {name: item.default for name, item in inspect.signature(cli.load).parameters.items()}
+_CRASH = {name: item.default for name, item in inspect.signature(crash.crash).parameters.items()}
+_PLAN = Plan()
+assert (_CRASH["seconds"], _CRASH["wait_s"]) == (CrashPlan.seconds, CrashPlan.wait_s)
+assert _UP["funding_s"] * 1_000 == _PLAN.funding_ms
+assert CALM_UPDATES == 10
+assert (_UP["validators"], _UP["gateways"], _UP["traders"]) == (
+    _PLAN.validators,
+    _PLAN.gateways,
+    _PLAN.traders,
+)
+assert _UP["silence_s"] == _UP["deadline_s"] == DAY_S
+assert _UP["epoch_seconds"] * 1_000 == EPOCH_MS
+assert _LOAD["seconds"] == 30
+assert inspect.signature(participation).parameters["epochs"].default == 200
+assert TROUBLE_S_MAX == 60
+
+FIGURES = [
+    f"makes {inspect.signature(payments).parameters['count'].default} [private payments]",
+    f"has {BONDS // 10 ** TOKENS[STAKE_TOKEN].decimals} XOM for its bonds",
+    f"Up to {PEOPLE_ITEMS_MAX} people shield",
+    f"The state is in `{_UP['directory']}`",
+    f"from {_LOAD['accounts']} new accounts",
+    f"| `--validators` | {_PLAN.validators} | up to {cli.VALIDATORS_MAX} |",
+    f"| `--gateways` | {_PLAN.gateways} | nodes without a vote, up to {cli.GATEWAYS_MAX} |",
+    f"| `--traders` | {_PLAN.traders} | funded accounts, up to {cli.TRADERS_MAX:,} |",
+    f"| `--epoch-seconds` | {EPOCH_MS // 1_000} | length of an epoch, at least "
+    f"{cli.EPOCH_SECONDS_MIN} |",
+    f"| `--funding-minute` | {_UP['funding_s']} |",
+    f"insurance begins with {_PLAN.insurance_usd:,} USD",
+    f"BTC starts at {int(FIRST_PRICES['BTC']):,} USD, ETH at {int(FIRST_PRICES['ETH']):,} and XOM "
+    f"at {FIRST_PRICES['XOM']}",
+    f"A jump of more than {JUMP_PPM_MAX // 10**4}% halts",
+    f"| a fall of {crash.FALL_PERCENT}% | up to {crash.FALL_PERCENT_MAX}%, or "
+    f"{crash.RISE_PERCENT_MAX}% |",
+    f"| `--seconds` | {_CRASH['seconds']} |",
+    f"| `--crowd` | {CROWD_TRADERS} if nobody",
+    f"that will lose, up to {CROWD_TRADERS_MAX};",
+    f"| `--wait` | {_CRASH['wait_s']} |",
+    f"Each loser holds {crowd.POSITION_DOLLARS:,} USD, with a leverage of "
+    f"{', '.join(map(str, crowd.LEVERAGES[:-1]))} or {crowd.LEVERAGES[-1]}",
+    f"takes the first {crowd.BACKSTOP_DOLLARS:,} USD",
+    f"Each begins with {perpetuals.MARGIN_DOLLARS:,} USD of margin",
+    f"A quote is worth {perpetuals.LEVEL_DOLLARS} USD",
+    f"stays within {perpetuals.POSITION_DOLLARS_MAX:,} USD",
+    f"Every {_NUMBERS[session.TELL_S]}seconds a line",
+    f"starts at {session.START_TOKENS}, moves at random",
+    f"replaces {_NUMBERS[quoting.LEVELS]}quotes on each side every {_NUMBERS[bots.UPDATE_S]}second",
+    f"worth {bots.LEVEL_TOKENS} quote tokens",
+    f"The best are {quoting.HALF_SPREAD_PPM / 10**4:g}% from the price",
+    f"at most {quoting.EXCESS_LEVELS_MAX} quotes more or less",
+    f"takes offers up to {quoting.TAKEN_BEYOND_PPM / 10**4:g}% from the price, on average every "
+    f"{_NUMBERS[quoting.TAKEN_S_MEAN]}seconds",
+    f"for at most {TRADERS_MAX} traders",
+    f"{_MILLION[FUNDS_TOKENS]} of every token",
+    f"of at most {CLIENT_ID_CHARS_MAX} characters",
+    f"A file has at most {ROWS_MAX:,} lines",
+    f"up to {faucet.TOKENS_GIVEN:,} of each test token and {faucet.GAS_WEI / 10**18} ether",
+    f"serves {faucet.SERVINGS_PER_MINUTE_MAX} requests a minute",
+]

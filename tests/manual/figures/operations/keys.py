@@ -1,0 +1,12 @@
+"""Figures in docs/operations/keys.md."""
+
+from outcry.exchange.staking.registry import KEYS_RESERVED_EPOCHS
+from outcry.node import keys
+
+_NUMBERS = {5: "five", 8: "eight"}
+
+FIGURES = [
+    f"creates {_NUMBERS[len(keys._NAMES)]} keys",
+    f"For {KEYS_RESERVED_EPOCHS} epochs a thief",
+    f"the first {_NUMBERS[2 * keys._NAMED_BYTES]} hex digits of the old consensus key",
+]

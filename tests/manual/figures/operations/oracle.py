@@ -1,0 +1,29 @@
+"""Limits and defaults in docs/operations/oracle.md."""
+
+from outcry.exchange.perpetuals.oracle import SOURCES_MIN
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+from outcry.node.oracle import replay, tickers
+from outcry.node.oracle.exchanges import EXCHANGES
+from outcry.node.oracle.median import QUOTE_AGE_MS_MAX
+from outcry.node.oracle.reporting import REPORT_INTERVAL_MS
+from outcry.node.oracle.walk import FIRST_PRICES, STRAY_PPM_MAX
+
+_OFTEN = {500: "Twice a second", 1_000: "once a second"}
+
+FIGURES = [
+    f"{_OFTEN[REPORT_INTERVAL_MS]}, for each perpetual market",
+    f"older than {QUOTE_AGE_MS_MAX // 1_000} seconds is dropped",
+    f"nothing after {QUOTE_AGE_MS_MAX // 1_000} seconds",
+    f"With fewer than {SOURCES_MIN} exchanges",
+    f"If fewer than {SOURCES_MIN} are named",
+    "chain id {} or {}".format(*sorted(DEVELOPMENT_CHAINS)),
+    *(f"| `{name}` | `{kind.base_url}` |" for name, kind in EXCHANGES.items()),
+    f"asks each about {_OFTEN[tickers.POLL_INTERVAL_MS]}",
+    f"over {tickers.SPREAD_PPM_MAX // 10_000}% apart",
+    f"the same for {tickers.UNCHANGED_MS_MAX // 1_000} seconds",
+    f"doubles, up to {tickers.BACKOFF_MS_MAX // 1_000} seconds",
+    "at {BTC:,} dollars for BTC, {ETH:,} for ETH and {XOM} for XOM".format(**FIRST_PRICES),
+    f"within {STRAY_PPM_MAX / 10_000}% of these",
+    {1_000: "One second after the last line"}[replay.LAST_LINE_MS],
+    f"at most {replay.FILE_BYTES_MAX >> 20} MiB",
+]

@@ -1,0 +1,28 @@
+"""Limits and defaults in docs/operations/own-network.md; `tests/cli/test_own_network.py` runs its
+steps."""
+
+from outcry.cli._fee_checks import DECIMALS_MAX
+from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
+from outcry.exchange.staking.stakes import BACKING_EPOCHS_MAX
+from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
+from outcry.node.config import OWN_CHAIN_POLL_MS
+from outcry.node.founding.pool import FEES_PER_DAY, FEES_PER_TOKEN
+from outcry.settlement._pace import POLL_S
+from tests.node.test_thrift import REQUESTS_PER_DAY_MAX
+from tests.test_tidy import ROOT
+
+_NUMBERS = {4: "four"}
+_TIMES = {2: "twice"}
+assert f"up to {DECIMALS_MAX}\n" in (ROOT / "docs/operations/own-network.md").read_text()
+
+FIGURES = [
+    f"`[[founders]]` table for each, up to {VALIDATORS_ITEMS_MAX}. ",
+    f"and {STAKE_FLOOR_PERCENT}% of the median. ",
+    f"There can be 2 to {TOKENS_ITEMS_MAX} tokens",
+    f"Do this within {BACKING_EPOCHS_MAX} epochs",
+    f"1/{FEES_PER_TOKEN:,} of a token, and at least one unit",
+    f"{FEES_PER_DAY:,} times the default fee",
+    f"sends fewer than {REQUESTS_PER_DAY_MAX:,} requests a day",
+    f"asks every {_NUMBERS[POLL_S]} seconds",
+    f"with `confirmations = 0` {_TIMES[1_000 // OWN_CHAIN_POLL_MS]} a second",
+]

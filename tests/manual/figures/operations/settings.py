@@ -1,0 +1,59 @@
+"""Limits in docs/operations/settings.md; `tests/node/test_settings_page.py` compares the
+defaults."""
+
+import msgspec
+
+from outcry.cli.init import API_DEFAULT, P2P_DEFAULT
+from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
+from outcry.node.config import (
+    API_WORKERS_MAX,
+    CONFIG_BYTES_MAX,
+    EVM_ENDPOINTS_MAX,
+    STRANGERS_MAX,
+    EvmSection,
+    StorageSection,
+    TimingSection,
+)
+from outcry.node.directory import ADDRESSES_MAX, KEY_CHARS_MIN
+from outcry.node.loans.service import PROVERS_USUAL_ITEMS_MAX
+from outcry.node.oracle.choice import REPORT_IDLE_MS_MAX
+from outcry.node.oracle.settings import LAG_MS_MAX, NOISE_PPM_MAX, SOURCES_MAX
+from outcry.node.passphrase import PASSPHRASE_BYTES_MAX
+from outcry.node.pool.settings import WORKERS_MAX
+
+
+def range_of(section: type[msgspec.Struct], name: str) -> tuple[int, int]:
+    """The least and the greatest number that a setting takes."""
+    (found,) = (field for field in msgspec.inspect.type_info(section).fields if field.name == name)
+    kinds = getattr(found.type, "types", (found.type,))
+    (number,) = (kind for kind in kinds if isinstance(kind, msgspec.inspect.IntType))
+    return number.ge, number.le
+
+
+_least_ms, _most_ms = range_of(TimingSection, "idle_interval_ms")
+assert Timing().patience(1) == 1.5 * Timing().patience(0)
+
+FIGURES = [
+    f"a file of more than {CONFIG_BYTES_MAX // 1_024} KiB",
+    f'`outcry init` writes `"{P2P_DEFAULT}"`',
+    f'`outcry init` writes `"{API_DEFAULT}"`',
+    f"Processes, up to {API_WORKERS_MAX}, that check the signatures",
+    f"Processes, up to {WORKERS_MAX}, that check proofs",
+    f"Processes, up to {WORKERS_MAX}, that prove liquidations; without it one for each core, up to "
+    f"{PROVERS_USUAL_ITEMS_MAX}.",
+    f"Connections, up to {STRANGERS_MAX}, of peers",
+    f"Up to {EVM_ENDPOINTS_MAX} JSON-RPC endpoints",
+    f"Blocks that have to follow, up to {range_of(EvmSection, 'confirmations')[1]:,},",
+    f"blocks from outside, up to {range_of(StorageSection, 'pinned_gb')[1]:,} GB",
+    f"of each account, up to {range_of(StorageSection, 'file_gb_per_account')[1]} GB",
+    f"or a list of up to {SOURCES_MAX} sources",
+    f"so long ago, up to {LAG_MS_MAX:,} ms",
+    f"this bound, up to {NOISE_PPM_MAX:,} millionths",
+    f"Above {REPORT_IDLE_MS_MAX:,} the node warns",
+    f"In milliseconds, {_least_ms} to {_most_ms:,}",
+    f"grows by half with each round that fails, up to {ROUND_TIMEOUT_MS_MAX // 1_000} seconds",
+    f"Up to {ADDRESSES_MAX} APIs of this network",
+    f"Up to {ADDRESSES_MAX} public JSON-RPC endpoints",
+    f"a word of {KEY_CHARS_MIN} or more characters",
+    f"of at most {PASSPHRASE_BYTES_MAX:,} bytes",
+]

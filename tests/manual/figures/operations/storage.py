@@ -1,0 +1,30 @@
+"""Limits and defaults in docs/operations/storage.md."""
+
+from outcry.chat._retention import LANE
+from outcry.chat.sealed import LANES
+from outcry.consensus import SEQUENCED_HEIGHTS_MAX
+from outcry.node.files.pruning import LOOSE_SHARE, PAUSE_S
+from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH
+from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX
+from outcry.storage._pruning import ACCOUNT_DAYS_KEPT
+from outcry.storage.index import INDEX_BYTES_MAX
+from outcry.storage.snapshots import SNAPSHOTS_KEPT_ITEMS
+from tests.test_tidy import ROOT
+
+_NUMBERS = {2: "two", 10: "ten"}
+_SHARES = {0.5: "half"}
+_KUBO = (ROOT / "scripts/setup-extras").read_text().partition("KUBO_VERSION=")[2].split()[0]
+
+FIGURES = [
+    f"{ACCOUNT_DAYS_KEPT} days longer than blocks",
+    f"the newest {LANE.in_room:,} messages in each of the {len(LANES)} groups",
+    f"or they take {_SHARES[LOOSE_SHARE]} of the space that pins leave",
+    f"can have at most {INDEX_BYTES_MAX / 10**12:.1f} TB",
+    f"{SEQUENCED_HEIGHTS_MAX:,} blocks before that",
+    f"removes old data every {_NUMBERS[PAUSE_S // 60]} minutes",
+    f"the {_NUMBERS[SNAPSHOTS_KEPT_ITEMS]} newest of these snapshots",
+    f"With more than {RECORDS_PER_EPOCH:,} accounts and orders it writes one every second epoch",
+    f"with more than {2 * RECORDS_PER_EPOCH:,} every third",
+    f"blocks of more than {FOREIGN_BLOCK_BYTES_MAX >> 20} MiB from a daemon",
+    f"The tests run against Kubo {_KUBO}",
+]

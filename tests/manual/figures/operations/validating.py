@@ -1,0 +1,34 @@
+"""Limits and defaults in docs/operations/validating.md."""
+
+from outcry.consensus.participation import SCORE_ONE
+from outcry.consensus.participation.power import (
+    RAMP_SIXTHS,
+    STAKE_CEILING_PERCENT,
+    STAKE_FLOOR_PERCENT,
+    raw_power,
+)
+from outcry.consensus.participation.rules import PPM, Rules
+from outcry.exchange.types.genesis import FEE_SHARE_DEFAULT_PPM, INFLATION_DEFAULT_PPM
+from outcry.node.founding.network_file import StakingSection
+
+_RULES = Rules(stake_min=1)
+_NUMBERS = {1: "one", 3: "three"}
+_SHARES = {0.25: "a quarter", 0.5: "half"}
+_lost = 1 - raw_power(10**6, 10**6, 0, 6) / raw_power(10**6, 10**6, SCORE_ONE, 6)
+
+FIGURES = [
+    f"or {STAKE_FLOOR_PERCENT}% of the median stake",
+    f"with {_SHARES[RAMP_SIXTHS[0] / RAMP_SIXTHS[-1]]} of its power, and has all of it after "
+    f"{_NUMBERS[len(RAMP_SIXTHS) - 1]} epochs",
+    f"{100 * INFLATION_DEFAULT_PPM // PPM}% a year of all stake tokens",
+    f"{100 * FEE_SHARE_DEFAULT_PPM // PPM}% of what traders paid",
+    f"beyond {STAKE_CEILING_PERCENT / 100} times the median",
+    f"This costs {100 * _RULES.slash_contradiction_ppm // PPM}% of the stake, and jail for "
+    f"{_RULES.jail_contradiction_epochs} epochs.",
+    f"does not vote for {_NUMBERS[_RULES.idle_epochs_max]} epochs, or in its first one, loses "
+    f"{100 * _RULES.slash_idle_ppm / PPM}% of the stake, and is jailed for "
+    f"{_NUMBERS[_RULES.jail_idle_epochs]} epoch.",
+    f"up to {_SHARES[_lost]} of the power",
+    f"after {_NUMBERS[_RULES.grace_closings]} epoch of grace",
+    f"`unbonding_epochs` more, {StakingSection('XOM', '1').unbonding_epochs} by default",
+]

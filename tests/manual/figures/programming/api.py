@@ -1,0 +1,90 @@
+"""Limits and defaults of docs/programming/api.md."""
+
+from outcry.chat._retention import LANE
+from outcry.client._http import BUSY_S
+from outcry.client.book import CHECKSUM_LEVELS
+from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SIZE_LOTS_MAX
+from outcry.exchange.views import MERGED_LEVELS_MAX
+from outcry.node.api.allowance import (
+    _V6_PREFIX_BITS,
+    ENTRIES_PER_SECOND_MAX,
+    PROOFS_PER_SECOND_MAX,
+)
+from outcry.node.api.channels.blocks import SNAPSHOT_BLOCKS
+from outcry.node.api.channels.book import GROUPED_INTERVAL_S, STREAM_LEVELS
+from outcry.node.api.channels.candles import SNAPSHOT_CANDLES
+from outcry.node.api.channels.chat import SNAPSHOT_MESSAGES
+from outcry.node.api.channels.liquidations import SNAPSHOT_LIQUIDATIONS
+from outcry.node.api.channels.trades import SNAPSHOT_TRADES
+from outcry.node.api.channels.watched import LOOK_INTERVAL_S
+from outcry.node.api.chat import POSTS_ITEMS_MAX
+from outcry.node.api.envelopes import ENVELOPES_ITEMS_MAX
+from outcry.node.api.hub import PART_BYTES_MAX
+from outcry.node.api.markets import BOOK_LEVELS, BOOK_LEVELS_MAX, ROWS_MAX
+from outcry.node.api.perpetuals import ROWS
+from outcry.node.api.pool import PAGE_ITEMS_MAX
+from outcry.node.api.recent import KEPT_S_MIN
+from outcry.node.api.server import MESSAGE_BYTES_MAX
+from outcry.node.api.stream import (
+    FAULTS_MAX,
+    IDLE_TIMEOUT_S,
+    MESSAGES_PER_SECOND_MAX,
+    STREAMS_MAX,
+    SUBSCRIPTIONS_MAX,
+)
+from outcry.node.api.topics import ID_CHARS_MAX, SUBMIT_ITEMS_MAX
+from outcry.node.config import ApiSection
+from outcry.node.orders.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
+from outcry.node.pool.carrier import HEIGHTS_LEFT_MIN
+from outcry.node.settlement.claims import NEWEST_OWN_ITEMS, WITHDRAWALS_ITEMS_MAX
+from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
+
+DEFAULTS = ApiSection(listen="127.0.0.1:1")
+_OFTEN = {1.0: "once a second"}
+_POWERS = {2**40: "2⁴⁰"}
+
+EXPLAINED = {"(by default 1m)": "`topics.topic_of` sets it for a subscription without one"}
+FIGURES = [
+    f"Set `limit` above {LANE.per_minute}, as so many",
+    f"that takes `limit={PROOFS_KEPT_ITEMS_MAX}`",
+    f"up to {WITHDRAWALS_ITEMS_MAX} in each list. It prefers your own newest {NEWEST_OWN_ITEMS},",
+    f"(at most {WITHDRAWALS_ITEMS_MAX}, for both lists together)",
+    f"of one update exceed {PART_BYTES_MAX >> 10} KiB",
+    f"`limit` sets the length of a list, {ROWS_MAX:,} rows at most.",
+    f"on each side, {BOOK_LEVELS} by default and at most {BOOK_LEVELS_MAX:,}.",
+    f"merges the best {MERGED_LEVELS_MAX:,} prices",
+    f"up to {SUBMIT_ITEMS_MAX} signed envelopes",
+    f"up to {ID_CHARS_MAX} characters",
+    f"the best {STREAM_LEVELS} levels of each side",
+    f"the best {STREAM_LEVELS} merged levels, at most {1 / GROUPED_INTERVAL_S:g} times a second",
+    f"the newest {SNAPSHOT_TRADES} trades",
+    f"the newest {SNAPSHOT_LIQUIDATIONS} liquidations",
+    f"come newest first, {ROWS} by default",
+    f"the same answer for at least {KEPT_S_MIN:g} second.",
+    f"if it has changed, at most {_OFTEN[LOOK_INTERVAL_S]}",
+    f"has changed them, at most {_OFTEN[LOOK_INTERVAL_S]}",
+    f"`size` of {_POWERS[SIZE_LOTS_MAX]} stands for the whole position",
+    f"the newest {SNAPSHOT_CANDLES} candles",
+    f"the newest {SNAPSHOT_MESSAGES} messages",
+    f"the newest {SNAPSHOT_BLOCKS} blocks",
+    f"the best {CHECKSUM_LEVELS} bids and the best {CHECKSUM_LEVELS} asks",
+    f"a message above {MESSAGE_BYTES_MAX // 1_024} KiB",
+    f"no message for {IDLE_TIMEOUT_S / 60:g} minutes",
+    f"{FAULTS_MAX} operations were refused",
+    f"the first {_V6_PREFIX_BITS} bits of an IPv6 address",
+    f"would wait for more than {WAIT_MS_MAX / 1_000:g} seconds",
+    f"room for at least {RESTED_PER_SECOND * WAIT_MS_MAX // 1_000:,} envelopes",
+    f"for {BUSY_S:g} seconds in all",
+    f"| HTTP requests a second | {DEFAULTS.requests_per_second:,} |",
+    f"each with up to {ACTIONS_ITEMS_MAX} actions | {DEFAULTS.envelopes_per_second:,}; "
+    f"up to {ENVELOPES_ITEMS_MAX} in one request |",
+    f"| chat messages a second | {DEFAULTS.messages_per_second}; "
+    f"up to {POSTS_ITEMS_MAX} in one request |",
+    f"Up to {PAGE_ITEMS_MAX:,} entries of the log",
+    f"valid for fewer than {HEIGHTS_LEFT_MIN} more heights",
+    f"| private payments a second | {PROOFS_PER_SECOND_MAX} |",
+    f"| entries of the pool's log a second | {ENTRIES_PER_SECOND_MAX:,} |",
+    f"| messages a second on one WebSocket | {MESSAGES_PER_SECOND_MAX} |",
+    f"| subscriptions on one WebSocket | {SUBSCRIPTIONS_MAX} |",
+    f"| WebSockets | {STREAMS_MAX // 2}, if no other client has any |",
+]

@@ -1,0 +1,18 @@
+"""Limits and defaults of docs/programming/bots.md."""
+
+from outcry.client._http import PATIENCE_S
+from outcry.client._outcomes import EXECUTED_DEADLINE_S
+from outcry.client._socket import HEARTBEAT_S
+from outcry.client._submission import LIFETIME_BLOCKS
+from outcry.client.nonces import LANES
+
+NUMBERS = {4: "four"}
+
+FIGURES = [
+    f"by default up to {EXECUTED_DEADLINE_S:g} seconds",
+    f"within {LIFETIME_BLOCKS:,} blocks or never",
+    f"after {PATIENCE_S[0]:g} seconds without an answer",
+    f"further rounds wait up to {PATIENCE_S[-1]:g} seconds",
+    f"after two missed heartbeats, {2 * HEARTBEAT_S:g} seconds",
+    f"Up to {NUMBERS[LANES]} bots",
+]

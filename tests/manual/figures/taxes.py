@@ -1,5 +1,0 @@
-"""The columns in docs/taxes.md."""
-
-from outcry.cli.export import COLUMNS
-
-FIGURES = [f"`{column}`" for column in COLUMNS]

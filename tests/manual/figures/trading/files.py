@@ -1,0 +1,40 @@
+"""Limits and defaults in docs/trading/files.md."""
+
+from outcry.exchange.people.leases import (
+    LEASES_ITEMS_MAX,
+    LEASES_PER_OWNER_ITEMS_MAX,
+    OWNER_PARTS,
+)
+from outcry.exchange.types.actions import LEASE_BYTES_MAX
+from outcry.exchange.types.file_request import FILE_NAME_CHARS_MAX
+from outcry.exchange.types.genesis import StorageRules
+from outcry.node.config import StorageSection
+from outcry.node.files.downloads import FETCHED_BYTES_MAX
+from outcry.node.files.uploads import DISK_SPARE_BYTES, FILES_PER_ACCOUNT_MAX
+
+_GB, _GIB = 10**9, 2**30
+_NUMBERS = {3: "three", 5: "five"}
+_RULES = StorageRules()
+_VALIDATORS = 5
+assert _RULES.free_bytes == _GIB
+
+FIGURES = [
+    f"Names have up to {FILE_NAME_CHARS_MAX} characters",
+    f"can store {FILES_PER_ACCOUNT_MAX:,} files and {StorageSection().file_gb_per_account} GB "
+    "on a node",
+    f"{_NUMBERS[_RULES.copies].capitalize()} validators store a leased file, unless",
+    f"A file has 1 byte to {LEASE_BYTES_MAX // _GIB} GiB, "
+    f"and an owner can lease {LEASES_PER_OWNER_ITEMS_MAX} files",
+    f"room for {LEASES_ITEMS_MAX:,} files and {_RULES.bytes_max // _GIB} GiB",
+    f"a {OWNER_PARTS}th of the free places that others have left: "
+    f"{LEASES_ITEMS_MAX // 2 // OWNER_PARTS} at first",
+    f"it gets up to {FETCHED_BYTES_MAX // _GB} GB from its peers",
+    f"all leases take up to {_RULES.bytes_max // _GIB} GiB, of which each of "
+    f"{_NUMBERS[_VALIDATORS]} validators stores about "
+    f"{_RULES.bytes_max * _RULES.copies // _VALIDATORS // _GIB}",
+    f"less than {DISK_SPARE_BYTES // _GB} GB free",
+    f"validators that store each file | {_RULES.copies} |",
+    f"each counted once | {_RULES.bytes_max // _GIB} GiB |",
+    f"free storage for each owner | {_RULES.free_bytes // _GIB} GiB |",
+    f"in units of the stake token | {_RULES.units_per_gib}: not for sale |",
+]

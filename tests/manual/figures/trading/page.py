@@ -1,0 +1,31 @@
+"""Limits and defaults in docs/trading/page.md, most of which are constants of the page's
+TypeScript."""
+
+import re
+
+from outcry.cli.page import HOST, PORT_DEFAULT
+from outcry.node.settlement.claims import WITHDRAWALS_ITEMS_MAX
+from tests.test_tidy import ROOT
+
+
+def constant(path: str, name: str) -> int:
+    found = re.search(rf"\bconst {name} = ([\d_]+);", (ROOT / "web" / path).read_text())
+    assert found, f"{path} has no {name}"
+    return int(found[1])
+
+
+FIGURES = [
+    f"http://{HOST}:{PORT_DEFAULT}/",
+    f"trade and chat for {constant('src/account/key.ts', 'KEY_DAYS')} days",
+    f"loaded, up to {constant('src/market/candles.ts', 'CANDLES_MAX'):,}.",
+    f"the {constant('src/market/OwnLines.tsx', 'ORDERS_MAX')} nearest",
+    f"at most {constant('src/orders/costs.ts', 'SLIPPAGE_PERCENT')}% beyond",
+    f"more than {constant('src/orders/costs.ts', 'FAR_PERCENT')}% worse",
+    f"the last {constant('src/orders/ledger.ts', 'ENDED_MAX')} that ended",
+    f"your last {constant('src/orders/tape.ts', 'FILLS_MAX')} trades",
+    f"Every {constant('src/trust/comparisons.ts', 'COMPARE_MS') // 1_000} seconds",
+    f"falls {constant('protocol/src/api.ts', 'BEHIND_MS_MAX') // 1_000} seconds behind",
+    f"files of up to {constant('protocol/src/chat/files.ts', 'FILE_BYTES_MAX') // 10**6} MB",
+    f"up to {constant('src/chat/room.ts', 'KEPT_MESSAGES_MAX'):,} messages of a room",
+    f"up to {WITHDRAWALS_ITEMS_MAX} withdrawals",
+]

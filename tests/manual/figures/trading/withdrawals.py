@@ -1,0 +1,40 @@
+"""Limits and defaults in docs/trading/withdrawals.md."""
+
+from outcry.cli import main
+from outcry.cli._exit_notes import PROOFS_MAX
+from outcry.cli.exits import CLAIMS_ITEMS_MAX
+from outcry.client._rpc import ATTEMPT_S_MAX, CALL_S_MAX
+from outcry.client._submission import LIFETIME_BLOCKS
+from outcry.client._under_way import KEPT_MS
+from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
+from outcry.exchange.money.rollups import SILENCE_MS_MAX
+from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
+from outcry.node.settlement.claims import DUST_TOKEN_PARTS, DUST_VOID_BONDS
+from outcry.primitives.anchors import ACTIONS_BYTES_MAX
+from outcry.settlement.pool import GRACE_S
+from outcry.settlement.preparation import DEADLINE_S, SILENCE_S
+
+_HOURS = {6: "six"}
+assert SILENCE_S == DEADLINE_S == 86_400
+_INSISTING = [f"`{name}`" for name in sorted(main._THROUGH_VAULT)]
+
+FIGURES = [
+    f"{DUST_VOID_BONDS} times its `void_bond`",
+    f"has neither, than 1/{DUST_TOKEN_PARTS:,}",
+    "If they leave that out for a day",
+    "After a day without a rollup block",
+    f"at least one every {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours",
+    f"For {KEPT_MS // 86_400_000} days it finds",
+    f"expires after {WITHDRAWAL_LIFETIME_MS // 60_000} minutes or {LIFETIME_BLOCKS:,} blocks",
+    f"or is silent for {ATTEMPT_S_MAX:.0f} seconds",
+    f"A call ends after at most {CALL_S_MAX:.0f} seconds",
+    f"each holds {ROLLUP_WITHDRAWALS_MAX} withdrawals",
+    f"An owner can have {WITHDRAWALS_PER_OWNER_MAX} withdrawals waiting",
+    f"before {', '.join(_INSISTING[:-1])} or {_INSISTING[-1]}",
+    f"has up to {ACTIONS_BYTES_MAX:,} bytes",
+    f"pays the {CLAIMS_ITEMS_MAX} largest withdrawals",
+    f"Each run sends at most {PROOFS_MAX}, the largest notes first",
+    f"Each run unlocks at most {PROOFS_MAX} positions",
+    f"Each run settles the {PROOFS_MAX} largest debts",
+    f"can be settled {GRACE_S // 86_400} days after",
+]
