@@ -73,7 +73,7 @@ def check_least(path: Path, stake: str) -> None:
     Errors: `ConfigInvalid`, `GenesisInvalid`, `AmountOffGrid`, `StakeTooSmall`.
     """
     from outcry.client import text, units
-    from outcry.exchange.types.faults import StakeTooSmall
+    from outcry.exchange.types.faults.staking import StakeTooSmall
     from outcry.node.config import load_config
     from outcry.node.founding.genesis import load_genesis
 

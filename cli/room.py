@@ -152,7 +152,7 @@ def change(
     keep_hours = None if keep is None else _hours(keep)
 
     async def work(trader: "Trader") -> "Submission":
-        from outcry.exchange.types.faults import NotYourRoom
+        from outcry.exchange.types.faults.rooms import NotYourRoom
 
         room = await _find(trader, name)
         if room is None or room.owner != "0x" + trader.address.hex():

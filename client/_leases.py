@@ -9,7 +9,7 @@ from outcry.client._submission import Submission
 from outcry.client.files import measure
 from outcry.client.views import LeasesView
 from outcry.exchange.types.actions import LEASE_BYTES_MAX, EndLease, Lease
-from outcry.exchange.types.faults import LeasesFull
+from outcry.exchange.types.faults.leases import LeasesFull
 from outcry.primitives.cid import from_text
 
 

@@ -69,7 +69,7 @@ class Loans:
 def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:
     """Which token is lent, and which are pledged. Errors: `NoLoans`."""
     from outcry.exchange.loans.terms import loan_terms
-    from outcry.exchange.types.faults import NoLoans
+    from outcry.exchange.types.faults.loans import NoLoans
 
     terms = loan_terms(genesis.exchange)
     if terms is None:

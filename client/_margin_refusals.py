@@ -14,13 +14,11 @@ from outcry.client._refusals import order_of
 from outcry.client.amounts import Grid, text
 from outcry.client.known_markets import KnownMarkets
 from outcry.exchange.types.actions import Action, Place, Reduce
-from outcry.exchange.types.faults import (
+from outcry.exchange.types.faults import InsufficientFunds, MarketHalted, NoLiquidity
+from outcry.exchange.types.faults.perpetuals import (
     CollateralRefused,
-    InsufficientFunds,
     MarginBound,
     MarginShort,
-    MarketHalted,
-    NoLiquidity,
     NoPosition,
     PriceUncertain,
 )

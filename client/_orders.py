@@ -42,7 +42,8 @@ from outcry.exchange.types.actions import (
     Trigger,
     Twap,
 )
-from outcry.exchange.types.faults import InvalidOrder, PriceUncertain
+from outcry.exchange.types.faults import InvalidOrder
+from outcry.exchange.types.faults.perpetuals import PriceUncertain
 from outcry.exchange.types.genesis import PPM
 from outcry.primitives.secp256k1 import checksum_address
 

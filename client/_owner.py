@@ -24,7 +24,8 @@ from outcry.exchange.types.actions import (
     TakeName,
     Transfer,
 )
-from outcry.exchange.types.faults import MalformedEnvelope, NamesResting
+from outcry.exchange.types.faults import MalformedEnvelope
+from outcry.exchange.types.faults.names import NamesResting
 
 _SIGNS = "3 to 20 lowercase letters, digits"
 

@@ -27,13 +27,8 @@ from outcry.exchange.types.actions import (
     Side,
     Trigger,
 )
-from outcry.exchange.types.faults import (
-    InvalidOrder,
-    IsolationRefused,
-    LeverageTooHigh,
-    NoPosition,
-    TriggerReached,
-)
+from outcry.exchange.types.faults import InvalidOrder, TriggerReached
+from outcry.exchange.types.faults.perpetuals import IsolationRefused, LeverageTooHigh, NoPosition
 from outcry.exchange.types.perpetuals import (
     AddMargin,
     Backstop,

@@ -110,7 +110,7 @@ async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
     """What a wallet has lent or pledged. Errors: those of `Viewer.loans` and of a `Purse`."""
     from outcry.client.notes.faults import NoPool
     from outcry.exchange.loans.terms import loan_terms
-    from outcry.exchange.types.faults import NoLoans
+    from outcry.exchange.types.faults.loans import NoLoans
 
     terms, tokens = loan_terms(viewer.genesis.exchange), viewer.genesis.exchange.tokens
     if terms is None:

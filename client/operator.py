@@ -10,7 +10,8 @@ from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.actions import Action, Join, Leave, RotateKeys, TopUp, Unjail
-from outcry.exchange.types.faults import AlreadyRegistered, InsufficientFunds
+from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.faults.staking import AlreadyRegistered
 from outcry.exchange.types.registration import ValidatorKeys
 
 AUTHORIZED_S = 30 * 24 * 3_600  # how long a trading key is good for unless told

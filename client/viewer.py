@@ -66,7 +66,7 @@ from outcry.client.views import (
     Status,
     ValidatorsView,
 )
-from outcry.exchange.types.faults import NoStaking, StakeTooSmall
+from outcry.exchange.types.faults.staking import NoStaking, StakeTooSmall
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.times import Time, read_time
 

@@ -6,7 +6,11 @@ from outcry.exchange.loans import Loans
 from outcry.exchange.notes import Notes
 from outcry.exchange.perpetuals.feature import Perpetuals
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.faults import ActionFault, NoLoans, NoStaking, NotPerpetual, PoolClosed
+from outcry.exchange.types.faults import ActionFault
+from outcry.exchange.types.faults.loans import NoLoans
+from outcry.exchange.types.faults.notes import PoolClosed
+from outcry.exchange.types.faults.perpetuals import NotPerpetual
+from outcry.exchange.types.faults.staking import NoStaking
 
 NO_DOLLARS: Final = (
     "this network has no dollar token, and so no perpetual markets; trade in spot markets"

@@ -82,9 +82,9 @@ from outcry.exchange.types.faults import (
     Expired,
     LifetimeTooLong,
     MalformedEnvelope,
-    NoStaking,
     SealedWrongly,
 )
+from outcry.exchange.types.faults.staking import NoStaking
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused

@@ -20,7 +20,8 @@ from outcry.client.notes._carriers import Carrier
 from outcry.client.notes._spender import Carriers, Spender
 from outcry.client.notes._spending import RECENT_S, Stepping
 from outcry.client.notes.faults import Overtaken
-from outcry.exchange.types.faults import PoolFeeWrong, PricesMoved
+from outcry.exchange.types.faults.loans import PricesMoved
+from outcry.exchange.types.faults.notes import PoolFeeWrong
 from outcry.primitives.codec import Record
 from outcry.privacy.wallet.planning import Plan
 from outcry.privacy.wallet.records import Kind, Movement

@@ -20,7 +20,7 @@ from outcry.client.notes._holdings import Holdings
 from outcry.client.notes.faults import Unsettled
 from outcry.client.notes.keys import Prover
 from outcry.client.notes.progress import CARRYING, MERGING, Stages
-from outcry.exchange.types.faults import NoteSpent
+from outcry.exchange.types.faults.notes import NoteSpent
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
 from outcry.privacy.statements import TRANSACTION

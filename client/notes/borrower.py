@@ -21,7 +21,7 @@ from outcry.client.notes.faults import (
 )
 from outcry.client.notes.progress import VOUCHING, WATCH_KEY
 from outcry.exchange.loans.watch import VOUCHING_MS_MAX
-from outcry.exchange.types.faults import LendersShort
+from outcry.exchange.types.faults.loans import LendersShort
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import POSITION_SALT_BYTES
 from outcry.privacy.loans.positions import health_percent

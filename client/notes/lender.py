@@ -8,7 +8,7 @@ from outcry.client.amounts import Amount
 from outcry.client.notes._goals import Aim, Dealt, Pursuer, Pursuit, Sight
 from outcry.client.notes._spending import Wish
 from outcry.client.notes.faults import AmountUnfit
-from outcry.exchange.types.faults import LendersShort, LendersWait
+from outcry.exchange.types.faults.loans import LendersShort, LendersWait
 from outcry.primitives.notes.cover import up
 from outcry.primitives.notes.deeds import Conversion
 from outcry.privacy.wallet.planning import Intent, Plan, Step, notes_to_redeem

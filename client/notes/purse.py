@@ -22,7 +22,7 @@ from outcry.client.notes.borrower import Borrower
 from outcry.client.notes.lender import Lender
 from outcry.client.trader import Trader
 from outcry.exchange.loans.terms import note_tokens
-from outcry.exchange.types.faults import DayLimitReached
+from outcry.exchange.types.faults.notes import DayLimitReached
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import decode_entry
 from outcry.primitives.secp256k1 import ADDRESS_BYTES

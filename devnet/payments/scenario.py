@@ -29,7 +29,7 @@ from outcry.devnet.faults import NotRunning, UnknownNode
 from outcry.devnet.layout import NodeState
 from outcry.devnet.payments.cheat import Cheat, cheating
 from outcry.devnet.traders import open_traders, running_nodes
-from outcry.exchange.types.faults import ProofWrong
+from outcry.exchange.types.faults.notes import ProofWrong
 from outcry.primitives.notes.entries import Spending, decode_entry
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.wallet.records import Kind

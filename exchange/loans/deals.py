@@ -26,14 +26,8 @@ from outcry.exchange.notes.feature import Notes, check_form, check_scalars
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.faults import (
-    DeedMalformed,
-    LendersShort,
-    LendersWait,
-    PoolFeeWrong,
-    PoolShort,
-    PricesMoved,
-)
+from outcry.exchange.types.faults.loans import DeedMalformed, LendersShort, LendersWait, PricesMoved
+from outcry.exchange.types.faults.notes import PoolFeeWrong, PoolShort
 from outcry.exchange.types.loans import Deal
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes import cover

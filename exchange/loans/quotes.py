@@ -17,7 +17,7 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.perpetuals.feature import UPDATE_MS, Perpetuals
 from outcry.exchange.perpetuals.guards import ENDED, Guard
 from outcry.exchange.perpetuals.oracle import GOOD, MARK_TICKS_MAX
-from outcry.exchange.types.faults import PricesMoved
+from outcry.exchange.types.faults.loans import PricesMoved
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import BySlot, Quote, by_slot

@@ -23,7 +23,7 @@ from outcry.exchange.notes.feature import Notes, check_scalars
 from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.verifying import Case
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.faults import PricesMoved, RoundMalformed
+from outcry.exchange.types.faults.loans import PricesMoved, RoundMalformed
 from outcry.exchange.types.loans import Liquidate, RoundHeld
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.notes import cover

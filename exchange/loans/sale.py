@@ -22,7 +22,7 @@ from outcry.exchange.matching.listings import NO_SOURCE
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.notes import Notes
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.faults import BidRefused
+from outcry.exchange.types.faults.loans import BidRefused
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.loans import (
     DISCOUNT_PPM_MAX,

@@ -14,7 +14,7 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.loans.terms import LoanFeature
-from outcry.exchange.types.faults import TreeFull
+from outcry.exchange.types.faults.notes import TreeFull
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.notes.formulas import PLEDGES
 from outcry.primitives.sections import Form

@@ -20,7 +20,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.notes import Notes
 from outcry.exchange.staking.stakes import Staking
-from outcry.exchange.types.faults import NotWatched, NoWatcher
+from outcry.exchange.types.faults.loans import NotWatched, NoWatcher
 from outcry.exchange.types.loans import Enlist, Expose, HandKey, Vouch
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned

@@ -29,7 +29,8 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX, CancelAll
 from outcry.exchange.types.block import EpochInput
-from outcry.exchange.types.faults import NotMainAccount, StateCorrupt
+from outcry.exchange.types.faults import StateCorrupt
+from outcry.exchange.types.faults.names import NotMainAccount
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, MarketRules
 from outcry.exchange.types.listings import (
     CloseMarket,

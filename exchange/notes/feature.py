@@ -29,8 +29,9 @@ from outcry.exchange.notes.proofs import Check
 from outcry.exchange.notes.publishing import Publisher
 from outcry.exchange.notes.verifying import Case, Verifier
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.events import Carried, Shielded, Unshielded
-from outcry.exchange.types.faults import (
+from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
+from outcry.exchange.types.faults import StateCorrupt, UnknownRecipient, UnknownToken
+from outcry.exchange.types.faults.notes import (
     DayLimitReached,
     NotAScalar,
     NoteSpent,
@@ -39,11 +40,8 @@ from outcry.exchange.types.faults import (
     PoolShort,
     RootUnknown,
     SpendExpired,
-    StateCorrupt,
     TermsRefused,
     TreeFull,
-    UnknownRecipient,
-    UnknownToken,
 )
 from outcry.exchange.types.genesis import ExchangeGenesis, PoolTerms
 from outcry.exchange.types.notes import PoolCounters, Shield, Spend

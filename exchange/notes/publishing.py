@@ -12,7 +12,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.notes.log import Log
-from outcry.exchange.types.faults import PoolBusy
+from outcry.exchange.types.faults.notes import PoolBusy
 from outcry.primitives.annex import Annex, Loans
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.keys import VerifyingKeys

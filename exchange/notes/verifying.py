@@ -19,7 +19,8 @@ from outcry.exchange.notes.limits import Rate
 from outcry.exchange.notes.proofs import Check
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.faults import ActionFault, CarrierBondMissing, PoolBusy, ProofWrong
+from outcry.exchange.types.faults import ActionFault
+from outcry.exchange.types.faults.notes import CarrierBondMissing, PoolBusy, ProofWrong
 
 A = TypeVar("A", bound=Action)
 

@@ -24,8 +24,8 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import EndLease, Lease
 from outcry.exchange.types.block import EpochInput
-from outcry.exchange.types.events import Leased, LeaseEnded
-from outcry.exchange.types.faults import LeaseDiffers, LeasesFull, UnknownLease
+from outcry.exchange.types.events.leases import Leased, LeaseEnded
+from outcry.exchange.types.faults.leases import LeaseDiffers, LeasesFull, UnknownLease
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest

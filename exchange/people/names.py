@@ -19,8 +19,9 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import TakeName
-from outcry.exchange.types.events import Named
-from outcry.exchange.types.faults import NamesResting, NameTaken, NotMainAccount, StateCorrupt
+from outcry.exchange.types.events.names import Named
+from outcry.exchange.types.faults import StateCorrupt
+from outcry.exchange.types.faults.names import NamesResting, NameTaken, NotMainAccount
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

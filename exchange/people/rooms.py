@@ -22,13 +22,10 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import CloseRoom, SetRoom
-from outcry.exchange.types.events import RoomClosed, RoomSet
-from outcry.exchange.types.faults import (
-    NoStaking,
-    NotMainAccount,
-    NotYourRoom,
-    RoomsFull,
-)
+from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
+from outcry.exchange.types.faults.names import NotMainAccount
+from outcry.exchange.types.faults.rooms import NotYourRoom, RoomsFull
+from outcry.exchange.types.faults.staking import NoStaking
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

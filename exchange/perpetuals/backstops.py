@@ -25,7 +25,8 @@ from outcry.exchange.perpetuals.plan import ROUND_UP, Party, Plan
 from outcry.exchange.perpetuals.requirements import direction
 from outcry.exchange.perpetuals.terms import MAKER_PPM
 from outcry.exchange.types.actions import Lifetime, Place
-from outcry.exchange.types.events import BackstopPlaced, Disarmed
+from outcry.exchange.types.events import Disarmed
+from outcry.exchange.types.events.perpetuals import BackstopPlaced
 from outcry.exchange.types.faults import InvalidOrder
 from outcry.exchange.types.perpetuals import Backstop
 from outcry.primitives.codec import Record, Unsigned

@@ -40,17 +40,15 @@ from outcry.exchange.perpetuals.requirements import (
 from outcry.exchange.perpetuals.terms import MAKER_PPM, TAKER_PPM
 from outcry.exchange.types.actions import Lifetime, Place, Reduce, Side
 from outcry.exchange.types.events import Closed, Filled, Placed
-from outcry.exchange.types.faults import (
+from outcry.exchange.types.faults import InvalidOrder, NotFillable, TooManyOrders
+from outcry.exchange.types.faults.perpetuals import (
     BeingLiquidated,
     FarFromMark,
-    InvalidOrder,
     IsolationRefused,
     MarginShort,
     NoPosition,
-    NotFillable,
     PositionTooLarge,
     PriceUncertain,
-    TooManyOrders,
 )
 
 ORDERS_PER_MARKET_MAX: Final = 200  # open ones of an account; one more that could rest: E208

@@ -49,8 +49,10 @@ from outcry.exchange.perpetuals.records import PerpetualsRecord
 from outcry.exchange.perpetuals.requirements import exposures, free
 from outcry.exchange.perpetuals.terms import insurance_address, margin_token, terms_of
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
-from outcry.exchange.types.events import Event, LeverageSet, RollupCut
-from outcry.exchange.types.faults import AccountBound, MarginShort, StateCorrupt
+from outcry.exchange.types.events import Event, RollupCut
+from outcry.exchange.types.events.perpetuals import LeverageSet
+from outcry.exchange.types.faults import AccountBound, StateCorrupt
+from outcry.exchange.types.faults.perpetuals import MarginShort
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis, Market
 from outcry.exchange.types.perpetuals import AddMargin, Backstop, Isolate, RemoveMargin, SetLeverage
 from outcry.primitives.codec import AMOUNT_MAX

@@ -19,7 +19,7 @@ from outcry.exchange.perpetuals.house import House, in_order
 from outcry.exchange.perpetuals.margin import Contract, up
 from outcry.exchange.perpetuals.plan import Plan
 from outcry.exchange.perpetuals.requirements import direction, within_band
-from outcry.exchange.types.events import Funded
+from outcry.exchange.types.events.perpetuals import Funded
 from outcry.exchange.types.genesis import PPM
 
 RATE_PPM_MAX: Final = 7_500  # for eight hours; a higher one counts as this

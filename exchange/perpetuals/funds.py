@@ -9,8 +9,8 @@ from outcry.exchange.perpetuals.house import House
 from outcry.exchange.perpetuals.margin import Contract, Margin, up
 from outcry.exchange.perpetuals.requirements import exposures, staying, without_price
 from outcry.exchange.perpetuals.terms import Collateral
-from outcry.exchange.types.events import MarginMoved
-from outcry.exchange.types.faults import CollateralRefused, MarginBound, PriceUncertain
+from outcry.exchange.types.events.perpetuals import MarginMoved
+from outcry.exchange.types.faults.perpetuals import CollateralRefused, MarginBound, PriceUncertain
 from outcry.exchange.types.genesis import PPM
 
 

@@ -17,7 +17,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.perpetuals.gains import Gains
 from outcry.exchange.perpetuals.margin import SCALE, Contract, Margin
-from outcry.exchange.types.events import FundingSettled, PositionChanged
+from outcry.exchange.types.events.perpetuals import FundingSettled, PositionChanged
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM
 from outcry.primitives.codec import AMOUNT_MAX

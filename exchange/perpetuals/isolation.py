@@ -16,8 +16,8 @@ from outcry.exchange.perpetuals.desk import Desk
 from outcry.exchange.perpetuals.funds import Funds
 from outcry.exchange.perpetuals.house import NO_SOURCE, House, in_order
 from outcry.exchange.perpetuals.margin import Contract, Margin
-from outcry.exchange.types.events import Isolated, LeverageSet
-from outcry.exchange.types.faults import IsolationRefused
+from outcry.exchange.types.events.perpetuals import Isolated, LeverageSet
+from outcry.exchange.types.faults.perpetuals import IsolationRefused
 from outcry.exchange.types.perpetuals import Isolate
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 

@@ -31,7 +31,7 @@ from outcry.exchange.perpetuals.reopening import reopen
 from outcry.exchange.perpetuals.requirements import exposures, free, margined_orders
 from outcry.exchange.perpetuals.steps import STEPS_PER_POSITION_MAX, Step, is_hopeless, next_step
 from outcry.exchange.types.actions import Lifetime, Reduce, SelfTrade, Side
-from outcry.exchange.types.events import Liquidating
+from outcry.exchange.types.events.perpetuals import Liquidating
 from outcry.exchange.types.genesis import PPM
 
 OFFERS_PER_UPDATE_MAX: Final = 1_000  # accounts that are not hopeless; others wait for the next one

@@ -24,7 +24,12 @@ from outcry.exchange.perpetuals.house import House, in_order, told
 from outcry.exchange.perpetuals.margin import Contract, Margin, up
 from outcry.exchange.perpetuals.shares import spread
 from outcry.exchange.perpetuals.steps import DISCOUNT_PPM_MAX, next_step
-from outcry.exchange.types.events import CollateralSold, DebtCancelled, InsurancePaid, LossShared
+from outcry.exchange.types.events.perpetuals import (
+    CollateralSold,
+    DebtCancelled,
+    InsurancePaid,
+    LossShared,
+)
 from outcry.exchange.types.genesis import PPM
 
 DAILY_PARTS: Final = 10  # the insurance pays one of so many parts in a day, for each market,

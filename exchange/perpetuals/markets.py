@@ -11,7 +11,7 @@ from outcry.exchange.perpetuals.margin import Contract
 from outcry.exchange.perpetuals.oracle import GOOD, Reading
 from outcry.exchange.perpetuals.requirements import band
 from outcry.exchange.types.actions import CancelAll
-from outcry.exchange.types.events import PriceStateChanged
+from outcry.exchange.types.events.perpetuals import PriceStateChanged
 
 
 @dataclass(slots=True, eq=False)

@@ -31,7 +31,8 @@ from outcry.exchange.perpetuals.views import (
     ReportView,
 )
 from outcry.exchange.types.actions import Place, Side
-from outcry.exchange.types.faults import ActionFault, LeverageTooHigh, NotPerpetual, PriceUncertain
+from outcry.exchange.types.faults import ActionFault
+from outcry.exchange.types.faults.perpetuals import LeverageTooHigh, NotPerpetual, PriceUncertain
 
 WARNING_PERCENT: Final = 150  # of the maintenance margin; with less equity an account is warned
 

@@ -20,7 +20,7 @@ epochs: a set that is not replaced, for want of a certificate, still holds them.
 from typing import TYPE_CHECKING
 
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.types.faults import KeyTaken, NotRegistered, RegistryFull
+from outcry.exchange.types.faults.staking import KeyTaken, NotRegistered, RegistryFull
 from outcry.exchange.types.network import NodeRecord
 from outcry.exchange.types.registration import Registration, RegistrationView
 from outcry.primitives import codec

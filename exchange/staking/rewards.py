@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.block import WeightInput
-from outcry.exchange.types.events import Rewarded
+from outcry.exchange.types.events.staking import Rewarded
 from outcry.exchange.types.genesis import PPM, StakingGenesis
 from outcry.primitives.hashing import digest
 

@@ -31,7 +31,7 @@ from outcry.exchange.staking.registry import Registrant, Registry, RegistryRecor
 from outcry.exchange.staking.rewards import Rewards
 from outcry.exchange.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.exchange.types.block import EpochInput, VerdictInput
-from outcry.exchange.types.events import (
+from outcry.exchange.types.events.staking import (
     EpochClosed,
     Jailed,
     Joined,
@@ -42,15 +42,13 @@ from outcry.exchange.types.events import (
     StakeChanged,
     Unjailed,
 )
-from outcry.exchange.types.faults import (
+from outcry.exchange.types.faults import EpochInvalid, InsufficientFunds, StateCorrupt
+from outcry.exchange.types.faults.staking import (
     AlreadyRegistered,
-    EpochInvalid,
-    InsufficientFunds,
     NotJailed,
     RegistrationLeaving,
     RotatedAlready,
     StakeTooSmall,
-    StateCorrupt,
 )
 from outcry.exchange.types.genesis import PPM, ExchangeGenesis
 from outcry.exchange.types.network import FIRST_EPOCH, check_founders

@@ -6,7 +6,7 @@ import msgspec
 
 from outcry.answers.files import LeasesOfAccount, LeasesOfFile, LeaseView
 from outcry.exchange.people.leases import LeasedFile, Leases
-from outcry.exchange.types.faults import NoStaking
+from outcry.exchange.types.faults.staking import NoStaking
 from outcry.node.api.face import NodeFace
 from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import GivenCid, GivenHex20, cid_bytes, hexed, unhexed

@@ -18,7 +18,7 @@ from outcry.answers.loans import (
 )
 from outcry.exchange import Exchange
 from outcry.exchange.loans import Loans
-from outcry.exchange.types.faults import NoLoans
+from outcry.exchange.types.faults.loans import NoLoans
 from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import GivenNumber, hexed
 from outcry.node.pool.carrier import open_pool

@@ -29,7 +29,7 @@ from outcry.exchange.types.actions import (
     SelfTrade,
     Side,
 )
-from outcry.exchange.types.faults import PositionTooLarge
+from outcry.exchange.types.faults.perpetuals import PositionTooLarge
 from outcry.exchange.types.perpetuals import Leverage
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.node.api.accounts import AccountQuery

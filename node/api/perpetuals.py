@@ -21,7 +21,7 @@ from outcry.exchange import Exchange
 from outcry.exchange.perpetuals.feature import Perpetuals as Feature
 from outcry.exchange.perpetuals.terms import DOLLARS, margin_token
 from outcry.exchange.perpetuals.views import PerpetualView as Perpetual
-from outcry.exchange.types.faults import NotPerpetual
+from outcry.exchange.types.faults.perpetuals import NotPerpetual
 from outcry.node.api.markets import Limit, market_id, side_text
 from outcry.node.api.price_notes import price_note
 from outcry.node.api.route import Call, Nothing, Route

@@ -9,7 +9,7 @@ What to do next becomes `next`: the part of a fault's sentence after the last se
 from typing import Final
 
 from outcry.answers.node import Refusal
-from outcry.exchange.types import faults
+from outcry.exchange.types.faults.lookup import fault_with
 from outcry.node.faults import RequestFault
 from outcry.primitives.faults import RemoteFault
 
@@ -79,11 +79,6 @@ _BY_RANGE: Final = {"E7": 503}  # the EVM chain did not do its part
 _MALFORMED: Final = 400
 _PASSING: Final = frozenset({429, 503})
 _NEXT: Final = "look the code up in docs/errors.md"  # for a fault that does not say what to do
-_ADVICE: Final = {
-    kind.code: kind.advice
-    for kind in vars(faults).values()
-    if isinstance(kind, type) and issubclass(kind, RemoteFault) and "code" in vars(kind)
-}
 
 
 def status_of(fault: RemoteFault) -> int:
@@ -99,8 +94,9 @@ def refusal_of(fault: RemoteFault) -> Refusal:
 
 
 def action_refusal(code: str, sentence: str) -> Refusal:
-    """Likewise of a fault of the exchange that is known by its code and its sentence."""
-    return _refusal(code, sentence, _ADVICE.get(code, ""))
+    """Code, message and next step of an error of which only the code and the sentence are known."""
+    kind = fault_with(code)
+    return _refusal(code, sentence, "" if kind is None else kind.advice)
 
 
 def _refusal(code: str, sentence: str, advice: str) -> Refusal:

@@ -4,7 +4,7 @@ from outcry.answers.account_events import RoomClosedView, RoomSetView
 from outcry.answers.chat import Rooms, RoomView
 from outcry.exchange import RoomView as Open
 from outcry.exchange.people.rooms import chat_name
-from outcry.exchange.types.events import RoomClosed, RoomSet
+from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import hexed
 from outcry.node.chat.speakers import market_rooms

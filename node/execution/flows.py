@@ -15,19 +15,10 @@ from collections.abc import Iterable
 from typing import Final, get_args
 
 from outcry.exchange import Event
-from outcry.exchange.types.events import (
-    Carried,
-    CollateralSold,
-    Deposited,
-    InsurancePaid,
-    MarginMoved,
-    Rewarded,
-    Shielded,
-    StakeChanged,
-    Transferred,
-    Unshielded,
-    Withdrawn,
-)
+from outcry.exchange.types.events import Deposited, Transferred, Withdrawn
+from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
+from outcry.exchange.types.events.perpetuals import CollateralSold, InsurancePaid, MarginMoved
+from outcry.exchange.types.events.staking import Rewarded, StakeChanged
 from outcry.exchange.types.loans import FinderRewarded, PledgesBought
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import MARGIN_TOKEN, FlowRow

@@ -21,7 +21,6 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import (
     Armed,
-    BackstopPlaced,
     ChildPlaced,
     Closed,
     Disarmed,
@@ -35,6 +34,7 @@ from outcry.exchange.types.events import (
     Triggered,
     Unplaced,
 )
+from outcry.exchange.types.events.perpetuals import BackstopPlaced
 from outcry.exchange.types.perpetuals import Backstop
 from outcry.storage import OrderClosed, OrderFilled, OrderRow
 

@@ -9,7 +9,7 @@ from typing import Final
 
 from outcry.exchange import Event
 from outcry.exchange.types.actions import Side
-from outcry.exchange.types.events import (
+from outcry.exchange.types.events.perpetuals import (
     CollateralSold,
     DebtCancelled,
     Funded,

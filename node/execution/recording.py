@@ -15,14 +15,12 @@ from outcry.exchange.types.events import (
     ActionRejected,
     Authorized,
     Filled,
-    Funded,
     OfferTaken,
-    PositionChanged,
     Rejected,
     Resized,
-    RoomClosed,
-    RoomSet,
 )
+from outcry.exchange.types.events.perpetuals import Funded, PositionChanged
+from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.flows import FLOWS, flow_rows

@@ -14,7 +14,7 @@ import trio
 
 from outcry.exchange import Exchange
 from outcry.exchange.loans import Loans
-from outcry.exchange.types.faults import CarrierBondMissing, NoteSpent
+from outcry.exchange.types.faults.notes import CarrierBondMissing, NoteSpent
 from outcry.exchange.types.loans import Liquidate
 from outcry.node.loans.blocks import Blocks
 from outcry.node.loans.provers import Provers

@@ -18,7 +18,8 @@ import trio
 from outcry.answers.pool import CarriedView, CarrierView
 from outcry.exchange import Exchange
 from outcry.exchange.notes import Notes
-from outcry.exchange.types.faults import NoLoans, PoolClosed
+from outcry.exchange.types.faults.loans import NoLoans
+from outcry.exchange.types.faults.notes import PoolClosed
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.exchange.types.loans import Deal
 from outcry.exchange.types.notes import Spend

@@ -31,7 +31,7 @@ from outcry.consensus import Member, Slot, ValidatorSet
 from outcry.consensus.participation import Standing, first_standing, keepers
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
 from outcry.exchange import Exchange, RegistrationView
-from outcry.exchange.types.faults import NoStaking
+from outcry.exchange.types.faults.staking import NoStaking
 from outcry.exchange.types.network import (
     FIRST_EPOCH,
     NetworkGenesis,

@@ -20,6 +20,22 @@ from outcry.exchange.perpetuals.terms import insurance_address, margin_token
 from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types import events, loans
 from outcry.exchange.types.actions import Place, Side
+from outcry.exchange.types.events.leases import Leased
+from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
+from outcry.exchange.types.events.perpetuals import (
+    BackstopPlaced,
+    CollateralSold,
+    DebtCancelled,
+    Funded,
+    FundingSettled,
+    InsurancePaid,
+    Isolated,
+    Liquidating,
+    LossShared,
+    MarginMoved,
+    PositionChanged,
+)
+from outcry.exchange.types.events.staking import Rewarded, Slashed, StakeChanged
 from outcry.exchange.types.genesis import PPM
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require
@@ -183,8 +199,8 @@ def _placed(ledger: Ledger, event: events.Placed) -> None:
         ledger.orders[event.order] = Order(event.source, event.account, *terms)
 
 
-@rule(events.Offered, events.BackstopPlaced)
-def _offered(ledger: Ledger, event: events.Offered | events.BackstopPlaced) -> None:
+@rule(events.Offered, BackstopPlaced)
+def _offered(ledger: Ledger, event: events.Offered | BackstopPlaced) -> None:
     order: Place = event.action.order
     number = event.offer if isinstance(event, events.Offered) else event.order
     terms = order.market, order.side, order.price, order.size
@@ -284,17 +300,17 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     ledger.move(event.account, event.recipient, event.token, event.units)
 
 
-rule(events.Isolated)(lambda ledger, event: ledger.isolated.add(event.subaccount))
+rule(Isolated)(lambda ledger, event: ledger.isolated.add(event.subaccount))
 
 
-@rule(events.Leased)
-def _leased(ledger: Ledger, event: events.Leased) -> None:
+@rule(Leased)
+def _leased(ledger: Ledger, event: Leased) -> None:
     ledger.mandates.use(event.source, event.account, event.units, ("lease", event.cid))
     ledger.move(event.account, ledger.pool, ledger.stake_token, event.units)
 
 
-@rule(events.Shielded)
-def _shielded(ledger: Ledger, event: events.Shielded) -> None:
+@rule(Shielded)
+def _shielded(ledger: Ledger, event: Shielded) -> None:
     """Rule: the pool's fee comes on top."""
     ledger.mandates.use(event.source, event.account, event.units, ("shield", event.token))
     require(event.fee == ledger.exchange.notes.terms.fee_units[event.token], "it is not the fee")
@@ -317,7 +333,7 @@ def _collateral_bought(ledger: Ledger, event: loans.PledgesBought) -> None:
     ledger.add(event.account, WALLET, event.token, event.units)
 
 
-@rule(events.FeeShared, events.Carried, events.Unshielded, loans.FinderRewarded)
+@rule(events.FeeShared, Carried, Unshielded, loans.FinderRewarded)
 def _received(ledger: Ledger, event: events.FeeShared) -> None:
     require(event.units >= 0, "it is negative")
     ledger.add(event.account, WALLET, event.token, event.units)
@@ -341,8 +357,8 @@ def _forfeited(ledger: Ledger, event: events.Forfeited) -> None:
     ledger.move(event.account, keeper, event.token, event.units)
 
 
-@rule(events.StakeChanged)
-def _stake_changed(ledger: Ledger, event: events.StakeChanged) -> None:
+@rule(StakeChanged)
+def _stake_changed(ledger: Ledger, event: StakeChanged) -> None:
     """Rule: deposits of the genesis' operators are staked."""
     units = event.units * {"bonded": 1, "unbonding": 0, "released": -1}[event.change]
     if units > 0 and event.reason != "genesis":
@@ -352,8 +368,8 @@ def _stake_changed(ledger: Ledger, event: events.StakeChanged) -> None:
     ledger.add(event.operator, STAKE, ledger.stake_token, units)
 
 
-@rule(events.Slashed)
-def _slashed(ledger: Ledger, event: events.Slashed) -> None:
+@rule(Slashed)
+def _slashed(ledger: Ledger, event: Slashed) -> None:
     """Rule: a verdict costs its part of a stake, and a true accusation all of it."""
     block, stake = ledger.block, ledger.balances[event.operator, STAKE, ledger.stake_token]
     parts = [one.slash_ppm for one in ledger.verdicts if one.operator == event.operator]
@@ -367,8 +383,8 @@ def _slashed(ledger: Ledger, event: events.Slashed) -> None:
     ledger.add(ledger.reserve, WALLET, ledger.stake_token, event.units)
 
 
-@rule(events.Rewarded)
-def _rewarded(ledger: Ledger, event: events.Rewarded) -> None:
+@rule(Rewarded)
+def _rewarded(ledger: Ledger, event: Rewarded) -> None:
     """Rule: the reserve and the pool of fees pay validators when an epoch begins."""
     require(ledger.block.epoch, "no epoch begins")
     payer = ledger.reserve if event.source == "emission" else ledger.pool
@@ -378,8 +394,8 @@ def _rewarded(ledger: Ledger, event: events.Rewarded) -> None:
 # ---- margin -----------------------------------------------------------------------------------
 
 
-@rule(events.MarginMoved)
-def _margin_moved(ledger: Ledger, event: events.MarginMoved) -> None:
+@rule(MarginMoved)
+def _margin_moved(ledger: Ledger, event: MarginMoved) -> None:
     """Rule: margin may return to the wallet of its own account at any time."""
     if event.units > 0:
         ledger.mandates.use(event.source, event.account, event.units, ("margin", event.token))
@@ -387,8 +403,8 @@ def _margin_moved(ledger: Ledger, event: events.MarginMoved) -> None:
     ledger.add(event.account, MARGIN, event.token, event.units)
 
 
-@rule(events.Liquidating)
-def _liquidating(ledger: Ledger, event: events.Liquidating) -> None:
+@rule(Liquidating)
+def _liquidating(ledger: Ledger, event: Liquidating) -> None:
     """Rule: the exchange gives an order for an account that lacks its maintenance margin."""
     value = _as_told(ledger.margin_value(event.account))
     require(value <= event.equity < event.maintenance, f"a margin of {value} is enough")
@@ -396,8 +412,8 @@ def _liquidating(ledger: Ledger, event: events.Liquidating) -> None:
     ledger.orders[event.order] = Order(None, event.account, *terms)
 
 
-@rule(events.PositionChanged)
-def _position_changed(ledger: Ledger, event: events.PositionChanged) -> None:
+@rule(PositionChanged)
+def _position_changed(ledger: Ledger, event: PositionChanged) -> None:
     """Rule: without a trade a position only shrinks, at the mark or for the account's gain; or,
     if the account is deleveraged, within the discount of a liquidation."""
     account, market, lots = event.account, event.market, event.lots
@@ -419,8 +435,8 @@ def _position_changed(ledger: Ledger, event: events.PositionChanged) -> None:
         del ledger.funding[account, market]
 
 
-@rule(events.Funded)
-def _funded(ledger: Ledger, event: events.Funded) -> None:
+@rule(Funded)
+def _funded(ledger: Ledger, event: Funded) -> None:
     """Rule: positions owe funding on their value at the mark."""
     per_lot = event.rate_ppm * ledger.lot_worth(event.market)
     for (account, kind, market), size in ledger.balances.items():
@@ -428,16 +444,16 @@ def _funded(ledger: Ledger, event: events.Funded) -> None:
             ledger.funding[account, market] += size * per_lot
 
 
-@rule(events.FundingSettled)
-def _funding_settled(ledger: Ledger, event: events.FundingSettled) -> None:
+@rule(FundingSettled)
+def _funding_settled(ledger: Ledger, event: FundingSettled) -> None:
     units = -ledger.funding[event.account, event.market] // SCALE
     require(event.units == _as_told(units), f"the position owes {-units} units")
     ledger.funding[event.account, event.market] += units * SCALE
     ledger.add(event.account, MARGIN, ledger.dollars, units)
 
 
-@rule(events.CollateralSold)
-def _collateral_sold(ledger: Ledger, event: events.CollateralSold) -> None:
+@rule(CollateralSold)
+def _collateral_sold(ledger: Ledger, event: CollateralSold) -> None:
     """Rule: the insurance buys the collateral of a margin that is worth less than nothing."""
     require(ledger.margin_value(event.account) < 0, "the margin has no debt")
     ledger.add(event.account, MARGIN, event.token, -event.units)
@@ -447,20 +463,20 @@ def _collateral_sold(ledger: Ledger, event: events.CollateralSold) -> None:
     ledger.losses += event.proceeds
 
 
-@rule(events.DebtCancelled)
-def _debt_cancelled(ledger: Ledger, event: events.DebtCancelled) -> None:
+@rule(DebtCancelled)
+def _debt_cancelled(ledger: Ledger, event: DebtCancelled) -> None:
     debt = -ledger.margin_value(event.account)
     require(event.units == _as_told(debt), "that is not the margin's debt")
     ledger.add(event.account, MARGIN, ledger.dollars, debt)
     ledger.losses += debt
 
 
-@rule(events.InsurancePaid, events.LossShared)
-def _loss_paid(ledger: Ledger, event: events.InsurancePaid | events.LossShared) -> None:
+@rule(InsurancePaid, LossShared)
+def _loss_paid(ledger: Ledger, event: InsurancePaid | LossShared) -> None:
     """Rule: the insurance and then margins, never wallets, pay the debts of this block."""
     ledger.losses -= event.units
     require(event.units >= 0 and ledger.losses >= 0, "it is more than was lost")
-    kind = WALLET if isinstance(event, events.InsurancePaid) else MARGIN
+    kind = WALLET if isinstance(event, InsurancePaid) else MARGIN
     ledger.add(event.account, kind, ledger.dollars, -event.units)
     if event.units == AMOUNT_MAX:
         ledger.understated.add((event.account, kind, ledger.dollars))

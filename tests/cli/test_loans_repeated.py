@@ -13,7 +13,7 @@ from outcry.client.notes._carriers import NodeCarrier
 from outcry.client.notes._log import ProvenLog
 from outcry.client.notes.faults import AmountUnfit, NotCovered, NotesTooSmall
 from outcry.devnet.traders import open_traders
-from outcry.exchange.types.faults import PricesMoved
+from outcry.exchange.types.faults.loans import PricesMoved
 from tests.cli.test_loans import after_its_first_proof, interrupt, one_validator, refused
 from tests.client.notes.pool_network import Forger
 from tests.devnet.scenarios import ETH, move, until

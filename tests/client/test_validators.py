@@ -15,7 +15,8 @@ from outcry.client import (
     Viewer,
     Wallet,
 )
-from outcry.exchange.types.faults import InsufficientFunds, NoStaking, StakeTooSmall
+from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.faults.staking import NoStaking, StakeTooSmall
 from outcry.node.keys import NodeKeys, create_keys
 from tests.node.api_served import Living, living, served
 from tests.node.api_world import STAKE_MIN

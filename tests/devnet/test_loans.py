@@ -14,7 +14,8 @@ from outcry.devnet import membership
 from outcry.devnet.crash.audit import agreed, roots_at
 from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders, running_nodes
-from outcry.exchange.types.faults import NoteSpent, PricesMoved, ProofWrong
+from outcry.exchange.types.faults.loans import PricesMoved
+from outcry.exchange.types.faults.notes import NoteSpent, ProofWrong
 from outcry.exchange.types.loans import Expose, Liquidate
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes import cover

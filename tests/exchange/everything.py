@@ -68,14 +68,13 @@ from outcry.exchange.types.events import (
     FeeShared,
     Filled,
     Forfeited,
-    Leased,
     Offered,
     OfferTaken,
-    Rewarded,
-    Slashed,
     Transferred,
     Withdrawn,
 )
+from outcry.exchange.types.events.leases import Leased
+from outcry.exchange.types.events.staking import Rewarded, Slashed
 from outcry.exchange.types.genesis import (
     FeeRules,
     FeeTier,

@@ -13,7 +13,7 @@ from outcry.exchange.envelope import Scope
 from outcry.exchange.people.leases import Leases
 from outcry.exchange.staking.rewards import pool_address
 from outcry.exchange.types.actions import EndLease, Lease
-from outcry.exchange.types.events import Leased, LeaseEnded
+from outcry.exchange.types.events.leases import Leased, LeaseEnded
 from outcry.exchange.types.genesis import StorageRules
 from outcry.primitives.cid import RAW, cid_of
 from outcry.primitives.hashing import digest

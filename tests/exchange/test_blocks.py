@@ -1,7 +1,5 @@
 """Blocks, roots, rollups, and what must hold after each of them."""
 
-from typing import get_args
-
 import msgspec
 import pytest
 from hypothesis import given, settings
@@ -286,7 +284,7 @@ def test_a_signature_or_expiry_that_differs_gives_another_root():
     assert len(roots) == 2
 
 
-@pytest.mark.parametrize("kinds", [get_args(Event), (*SINCE, AtMarket)])
+@pytest.mark.parametrize("kinds", [Event.__subclasses__(), (*SINCE, AtMarket)])
 def test_no_two_kinds_share_a_tag(kinds):
     tags = [kind.__struct_config__.tag for kind in kinds]
     assert len(set(tags)) == len(tags) > 1

@@ -12,16 +12,15 @@ from outcry.exchange.types.actions import CloseAccount, CloseRoom, SetRoom, Take
 from outcry.exchange.types.events import (
     AccountClosed,
     ActionRejected,
-    Named,
     Offered,
     OfferTaken,
     Referred,
     Rejected,
-    RoomClosed,
-    RoomSet,
     Transferred,
     Withdrawn,
 )
+from outcry.exchange.types.events.names import Named
+from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.faults import EnvelopeFault
 from tests.exchange.everything import BROKER, COMPANY, POOLS, UNTOLD, Everything, key_of
 

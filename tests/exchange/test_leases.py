@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from outcry.exchange.envelope import Scope
 from outcry.exchange.people import leases
 from outcry.exchange.types.actions import EndLease, Lease, Transfer
-from outcry.exchange.types.events import Leased, LeaseEnded
+from outcry.exchange.types.events.leases import Leased, LeaseEnded
 from outcry.exchange.types.genesis import StorageRules
 from tests.exchange.lease_world import MIB, RULES, LeaseWorld, file, live
 from tests.exchange.world import BASE, World, codes

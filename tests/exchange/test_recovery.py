@@ -34,7 +34,8 @@ from outcry.exchange.types.actions import (
     Trigger,
     Withdraw,
 )
-from outcry.exchange.types.events import Closed, Disarmed, Filled, Slashed, Withdrawn
+from outcry.exchange.types.events import Closed, Disarmed, Filled, Withdrawn
+from outcry.exchange.types.events.staking import Slashed
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.exchange.types.pauses import Paused, Resumed

@@ -17,7 +17,8 @@ from outcry.exchange.types.actions import (
     Trigger,
     Withdraw,
 )
-from outcry.exchange.types.events import Authorized, Deposited, LeaveAnnounced
+from outcry.exchange.types.events import Authorized, Deposited
+from outcry.exchange.types.events.staking import LeaveAnnounced
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.exchange.types.listings import CloseMarket
 from outcry.primitives import codec

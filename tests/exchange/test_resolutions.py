@@ -6,7 +6,7 @@ from msgspec import msgpack, structs
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.staking.resolutions import Resolutions
 from outcry.exchange.types.actions import Withdraw
-from outcry.exchange.types.faults import TermsRefused
+from outcry.exchange.types.faults.notes import TermsRefused
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.exchange.types.resolutions import (
     MOVED,

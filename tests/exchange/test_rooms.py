@@ -7,7 +7,8 @@ from outcry.exchange.envelope import Scope
 from outcry.exchange.people import rooms
 from outcry.exchange.people.rooms import Rooms
 from outcry.exchange.types.actions import CloseAccount, CloseRoom, SetRoom, Transfer, Withdraw
-from outcry.exchange.types.events import RoomClosed, RoomSet, Withdrawn
+from outcry.exchange.types.events import Withdrawn
+from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.faults import MalformedEnvelope, StateCorrupt
 from tests.exchange.staking_world import FUNDS, STAKE_MIN, StakingWorld
 from tests.exchange.world import ALL, BASE, World, buy, codes, sell

@@ -10,7 +10,7 @@ from outcry.exchange.staking.registry import REGISTRATIONS_ITEMS_MAX, Registrant
 from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.staking.stakes import BACKING_EPOCHS_MAX
 from outcry.exchange.types.actions import Join, Leave, Place, TopUp, Unjail, Withdraw
-from outcry.exchange.types.events import Joined, LeaveAnnounced, StakeChanged, Unjailed
+from outcry.exchange.types.events.staking import Joined, LeaveAnnounced, StakeChanged, Unjailed
 from outcry.exchange.types.faults import InvalidGenesis, StateCorrupt
 from outcry.exchange.types.genesis import OperatorGenesis
 from outcry.primitives import merkle

@@ -13,13 +13,12 @@ from outcry.exchange import (
 )
 from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types.actions import Leave, Withdraw
-from outcry.exchange.types.events import (
+from outcry.exchange.types.events import Filled, RollupCut
+from outcry.exchange.types.events.staking import (
     EpochClosed,
-    Filled,
     Jailed,
     Released,
     Rewarded,
-    RollupCut,
     Slashed,
     StakeChanged,
 )

@@ -19,10 +19,9 @@ from outcry.exchange.types.actions import (
     Unjail,
     Withdraw,
 )
-from outcry.exchange.types.events import (
-    Deposited,
+from outcry.exchange.types.events import Deposited, Filled, Withdrawn
+from outcry.exchange.types.events.staking import (
     EpochClosed,
-    Filled,
     Jailed,
     KeysRotated,
     Released,
@@ -30,7 +29,6 @@ from outcry.exchange.types.events import (
     Slashed,
     StakeChanged,
     Unjailed,
-    Withdrawn,
 )
 from tests.exchange.staking_world import STAKE_MIN, StakingWorld, make_keys
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE, Trader, buy, sell

@@ -7,7 +7,7 @@ from outcry.exchange import Refused, admit, judge
 from outcry.exchange.envelope import sign_envelope
 from outcry.exchange.staking.registry import KEYS_RESERVED_EPOCHS
 from outcry.exchange.types.actions import Join, Leave, RotateKeys
-from outcry.exchange.types.events import KeysRotated
+from outcry.exchange.types.events.staking import KeysRotated
 from outcry.exchange.types.faults import BadKeys, MalformedEnvelope
 from outcry.exchange.types.network import ADDRESS_CHARS_MAX, NODE_RECORD_BYTES_MAX, NodeRecord
 from outcry.exchange.types.registration import check_keys

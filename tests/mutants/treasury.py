@@ -15,7 +15,8 @@ from dataclasses import dataclass
 from outcry.exchange import BlockInput
 from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types.actions import Leave
-from outcry.exchange.types.events import EpochClosed, Filled, Rewarded, StakeChanged
+from outcry.exchange.types.events import Filled
+from outcry.exchange.types.events.staking import EpochClosed, Rewarded, StakeChanged
 from outcry.exchange.types.faults import StateCorrupt
 from tests.exchange.staking_world import FUNDS, YEAR_MS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, Trader, buy, observed, sell

@@ -2,7 +2,7 @@
 
 from collections import Counter
 from types import SimpleNamespace
-from typing import Any, cast, get_args
+from typing import Any, cast
 
 import pytest
 from hypothesis import given, settings
@@ -121,9 +121,9 @@ def test_whoever_listens_knows_why_a_balance_has_changed(seed):
 
 
 def test_an_event_without_an_entry_stops_the_node_from_loading():
-    entries = [(kind, lambda *_: ()) for kind in get_args(Event)]
-    assert complete(entries, get_args(Event)).keys() == set(get_args(Event))
+    entries = [(kind, lambda *_: ()) for kind in Event.__subclasses__()]
+    assert complete(entries, Event.__subclasses__()).keys() == set(Event.__subclasses__())
     with pytest.raises(TypeError, match=r": Halted$"):
-        complete([item for item in entries if item[0] is not Halted], get_args(Event))
+        complete([item for item in entries if item[0] is not Halted], Event.__subclasses__())
     with pytest.raises(TypeError, match=r": Filled$"):
-        complete([*entries, (Filled, lambda *_: ())], get_args(Event))
+        complete([*entries, (Filled, lambda *_: ())], Event.__subclasses__())

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from outcry.consensus.participation import SCORE_ONE, Tally, quality, risen
 from outcry.exchange.types.actions import Join, Leave, TopUp, Unjail
-from outcry.exchange.types.faults import NoStaking
+from outcry.exchange.types.faults.staking import NoStaking
 from outcry.node.api.faults import (
     EpochNotKept,
     EpochTooLong,

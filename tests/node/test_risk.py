@@ -10,7 +10,7 @@ import pytest
 from outcry.exchange import Event
 from outcry.exchange.staking.rewards import reserve_address
 from outcry.exchange.types.actions import CancelAll
-from outcry.exchange.types.events import Rewarded
+from outcry.exchange.types.events.staking import Rewarded
 from outcry.node.execution.flows import FLOWS
 from outcry.node.keys import create_keys
 from outcry.node.risk import Holder, Measure, assess, usual_reference
@@ -267,7 +267,7 @@ def test_the_usual_reference_is_what_most_markets_are_quoted_in():
 
 def test_money_moves_only_by_events_that_were_judged():
     """Who adds one with `units` decides whether it is a flow (node.flows), or a gain or loss."""
-    moving = {kind for kind in Event.__args__ if "units" in kind.__struct_fields__}
+    moving = {kind for kind in Event.__subclasses__() if "units" in kind.__struct_fields__}
     judged = {"FeeShared", "Forfeited", "Leased", "Slashed"}
     judged |= {"FundingSettled", "DebtCancelled", "LossShared"}  # within margin, which is left out
     assert {kind.__name__ for kind in moving - FLOWS} == judged

@@ -6,7 +6,7 @@ from outcry.devnet.lab.participation.cast import Cast
 from outcry.devnet.lab.participation.history import EpochRecord, Money, Offence, Seat, Sentence
 from outcry.exchange import BlockResult, Exchange, RegistrationView
 from outcry.exchange.staking.rewards import EMISSION
-from outcry.exchange.types.events import EpochClosed, Rewarded, Slashed
+from outcry.exchange.types.events.staking import EpochClosed, Rewarded, Slashed
 from outcry.node.validators.participation import EpochReport, Participation
 
 

@@ -1,9 +1,10 @@
 """What happens between accounts, and to them."""
 
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Transferred(Record, tag=40, gc=False):
+class Transferred(Event, tag=40, gc=False):
     """`units` of a token went from one account to another."""
 
     source: Bytes32
@@ -13,7 +14,7 @@ class Transferred(Record, tag=40, gc=False):
     units: Unsigned
 
 
-class AccountClosed(Record, tag=41, gc=False):
+class AccountClosed(Event, tag=41, gc=False):
     """An account has no orders, no money and no keys of its own any more."""
 
     source: Bytes32

@@ -1,16 +1,17 @@
 """What changes in an account's fees, and who gets a part of them."""
 
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class TierChanged(Record, tag=50, gc=False):
+class TierChanged(Event, tag=50, gc=False):
     """An account pays fees of another tier from the next block on; 0 stands for none."""
 
     account: Bytes20
     tier: Unsigned
 
 
-class FeeShared(Record, tag=51, gc=False):
+class FeeShared(Event, tag=51, gc=False):
     """An account got a part of the fees of this block.
 
     reason  rebate    others took its orders
@@ -24,7 +25,7 @@ class FeeShared(Record, tag=51, gc=False):
     reason: str
 
 
-class Referred(Record, tag=52, gc=False):
+class Referred(Event, tag=52, gc=False):
     """An account said who brought it."""
 
     source: Bytes32

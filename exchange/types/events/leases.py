@@ -1,9 +1,10 @@
 """Room that validators keep for files."""
 
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Leased(Record, tag=72, gc=False):
+class Leased(Event, tag=72, gc=False):
     """Lease `lease` of the file `cid` runs up to and including the epoch `last`.
 
     It is a new one, or one that runs for longer now; `units` of the stake token were paid.
@@ -19,7 +20,7 @@ class Leased(Record, tag=72, gc=False):
     units: Unsigned
 
 
-class LeaseEnded(Record, tag=73, gc=False):
+class LeaseEnded(Event, tag=73, gc=False):
     """Validators keep the file no more: its time is over, or its owner has said so."""
 
     lease: Unsigned

@@ -1,9 +1,10 @@
 """What happens to a market as a whole."""
 
-from outcry.primitives.codec import Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Unsigned
 
 
-class Halted(Record, tag=70):
+class Halted(Event, tag=70):
     """`order` would have traded at `price`, beyond the band: orders wait for an auction now."""
 
     market: Unsigned
@@ -11,7 +12,7 @@ class Halted(Record, tag=70):
     price: Unsigned
 
 
-class Reopened(Record, tag=71):
+class Reopened(Event, tag=71):
     """The auction of a market that had halted, or opens, is held, and its trades follow.
 
     From then on orders meet at once.

@@ -1,9 +1,10 @@
 """Money that came, went, or was lost."""
 
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Deposited(Record, tag=4, gc=False):
+class Deposited(Event, tag=4, gc=False):
     """A deposit was credited."""
 
     index: Unsigned
@@ -12,7 +13,7 @@ class Deposited(Record, tag=4, gc=False):
     units: Unsigned
 
 
-class Withdrawn(Record, tag=8, gc=False):
+class Withdrawn(Event, tag=8, gc=False):
     """A withdrawal was taken from the free balance and waits for the next rollup block."""
 
     source: Bytes32
@@ -22,7 +23,7 @@ class Withdrawn(Record, tag=8, gc=False):
     recipient: Bytes20
 
 
-class RollupCut(Record, tag=9, gc=False):
+class RollupCut(Event, tag=9, gc=False):
     """Rollup block `number` was made with `count` withdrawals; see
     `exchange.types.block.Rollup`."""
 
@@ -33,7 +34,7 @@ class RollupCut(Record, tag=9, gc=False):
     balance_root: Bytes32
 
 
-class Forfeited(Record, tag=23, gc=False):
+class Forfeited(Event, tag=23, gc=False):
     """An account lost a bond to the fee account.
 
     reason  hidden   nobody revealed the order behind a commitment in time

@@ -4,10 +4,11 @@
 pool's log, from 0.
 """
 
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Shielded(Record, tag=100, gc=False):
+class Shielded(Event, tag=100, gc=False):
     """Free `units` of an account became a note, and it paid the network's `fee` on top."""
 
     source: Bytes32
@@ -19,7 +20,7 @@ class Shielded(Record, tag=100, gc=False):
     entry: Unsigned
 
 
-class Carried(Record, tag=101, gc=False):
+class Carried(Event, tag=101, gc=False):
     """An account brought a right proof, and got `units`: what the network left of its fee."""
 
     source: Bytes32
@@ -30,7 +31,7 @@ class Carried(Record, tag=101, gc=False):
     entry: Unsigned
 
 
-class Unshielded(Record, tag=102, gc=False):
+class Unshielded(Event, tag=102, gc=False):
     """An account got `units` out of somebody's notes."""
 
     source: Bytes32

@@ -1,10 +1,11 @@
 """What happens to private offers. None of it is of the market: no price, no volume."""
 
 from outcry.exchange.types.actions import Offer, Side
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Offered(Record, tag=64, gc=False):
+class Offered(Event, tag=64, gc=False):
     """An account offers a trade to another one. `offer` is its number."""
 
     source: Bytes32
@@ -14,7 +15,7 @@ class Offered(Record, tag=64, gc=False):
     action: Offer
 
 
-class OfferTaken(Record, tag=65, gc=False):
+class OfferTaken(Event, tag=65, gc=False):
     """Two accounts have traded `size` lots by themselves. `side` is the owner's of the offer.
 
     Fees are in units of what each side receives.
@@ -32,7 +33,7 @@ class OfferTaken(Record, tag=65, gc=False):
     taker_fee: Unsigned
 
 
-class OfferEnded(Record, tag=66, gc=False):
+class OfferEnded(Event, tag=66, gc=False):
     """Nobody can accept an offer any more; `remaining` lots of it were not taken.
 
     `reason`: taken, cancelled, expired.

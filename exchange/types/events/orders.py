@@ -9,10 +9,11 @@ from outcry.exchange.types.actions import (
     Reduce,
     Side,
 )
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Placed(Record, tag=5, gc=False):
+class Placed(Event, tag=5, gc=False):
     """An order was accepted by the engine. Its fills follow; what rests is `resting` lots."""
 
     source: Bytes32
@@ -26,7 +27,7 @@ class Placed(Record, tag=5, gc=False):
     client_id: str
 
 
-class Filled(Record, tag=6, gc=False):
+class Filled(Event, tag=6, gc=False):
     """A trade. `maker` and `taker` are order ids; fees are in units of what each side receives.
 
     `trade` numbers the trades of a market from 1. `side` is the taker's. In an auction nobody
@@ -46,7 +47,7 @@ class Filled(Record, tag=6, gc=False):
     taker_fee: Unsigned
 
 
-class Closed(Record, tag=7, gc=False):
+class Closed(Event, tag=7, gc=False):
     """An order left the book or never entered it.
 
     `reason`: filled, cancelled, unfilled, self (it would have met its own account's), replaced,
@@ -62,7 +63,7 @@ class Closed(Record, tag=7, gc=False):
     reason: str
 
 
-class Resized(Record, tag=24, gc=False):
+class Resized(Event, tag=24, gc=False):
     """An open order has fewer lots and kept its place; `size` counts what is filled."""
 
     source: Bytes32
@@ -72,7 +73,7 @@ class Resized(Record, tag=24, gc=False):
     size: Unsigned
 
 
-class Replaced(Record, tag=25, gc=False):
+class Replaced(Event, tag=25, gc=False):
     """Order `by` has taken over from `order`, of which `filled` lots were filled."""
 
     source: Bytes32
@@ -83,7 +84,7 @@ class Replaced(Record, tag=25, gc=False):
     filled: Unsigned
 
 
-class Timed(Record, tag=26, gc=False):
+class Timed(Event, tag=26, gc=False):
     """An open order ends by itself when block time reaches `until_ms`."""
 
     order: Unsigned
@@ -92,7 +93,7 @@ class Timed(Record, tag=26, gc=False):
     until_ms: Unsigned
 
 
-class Displayed(Record, tag=78, gc=False):
+class Displayed(Event, tag=78, gc=False):
     """An order that has come to rest shows no more than `visible` lots at a time.
 
     When these are used up it shows as many again, behind all others at its price.
@@ -104,7 +105,7 @@ class Displayed(Record, tag=78, gc=False):
     visible: Unsigned
 
 
-class SwitchSet(Record, tag=27, gc=False):
+class SwitchSet(Event, tag=27, gc=False):
     """An account's orders are cancelled at block time `at_ms` unless it says so again.
 
     0 stands for never.
@@ -115,13 +116,13 @@ class SwitchSet(Record, tag=27, gc=False):
     at_ms: Unsigned
 
 
-class SwitchWorked(Record, tag=28, gc=False):
+class SwitchWorked(Event, tag=28, gc=False):
     """An account was silent for as long as it said: its orders are cancelled."""
 
     account: Bytes20
 
 
-class Committed(Record, tag=21, gc=False):
+class Committed(Event, tag=21, gc=False):
     """An order takes part in the next auction, and nobody knows it yet.
 
     `bonds` are the units of the quote and of the base token that are reserved for it.
@@ -136,7 +137,7 @@ class Committed(Record, tag=21, gc=False):
     bonds: tuple[Unsigned, Unsigned]
 
 
-class Revealed(Record, tag=22, gc=False):
+class Revealed(Event, tag=22, gc=False):
     """The order behind a commitment has just entered the book, and its bonds are free."""
 
     source: Bytes32
@@ -145,7 +146,7 @@ class Revealed(Record, tag=22, gc=False):
     market: Unsigned
 
 
-class Armed(Record, tag=34, gc=False):
+class Armed(Event, tag=34, gc=False):
     """A conditional order waits for its price. `order` is its number until then.
 
     With an `entry` it is an exit, conditional or not, and waits first until that order is done.
@@ -159,7 +160,7 @@ class Armed(Record, tag=34, gc=False):
     entry: Unsigned = 0
 
 
-class Triggered(Record, tag=35, gc=False):
+class Triggered(Event, tag=35, gc=False):
     """Trade `trade` of the market has triggered a conditional order, which waits no longer; or it
     was the last one of the entry for which an exit waited. With 0 it was a perpetual market's mark.
 
@@ -172,7 +173,7 @@ class Triggered(Record, tag=35, gc=False):
     trade: Unsigned
 
 
-class Disarmed(Record, tag=36, gc=False):
+class Disarmed(Event, tag=36, gc=False):
     """A conditional order, or an exit, will not be placed.
 
     reason  cancelled
@@ -188,7 +189,7 @@ class Disarmed(Record, tag=36, gc=False):
     reason: str
 
 
-class Unplaced(Record, tag=74, gc=False):
+class Unplaced(Event, tag=74, gc=False):
     """An order that waited outside the book under number `order` was refused when its turn came.
 
     `reason` is the code, as in the `ActionRejected` before it, which answers the envelope.
@@ -201,7 +202,7 @@ class Unplaced(Record, tag=74, gc=False):
     reason: str
 
 
-class ParentStarted(Record, tag=55, gc=False):
+class ParentStarted(Event, tag=55, gc=False):
     """An order is traded by its children from now on. `order` is its number.
 
     It ends when block time reaches `until_ms`, unless that is 0.
@@ -215,7 +216,7 @@ class ParentStarted(Record, tag=55, gc=False):
     until_ms: Unsigned
 
 
-class ChildPlaced(Record, tag=56, gc=False):
+class ChildPlaced(Event, tag=56, gc=False):
     """Order `child`, placed just before, trades for the parent `order`."""
 
     order: Unsigned
@@ -224,7 +225,7 @@ class ChildPlaced(Record, tag=56, gc=False):
     market: Unsigned
 
 
-class ParentEnded(Record, tag=57, gc=False):
+class ParentEnded(Event, tag=57, gc=False):
     """A parent order places no more children.
 
     reason  filled, cancelled

@@ -5,11 +5,12 @@ margin. Sizes are lots, below 0 for a short position. `units` without a token ar
 """
 
 from outcry.exchange.types.actions import Side
+from outcry.exchange.types.events.base import Event
 from outcry.exchange.types.perpetuals import Backstop
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class MarginMoved(Record, tag=83, gc=False):
+class MarginMoved(Event, tag=83, gc=False):
     """`units` of a token went from the free balance into the margin; below 0 the other way."""
 
     source: Bytes32
@@ -18,7 +19,7 @@ class MarginMoved(Record, tag=83, gc=False):
     units: int
 
 
-class LeverageSet(Record, tag=84, gc=False):
+class LeverageSet(Event, tag=84, gc=False):
     """An account has chosen its leverage in a market."""
 
     source: Bytes32
@@ -27,7 +28,7 @@ class LeverageSet(Record, tag=84, gc=False):
     leverage: Unsigned
 
 
-class Isolated(Record, tag=85, gc=False):
+class Isolated(Event, tag=85, gc=False):
     """Subaccount `number` of `account`, at the address `subaccount`, trades in `market` alone."""
 
     source: Bytes32
@@ -37,7 +38,7 @@ class Isolated(Record, tag=85, gc=False):
     market: Unsigned
 
 
-class PositionChanged(Record, tag=86, gc=False):
+class PositionChanged(Event, tag=86, gc=False):
     """An account has bought `lots` at `price`, below 0 sold them. Its position has `size` lots now,
     which have `cost`. It has `realised` so much profit, and paid `fee`.
 
@@ -61,7 +62,7 @@ class PositionChanged(Record, tag=86, gc=False):
     cause: str
 
 
-class FundingSettled(Record, tag=87, gc=False):
+class FundingSettled(Event, tag=87, gc=False):
     """A position has received `units` of funding since the last such event; below 0 it has paid."""
 
     account: Bytes20
@@ -69,7 +70,7 @@ class FundingSettled(Record, tag=87, gc=False):
     units: int
 
 
-class Funded(Record, tag=88, gc=False):
+class Funded(Event, tag=88, gc=False):
     """Longs pay shorts one instalment of `rate_ppm` for eight hours, on their value at `mark`."""
 
     market: Unsigned
@@ -77,7 +78,7 @@ class Funded(Record, tag=88, gc=False):
     mark: Unsigned
 
 
-class PriceStateChanged(Record, tag=89, gc=False):
+class PriceStateChanged(Event, tag=89, gc=False):
     """The price of a market is good, unsure or stale from now on, or the market is halted or has
     ended. `reason` is that of a halt; see `exchange.perpetuals.guards`."""
 
@@ -87,7 +88,7 @@ class PriceStateChanged(Record, tag=89, gc=False):
     mark: Unsigned
 
 
-class BackstopPlaced(Record, tag=90, gc=False):
+class BackstopPlaced(Event, tag=90, gc=False):
     """A backstop offer waits for liquidations, as number `order`. It trades as a maker does, and
     ends by `Disarmed`: cancelled, filled, or margin if the account could not afford a trade."""
 
@@ -98,7 +99,7 @@ class BackstopPlaced(Record, tag=90, gc=False):
     action: Backstop
 
 
-class Liquidating(Record, tag=91, gc=False):
+class Liquidating(Event, tag=91, gc=False):
     """An account has less `equity` than its `maintenance` margin: the next `Placed` is the order
     that the exchange gives for it, under the number `order`."""
 
@@ -112,7 +113,7 @@ class Liquidating(Record, tag=91, gc=False):
     maintenance: Unsigned
 
 
-class CollateralSold(Record, tag=92, gc=False):
+class CollateralSold(Event, tag=92, gc=False):
     """The insurance has bought `units` of a token out of an account's margin, for `proceeds`."""
 
     account: Bytes20
@@ -121,7 +122,7 @@ class CollateralSold(Record, tag=92, gc=False):
     proceeds: Unsigned
 
 
-class DebtCancelled(Record, tag=93, gc=False):
+class DebtCancelled(Event, tag=93, gc=False):
     """An account had lost `units` more than it had, mostly in `market`; others pay them."""
 
     account: Bytes20
@@ -129,7 +130,7 @@ class DebtCancelled(Record, tag=93, gc=False):
     units: Unsigned
 
 
-class InsurancePaid(Record, tag=94, gc=False):
+class InsurancePaid(Event, tag=94, gc=False):
     """The insurance, at the address `account`, has paid `units` of the debts in a market."""
 
     account: Bytes20
@@ -137,7 +138,7 @@ class InsurancePaid(Record, tag=94, gc=False):
     units: Unsigned
 
 
-class LossShared(Record, tag=95, gc=False):
+class LossShared(Event, tag=95, gc=False):
     """An account has paid `units` of what the insurance could not.
 
     reason  profit      out of what it has gained since the previous marks; before version 6, out of

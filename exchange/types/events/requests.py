@@ -1,16 +1,17 @@
 """What became of transactions, and of the keys that sign them."""
 
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Rejected(Record, tag=1, gc=False):
+class Rejected(Event, tag=1, gc=False):
     """A transaction was refused whole."""
 
     source: Bytes32
     code: str
 
 
-class ActionRejected(Record, tag=2, gc=False):
+class ActionRejected(Event, tag=2, gc=False):
     """Action number `position` of a transaction was refused; `client_id` is its order's."""
 
     source: Bytes32
@@ -20,7 +21,7 @@ class ActionRejected(Record, tag=2, gc=False):
     client_id: str
 
 
-class Authorized(Record, tag=3, gc=False):
+class Authorized(Event, tag=3, gc=False):
     """A key of an owner got, changed or (scope 0) lost its powers.
 
     `account` is his main one. The key is for that and all others, or for `subaccount` alone; and it
@@ -36,7 +37,7 @@ class Authorized(Record, tag=3, gc=False):
     broker: Bytes20
 
 
-class Fenced(Record, tag=29, gc=False):
+class Fenced(Event, tag=29, gc=False):
     """Nothing else that `key` signed with a nonce below `nonce` is executed any more."""
 
     source: Bytes32

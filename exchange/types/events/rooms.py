@@ -1,9 +1,10 @@
 """Community rooms."""
 
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.exchange.types.events.base import Event
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class RoomSet(Record, tag=76, gc=False):
+class RoomSet(Event, tag=76, gc=False):
     """A community room is like this from now on; it has been open since block time `since_ms`.
 
     `moderators` ascend. `bond` units of the stake token are reserved as long as it is open.
@@ -20,7 +21,7 @@ class RoomSet(Record, tag=76, gc=False):
     bond: Unsigned
 
 
-class RoomClosed(Record, tag=77, gc=False):
+class RoomClosed(Event, tag=77, gc=False):
     """A community room has ended, and its bond is free: `account` has closed it, or itself."""
 
     source: Bytes32

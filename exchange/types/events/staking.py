@@ -1,10 +1,11 @@
 """What happens to validators' registrations, stakes and rewards."""
 
+from outcry.exchange.types.events.base import Event
 from outcry.exchange.types.network import NodeRecord
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
-class Joined(Record, tag=10, gc=False):
+class Joined(Event, tag=10, gc=False):
     """A validator was registered. Its stake follows in a `StakeChanged`."""
 
     source: Bytes32
@@ -14,7 +15,7 @@ class Joined(Record, tag=10, gc=False):
     stake: Unsigned
 
 
-class StakeChanged(Record, tag=11, gc=False):
+class StakeChanged(Event, tag=11, gc=False):
     """`units` of an operator's stake moved.
 
     change  bonded     out of the free balance
@@ -29,7 +30,7 @@ class StakeChanged(Record, tag=11, gc=False):
     reason: str
 
 
-class LeaveAnnounced(Record, tag=12, gc=False):
+class LeaveAnnounced(Event, tag=12, gc=False):
     """A validator will be in no further set.
 
     reason  leave, displaced; convicted of signing two rollup blocks under one number
@@ -39,14 +40,14 @@ class LeaveAnnounced(Record, tag=12, gc=False):
     reason: str
 
 
-class Unjailed(Record, tag=13, gc=False):
+class Unjailed(Event, tag=13, gc=False):
     """An operator asked to be released from jail."""
 
     source: Bytes32
     operator: Bytes20
 
 
-class KeysRotated(Record, tag=14, gc=False):
+class KeysRotated(Event, tag=14, gc=False):
     """A validator has new keys from the next set on."""
 
     source: Bytes32
@@ -55,7 +56,7 @@ class KeysRotated(Record, tag=14, gc=False):
     node: NodeRecord
 
 
-class Slashed(Record, tag=15, gc=False):
+class Slashed(Event, tag=15, gc=False):
     """An operator lost `units` of its stake to the reserve, `slash_ppm` of what it had."""
 
     operator: Bytes20
@@ -63,21 +64,21 @@ class Slashed(Record, tag=15, gc=False):
     slash_ppm: Unsigned
 
 
-class Jailed(Record, tag=16, gc=False):
+class Jailed(Event, tag=16, gc=False):
     """A validator is in no further set until it was released."""
 
     operator: Bytes20
     epoch: Unsigned
 
 
-class Released(Record, tag=17, gc=False):
+class Released(Event, tag=17, gc=False):
     """A validator was released from jail."""
 
     operator: Bytes20
     epoch: Unsigned
 
 
-class Rewarded(Record, tag=18, gc=False):
+class Rewarded(Event, tag=18, gc=False):
     """An operator was paid for its part in the epoch before. `source`: emission, fees."""
 
     operator: Bytes20
@@ -86,7 +87,7 @@ class Rewarded(Record, tag=18, gc=False):
     source: str
 
 
-class EpochClosed(Record, tag=19, gc=False):
+class EpochClosed(Event, tag=19, gc=False):
     """The epoch before `epoch` was settled: stake tokens emitted, and fees paid by token."""
 
     epoch: Unsigned

@@ -17,56 +17,68 @@ from outcry.answers.margin_events import (
     MarginMovedView,
     PositionChangedView,
 )
-from outcry.exchange.types import events as happened
+from outcry.exchange.types.events.perpetuals import (
+    BackstopPlaced,
+    CollateralSold,
+    DebtCancelled,
+    FundingSettled,
+    InsurancePaid,
+    Isolated,
+    LeverageSet,
+    Liquidating,
+    LossShared,
+    MarginMoved,
+    PositionChanged,
+)
 from outcry.node.api.margin import backstop_view
 from outcry.node.api.markets import side_text
 from outcry.node.api.texts import hexed
 
 OwnEvent = (
-    happened.MarginMoved
-    | happened.LeverageSet
-    | happened.PositionChanged
-    | happened.FundingSettled
-    | happened.BackstopPlaced
-    | happened.Liquidating
-    | happened.DebtCancelled
-    | happened.InsurancePaid
-    | happened.LossShared
+    MarginMoved
+    | LeverageSet
+    | PositionChanged
+    | FundingSettled
+    | BackstopPlaced
+    | Liquidating
+    | DebtCancelled
+    | InsurancePaid
+    | LossShared
 )
 """Those that concern only the account that they name."""
 
 
 def own_event(event: OwnEvent, symbols: list[str]) -> MarginEventView:
     """What an event says to its account."""
-    if isinstance(event, happened.MarginMoved):
+    if isinstance(event, MarginMoved):
         return MarginMovedView(hexed(event.source), event.token, event.units)
-    if isinstance(event, happened.BackstopPlaced):
+    if isinstance(event, BackstopPlaced):
         asked = event.action.order
         offer = backstop_view(event.source, event.order, asked, asked.size, symbols[asked.market])
         return BackstopPlacedView(offer)
     market = symbols[event.market]
     view: MarginEventView
     match event:
-        case happened.PositionChanged():
+        case PositionChanged():
             position = event.size, event.cost, event.realised, event.fee
             view = PositionChangedView(market, event.lots, event.price, *position, event.cause)
-        case happened.FundingSettled():
+        case FundingSettled():
             view = FundingSettledView(market, event.units)
-        case happened.LeverageSet():
+        case LeverageSet():
             view = LeverageSetView(hexed(event.source), market, event.leverage)
-        case happened.Liquidating():
+        case Liquidating():
             order = event.order, side_text(event.side), event.size, event.price
             view = LiquidatingView(market, *order, event.equity, event.maintenance)
-        case happened.DebtCancelled():
+        case DebtCancelled():
             view = DebtCancelledView(market, event.units)
-        case happened.InsurancePaid():
+        case InsurancePaid():
             view = InsurancePaidView(market, event.units)
-        case happened.LossShared():
+        case LossShared():
             view = LossSharedView(market, event.units, event.reason)
     return view
 
 
-def isolated(event: happened.Isolated, symbols: list[str]) -> list[tuple[bytes, IsolatedView]]:
+def isolated(event: Isolated, symbols: list[str]) -> list[tuple[bytes, IsolatedView]]:
     """The main account and the subaccount are told."""
     accounts = hexed(event.account), hexed(event.subaccount)
     view = IsolatedView(hexed(event.source), *accounts, event.number, symbols[event.market])
@@ -74,7 +86,7 @@ def isolated(event: happened.Isolated, symbols: list[str]) -> list[tuple[bytes, 
 
 
 def collateral_sold(
-    event: happened.CollateralSold, insurance: bytes
+    event: CollateralSold, insurance: bytes
 ) -> list[tuple[bytes, CollateralSoldView]]:
     """The account is told, and the insurance, whose balances have changed."""
     view = CollateralSoldView(hexed(event.account), event.token, event.units, event.proceeds)

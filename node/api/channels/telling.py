@@ -68,6 +68,28 @@ from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.types import events as happened
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.events import Event
+from outcry.exchange.types.events.leases import Leased, LeaseEnded
+from outcry.exchange.types.events.names import Named
+from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
+from outcry.exchange.types.events.perpetuals import (
+    CollateralSold,
+    Funded,
+    Isolated,
+    PriceStateChanged,
+)
+from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
+from outcry.exchange.types.events.staking import (
+    EpochClosed,
+    Jailed,
+    Joined,
+    KeysRotated,
+    LeaveAnnounced,
+    Released,
+    Rewarded,
+    Slashed,
+    StakeChanged,
+    Unjailed,
+)
 from outcry.exchange.views import armed_view
 from outcry.node.api.account_state import broker_text, parent_order, waiting_order
 from outcry.node.api.channels.margin_telling import OwnEvent, collateral_sold, isolated, own_event
@@ -238,7 +260,7 @@ def _referred(event: happened.Referred, _: Names) -> Told:
     return [(event.account, view), (event.referrer, view)]
 
 
-def _leased(event: happened.Leased, _: Names) -> LeasedView:
+def _leased(event: Leased, _: Names) -> LeasedView:
     cid = to_text(event.cid)
     return LeasedView(hexed(event.source), cid, event.size, event.last, event.units)
 
@@ -248,17 +270,17 @@ def _withdrawn(event: happened.Withdrawn, _: Names) -> WithdrawnView:
     return WithdrawnView(hexed(event.source), event.token, event.units, recipient)
 
 
-def _shielded(event: happened.Shielded, _: Names) -> ShieldedView:
+def _shielded(event: Shielded, _: Names) -> ShieldedView:
     place = hexed(event.source), event.position
     return ShieldedView(*place, event.token, event.units, event.fee, event.entry)
 
 
-def _out_of_pool(event: happened.Carried | happened.Unshielded, _: Names) -> EventView:
-    view = ProofCarriedView if isinstance(event, happened.Carried) else UnshieldedView
+def _out_of_pool(event: Carried | Unshielded, _: Names) -> EventView:
+    view = ProofCarriedView if isinstance(event, Carried) else UnshieldedView
     return view(hexed(event.source), event.position, event.token, event.units, event.entry)
 
 
-def _named(event: happened.Named, _: Names) -> NamedView:
+def _named(event: Named, _: Names) -> NamedView:
     return NamedView(hexed(event.source), event.name, event.left, event.until_ms)
 
 
@@ -366,9 +388,9 @@ _ENTRIES: Final[list[Entry]] = [
     _several(happened.Referred, _referred),
     _nobody(happened.RollupCut, "`withdrawn` has told each withdrawal in it"),
     # private notes
-    _account(happened.Shielded, _shielded),
-    _account(happened.Carried, _out_of_pool),
-    _account(happened.Unshielded, _out_of_pool),
+    _account(Shielded, _shielded),
+    _account(Carried, _out_of_pool),
+    _account(Unshielded, _out_of_pool),
     # keys, accounts and names
     _account(happened.Authorized, _authorized),
     _account(
@@ -376,43 +398,41 @@ _ENTRIES: Final[list[Entry]] = [
         lambda event, _: FencedView(hexed(event.source), hexed(event.key), event.nonce),
     ),
     _account(happened.AccountClosed, lambda event, _: AccountClosedView(hexed(event.source))),
-    _account(happened.Named, _named),
+    _account(Named, _named),
     # rooms and files
-    _account(happened.RoomSet, lambda event, _: room_event(event)),
-    _account(happened.RoomClosed, lambda event, _: room_event(event)),
-    _account(happened.Leased, _leased),
-    _account(happened.LeaseEnded, lambda event, _: LeaseEndedView(to_text(event.cid))),
+    _account(RoomSet, lambda event, _: room_event(event)),
+    _account(RoomClosed, lambda event, _: room_event(event)),
+    _account(Leased, _leased),
+    _account(LeaseEnded, lambda event, _: LeaseEndedView(to_text(event.cid))),
     # stakes
     _operator(
-        happened.Joined,
+        Joined,
         lambda event: JoinedView(hexed(event.source), event.node.name, event.stake),
     ),
     _operator(
-        happened.StakeChanged,
+        StakeChanged,
         lambda event: StakeChangedView(event.units, event.change, event.reason),
     ),
-    _operator(happened.Slashed, lambda event: SlashedView(event.units, event.slash_ppm)),
+    _operator(Slashed, lambda event: SlashedView(event.units, event.slash_ppm)),
+    _operator(Rewarded, lambda event: RewardedView(event.token, event.units, event.source)),
+    _operator(Jailed, lambda event: JailedView(event.epoch)),
+    _operator(Unjailed, lambda event: ReleaseAskedView(hexed(event.source))),
+    _operator(Released, lambda event: ReleasedView(event.epoch)),
+    _operator(LeaveAnnounced, lambda event: LeavingView(event.reason)),
     _operator(
-        happened.Rewarded, lambda event: RewardedView(event.token, event.units, event.source)
-    ),
-    _operator(happened.Jailed, lambda event: JailedView(event.epoch)),
-    _operator(happened.Unjailed, lambda event: ReleaseAskedView(hexed(event.source))),
-    _operator(happened.Released, lambda event: ReleasedView(event.epoch)),
-    _operator(happened.LeaveAnnounced, lambda event: LeavingView(event.reason)),
-    _operator(
-        happened.KeysRotated,
+        KeysRotated,
         lambda event: KeysRotatedView(hexed(event.source), hexed(event.consensus)),
     ),
-    _nobody(happened.EpochClosed, "`rewarded` has told each operator its part"),
+    _nobody(EpochClosed, "`rewarded` has told each operator its part"),
     # margin and positions
     *(
         _account(kind, lambda event, names: own_event(event, names.markets))
         for kind in get_args(OwnEvent)
     ),
-    _several(happened.Isolated, lambda event, names: isolated(event, names.markets)),
-    _several(happened.CollateralSold, lambda event, names: collateral_sold(event, names.insurance)),
-    _nobody(happened.Funded, "`funding_settled` tells each account its part"),
-    _nobody(happened.PriceStateChanged, "channel `perpetual` tells it to all who watch the market"),
+    _several(Isolated, lambda event, names: isolated(event, names.markets)),
+    _several(CollateralSold, lambda event, names: collateral_sold(event, names.insurance)),
+    _nobody(Funded, "`funding_settled` tells each account its part"),
+    _nobody(PriceStateChanged, "channel `perpetual` tells it to all who watch the market"),
     # what later versions of the protocol add
     _account(happened.AccountEvent, _as_it_is),
     # markets
@@ -432,4 +452,4 @@ def complete(entries: list[Entry], kinds: Iterable[type]) -> dict[type, Telling]
     return dict(entries)
 
 
-_TABLE: Final = complete(_ENTRIES, get_args(Event))
+_TABLE: Final = complete(_ENTRIES, Event.__subclasses__())

@@ -23,7 +23,7 @@ from outcry.client._submission import LIFETIME_BLOCKS
 from outcry.client.notes import _carriers, _log, _spending, faults, keys
 from outcry.client.notes._carriers import NodeCarrier
 from outcry.client.notes.progress import MERGING
-from outcry.exchange.types.faults import DayLimitReached
+from outcry.exchange.types.faults.notes import DayLimitReached
 from outcry.node.pool.faults import NotCarrying, SpendEndsTooSoon
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import decode_entry

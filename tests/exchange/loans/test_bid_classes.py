@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.exchange.loans import sale
-from outcry.exchange.types.faults import BidRefused
+from outcry.exchange.types.faults.loans import BidRefused
 from outcry.exchange.types.loans import Bid
 from tests.exchange.loan_world import lent
 from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN, WALLET

@@ -6,13 +6,8 @@ from msgspec.structs import replace
 from outcry.exchange.loans import deals, spare
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.notes import feature
-from outcry.exchange.types.faults import (
-    DayLimitReached,
-    PoolFeeWrong,
-    PricesMoved,
-    ProofWrong,
-    TreeFull,
-)
+from outcry.exchange.types.faults.loans import PricesMoved
+from outcry.exchange.types.faults.notes import DayLimitReached, PoolFeeWrong, ProofWrong, TreeFull
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.deeds import NO_PLEDGES, Change

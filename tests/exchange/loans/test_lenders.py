@@ -7,14 +7,8 @@ from msgspec.structs import replace
 
 from outcry.exchange.loans.deals import CALM_MS
 from outcry.exchange.loans.lenders import INDEX_UNITS_MAX, YEAR_MINUTES, Lenders
-from outcry.exchange.types.faults import (
-    DayLimitReached,
-    DeedMalformed,
-    LendersShort,
-    LendersWait,
-    NoLoans,
-    PoolShort,
-)
+from outcry.exchange.types.faults.loans import DeedMalformed, LendersShort, LendersWait, NoLoans
+from outcry.exchange.types.faults.notes import DayLimitReached, PoolShort
 from outcry.exchange.types.genesis import MINUTE_MS
 from outcry.exchange.types.loans import Bid
 from outcry.primitives.codec import AMOUNT_MAX

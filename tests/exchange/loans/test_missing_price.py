@@ -7,7 +7,8 @@ import pytest
 from outcry.exchange.loans.deals import CALM_MS
 from outcry.exchange.loans.quotes import CEILING_MS
 from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
-from outcry.exchange.types.faults import LendersWait, PricesMoved, ProofWrong
+from outcry.exchange.types.faults.loans import LendersWait, PricesMoved
+from outcry.exchange.types.faults.notes import ProofWrong
 from outcry.primitives.notes.deeds import NO_PLEDGES, Quote
 from outcry.primitives.notes.entries import Round, Sold
 from outcry.privacy.loans.proposals import propose

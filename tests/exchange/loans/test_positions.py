@@ -7,13 +7,11 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange.notes import feature, publishing
-from outcry.exchange.types.faults import (
-    DeedMalformed,
-    LendersShort,
+from outcry.exchange.types.faults.loans import DeedMalformed, LendersShort, PricesMoved
+from outcry.exchange.types.faults.notes import (
     NoteSpent,
     PoolBusy,
     PoolFeeWrong,
-    PricesMoved,
     ProofWrong,
     TreeFull,
 )

@@ -7,14 +7,13 @@ from msgspec.structs import replace
 
 from outcry.exchange.loans.quotes import QUOTE_AGE_MS_MAX
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.faults import (
+from outcry.exchange.types.faults.loans import PricesMoved, RoundMalformed
+from outcry.exchange.types.faults.notes import (
     NotAScalar,
     NoteSpent,
     PoolBusy,
-    PricesMoved,
     ProofWrong,
     RootUnknown,
-    RoundMalformed,
 )
 from outcry.exchange.types.loans import ROUND_ITEMS_MAX, Liquidate, Taking
 from outcry.primitives import codec

@@ -6,7 +6,8 @@ import pytest
 
 from outcry.exchange import EntryKind
 from outcry.exchange.loans import sale
-from outcry.exchange.types.faults import BidRefused, InsufficientFunds
+from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.faults.loans import BidRefused
 from outcry.exchange.types.loans import Bid, FinderRewarded, PledgesBought
 from outcry.primitives.notes.entries import Purchase, Sold
 from tests.exchange.loan_world import COIN, lent

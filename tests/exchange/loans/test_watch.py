@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from outcry.exchange.loans.watch import VOUCHING_MS_MAX
 from outcry.exchange.types.actions import RotateKeys
-from outcry.exchange.types.faults import NotWatched, NoWatcher
+from outcry.exchange.types.faults.loans import NotWatched, NoWatcher
 from outcry.exchange.types.loans import Enlist, Expose, HandKey, Vouch
 from outcry.exchange.types.scopes import SCOPE_ALL
 from outcry.primitives.bn254.field import to_word

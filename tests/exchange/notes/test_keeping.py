@@ -10,6 +10,7 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.notes import Notes, publishing
 from outcry.exchange.snapshots import take
 from outcry.exchange.types import faults
+from outcry.exchange.types.faults.notes import DayLimitReached, NoteSpent, PoolBusy
 from outcry.exchange.types.notes import PoolCounters
 from outcry.primitives import keccak_tree, sections
 from outcry.primitives.annex import Annex
@@ -83,7 +84,7 @@ def test_a_snapshot_has_the_whole_log_and_all_that_refuses():
     world.exchange = restored(world.exchange, data)
     assert (take(world.exchange), world.notes.view(), world.notes.entries) == (data, view, entries)
     again = used, world.spend(1, STRANGER), world.spend(root=former)
-    wanted = faults.NoteSpent, faults.DayLimitReached, faults.PoolBusy
+    wanted = NoteSpent, DayLimitReached, PoolBusy
     assert codes(world.carry(*again, time_ms=world.exchange.time_ms)) == [
         fault.code for fault in wanted
     ]

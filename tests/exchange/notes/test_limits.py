@@ -7,7 +7,7 @@ import pytest
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.notes import publishing
 from outcry.exchange.notes.limits import SAVED_MS_MAX, SECOND_ITEMS_MAX, Rate
-from outcry.exchange.types import faults
+from outcry.exchange.types.faults.notes import DayLimitReached, PoolBusy, PoolShort, ProofWrong
 from tests.exchange.pool_world import DAY_UNITS, FEE, STRANGER, WRONG, filled
 from tests.exchange.world import BASE, QUOTE, codes, restored
 
@@ -22,19 +22,19 @@ def next_morning(units):
 
 def test_a_forged_proof_takes_no_more_than_the_pool_holds():
     world = filled(500)
-    world.refuses(world.bob, world.spend(500 - FEE + 1, STRANGER), faults.PoolShort)
-    world.refuses(world.bob, world.spend(fee=2 * FEE, token=QUOTE), faults.PoolShort)
+    world.refuses(world.bob, world.spend(500 - FEE + 1, STRANGER), PoolShort)
+    world.refuses(world.bob, world.spend(fee=2 * FEE, token=QUOTE), PoolShort)
     assert codes(world.carry(world.spend(500 - FEE, STRANGER))) == []
-    world.refuses(world.bob, world.spend(), faults.PoolShort)
+    world.refuses(world.bob, world.spend(), PoolShort)
 
 
 def test_a_quarter_leaves_in_a_day_and_the_rest_waits_for_the_next():
     world = next_morning(100_003)
     assert codes(world.carry(world.spend(20_000, STRANGER))) == []
-    world.refuses(world.bob, world.spend(5_001, STRANGER), faults.DayLimitReached)
+    world.refuses(world.bob, world.spend(5_001, STRANGER), DayLimitReached)
     assert codes(world.carry(world.spend(5_000, STRANGER))) == []
     waiting = world.spend(1, STRANGER)
-    assert codes(world.carry(waiting, time_ms=3 * DAY_MS - 1)) == [faults.DayLimitReached.code]
+    assert codes(world.carry(waiting, time_ms=3 * DAY_MS - 1)) == [DayLimitReached.code]
     assert codes(world.carry(waiting, time_ms=3 * DAY_MS)) == []
     assert world.notes.view().may_leave[BASE] == (75_003 - 2 * FEE) // 4 - 1
 
@@ -71,8 +71,8 @@ def test_payments_go_on_at_the_limit_but_no_carrier_takes_more_than_the_network(
     world.carry(world.spend(25_000, STRANGER))
     as_nodes_ask = 2 * FEE
     assert codes(world.carry(world.spend(), world.spend(fee=as_nodes_ask))) == []
-    world.refuses(world.bob, world.spend(fee=as_nodes_ask + 1), faults.DayLimitReached)
-    world.refuses(world.bob, world.spend(1, STRANGER), faults.DayLimitReached)
+    world.refuses(world.bob, world.spend(fee=as_nodes_ask + 1), DayLimitReached)
+    world.refuses(world.bob, world.spend(1, STRANGER), DayLimitReached)
 
 
 def test_a_rate_saves_up_two_seconds_and_loses_nothing_to_short_blocks():
@@ -90,7 +90,7 @@ def test_wrong_proofs_count_for_the_rate_and_what_is_beyond_it_costs_nothing():
     world.use_up_proofs()
     spends = world.spend(proof=WRONG), world.spend(), world.spend(proof=WRONG)
     result = world.carry(*spends, time_ms=world.exchange.time_ms + 2_000 // SECOND_ITEMS_MAX)
-    assert codes(result) == [faults.ProofWrong.code, faults.PoolBusy.code]
+    assert codes(result) == [ProofWrong.code, PoolBusy.code]
     assert world.notes.view().wrong_proofs == 1
 
 
@@ -98,7 +98,7 @@ def test_shieldings_have_a_rate_of_their_own():
     world = filled()
     envelopes = [world.alice.envelope(*(world.shield(1) for _ in range(41))) for _ in range(10)]
     result = world.run(*envelopes, world.bob.envelope(world.spend()))
-    assert codes(result) == [faults.PoolBusy.code] * 10
+    assert codes(result) == [PoolBusy.code] * 10
     assert world.notes.view().entries == 1 + 400 + 1
 
 
@@ -108,10 +108,10 @@ def test_the_log_grows_no_faster_than_the_chain_takes_it():
     world.exchange.inbox.settled = world.exchange.rollups.number
     with patch.object(publishing, "BACKLOG_ITEMS_MAX", 2):
         first = world.cut()
-        assert codes(world.carry(world.spend(), world.spend())) == [faults.PoolBusy.code]
+        assert codes(world.carry(world.spend(), world.spend())) == [PoolBusy.code]
         world.cut()
         world.exchange = restored(world.exchange)
-        world.refuses(world.bob, world.spend(), faults.PoolBusy)
-        world.refuses(world.alice, world.shield(1), faults.PoolBusy)
+        world.refuses(world.bob, world.spend(), PoolBusy)
+        world.refuses(world.alice, world.shield(1), PoolBusy)
         world.exchange.inbox.settled = first.number
-        assert codes(world.carry(world.spend(), world.spend())) == [faults.PoolBusy.code]
+        assert codes(world.carry(world.spend(), world.spend())) == [PoolBusy.code]

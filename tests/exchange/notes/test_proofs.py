@@ -8,9 +8,9 @@ from msgspec import structs
 from outcry.exchange import BlockInput, Refused
 from outcry.exchange.notes import Check
 from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
-from outcry.exchange.types import faults
 from outcry.exchange.types.actions import Pay, Together
 from outcry.exchange.types.events import ActionRejected, Forfeited
+from outcry.exchange.types.faults.notes import CarrierBondMissing, PoolBusy, ProofWrong
 from outcry.exchange.types.genesis import Token
 from outcry.primitives import groth16
 from outcry.primitives.notes.entries import BOX_BYTES
@@ -25,7 +25,7 @@ def test_a_wrong_proof_costs_its_carrier_a_bond_and_nothing_else_happens():
     spend, before, bob = world.spend(700, STRANGER), world.notes.view(), world.bob.address
     _, lost, refused = world.carry(world.spend(), structs.replace(spend, proof=WRONG)).events
     assert lost == Forfeited(lost.source, 1, bob, BASE, BOND, "proof")
-    assert refused == ActionRejected(lost.source, 1, bob, faults.ProofWrong.code, "")
+    assert refused == ActionRejected(lost.source, 1, bob, ProofWrong.code, "")
     assert world.balance(world.bob, BASE) == (1_000_000 - BOND, 0)
     assert world.exchange.account(FEES).balances[BASE] == (2 * FEE + BOND, 0)
     view = world.notes.view()
@@ -37,13 +37,13 @@ def test_no_proof_is_checked_for_who_cannot_pay_for_a_wrong_one():
     world = filled()
     world.run(world.bob.envelope(Pay(BASE, 1_000_000 - 2 * BOND + 1, world.alice.address)))
     wrong = [world.spend(proof=WRONG) for _ in range(2)]
-    assert codes(world.carry(*wrong)) == [faults.ProofWrong.code, faults.CarrierBondMissing.code]
-    world.refuses(world.bob, world.spend(), faults.CarrierBondMissing)
+    assert codes(world.carry(*wrong)) == [ProofWrong.code, CarrierBondMissing.code]
+    world.refuses(world.bob, world.spend(), CarrierBondMissing)
 
 
 def test_without_bonds_in_the_network_anybody_carries():
     world = filled(tokens=[Token("BASE", 6), Token("QUOTE", 6)])
-    assert codes(world.carry(world.spend(), world.spend(proof=WRONG))) == [faults.ProofWrong.code]
+    assert codes(world.carry(world.spend(), world.spend(proof=WRONG))) == [ProofWrong.code]
     assert world.balance(world.bob, BASE) == (1_000_000, 0)
 
 
@@ -58,8 +58,8 @@ def test_a_proof_is_bound_to_all_that_is_public_and_to_its_carrier():
     changes |= {"recipient": FEES, "last_valid": spend.last_valid + 1, "box": b"b" * BOX_BYTES}
     assert {*changes, "proof"} == set(spend.__struct_fields__)
     changed = [structs.replace(spend, **{name: value}) for name, value in changes.items()]
-    assert codes(world.carry(*changed)) == [faults.ProofWrong.code] * len(changed)
-    assert codes(world.run(world.alice.envelope(spend))) == [faults.ProofWrong.code]
+    assert codes(world.carry(*changed)) == [ProofWrong.code] * len(changed)
+    assert codes(world.run(world.alice.envelope(spend))) == [ProofWrong.code]
     assert codes(world.carry(spend)) == []
 
 
@@ -115,7 +115,7 @@ def test_no_more_is_checked_than_the_next_block_has_room_for(passed_ms):
     time_ms = world.exchange.time_ms + passed_ms
     room = passed_ms * SECOND_ITEMS_MAX // 1_000
     assert len(world.notes.claims(transactions, time_ms)) == room
-    assert codes(world.run(*transactions, time_ms=time_ms)) == [faults.PoolBusy.code] * (9 - room)
+    assert codes(world.run(*transactions, time_ms=time_ms)) == [PoolBusy.code] * (9 - room)
 
 
 def test_proofs_that_the_block_refuses_for_nothing_are_not_checked_in_every_block():
@@ -126,5 +126,5 @@ def test_proofs_that_the_block_refuses_for_nothing_are_not_checked_in_every_bloc
         away = bob.envelope(Pay(BASE, 1_000_000, alice.address))
         back = alice.envelope(Pay(BASE, 1_000_000, bob.address))
         checked.append(len(world.notes.claims([away, *spends, back], world.exchange.time_ms + 10)))
-        assert set(codes(world.run(away, *spends, back))) == {faults.CarrierBondMissing.code}
+        assert set(codes(world.run(away, *spends, back))) == {CarrierBondMissing.code}
     assert checked == [400, 2, 2]

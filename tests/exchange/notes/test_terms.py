@@ -6,6 +6,7 @@ from msgspec.structs import replace
 from outcry.exchange import Exchange
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types import faults
+from outcry.exchange.types.faults.notes import PoolClosed, TermsRefused
 from outcry.primitives.notes.development import development_keys
 from tests.exchange.pool_world import GAMMA, KEYS, TERMS, PoolWorld, known_key
 from tests.exchange.world import NETWORK, World, codes, make_genesis, restored
@@ -22,7 +23,7 @@ def found(terms, **changes):
 def test_a_network_with_the_first_vault_has_no_pool():
     world = PoolWorld(vault_version=1, pool=None)
     assert world.notes is None
-    assert codes(world.fill()) == [faults.PoolClosed.code]
+    assert codes(world.fill()) == [PoolClosed.code]
     with pytest.raises(faults.InvalidGenesis, match="needs the second vault"):
         found(TERMS, vault_version=1)
 
@@ -38,8 +39,8 @@ def test_before_version_4_notes_are_malformed_and_then_the_pool_is_open():
 def test_a_pool_that_is_not_in_the_genesis_is_closed_until_it_is_opened():
     world = PoolWorld(pool=None)
     world.run(time_ms=3 * DAY_MS)
-    world.refuses(world.alice, world.shield(5), faults.PoolClosed)
-    world.refuses(world.bob, world.spend(), faults.PoolClosed)
+    world.refuses(world.alice, world.shield(5), PoolClosed)
+    world.refuses(world.bob, world.spend(), PoolClosed)
     assert world.notes.claims([world.bob.envelope(world.spend())], 3 * DAY_MS) == []
     assert world.notes.counters() == ()
     world.notes.open(TERMS)
@@ -50,7 +51,7 @@ def test_a_pool_that_is_not_in_the_genesis_is_closed_until_it_is_opened():
 
 def test_terms_never_change():
     world = PoolWorld()
-    with pytest.raises(faults.TermsRefused, match="never change"):
+    with pytest.raises(TermsRefused, match="never change"):
         world.notes.open(replace(TERMS, fee_units=[0, 0]))
     assert world.notes.terms == TERMS
 
@@ -70,7 +71,7 @@ def test_unusable_terms_are_refused_on_any_chain(terms, why):
     with pytest.raises(faults.InvalidGenesis, match=why):
         found(terms)
     world = PoolWorld(pool=None)
-    with pytest.raises(faults.TermsRefused, match=why):
+    with pytest.raises(TermsRefused, match=why):
         world.notes.open(terms)
     assert world.notes.terms is None
 

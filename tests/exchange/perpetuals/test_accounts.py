@@ -15,7 +15,8 @@ from outcry.exchange.types.actions import (
     Transfer,
     Trigger,
 )
-from outcry.exchange.types.events import Forfeited, Isolated, Withdrawn
+from outcry.exchange.types.events import Forfeited, Withdrawn
+from outcry.exchange.types.events.perpetuals import Isolated
 from outcry.exchange.types.faults import StateCorrupt, VoidBondMissing
 from outcry.exchange.types.perpetuals import AddMargin, Isolate
 from outcry.primitives.ed25519 import SigningKey

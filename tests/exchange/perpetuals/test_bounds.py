@@ -7,7 +7,8 @@ from outcry.exchange.perpetuals import liquidations, reopening
 from outcry.exchange.perpetuals.desk import Desk
 from outcry.exchange.perpetuals.steps import STEPS_PER_POSITION_MAX, next_step
 from outcry.exchange.types.actions import SIZE_LOTS_MAX
-from outcry.exchange.types.events import Closed, Liquidating
+from outcry.exchange.types.events import Closed
+from outcry.exchange.types.events.perpetuals import Liquidating
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.primitives import codec
 from tests.exchange.perpetual_world import BTC, ETH, USD, PerpetualWorld, of

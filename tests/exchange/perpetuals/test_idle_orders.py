@@ -12,7 +12,8 @@ from outcry.exchange.perpetuals import backstops, departures, feature, liquidati
 from outcry.exchange.snapshots import take
 from outcry.exchange.types import actions as asked
 from outcry.exchange.types.actions import Lifetime, Side
-from outcry.exchange.types.events import Closed, Filled, Liquidating, ParentEnded
+from outcry.exchange.types.events import Closed, Filled, ParentEnded
+from outcry.exchange.types.events.perpetuals import Liquidating
 from outcry.exchange.types.perpetuals import Backstop, RemoveMargin
 from tests.exchange.perpetual_world import BTC, ETH, USD, USD_TOKEN, PerpetualWorld, of, reduce
 from tests.exchange.perpetuals.test_band import privately, with_traders

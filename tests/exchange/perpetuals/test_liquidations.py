@@ -14,14 +14,12 @@ from outcry.exchange.types.actions import (
     Together,
     Trigger,
 )
-from outcry.exchange.types.events import (
-    Closed,
-    Disarmed,
+from outcry.exchange.types.events import Closed, Disarmed, Triggered
+from outcry.exchange.types.events.perpetuals import (
     InsurancePaid,
     Liquidating,
     LossShared,
     PositionChanged,
-    Triggered,
 )
 from outcry.exchange.types.perpetuals import AddMargin, Backstop, RemoveMargin
 from tests.exchange.perpetual_world import (

@@ -7,7 +7,8 @@ from outcry.exchange.perpetuals.feature import Perpetuals
 from outcry.exchange.perpetuals.funding import Funding
 from outcry.exchange.perpetuals.funds import Funds
 from outcry.exchange.types.actions import CancelAll, CloseAccount, Withdraw
-from outcry.exchange.types.events import Closed, Filled, Liquidating, Withdrawn
+from outcry.exchange.types.events import Closed, Filled, Withdrawn
+from outcry.exchange.types.events.perpetuals import Liquidating
 from outcry.exchange.types.perpetuals import AddMargin, RemoveMargin
 from tests.exchange.perpetual_world import BTC, ETH, USD, USD_TOKEN, PerpetualWorld, of
 from tests.exchange.recovering import Recovering, plant

@@ -11,7 +11,8 @@ from outcry.exchange.perpetuals.funding import premium, rate_for
 from outcry.exchange.perpetuals.oracle import Oracle
 from outcry.exchange.perpetuals.terms import terms_of
 from outcry.exchange.types.actions import Lifetime, Side
-from outcry.exchange.types.events import Filled, Funded, FundingSettled, PriceStateChanged
+from outcry.exchange.types.events import Filled
+from outcry.exchange.types.events.perpetuals import Funded, FundingSettled, PriceStateChanged
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import Market, Token
 from outcry.exchange.types.perpetuals import AddMargin, RemoveMargin

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from outcry.answers.pool import CarriedView
 from outcry.exchange.envelope import Envelope, Scope, SealedEnvelope, sign_authorization
-from outcry.exchange.types.faults import DayLimitReached, NoteSpent, RootUnknown, SpendExpired
+from outcry.exchange.types.faults.notes import DayLimitReached, NoteSpent, RootUnknown, SpendExpired
 from outcry.node.faults import NotReady
 from outcry.node.pool import account, carrier
 from outcry.node.pool.carrier import HEIGHTS_LEFT_MIN

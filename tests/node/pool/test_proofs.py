@@ -8,7 +8,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.exchange.notes import Notes
-from outcry.exchange.types.faults import ProofWrong
+from outcry.exchange.types.faults.notes import ProofWrong
 from outcry.node import worker_pool
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
