@@ -7,11 +7,11 @@ import msgspec
 
 from outcry.answers.accounts import AccountView, BalanceView
 from outcry.answers.chat import RoomView
-from outcry.answers.margin_events import MarginEventView
 from outcry.answers.orders import OfferView, OpenOrderView, ParentOrderView, WaitingOrderView
-from outcry.answers.pool_events import PoolEventView
-from outcry.answers.stake_events import StakeEventView
 from outcry.answers.texts import ALWAYS, Cid, Hex20, Hex32, Number, Side
+from outcry.features.notes.types.event_views import PoolEventView
+from outcry.features.perpetuals.types.event_views import MarginEventView
+from outcry.features.staking.types.event_views import StakeEventView
 
 
 class PlacedView(msgspec.Struct, frozen=True, tag_field="type", tag="placed"):

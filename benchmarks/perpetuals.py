@@ -16,8 +16,8 @@ from time import process_time
 
 from benchmarks.rows import Row, show, write
 from outcry.exchange import BlockInput, Exchange, Reported
-from outcry.exchange.perpetuals.house import House
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
+from outcry.features.perpetuals.rules.house import House
 from outcry.primitives.prices import Price
 
 ACCOUNTS = 10_000

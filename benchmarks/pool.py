@@ -26,17 +26,17 @@ import trio
 
 from benchmarks.logs import quiet_logs
 from benchmarks.rows import Row, show, write
-from outcry.answers.pool import PoolPage, PoolView
 from outcry.client import Viewer
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.creation import DOLLAR_TOKEN
 from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders
 from outcry.exchange.envelope import seal_envelope
-from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
-from outcry.exchange.types.notes import Spend
+from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
+from outcry.features.notes.service.account import loads_of
+from outcry.features.notes.types.actions import Spend
+from outcry.features.notes.types.responses import PoolPage, PoolView
 from outcry.node.api.server import serve_api
-from outcry.node.pool.account import loads_of
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.notes.claims import PROOF_BYTES

@@ -23,16 +23,16 @@ from outcry.cli._diagnosis import check_clock as diagnosed_clock
 from outcry.cli._diagnosis import diagnose, gas_findings
 from outcry.cli._findings import Finding, blamed, fail, ok, warn
 from outcry.consensus.upgrades import first_unknown
-from outcry.exchange.perpetuals.terms import terms_of
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.service.oracle.choice import choose
+from outcry.features.perpetuals.service.oracle.settings import OWN_BOOK
 from outcry.node.agreement.clock import Clock
 from outcry.node.config import EMBEDDED, Config, split_listen
 from outcry.node.execution.upgrading import KNOWN, newest_of, stored_starts
 from outcry.node.founding.genesis import load_genesis
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
-from outcry.node.oracle.choice import choose
-from outcry.node.oracle.settings import OWN_BOOK
 from outcry.node.settlement.purse import rollups_paid
 from outcry.node.signing.opening import paid_by, signer_of
 from outcry.primitives.cid import RAW, cid_of

@@ -13,8 +13,8 @@ from outcry.cli._options import EVM_HELP, chain_endpoints
 from outcry.cli._output import counted, say
 
 if TYPE_CHECKING:
-    from outcry.cli._exit_notes import Leaving
     from outcry.client import Wallet
+    from outcry.features.notes.cli.exits import Leaving
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.pool_exit import LastPool, PoolExit
 
@@ -131,7 +131,7 @@ def find_notes(
     last = saved or LastPool.of(exits.balances)
     if last is None:
         return None
-    from outcry.cli._exit_notes import Leaving
+    from outcry.features.notes.cli.exits import Leaving
 
     way = PoolExit(exits, last)
     if saved is not None:
@@ -225,7 +225,7 @@ def note_tokens(exits: "Exits", last: "LastPool | None") -> "list[TokenDeploymen
     """All that a note can hold, by number: the vault's tokens, and the lenders' shares."""
     from msgspec.structs import replace
 
-    from outcry.exchange.loans.terms import SHARES_SYMBOL
+    from outcry.features.loans.rules.terms import SHARES_SYMBOL
 
     tokens, loans = exits.deployment.tokens, last and last.annex.loans
     return [*tokens, replace(tokens[loans.token], symbol=SHARES_SYMBOL)] if loans else tokens

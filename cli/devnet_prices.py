@@ -12,9 +12,9 @@ from outcry.cli._output import print_json, print_table, say
 from outcry.cli._run import run
 
 if TYPE_CHECKING:
-    from outcry.answers.perpetuals import PerpetualView
     from outcry.client import Viewer
     from outcry.devnet.cluster import Cluster
+    from outcry.features.perpetuals.types.responses import PerpetualView
 
 INDEX_S_MAX = 15.0  # then the command shows the index as it is
 POLL_S = 0.25
@@ -142,8 +142,8 @@ async def _steer(cluster: "Cluster", asset: str, told: str) -> list[dict[str, st
 
 def _check_price(viewer: "Viewer", view: "PerpetualView", ticks: int) -> None:
     """Errors: BadParameter for a price that would end the market, or that no mark can have."""
-    from outcry.exchange.perpetuals.guards import ENDING_TICKS_MIN
-    from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
+    from outcry.features.perpetuals.rules.guards import ENDING_TICKS_MIN
+    from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 
     if not ENDING_TICKS_MIN <= ticks <= MARK_TICKS_MAX:
         low, high = map(viewer.grid(view.symbol).price_text, (ENDING_TICKS_MIN, MARK_TICKS_MAX))

@@ -61,9 +61,10 @@ def report(findings: "list[Finding]", *, as_json: bool) -> None:
 
 def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     # A second of imports: consensus, storage and the keys of libp2p.
-    from outcry.cli import _checks, _pool_check, _vault_checks
+    from outcry.cli import _checks, _vault_checks
     from outcry.cli._findings import ok
     from outcry.cli._run import quiet_logs
+    from outcry.features.notes.cli import doctor as _pool_check
     from outcry.node.config import load_config
     from outcry.node.directory import DIRECTORY_NAME, load_directory
 

@@ -32,7 +32,7 @@ from outcry.cli._vault import (
 )
 
 if TYPE_CHECKING:
-    from outcry.cli._exit_notes import Leaving
+    from outcry.features.notes.cli.exits import Leaving
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.loan_exit import LoanExit
 
@@ -102,7 +102,7 @@ def offer(
 def _of_pool(
     exits: "Exits", leaving: "Leaving", keys: Path | None, recipient: bytes, ppm: int
 ) -> "list[Payment]":
-    from outcry.cli._exit_loans import find_loans
+    from outcry.features.loans.cli.exits import find_loans
 
     payments = leaving.prove(keys, recipient, ppm) if leaving.steps else []
     if loans := find_loans(exits, leaving, recipient):

@@ -48,9 +48,9 @@ from outcry.cli._vault import (
 )
 
 if TYPE_CHECKING:
-    from outcry.cli._exit_loans import LoansLeaving
-    from outcry.cli._exit_notes import Leaving
     from outcry.client import Wallet
+    from outcry.features.loans.cli.exits import LoansLeaving
+    from outcry.features.notes.cli.exits import Leaving
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.pool_exit import LastPool
 
@@ -177,13 +177,13 @@ class _Run:
     def find_notes(self, recipient: bytes, repaid: list[str]) -> "Leaving | None":
         leaving = find_notes(self.exits, self.wallet, self.saved)
         if leaving:
-            from outcry.cli._exit_loans import find_loans
+            from outcry.features.loans.cli.exits import find_loans
 
             self.tokens = note_tokens(self.exits, leaving.way.last)
             self.owed += leaving.owed()
             self.loans = find_loans(self.exits, leaving, recipient)
         if repaid:
-            from outcry.cli._exit_loans import check_numbers
+            from outcry.features.loans.cli.exits import check_numbers
 
             check_numbers(repaid, leaving)
         return leaving
@@ -358,7 +358,7 @@ def _save(
 
 def _save_keys(exits: "Exits", pool: "LastPool", keys: Path | None, directory: Path) -> None:
     """Errors: `PoolKeysMissing` and `KeysUnusable`, for `keys` that were named."""
-    from outcry.cli._exit_notes import keep_keys
+    from outcry.features.notes.cli.exits import keep_keys
     from outcry.settlement.faults import PoolKeysMissing
     from outcry.settlement.pool_exit import PoolExit
 

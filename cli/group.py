@@ -15,7 +15,7 @@ from outcry.cli._output import person, print_json, print_table, who_text
 
 if TYPE_CHECKING:
     from outcry.client import Trader
-    from outcry.client.private import Private
+    from outcry.client.private_chat import Private
 
 app = App(
     help="Create private rooms, such as +friends, and manage their members. To talk there: "

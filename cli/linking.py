@@ -61,8 +61,8 @@ def _simulate(people: int, seed: int) -> "Simulation":
 
 
 def _observe(node: str) -> "Survey":
-    from outcry.cli._purse import with_viewer
     from outcry.devnet.lab.linking import survey
+    from outcry.features.notes.cli.shielded_wallet import with_viewer
     from outcry.primitives.notes.entries import decode_entry
 
     log = with_viewer(node, lambda viewer, line: viewer.pool_log(progress=line))

@@ -5,7 +5,6 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
-from outcry.cli import listings, perpetuals
 from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import (
@@ -14,6 +13,8 @@ from outcry.cli._options import (
     moment,
 )
 from outcry.cli._output import print_json, print_table
+from outcry.features.listings import cli
+from outcry.features.perpetuals.cli import markets
 
 if TYPE_CHECKING:
     from outcry.client import Grid, StatisticsView, Viewer
@@ -171,5 +172,5 @@ def candles(
     print_table(f"{market.upper()} {interval}", columns, [list(row.values()) for row in rows])
 
 
-perpetuals.register(app)
-listings.register(app)
+markets.register(app)
+cli.register(app)

@@ -15,7 +15,7 @@ from outcry.cli._output import confirm, instant, print_json, say, waiting_may_en
 if TYPE_CHECKING:
     from outcry.client import Wallet
     from outcry.client.moving import Moved, Staying
-    from outcry.exchange.types.resolutions import Moving
+    from outcry.features.staking.types.resolutions import Moving
 
 
 def register(app: App) -> None:
@@ -92,8 +92,8 @@ def move(
 
 def _find_staying(node: str, wallet: "Wallet") -> "list[Staying] | None":
     """None if that cannot be found out, which keeps no account from moving."""
-    from outcry.cli._purse import with_viewer
     from outcry.client import moving
+    from outcry.features.notes.cli.shielded_wallet import with_viewer
     from outcry.primitives.faults import Fault
 
     try:

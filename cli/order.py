@@ -10,15 +10,6 @@ import typer
 from outcry.cli import follow, order_history
 from outcry.cli._cancelling import cancel, cancel_after, cancel_all, fence, order_name
 from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._leverage import (
-    IsolatedOption,
-    Leverage,
-    LeverageOption,
-    PreviewOption,
-    isolate,
-    warn_of_late_stop,
-)
-from outcry.cli._margins import isolated_remark
 from outcry.cli._option_groups import App, SendOptions, TraderOptions
 from outcry.cli._options import (
     LimitOption,
@@ -54,6 +45,15 @@ from outcry.cli._parents import (
 from outcry.cli._placing import Placing, Rows, order_row, send_orders, send_placing
 from outcry.cli._price_check import YesOption, check_price, check_replaced_price
 from outcry.cli._waiting import list_waiting, one_cancels_other, place_when, trail
+from outcry.features.perpetuals.cli.leverage import (
+    IsolatedOption,
+    Leverage,
+    LeverageOption,
+    PreviewOption,
+    isolate,
+    warn_of_late_stop,
+)
+from outcry.features.perpetuals.cli.tables import isolated_remark
 
 if TYPE_CHECKING:
     from collections.abc import Callable

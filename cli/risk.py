@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._connect import ask
-from outcry.cli._margins import margin_remark
 from outcry.cli._option_groups import App, TraderOptions
 from outcry.cli._options import (
     ShownArgument,
@@ -14,6 +13,7 @@ from outcry.cli._options import (
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.cli._who import shown_account
+from outcry.features.perpetuals.cli.tables import margin_remark
 
 if TYPE_CHECKING:
     from outcry.client import MeasureView, RiskView, Viewer

@@ -7,7 +7,6 @@ import typer
 
 from outcry.cli._all import owned_amount
 from outcry.cli._connect import finish, money_may_be_left, open_trader, open_wallet
-from outcry.cli._margins import margin_remark
 from outcry.cli._option_groups import (
     App,
     OwnerOptions,
@@ -26,6 +25,7 @@ from outcry.cli._who import check_who, receiver_of
 from outcry.cli.api_key import api_key
 from outcry.cli.wallet_files import import_key, new, new_key, recover, show
 from outcry.cli.wallet_secrets import change_passphrase, export_key, show_phrase
+from outcry.features.perpetuals.cli.tables import margin_remark
 
 if TYPE_CHECKING:
     from outcry.client import Trader

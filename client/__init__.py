@@ -25,9 +25,6 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.chat import RoomView as RoomView
     from outcry.answers.files import FileView as FileView
     from outcry.answers.files import LeaseView as LeaseView
-    from outcry.answers.loans import BidView as BidView
-    from outcry.answers.loans import LoansView as LoansView
-    from outcry.answers.loans import RoundView as RoundView
     from outcry.answers.markets import AuctionView as AuctionView
     from outcry.answers.markets import BookView as BookView
     from outcry.answers.markets import CandleView as CandleView
@@ -38,29 +35,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.orders import ParentOrderView as ParentOrderView
     from outcry.answers.orders import PrivateTradeView as PrivateTradeView
     from outcry.answers.orders import WaitingOrderView as WaitingOrderView
-    from outcry.answers.perpetuals import BackstopView as BackstopView
-    from outcry.answers.perpetuals import CollateralView as CollateralView
-    from outcry.answers.perpetuals import InstalmentView as InstalmentView
-    from outcry.answers.perpetuals import InsuranceView as InsuranceView
-    from outcry.answers.perpetuals import LiquidationView as LiquidationView
-    from outcry.answers.perpetuals import MarginEntryView as MarginEntryView
-    from outcry.answers.perpetuals import MarginTierView as MarginTierView
-    from outcry.answers.perpetuals import MarginView as MarginView
-    from outcry.answers.perpetuals import OracleMarketView as OracleMarketView
-    from outcry.answers.perpetuals import OracleView as OracleView
-    from outcry.answers.perpetuals import PerpetualView as PerpetualView
-    from outcry.answers.perpetuals import PositionView as PositionView
-    from outcry.answers.perpetuals import PostedView as PostedView
-    from outcry.answers.perpetuals import PreviewView as PreviewView
-    from outcry.answers.perpetuals import PriceReportView as PriceReportView
-    from outcry.answers.perpetuals import SourceView as SourceView
-    from outcry.answers.pool import PoolView as PoolView
     from outcry.answers.settlement import ClaimView as ClaimView
-    from outcry.answers.validators import ContradictionView as ContradictionView
-    from outcry.answers.validators import CostView as CostView
-    from outcry.answers.validators import DutyView as DutyView
-    from outcry.answers.validators import ScoreView as ScoreView
-    from outcry.answers.validators import ValidatorView as ValidatorView
     from outcry.client._submission import Submission as Submission
     from outcry.client.aliases import as_written as as_written
     from outcry.client.amounts import Amount as Amount
@@ -104,29 +79,6 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import WalletExists as WalletExists
     from outcry.client.faults import WalletInvalid as WalletInvalid
     from outcry.client.faults import WrongChain as WrongChain
-    from outcry.client.notes._goals import Dealt as Dealt
-    from outcry.client.notes.borrower import LoanPosition as LoanPosition
-    from outcry.client.notes.checks import ShownOrigin as ShownOrigin
-    from outcry.client.notes.checks import ShownPayment as ShownPayment
-    from outcry.client.notes.faults import AmountUnfit as AmountUnfit
-    from outcry.client.notes.faults import CarrierTooDear as CarrierTooDear
-    from outcry.client.notes.faults import LogUnproven as LogUnproven
-    from outcry.client.notes.faults import NoCarrier as NoCarrier
-    from outcry.client.notes.faults import NoPool as NoPool
-    from outcry.client.notes.faults import NoProvingKeys as NoProvingKeys
-    from outcry.client.notes.faults import NoSuchEntry as NoSuchEntry
-    from outcry.client.notes.faults import NoSuchPosition as NoSuchPosition
-    from outcry.client.notes.faults import NotCovered as NotCovered
-    from outcry.client.notes.faults import NotesTooSmall as NotesTooSmall
-    from outcry.client.notes.faults import NotOpened as NotOpened
-    from outcry.client.notes.faults import OnlyViewing as OnlyViewing
-    from outcry.client.notes.faults import Overtaken as Overtaken
-    from outcry.client.notes.faults import ShieldedForOther as ShieldedForOther
-    from outcry.client.notes.faults import Unsettled as Unsettled
-    from outcry.client.notes.lender import LentBalance as LentBalance
-    from outcry.client.notes.purse import PrivateBalance as PrivateBalance
-    from outcry.client.notes.purse import Purse as Purse
-    from outcry.client.notes.purse import Sent as Sent
     from outcry.client.phrase import phrase_of as phrase_of
     from outcry.client.phrase import wallet_of as wallet_of
     from outcry.client.rates import RateView as RateView
@@ -190,13 +142,61 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.exchange.types.actions import Twap as Twap
     from outcry.exchange.types.actions import Unjail as Unjail
     from outcry.exchange.types.actions import Withdraw as Withdraw
-    from outcry.exchange.types.perpetuals import AddMargin as AddMargin
-    from outcry.exchange.types.perpetuals import Backstop as Backstop
-    from outcry.exchange.types.perpetuals import Isolate as Isolate
-    from outcry.exchange.types.perpetuals import RemoveMargin as RemoveMargin
-    from outcry.exchange.types.perpetuals import SetLeverage as SetLeverage
     from outcry.exchange.types.registration import ValidatorKeys as ValidatorKeys
     from outcry.exchange.types.registration import prove_keys as prove_keys
+    from outcry.features.loans.client.borrower import LoanPosition as LoanPosition
+    from outcry.features.loans.client.lender import LentBalance as LentBalance
+    from outcry.features.loans.types.responses import BidView as BidView
+    from outcry.features.loans.types.responses import LoansView as LoansView
+    from outcry.features.loans.types.responses import RoundView as RoundView
+    from outcry.features.notes.client.checks import ShownOrigin as ShownOrigin
+    from outcry.features.notes.client.checks import ShownPayment as ShownPayment
+    from outcry.features.notes.client.faults import AmountUnfit as AmountUnfit
+    from outcry.features.notes.client.faults import CarrierTooDear as CarrierTooDear
+    from outcry.features.notes.client.faults import LogUnproven as LogUnproven
+    from outcry.features.notes.client.faults import NoCarrier as NoCarrier
+    from outcry.features.notes.client.faults import NoPool as NoPool
+    from outcry.features.notes.client.faults import NoProvingKeys as NoProvingKeys
+    from outcry.features.notes.client.faults import NoSuchEntry as NoSuchEntry
+    from outcry.features.notes.client.faults import NoSuchPosition as NoSuchPosition
+    from outcry.features.notes.client.faults import NotCovered as NotCovered
+    from outcry.features.notes.client.faults import NotesTooSmall as NotesTooSmall
+    from outcry.features.notes.client.faults import NotOpened as NotOpened
+    from outcry.features.notes.client.faults import OnlyViewing as OnlyViewing
+    from outcry.features.notes.client.faults import Overtaken as Overtaken
+    from outcry.features.notes.client.faults import ShieldedForOther as ShieldedForOther
+    from outcry.features.notes.client.faults import Unsettled as Unsettled
+    from outcry.features.notes.client.goals import Dealt as Dealt
+    from outcry.features.notes.client.shielded_wallet import PrivateBalance as PrivateBalance
+    from outcry.features.notes.client.shielded_wallet import Purse as Purse
+    from outcry.features.notes.client.shielded_wallet import Sent as Sent
+    from outcry.features.notes.types.responses import PoolView as PoolView
+    from outcry.features.perpetuals.types.actions import AddMargin as AddMargin
+    from outcry.features.perpetuals.types.actions import Backstop as Backstop
+    from outcry.features.perpetuals.types.actions import Isolate as Isolate
+    from outcry.features.perpetuals.types.actions import RemoveMargin as RemoveMargin
+    from outcry.features.perpetuals.types.actions import SetLeverage as SetLeverage
+    from outcry.features.perpetuals.types.responses import BackstopView as BackstopView
+    from outcry.features.perpetuals.types.responses import CollateralView as CollateralView
+    from outcry.features.perpetuals.types.responses import InstalmentView as InstalmentView
+    from outcry.features.perpetuals.types.responses import InsuranceView as InsuranceView
+    from outcry.features.perpetuals.types.responses import LiquidationView as LiquidationView
+    from outcry.features.perpetuals.types.responses import MarginEntryView as MarginEntryView
+    from outcry.features.perpetuals.types.responses import MarginTierView as MarginTierView
+    from outcry.features.perpetuals.types.responses import MarginView as MarginView
+    from outcry.features.perpetuals.types.responses import OracleMarketView as OracleMarketView
+    from outcry.features.perpetuals.types.responses import OracleView as OracleView
+    from outcry.features.perpetuals.types.responses import PerpetualView as PerpetualView
+    from outcry.features.perpetuals.types.responses import PositionView as PositionView
+    from outcry.features.perpetuals.types.responses import PostedView as PostedView
+    from outcry.features.perpetuals.types.responses import PreviewView as PreviewView
+    from outcry.features.perpetuals.types.responses import PriceReportView as PriceReportView
+    from outcry.features.perpetuals.types.responses import SourceView as SourceView
+    from outcry.features.staking.types.responses import ContradictionView as ContradictionView
+    from outcry.features.staking.types.responses import CostView as CostView
+    from outcry.features.staking.types.responses import DutyView as DutyView
+    from outcry.features.staking.types.responses import ScoreView as ScoreView
+    from outcry.features.staking.types.responses import ValidatorView as ValidatorView
     from outcry.privacy.habits import Assessment as Assessment
     from outcry.privacy.wallet.association import AssociationSet as AssociationSet
     from outcry.privacy.wallet.records import Movement as Movement

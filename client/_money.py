@@ -294,7 +294,7 @@ class Money(Withdrawing):
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
         another owner's.
         """
-        from outcry.client.notes.faults import NoPool, ShieldedForOther
+        from outcry.features.notes.client.faults import NoPool, ShieldedForOther
         from outcry.privacy.wallet.drafts import shield
         from outcry.privacy.wallet.keys import SpendingKey
 

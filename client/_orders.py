@@ -43,8 +43,8 @@ from outcry.exchange.types.actions import (
     Twap,
 )
 from outcry.exchange.types.faults import InvalidOrder
-from outcry.exchange.types.faults.perpetuals import PriceUncertain
 from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.types.errors import PriceUncertain
 from outcry.primitives.secp256k1 import checksum_address
 
 SLICE_S_DEFAULT = 10  # so far apart are slices unless told, or as far as the most that may be

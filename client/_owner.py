@@ -12,7 +12,6 @@ from outcry.client.viewer import Viewer
 from outcry.client.views import AccountView
 from outcry.client.wallet import Wallet
 from outcry.exchange.admission import check_actions
-from outcry.exchange.people.names import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.exchange.types.actions import (
     ABOUT_CHARS_MAX,
     MODERATORS_ITEMS_MAX,
@@ -25,7 +24,8 @@ from outcry.exchange.types.actions import (
     Transfer,
 )
 from outcry.exchange.types.faults import MalformedEnvelope
-from outcry.exchange.types.faults.names import NamesResting
+from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.names.types import NamesResting
 
 _SIGNS = "3 to 20 lowercase letters, digits"
 

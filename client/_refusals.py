@@ -39,9 +39,9 @@ from outcry.exchange.types.faults import (
     WouldMatch,
 )
 from outcry.exchange.types.genesis import ExchangeGenesis
-from outcry.exchange.types.notes import Shield
-from outcry.exchange.types.perpetuals import AddMargin, Backstop, Isolate
 from outcry.exchange.types.scopes import Scope
+from outcry.features.notes.types.actions import Shield
+from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate
 
 FUNDS, KEY = InsufficientFunds.code, KeyNotAuthorized.code
 

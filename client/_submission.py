@@ -15,7 +15,6 @@ import msgspec
 import trio
 
 from outcry.answers.accounts import KeyView
-from outcry.answers.perpetuals import OwnMargins
 from outcry.client._http import BUSY, Nodes
 from outcry.client._logs import get_logger
 from outcry.client._sealing import Seals
@@ -47,7 +46,8 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, check_receipt
-from outcry.exchange.types.resolutions import OpenPool
+from outcry.features.perpetuals.types.responses import OwnMargins
+from outcry.features.staking.types.resolutions import OpenPool
 from outcry.primitives import document
 from outcry.primitives.codec import Malformed
 from outcry.primitives.sealing import Group

@@ -3,9 +3,9 @@
 import warnings
 
 from outcry.client._owner import Owner
-from outcry.client._positions import Positions
 from outcry.client._submission import Submission
 from outcry.client.amounts import Amount
+from outcry.features.perpetuals.client.trader import Positions
 from outcry.primitives import lazy_exports
 
 

@@ -14,11 +14,11 @@ from collections.abc import Iterable, Mapping
 from outcry.client.faults import UnknownSymbol
 from outcry.client.views import MarketView
 from outcry.client.words import market_symbol
-from outcry.exchange.perpetuals.terms import Terms, terms_of
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.genesis import Market, MarketRules
-from outcry.exchange.types.listings import is_possible
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.listings.types import is_possible
+from outcry.features.perpetuals.rules.terms import Terms, terms_of
 
 PERPETUALS_VERSION = 3  # of the protocol
 

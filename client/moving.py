@@ -32,7 +32,7 @@ from outcry.client.faults import ClientFault
 from outcry.client.trader import Trader
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
-from outcry.exchange.types.resolutions import MOVED, Moving
+from outcry.features.staking.types.resolutions import MOVED, Moving
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.durable import replace_file
 from outcry.primitives.faults import Fault, LocalFault
@@ -108,9 +108,9 @@ async def successor(viewer: Viewer) -> Moving | None:
 
 async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
     """What a wallet has lent or pledged. Errors: those of `Viewer.loans` and of a `Purse`."""
-    from outcry.client.notes.faults import NoPool
-    from outcry.exchange.loans.terms import loan_terms
-    from outcry.exchange.types.faults.loans import NoLoans
+    from outcry.features.loans.rules.terms import loan_terms
+    from outcry.features.loans.types.errors import NoLoans
+    from outcry.features.notes.client.faults import NoPool
 
     terms, tokens = loan_terms(viewer.genesis.exchange), viewer.genesis.exchange.tokens
     if terms is None:

@@ -10,24 +10,9 @@ from typing import Any, Generic, Self
 from outcry.answers.accounts import BalanceView, KeyView, RiskView
 from outcry.answers.chat import RoomView
 from outcry.answers.files import FileView
-from outcry.answers.loans import BidView, LoansView, RoundView
 from outcry.answers.markets import BookView, CandleView, StatisticsView, TradeView
 from outcry.answers.orders import OfferView, ParentOrderView, PrivateTradeView, WaitingOrderView
-from outcry.answers.perpetuals import (
-    InstalmentView,
-    InsuranceView,
-    LiquidationView,
-    MarginEntryView,
-    MarginView,
-    OracleView,
-    PerpetualView,
-    PositionView,
-    PreviewView,
-)
-from outcry.answers.pool import PoolView
-from outcry.answers.resolutions import ResolutionsView
 from outcry.answers.settlement import ClaimView
-from outcry.answers.validators import ContradictionView, ScoreView, ValidatorView
 from outcry.chat import Body
 from outcry.chat.bodies import Attach, PrivateBody
 from outcry.client._http import HttpStatistics
@@ -36,16 +21,9 @@ from outcry.client.amounts import Amount, Grid
 from outcry.client.chain import ChainStatistics, Mined
 from outcry.client.faults import RefusedByNode
 from outcry.client.files import Progress
-from outcry.client.notes._goals import Dealt
-from outcry.client.notes._spending import Sent
-from outcry.client.notes.borrower import LoanPosition
-from outcry.client.notes.checks import ShownOrigin, ShownPayment
-from outcry.client.notes.lender import LentBalance
-from outcry.client.notes.progress import Stages
-from outcry.client.notes.purse import Approval, PrivateBalance
-from outcry.client.private._keeper import Happened
-from outcry.client.private._listener import T
-from outcry.client.private.private import GroupView, InvitationView
+from outcry.client.private_chat._keeper import Happened
+from outcry.client.private_chat._listener import T
+from outcry.client.private_chat.private import GroupView, InvitationView
 from outcry.client.rates import RateView
 from outcry.client.stream import StreamStatistics, Update
 from outcry.client.talk import ChatView
@@ -64,7 +42,6 @@ from outcry.client.views import (
 )
 from outcry.client.wallet import Wallet
 from outcry.exchange.envelope import Scope
-from outcry.exchange.perpetuals.terms import Terms
 from outcry.exchange.types.actions import (
     Action,
     AllOrNone,
@@ -85,6 +62,29 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.genesis import StakingGenesis, Token
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.registration import ValidatorKeys
+from outcry.features.loans.client.borrower import LoanPosition
+from outcry.features.loans.client.lender import LentBalance
+from outcry.features.loans.types.responses import BidView, LoansView, RoundView
+from outcry.features.notes.client.checks import ShownOrigin, ShownPayment
+from outcry.features.notes.client.goals import Dealt
+from outcry.features.notes.client.progress import Stages
+from outcry.features.notes.client.shielded_wallet import Approval, PrivateBalance
+from outcry.features.notes.client.spending import Sent
+from outcry.features.notes.types.responses import PoolView
+from outcry.features.perpetuals.rules.terms import Terms
+from outcry.features.perpetuals.types.responses import (
+    InstalmentView,
+    InsuranceView,
+    LiquidationView,
+    MarginEntryView,
+    MarginView,
+    OracleView,
+    PerpetualView,
+    PositionView,
+    PreviewView,
+)
+from outcry.features.staking.types.resolution_responses import ResolutionsView
+from outcry.features.staking.types.responses import ContradictionView, ScoreView, ValidatorView
 from outcry.primitives.sealing import Group
 from outcry.primitives.times import Time
 from outcry.primitives.validator_set import ValidatorSet

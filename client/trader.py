@@ -24,11 +24,8 @@ from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
 from outcry.client._beside import beside
-from outcry.client._bids import Bids
 from outcry.client._hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client._http import BUSY_S, HttpStatistics, Nodes
-from outcry.client._leases import Leases
-from outcry.client._listings import Listings
 from outcry.client._money import Money
 from outcry.client._offers import Offers
 from outcry.client._outcomes import Outcomes
@@ -40,7 +37,6 @@ from outcry.client.chain import Chain
 from outcry.client.faults import NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
-from outcry.client.operator import AUTHORIZED_S, SCOPE_DEFAULT, Operator
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes
 from outcry.client.views import FilesView, FillView, OrderView
@@ -57,12 +53,16 @@ from outcry.exchange.types.faults import NoCommitments
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, sign_file_request
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.subaccounts import subaccount_address
+from outcry.features.leases.client import Leases
+from outcry.features.listings.client import Listings
+from outcry.features.loans.client.trader import Bids
+from outcry.features.staking.client import AUTHORIZED_S, SCOPE_DEFAULT, Operator
 from outcry.primitives.cid import from_text
 from outcry.primitives.human_text import composed, harmless
 
 if TYPE_CHECKING:
     from outcry.chat import Body
-    from outcry.client.private import Private
+    from outcry.client.private_chat import Private
 
 SILENCE_S = 30.0  # after which a program counts as dead unless told
 SEQUENCE_AHEAD_NS_MAX = 86_400 * 10**9  # of the clock; a higher sequence is not believed (E443):
@@ -340,7 +340,7 @@ class Trader(Offers, TraderAliases, Operator, Leases, Listings, Bids, Money, Out
         Errors: `KeyNotAuthorized`, `DeviceInUse`, `DeviceDamaged`, OSError, `AccountUnproven`,
         `KeysUnproven`.
         """
-        from outcry.client.private import (  # it loads the libraries of encryption
+        from outcry.client.private_chat import (  # it loads the libraries of encryption
             Identity,
             open_private,
         )

@@ -36,15 +36,10 @@ from outcry.answers.orders import (
     WaitingOrders,
     WaitingOrderView,
 )
-from outcry.answers.resolutions import ResolutionsView
 from outcry.answers.settlement import ClaimView
-from outcry.answers.validators import Contradictions, ContradictionView, ScoreView, ValidatorView
 from outcry.client import amounts
-from outcry.client._futures import Futures
 from outcry.client._listening import Listener
-from outcry.client._loans import Loans
 from outcry.client._pages import all_claims, all_offers
-from outcry.client._pool import Pool
 from outcry.client.amounts import Amount, Grid
 from outcry.client.faults import NodeUnreachable, Unanswered
 from outcry.client.genesis import find_token, verified_genesis
@@ -66,7 +61,17 @@ from outcry.client.views import (
     Status,
     ValidatorsView,
 )
-from outcry.exchange.types.faults.staking import NoStaking, StakeTooSmall
+from outcry.features.loans.client.viewer import Loans
+from outcry.features.notes.client.viewer import Pool
+from outcry.features.perpetuals.client.viewer import Futures
+from outcry.features.staking.types.errors import NoStaking, StakeTooSmall
+from outcry.features.staking.types.resolution_responses import ResolutionsView
+from outcry.features.staking.types.responses import (
+    Contradictions,
+    ContradictionView,
+    ScoreView,
+    ValidatorView,
+)
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.times import Time, read_time
 

@@ -24,7 +24,7 @@ from outcry.answers.node import (
     ProtocolView,
 )
 from outcry.answers.orders import EnvelopeStatus, OwnTradeView
-from outcry.answers.validators import ListingView, ValidatorView
+from outcry.features.staking.types.responses import ListingView, ValidatorView
 
 SCORE_PARTS = 10**9  # a whole score, quality, share or cost
 

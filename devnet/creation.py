@@ -12,8 +12,6 @@ from outcry.devnet.markets import FEE_SECRET, FEES
 from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
 from outcry.devnet.wiring import LOOPBACK, write_config, write_configs
-from outcry.exchange.perpetuals.terms import insurance_address
-from outcry.exchange.staking.rewards import reserve_address
 from outcry.exchange.types.genesis import (
     FEE_SHARE_DEFAULT_PPM,
     INFLATION_DEFAULT_PPM,
@@ -24,6 +22,8 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.perpetuals.rules.terms import insurance_address
+from outcry.features.staking.rules.rewards import reserve_address
 from outcry.node.founding.founders import Founder, Founding, found
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys

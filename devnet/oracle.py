@@ -8,12 +8,12 @@ from collections.abc import Sequence
 
 import trio
 
-from outcry.answers.perpetuals import PerpetualView
 from outcry.client import ClientFault, UnknownSymbol, Viewer
 from outcry.client.known_markets import PERPETUALS_VERSION
 from outcry.client.words import market_symbol
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import NoPerpetuals, PricesNotSimulated
+from outcry.features.perpetuals.types.responses import PerpetualView
 
 FIRST_BLOCK_S_MAX = 30.0  # a new network opens its markets with its first block
 ASKING_S_MAX = 5.0  # a node that takes longer to name its sources is passed over

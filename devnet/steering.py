@@ -4,8 +4,8 @@
     shock(layout, ["BTC", "ETH"], Fraction(3, 5), seconds=20)
     set_fault(layout, "v3", "stuck")
 
-Each changes the file that all simulated sources obey (`node.oracle.steering`); validators follow
-with their next report.
+Each changes the file that all simulated sources obey
+(`features.perpetuals.service.oracle.steering`); validators follow with their next report.
 """
 
 import fcntl
@@ -19,9 +19,13 @@ from typing import Final, cast, get_args
 
 from outcry.devnet.faults import DevnetFault, UnknownNode
 from outcry.devnet.layout import Layout
-from outcry.node.oracle.settings import SourceFault
-from outcry.node.oracle.steering import Steering, decode_steering, read_steering
-from outcry.node.oracle.walk import FIRST_PRICES
+from outcry.features.perpetuals.service.oracle.settings import SourceFault
+from outcry.features.perpetuals.service.oracle.steering import (
+    Steering,
+    decode_steering,
+    read_steering,
+)
+from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
 from outcry.primitives.durable import replace_file
 from outcry.primitives.text_files import TextUnreadable
 

@@ -25,7 +25,6 @@ if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.exchange.envelope import Void as Void
     from outcry.exchange.envelope import envelope_id as envelope_id
     from outcry.exchange.exchange import Exchange as Exchange
-    from outcry.exchange.staking.stakes import StakingStatistics as StakingStatistics
     from outcry.exchange.types.accusation import Accusation as Accusation
     from outcry.exchange.types.accusation import SignedRollup as SignedRollup
     from outcry.exchange.types.block import BlockInput as BlockInput
@@ -53,5 +52,6 @@ if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.exchange.views import ParentView as ParentView
     from outcry.exchange.views import RoomView as RoomView
     from outcry.exchange.views import WaitingView as WaitingView
+    from outcry.features.staking.rules.stakes import StakingStatistics as StakingStatistics
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -2,15 +2,15 @@
 
 from typing import Final
 
-from outcry.exchange.loans import Loans
-from outcry.exchange.notes import Notes
-from outcry.exchange.perpetuals.feature import Perpetuals
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import ActionFault
-from outcry.exchange.types.faults.loans import NoLoans
-from outcry.exchange.types.faults.notes import PoolClosed
-from outcry.exchange.types.faults.perpetuals import NotPerpetual
-from outcry.exchange.types.faults.staking import NoStaking
+from outcry.features.loans.rules import Loans
+from outcry.features.loans.types.errors import NoLoans
+from outcry.features.notes.rules import Notes
+from outcry.features.notes.types.errors import PoolClosed
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.perpetuals.types.errors import NotPerpetual
+from outcry.features.staking.types.errors import NoStaking
 
 NO_DOLLARS: Final = (
     "this network has no dollar token, and so no perpetual markets; trade in spot markets"

@@ -5,13 +5,13 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.disabled_features import refusal_without_feature
 from outcry.exchange.envelope import Admitted
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.owners import Owners
 from outcry.exchange.orders.action_context import ActionContext, Handler
 from outcry.exchange.orders.cancellations import Done
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.together import are_possible
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.people.owners import Owners
 from outcry.exchange.types.actions import Action, Cancel, CancelClient, Place, Together
 from outcry.exchange.types.block import Entry, EntryKind
 from outcry.exchange.types.events import Rejected, rejected

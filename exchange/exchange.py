@@ -49,28 +49,23 @@ from outcry.exchange.envelope import (
 )
 from outcry.exchange.feature import Feature
 from outcry.exchange.hooks import Hooks
-from outcry.exchange.loans import Loans
 from outcry.exchange.money.accounts import Account, TradingKey
 from outcry.exchange.money.conservation import Conservation
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.notes import Notes
 from outcry.exchange.orders.cancellations import Acting, Done, cancel_first
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.people.leases import Leases
-from outcry.exchange.people.owners import Owners
-from outcry.exchange.perpetuals.feature import Perpetuals
 from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.exchange.queries import Queries
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import Fence
 from outcry.exchange.types.block import BlockInput, BlockResult, Entry, EntryKind, Observation
 from outcry.exchange.types.events import Authorized, Event, Fenced, Rejected
@@ -84,10 +79,15 @@ from outcry.exchange.types.faults import (
     MalformedEnvelope,
     SealedWrongly,
 )
-from outcry.exchange.types.faults.staking import NoStaking
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused
+from outcry.features.leases.rules import Leases
+from outcry.features.loans.rules import Loans
+from outcry.features.notes.rules import Notes
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.staking.rules.stakes import Staking
+from outcry.features.staking.types.errors import NoStaking
 from outcry.primitives import codec, later_fields
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree

@@ -27,11 +27,13 @@ from outcry.exchange.orders.all_or_none import TriedRecord
 from outcry.exchange.orders.percentage_of_volume import ParticipantsRecord
 from outcry.exchange.orders.timetable import TimetableRecord
 from outcry.exchange.orders.twaps import TwapsRecord
-from outcry.exchange.people import leases, names, rooms
-from outcry.exchange.staking import convictions, registry, stakes
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import Entry, Withdrawal
 from outcry.exchange.types.network import NodeRecord
+from outcry.features.leases import rules
+from outcry.features.names import rules as names
+from outcry.features.rooms import rules as rooms
+from outcry.features.staking.rules import convictions, registry, stakes
 from outcry.primitives import codec
 from outcry.primitives.codec import Record
 from outcry.primitives.first_release import Thing
@@ -421,13 +423,13 @@ def _stakes(stored: Thing) -> stakes.StakesRecord:
     return stakes.StakesRecord(stored.epoch, stored.rewards.since_ms, kept)
 
 
-def _leases(stored: Thing) -> leases.LeasesRecord:
-    return leases.LeasesRecord(
+def _leases(stored: Thing) -> rules.LeasesRecord:
+    return rules.LeasesRecord(
         stored.epoch,
         stored.keyed,
         stored._next,
         [
-            leases.LeaseRecord(
+            rules.LeaseRecord(
                 item.number,
                 item.account,
                 item.owner,

@@ -8,9 +8,9 @@ from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.staking.convictions import Convictions
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.pauses import EPOCHS
+from outcry.features.staking.rules.convictions import Convictions
+from outcry.features.staking.rules.stakes import Staking
 
 SCHEDULED: Final = (
     "begin_epoch",

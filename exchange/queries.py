@@ -14,17 +14,11 @@ from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.notes import Notes
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.offers import Offers, PrivateOffer
 from outcry.exchange.orders.switches import Switches
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.people.leases import Leases
-from outcry.exchange.people.names import Names
-from outcry.exchange.people.rooms import Rooms
-from outcry.exchange.perpetuals.feature import Perpetuals
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market
 from outcry.exchange.types.registration import Registration
@@ -42,6 +36,12 @@ from outcry.exchange.views import (
     order_view,
     room_view,
 )
+from outcry.features.leases.rules import Leases
+from outcry.features.names.rules import Names
+from outcry.features.notes.rules import Notes
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.rooms.rules import Rooms
+from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.merkle import MerkleTree
 
 OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are on the next page

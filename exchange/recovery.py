@@ -25,21 +25,21 @@ from outcry.exchange.envelope import Admitted, Transaction, Void
 from outcry.exchange.exchange import Exchange
 from outcry.exchange.feature import Feature
 from outcry.exchange.hooks import SCHEDULED, has_hook
-from outcry.exchange.loans import Loans
 from outcry.exchange.matching.halts import Halts
 from outcry.exchange.money.inbox import Inbox
-from outcry.exchange.notes import Notes
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import feature_pause, market_pause
-from outcry.exchange.perpetuals.feature import Perpetuals
-from outcry.exchange.perpetuals.oracle import Oracle
 from outcry.exchange.protocol import VERSIONS
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import BlockInput
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.pauses import EPOCHS, FILLS, REQUEST, Pause
-from outcry.exchange.types.perpetuals import AddMargin
+from outcry.features.loans.rules import Loans
+from outcry.features.notes.rules import Notes
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.perpetuals.rules.oracle import Oracle
+from outcry.features.perpetuals.types.actions import AddMargin
 
 OWNER_PAUSES_MAX: Final = 4  # in force at once; if more were needed, all owners are paused
 

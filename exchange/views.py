@@ -12,11 +12,11 @@ from outcry.exchange.orders.brackets import Exit, order_of
 from outcry.exchange.orders.offers import PrivateOffer
 from outcry.exchange.orders.parents import Parent
 from outcry.exchange.orders.waiting import Waiting
-from outcry.exchange.people.leases import LeaseStatistics
-from outcry.exchange.people.rooms import Room
-from outcry.exchange.staking.stakes import StakingStatistics
 from outcry.exchange.types.actions import AtMarket, Conditional, Offer, ParentAction, Place, Side
 from outcry.exchange.types.genesis import PoolTerms
+from outcry.features.leases.rules import LeaseStatistics
+from outcry.features.rooms.rules import Room
+from outcry.features.staking.rules.stakes import StakingStatistics
 
 CHECKSUM_LEVELS = 25
 MERGED_LEVELS_MAX = 5_000  # of each side; deeper ones are left out, and `partial` says so

@@ -33,10 +33,10 @@ file_gb_per_account = 1     # of that, what each account may keep in files; 0: n
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
 secret = "signer.secret"    # the file that both have
 
-[oracle]                    # only to ask others than all exchanges; see `node.oracle.settings`
+[oracle]                    # only to ask others than all exchanges; see `features.perpetuals.service.oracle.settings`
 source = ["coinbase", "kraken", "bitstamp"]
 
-[pool]                      # private payments; see `node.pool.settings`
+[pool]                      # private payments; see `features.notes.service.settings`
 carry = true
 """
 
@@ -47,9 +47,9 @@ from typing import Annotated, Literal
 import msgspec
 
 from outcry.consensus import Timing
+from outcry.features.notes.service.settings import PoolSection
+from outcry.features.perpetuals.service.oracle.settings import OracleSection
 from outcry.node.faults import ConfigInvalid
-from outcry.node.oracle.settings import OracleSection
-from outcry.node.pool.settings import PoolSection
 from outcry.primitives.mismatch import mismatch
 from outcry.primitives.text_files import TextUnreadable, parse_toml, read_text
 

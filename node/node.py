@@ -14,7 +14,6 @@ import trio
 
 from outcry.answers.node import OwnView, Status
 from outcry.answers.orders import EnvelopeStatus
-from outcry.answers.perpetuals import SourceView
 from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
 from outcry.consensus import (
@@ -34,6 +33,14 @@ from outcry.consensus import (
 )
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
+from outcry.features.leases.service.keeping import Keeping
+from outcry.features.loans.service.service import Watching
+from outcry.features.notes.service.service import Pool
+from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
+from outcry.features.perpetuals.types.responses import SourceView
+from outcry.features.staking.service.beacon import deal_seed
+from outcry.features.staking.service.directory import Validators
+from outcry.features.staking.service.rotation import Rotation
 from outcry.node.agreement.asking import Asking
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.dispatch import Frames
@@ -48,19 +55,15 @@ from outcry.node.execution.ledger import Ledger
 from outcry.node.execution.state import State
 from outcry.node.faults import KeysMismatch, NotReady, VaultStopped
 from outcry.node.files.downloads import Downloads
-from outcry.node.files.leased import Keeping
 from outcry.node.files.mirror import mirror_of
 from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
 from outcry.node.founding.genesis import agreement
 from outcry.node.keys import KeptElsewhere, NodeKeys
-from outcry.node.loans.service import Watching
-from outcry.node.oracle.reporting import PriceReporter
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
 from outcry.node.orders.unsealing import Unsealing
-from outcry.node.pool.service import Pool
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.settlement.observer import Observer
@@ -73,9 +76,6 @@ from outcry.node.telemetry import vitals
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.pulse import Pulse
 from outcry.node.telemetry.status import Settled, status_of
-from outcry.node.validators.beacon import deal_seed
-from outcry.node.validators.directory import Validators
-from outcry.node.validators.rotation import Rotation
 from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault

@@ -28,9 +28,9 @@ MODULES = (
     "outcry.exchange.matching.tape",
     "outcry.exchange.money.accounts",
     "outcry.exchange.money.nonces",
-    "outcry.exchange.perpetuals.alarms",
-    "outcry.exchange.perpetuals.margin",
-    "outcry.exchange.perpetuals.requirements",
+    "outcry.features.perpetuals.rules.alarms",
+    "outcry.features.perpetuals.rules.margin",
+    "outcry.features.perpetuals.rules.requirements",
 )
 PACKAGES = ("exchange", "primitives")  # where these modules, and all that they import, are
 LIBRARY = "outcry__mypyc"  # has the code of all modules; each of them only loads it

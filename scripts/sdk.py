@@ -16,9 +16,9 @@ from pathlib import Path
 from textwrap import dedent, indent
 
 from outcry.client import Chain, Stream, Trader, Viewer
-from outcry.client.notes.purse import Purse
-from outcry.client.private import Private
-from outcry.client.private._listener import Listener
+from outcry.client.private_chat import Private
+from outcry.client.private_chat._listener import Listener
+from outcry.features.notes.client.shielded_wallet import Purse
 
 ROOT = Path(__file__).resolve().parent.parent
 TYPES = ROOT / "client" / "synchronous.pyi"

@@ -12,7 +12,7 @@ from outcry.devnet.markets import read_markets
 from outcry.devnet.plan import DAY_S, Plan
 from outcry.devnet.steering import steer
 from outcry.exchange.protocol import NEWEST
-from outcry.node.oracle.walk import FIRST_PRICES
+from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.testing._node import LocalNode, LocalNodeMisused
 

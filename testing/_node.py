@@ -17,12 +17,12 @@ from outcry.client import Amount, UnknownSymbol, Wallet, parse_address, units
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
 from outcry.devnet.processes import tail
 from outcry.devnet.steering import steer_file
-from outcry.exchange.perpetuals.feature import UPDATE_MS
+from outcry.features.perpetuals.rules.feature import UPDATE_MS
+from outcry.features.perpetuals.service.oracle.steering import FILE_NAME
 from outcry.node.config import load_config
 from outcry.node.exits import faults_in
 from outcry.node.founding.genesis import deployment_of, load_genesis
 from outcry.node.keys import load_keys
-from outcry.node.oracle.steering import FILE_NAME
 from outcry.settlement import Deployer, dev_key
 from outcry.testing._logs import logging_to
 from outcry.testing._validator import open_validator

@@ -10,7 +10,6 @@ from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
-from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.exchange.orders.commitments import (
     BOND_RATIO,
     WAITING_ITEMS_MAX,
@@ -19,13 +18,14 @@ from outcry.exchange.orders.commitments import (
 from outcry.exchange.orders.parents import SLICE_MS_MIN
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX, PLACES_PER_MARKET_MAX
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
-from outcry.exchange.people.leases import LEASES_ITEMS_MAX, LEASES_PER_OWNER_ITEMS_MAX
-from outcry.exchange.people.names import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
-from outcry.exchange.people.rooms import ROOMS_ITEMS_MAX
-from outcry.exchange.staking.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.network import NODE_RECORD_BYTES_MAX
-from outcry.exchange.types.resolutions import NOTICE_DAYS_MIN
+from outcry.features.leases.rules import LEASES_ITEMS_MAX, LEASES_PER_OWNER_ITEMS_MAX
+from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
+from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
+from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
+from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
+from outcry.features.staking.types.resolutions import NOTICE_DAYS_MIN
 from outcry.primitives.dagpb import LINKS_MAX
 from outcry.primitives.faults import Fault
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX

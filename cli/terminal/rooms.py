@@ -21,7 +21,7 @@ from outcry.cli.terminal.conversation import inset
 
 if TYPE_CHECKING:
     from outcry.client import ChatView, Trader, Viewer, Wallet
-    from outcry.client.private import Private
+    from outcry.client.private_chat import Private
 
 MESSAGES_DEFAULT = 50
 _SOON_S = 604_800  # before a key expires, the user is told

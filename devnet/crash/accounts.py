@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
-from outcry.answers.perpetuals import MarginEntryView, MarginView, PerpetualView
 from outcry.client import RefusedByNode, Viewer, parse_address, text
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.crash.crowd import crowd_names
@@ -11,6 +10,7 @@ from outcry.devnet.crash.report import Fate
 from outcry.devnet.crash.sizes import CROWD_TRADERS_MAX
 from outcry.devnet.live.session import bot_names
 from outcry.devnet.traders import wallet_of
+from outcry.features.perpetuals.types.responses import MarginEntryView, MarginView, PerpetualView
 
 FOLLOWED_TRADERS_MAX = 32  # of the funded accounts; the others appear only if they are liquidated
 PAGE_ROWS = 100

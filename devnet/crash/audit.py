@@ -9,10 +9,10 @@ from contextlib import closing
 import httpx
 import trio
 
-from outcry.answers.perpetuals import InsuranceView
 from outcry.client import Viewer, text
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
+from outcry.features.perpetuals.types.responses import InsuranceView
 from outcry.node.founding.genesis import deployment_of
 from outcry.settlement import Chain
 

@@ -15,7 +15,6 @@ from typing import NamedTuple, TypeVar
 
 import trio
 
-from outcry.answers.perpetuals import PerpetualView
 from outcry.client import ClientFault, Trader
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import PriceNotGood
@@ -34,7 +33,8 @@ from outcry.exchange.types.actions import (
     Side,
 )
 from outcry.exchange.types.genesis import PPM
-from outcry.exchange.types.perpetuals import AddMargin, Backstop, RemoveMargin, SetLeverage
+from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin, SetLeverage
+from outcry.features.perpetuals.types.responses import PerpetualView
 
 LEVERAGES = (50, 20, 10, 5, 3, 2)  # of the losers, in turn; no more than the market allows
 WINNERS = (15, 2)  # likewise

@@ -11,7 +11,6 @@ from operator import attrgetter
 import trio
 from msgspec.structs import replace
 
-from outcry.answers.perpetuals import LiquidationView, PerpetualView
 from outcry.client import ClientFault, NotExecuted, Viewer, text
 from outcry.devnet import steering
 from outcry.devnet.cluster import Cluster, Progress
@@ -26,6 +25,7 @@ from outcry.devnet.oracle import steerable, why_not_good
 from outcry.devnet.traders import running_nodes
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.types.responses import LiquidationView, PerpetualView
 
 POLL_S = 0.5
 TELL_S = 5.0  # between two lines with the marks

@@ -3,13 +3,13 @@
 Their positions are bounded, and small beside their margin: no crash liquidates them.
 """
 
-from outcry.answers.perpetuals import MarginView, PerpetualView
 from outcry.client import Trader
 from outcry.devnet.live.bots import Maker, Taker
 from outcry.devnet.live.quoting import Quote, limit_taken, quotes, side_within
 from outcry.exchange.types.actions import Lifetime, Place
 from outcry.exchange.types.genesis import Market
-from outcry.exchange.types.perpetuals import AddMargin
+from outcry.features.perpetuals.types.actions import AddMargin
+from outcry.features.perpetuals.types.responses import MarginView, PerpetualView
 
 MARGIN_DOLLARS = 100_000  # with which a bot begins
 LEVEL_DOLLARS = 500  # what each quote of the maker is worth

@@ -7,7 +7,6 @@ from pathlib import Path
 import msgspec
 import trio
 
-from outcry.answers.perpetuals import PerpetualView
 from outcry.client import ClientFault, Grid, Trader, Viewer, text
 from outcry.client.words import market_symbol
 from outcry.devnet.cluster import Cluster, Progress
@@ -17,6 +16,7 @@ from outcry.devnet.live.perpetuals import Index, PerpetualMaker, PerpetualTaker,
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated
 from outcry.devnet.oracle import perpetuals_of
 from outcry.devnet.traders import count_trades, open_traders, running_nodes, spot_tokens
+from outcry.features.perpetuals.types.responses import PerpetualView
 from outcry.node.founding.genesis import load_genesis
 
 TELL_S = 5.0  # between two looks at how it goes

@@ -21,7 +21,7 @@ from outcry.client import Trader
 from outcry.client.stream import Stream
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.membership import operator
-from outcry.exchange.types.notes import Spend
+from outcry.features.notes.types.actions import Spend
 from outcry.primitives import groth16
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER, to_word

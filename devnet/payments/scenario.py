@@ -19,8 +19,6 @@ import trio
 
 from outcry.answers.account_events import ForfeitedView
 from outcry.client import Trader, Viewer, text
-from outcry.client.notes.faults import NoPool
-from outcry.client.notes.purse import Purse
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.crash.audit import agreed, roots_at
@@ -29,7 +27,9 @@ from outcry.devnet.faults import NotRunning, UnknownNode
 from outcry.devnet.layout import NodeState
 from outcry.devnet.payments.cheat import Cheat, cheating
 from outcry.devnet.traders import open_traders, running_nodes
-from outcry.exchange.types.faults.notes import ProofWrong
+from outcry.features.notes.client.faults import NoPool
+from outcry.features.notes.client.shielded_wallet import Purse
+from outcry.features.notes.types.errors import ProofWrong
 from outcry.primitives.notes.entries import Spending, decode_entry
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.wallet.records import Kind

@@ -25,7 +25,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 if TYPE_CHECKING:
     from outcry.exchange.matching.icebergs import Hidden
     from outcry.exchange.money.accounts import Account, Wallet
-    from outcry.exchange.perpetuals.desk import Desk
+    from outcry.features.perpetuals.rules.desk import Desk
 
 ANY_PRICE_KEY: Final = -(2**62)  # below the key of every level, as its opposite is above: no limit
 EMPTY_LEVELS_MAX = 256  # beyond as many as were in use; then all empty ones are let go of

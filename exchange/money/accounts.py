@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from outcry.exchange.orders.offers import PrivateOffer
     from outcry.exchange.orders.parents import Parent
     from outcry.exchange.orders.waiting import Waiting
-    from outcry.exchange.perpetuals.backstops import BackstopOffer
+    from outcry.features.perpetuals.rules.backstops import BackstopOffer
 
     # An order that waits outside the book.
     Outside: TypeAlias = Waiting | Parent | Exit | PrivateOffer | BackstopOffer
@@ -176,7 +176,7 @@ class Account:
     `exchange.money.rollups`. `owner` is the main account of whoever owns this one: itself, with
     `number` 0, for a main account, which also has the `keys` of all and knows the other
     `subaccounts` by number, the `name` of the owner, empty for none, and the `tier` of their fees,
-    0 for none; see `exchange.people.names` and `exchange.money.volumes`.
+    0 for none; see `features.names.rules` and `exchange.money.volumes`.
     """
 
     __slots__ = (

@@ -5,9 +5,9 @@ deposits.credit(entry)           # an entry of the inbox, consumed by two thirds
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.block import Entry
 from outcry.exchange.types.events import Deposited
+from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import AMOUNT_MAX
 
 

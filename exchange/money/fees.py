@@ -26,12 +26,12 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.volumes import Volumes
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import Refer, Side
 from outcry.exchange.types.events import FeeShared, Filled, Referred
 from outcry.exchange.types.faults import NoReferrals, ReferralFixed, StateCorrupt, UnknownReferrer
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.views import StandingView
+from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 

@@ -36,10 +36,10 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types.block import Rollup
 from outcry.exchange.types.events import RollupCut
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.primitives import keccak_tree
 from outcry.primitives.anchors import withdrawal_leaf
 from outcry.primitives.annex import Annex, encode_annex

@@ -55,9 +55,9 @@ from outcry.exchange.orders.waiting import Group, Queue, Waiting
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import Cancel, Conditional, Reduce, Trigger
 from outcry.exchange.types.events import Armed, Disarmed, Filled, Triggered
-from outcry.exchange.types.events.perpetuals import PositionChanged
 from outcry.exchange.types.faults import DuplicateClientId, StateCorrupt, UnknownOrder
 from outcry.exchange.types.pauses import FILLS
+from outcry.features.perpetuals.types.events import PositionChanged
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

@@ -11,6 +11,7 @@ from outcry.exchange.matching.halts import Halts
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.void_bonds import VoidBonds
@@ -25,13 +26,12 @@ from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.switches import Switches
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.people.leases import Leases
-from outcry.exchange.people.names import Names
-from outcry.exchange.people.owners import Owners
-from outcry.exchange.people.rooms import Rooms
 from outcry.exchange.protocol.rules import Rules
-from outcry.exchange.staking.convictions import Convictions
-from outcry.exchange.staking.stakes import Staking
+from outcry.features.leases.rules import Leases
+from outcry.features.names.rules import Names
+from outcry.features.rooms.rules import Rooms
+from outcry.features.staking.rules.convictions import Convictions
+from outcry.features.staking.rules.stakes import Staking
 
 RULES: Final = Rules(
     1,

@@ -3,10 +3,10 @@ others only."""
 
 from typing import Final
 
-from outcry.exchange.matching.listings import Listings
 from outcry.exchange.money.rounding import RoundedDown
 from outcry.exchange.orders.parents import FollowingOthers
 from outcry.exchange.protocol.rules import Rules
+from outcry.features.listings.rules import Listings
 
 RULES: Final = Rules(
     2,

@@ -2,9 +2,9 @@
 
 from typing import Final
 
-from outcry.exchange.perpetuals.feature import Perpetuals
-from outcry.exchange.perpetuals.oracle import Oracle
 from outcry.exchange.protocol.rules import Rules
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.perpetuals.rules.oracle import Oracle
 
 RULES: Final = Rules(
     3,

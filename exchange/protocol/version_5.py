@@ -2,8 +2,8 @@
 
 from typing import Final
 
-from outcry.exchange.loans import Loans
 from outcry.exchange.protocol.rules import Rules
+from outcry.features.loans.rules import Loans
 
 RULES: Final = Rules(
     5,

@@ -2,18 +2,18 @@
 
 from typing import Final
 
-from outcry.exchange.loans.lenders import BoundedDebts
-from outcry.exchange.loans.quotes import SeparatePrices
-from outcry.exchange.loans.sale import BidSizeClasses
-from outcry.exchange.loans.spare import SpareForExits
 from outcry.exchange.matching.halts import NoBandsWhenClosed
 from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
 from outcry.exchange.orders.parents import TurnForEveryMarket
-from outcry.exchange.perpetuals.safeguards import PerpetualSafeguards
 from outcry.exchange.protocol.rules import Rules
-from outcry.exchange.staking.resolutions import ResumeVotes
+from outcry.features.loans.rules.lenders import BoundedDebts
+from outcry.features.loans.rules.quotes import SeparatePrices
+from outcry.features.loans.rules.sale import BidSizeClasses
+from outcry.features.loans.rules.spare import SpareForExits
+from outcry.features.perpetuals.rules.safeguards import PerpetualSafeguards
+from outcry.features.staking.rules.resolutions import ResumeVotes
 
 RULES: Final = Rules(
     6,

@@ -419,7 +419,7 @@ class CloseAccount(Action, tag=23):
 
 class Lease(Action, tag=42):
     """Have validators keep the file `cid` of `size` bytes for so many epochs more, after the one
-    that runs. `pieces` is the root of the tree over its pieces. See `exchange.people.leases`."""
+    that runs. `pieces` is the root of the tree over its pieces. See `features.leases.rules`."""
 
     scope = Scope.TRANSFER | Scope.CHAT
 
@@ -438,7 +438,7 @@ class EndLease(Action, tag=43):
 
 
 class TakeName(Action, tag=45):
-    """Call the owner `name` from now on, or nothing if it is empty. See `exchange.people.names`."""
+    """Call the owner `name` from now on, or nothing if it is empty. See `features.names.rules`."""
 
     scope = Scope.TRANSFER | Scope.CHAT
 
@@ -446,7 +446,7 @@ class TakeName(Action, tag=45):
 
 
 class SetRoom(Action, tag=46):
-    """Open a community room, or change one's own. See `exchange.people.rooms`.
+    """Open a community room, or change one's own. See `features.rooms.rules`.
 
     `about` says what it is for. An account waits `slow_ms` between two messages there, and what is
     said is deleted after `keep_hours`; 0 is as late as possible. So no pause is longer than what

@@ -151,7 +151,7 @@ class BlockInput:
     epoch         in the first block of an epoch but the first, where there is staking
     version       of the protocol, by which the block is executed; see `exchange.protocol`
     prices        in the order of the block's links; a version without an oracle ignores them
-    proofs        verdicts that were made beforehand, by name; see `exchange.notes.proofs`
+    proofs        verdicts that were made beforehand, by name; see `features.notes.rules.proofs`
     pauses        that begin with it, because it fails without them; see `exchange.recovery`
     """
 

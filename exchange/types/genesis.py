@@ -177,7 +177,7 @@ def least_lot_units(*fees_ppm: int) -> int:
 
 
 class StorageRules(Record):
-    """What validators keep of people's files; see `exchange.people.leases`. Only where there are
+    """What validators keep of people's files; see `features.leases.rules`. Only where there are
     stakes.
 
     copies         so many validators keep each file
@@ -221,7 +221,7 @@ class StakingGenesis(Record):
 
 
 class PoolTerms(Record):
-    """On what terms the pool of private notes is open; see `exchange.notes`. Lists are by token.
+    """On what terms the pool of private notes is open; see `features.notes.rules`. Lists are by token.
 
     fee_units  what the network takes for each shielding and each proof
     day_units  so much may leave the pool in a day even if that is more than a quarter of it

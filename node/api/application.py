@@ -15,6 +15,16 @@ from starlette.routing import Route as StarletteRoute
 from starlette.routing import WebSocketRoute
 from starlette.types import Receive, Scope, Send
 
+from outcry.features.leases.service.routes import LEASE_ROUTES
+from outcry.features.loans.service.routes import LOAN_ROUTES
+from outcry.features.names.service import NAME_ROUTES
+from outcry.features.notes.service.routes import POOL_ROUTES
+from outcry.features.perpetuals.service.margin_routes import MARGIN_ROUTES
+from outcry.features.perpetuals.service.market_routes import PERPETUAL_ROUTES
+from outcry.features.perpetuals.service.oracle_routes import ORACLE_ROUTES
+from outcry.features.rooms.service import ROOM_ROUTES
+from outcry.features.staking.service.resolution_routes import RESOLUTION_ROUTES
+from outcry.features.staking.service.routes import VALIDATOR_ROUTES
 from outcry.node.api.accounts import ACCOUNT_ROUTES
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.blocks import BLOCK_ROUTES
@@ -27,23 +37,14 @@ from outcry.node.api.face import NodeFace
 from outcry.node.api.fees import FEE_ROUTES
 from outcry.node.api.files import FILE_ROUTES
 from outcry.node.api.hub import Hub
-from outcry.node.api.leases import LEASE_ROUTES
-from outcry.node.api.loans import LOAN_ROUTES
-from outcry.node.api.margin import MARGIN_ROUTES
 from outcry.node.api.markets import MARKET_ROUTES
 from outcry.node.api.meta import META_ROUTES
 from outcry.node.api.middleware import BODIES_BYTES_MAX, Middleware
-from outcry.node.api.names import NAME_ROUTES
 from outcry.node.api.openapi import openapi_document
-from outcry.node.api.oracle import ORACLE_ROUTES
 from outcry.node.api.page import Start, installed_page
-from outcry.node.api.perpetuals import PERPETUAL_ROUTES
-from outcry.node.api.pool import POOL_ROUTES
 from outcry.node.api.posts import Posts
 from outcry.node.api.proxies import Proxies
-from outcry.node.api.resolutions import RESOLUTION_ROUTES
 from outcry.node.api.risk import RISK_ROUTES
-from outcry.node.api.rooms import ROOM_ROUTES
 from outcry.node.api.route import QUERY_THREADS_MAX, Call, Nothing, Route, Services
 from outcry.node.api.sending import (
     EXPORTS_MAX,
@@ -56,7 +57,6 @@ from outcry.node.api.settlement import SETTLEMENT_ROUTES
 from outcry.node.api.shares import Shares
 from outcry.node.api.statistics import STATISTICS_ROUTES
 from outcry.node.api.stream import Streams
-from outcry.node.api.validators import VALIDATOR_ROUTES
 from outcry.node.api.worth import WORTH_ROUTES
 from outcry.node.directory import EMPTY, Directory
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics

@@ -4,22 +4,22 @@ from typing import Protocol
 
 from outcry.answers.node import Status
 from outcry.answers.orders import EnvelopeStatus
-from outcry.answers.perpetuals import SourceView
 from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
 from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Exchange
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
+from outcry.features.notes.service.service import Pool
+from outcry.features.perpetuals.types.responses import SourceView
+from outcry.features.staking.service.directory import Validators
 from outcry.node.config import Config
 from outcry.node.execution.feed import Feed
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import Files
-from outcry.node.pool.service import Pool
 from outcry.node.settlement.claims import Page
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.status import Settled
-from outcry.node.validators.directory import Validators
 from outcry.primitives.faults import RemoteFault
 from outcry.storage import Index
 

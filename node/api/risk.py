@@ -6,8 +6,8 @@ import msgspec
 import trio
 
 from outcry.answers.accounts import AccountDayView, HoldingView, MeasureView, RiskView
-from outcry.exchange.perpetuals.terms import margin_token
 from outcry.exchange.types.faults import UnknownToken
+from outcry.features.perpetuals.rules.terms import margin_token
 from outcry.node.api.face import NodeFace
 from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import GivenHex20, GivenSymbol, hexed, unhexed

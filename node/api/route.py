@@ -17,7 +17,7 @@ import msgspec
 import trio
 from starlette.responses import Response
 
-from outcry.answers.perpetuals import InsuranceView
+from outcry.features.perpetuals.types.responses import InsuranceView
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.face import NodeFace
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written

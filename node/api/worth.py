@@ -7,7 +7,7 @@ import trio
 
 from outcry.answers.accounts import ValueHistory, ValuePointView
 from outcry.answers.markets import Interval
-from outcry.exchange.perpetuals.views import MarginView
+from outcry.features.perpetuals.rules.views import MarginView
 from outcry.node.api.face import NodeFace
 from outcry.node.api.risk import RECORDING_INTERVAL_S, holder_of, reference_of
 from outcry.node.api.route import Call, Nothing, Route

@@ -7,8 +7,8 @@ from typing import Final
 from outcry.chat import LANES, RoomRules
 from outcry.exchange import Exchange, RoomView
 from outcry.exchange.envelope import Scope
-from outcry.exchange.people.rooms import chat_name
 from outcry.exchange.types.genesis import Market
+from outcry.features.rooms.rules import chat_name
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import Index, KeyRow, RoomRow
 

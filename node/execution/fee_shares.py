@@ -15,7 +15,7 @@ from typing import Final, NamedTuple
 
 from outcry.exchange import Event, Exchange
 from outcry.exchange.types.events import Deposited, FeeShared, Transferred
-from outcry.exchange.types.events.notes import Unshielded
+from outcry.features.notes.types.events import Unshielded
 
 Totals = tuple[tuple[int, ...], tuple[int, ...]]
 """Units of all fees so far by token: the fund's, and the company's."""

@@ -16,10 +16,10 @@ from typing import Final, get_args
 
 from outcry.exchange import Event
 from outcry.exchange.types.events import Deposited, Transferred, Withdrawn
-from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
-from outcry.exchange.types.events.perpetuals import CollateralSold, InsurancePaid, MarginMoved
-from outcry.exchange.types.events.staking import Rewarded, StakeChanged
-from outcry.exchange.types.loans import FinderRewarded, PledgesBought
+from outcry.features.loans.types.actions import FinderRewarded, PledgesBought
+from outcry.features.notes.types.events import Carried, Shielded, Unshielded
+from outcry.features.perpetuals.types.events import CollateralSold, InsurancePaid, MarginMoved
+from outcry.features.staking.types.events import Rewarded, StakeChanged
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import MARGIN_TOKEN, FlowRow
 

@@ -34,8 +34,8 @@ from outcry.exchange.types.events import (
     Triggered,
     Unplaced,
 )
-from outcry.exchange.types.events.perpetuals import BackstopPlaced
-from outcry.exchange.types.perpetuals import Backstop
+from outcry.features.perpetuals.types.actions import Backstop
+from outcry.features.perpetuals.types.events import BackstopPlaced
 from outcry.storage import OrderClosed, OrderFilled, OrderRow
 
 KINDS: Final[Mapping[type, OrderKind]] = {

@@ -19,6 +19,7 @@ import trio
 from outcry.consensus import Announced, Block, Executed, Finalized, SetComputed
 from outcry.consensus.upgrades import Upgrades, first_unknown
 from outcry.exchange import Event
+from outcry.features.notes.service.proofs import Proofs
 from outcry.node.agreement.driver import Driver
 from outcry.node.execution.executor import (
     ExecutedBlock,
@@ -35,7 +36,6 @@ from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of
 from outcry.node.orders.groups import Groups
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.unsealing import Unsealing
-from outcry.node.pool.proofs import Proofs
 from outcry.primitives.eip712 import Domain
 from outcry.storage import ChainRecord, Index, RollupRow
 

@@ -9,8 +9,6 @@ import msgspec
 from outcry.answers.blocks import Outcome
 from outcry.consensus import Block
 from outcry.exchange import Admitted, BlockResult, Refused, Void
-from outcry.exchange.people.rooms import chat_name
-from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.types.events import (
     ActionRejected,
     Authorized,
@@ -19,18 +17,20 @@ from outcry.exchange.types.events import (
     Rejected,
     Resized,
 )
-from outcry.exchange.types.events.perpetuals import Funded, PositionChanged
 from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.node.execution.batch import Batch
-from outcry.node.execution.flows import FLOWS, flow_rows
-from outcry.node.execution.history import offer_fills, order_ends, order_rows
-from outcry.node.execution.margin_history import (
+from outcry.features.perpetuals.rules.terms import insurance_address
+from outcry.features.perpetuals.service.margin_history import (
     ENTERED,
     entry_rows,
     instalment_rows,
     liquidation_rows,
 )
+from outcry.features.perpetuals.types.events import Funded, PositionChanged
+from outcry.features.rooms.rules import chat_name
+from outcry.node.execution.batch import Batch
+from outcry.node.execution.flows import FLOWS, flow_rows
+from outcry.node.execution.history import offer_fills, order_ends, order_rows
 from outcry.node.settlement.signers import encode_signers, signers_in
 from outcry.primitives import codec
 from outcry.primitives.anchors import data_hash

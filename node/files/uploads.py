@@ -5,7 +5,7 @@
 
 A file of an account is a pin named after both, so it is there whole or not at all, whatever happens
 to the process. Anybody may read it, here (`node.files.downloads`) and over Bitswap. A validator
-leaves half of its room to what it has to keep (`node.files.leased`).
+leaves half of its room to what it has to keep (`features.leases.service.keeping`).
 """
 
 import shutil

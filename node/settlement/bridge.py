@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import trio
 
 from outcry.exchange import Accusation
-from outcry.exchange.staking.convictions import Convictions
+from outcry.features.staking.rules.convictions import Convictions
 from outcry.node.keys import NodeKeys
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.purse import Purse

@@ -9,7 +9,7 @@ import psutil
 
 from outcry.answers.node import CheckpointView, EvmView, PauseView, PeerView, ProtocolView, Status
 from outcry.exchange.pauses import PauseRecord
-from outcry.exchange.staking.resolutions import Resolutions
+from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.p2p import PeerStatus
 
 if TYPE_CHECKING:

@@ -18,11 +18,11 @@ import psutil
 import structlog
 
 from outcry.answers.node import OwnView
-from outcry.answers.perpetuals import PriceState
 from outcry.consensus import ReplicaStatistics
 from outcry.consensus.participation import SCORE_ONE
-from outcry.exchange.perpetuals.views import PerpetualView
 from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.rules.views import PerpetualView
+from outcry.features.perpetuals.types.responses import PriceState
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.node.telemetry.status import software_version
 from outcry.p2p import PeerStatus

@@ -1,6 +1,6 @@
 """What a proof can do beside paying: open a position, change one, or lend. All of it is public.
 
-`exchange.loans` has the rules, and `primitives.notes.cover` the arithmetic.
+`features.loans.rules` has the rules, and `primitives.notes.cover` the arithmetic.
 """
 
 from collections.abc import Sequence

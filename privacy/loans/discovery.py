@@ -14,7 +14,7 @@ the others, the longest weak then make up the first batch, which takes no more u
 from collections.abc import Sequence
 from typing import Final
 
-from outcry.exchange.types.loans import ROUND_ITEMS_MAX
+from outcry.features.loans.types.actions import ROUND_ITEMS_MAX
 from outcry.primitives.notes.cover import up
 from outcry.primitives.notes.deeds import Quote
 from outcry.privacy.loans.positions import Positions, health_percent

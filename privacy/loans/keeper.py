@@ -1,4 +1,4 @@
-"""One validator's watch keys, and what it owes the others. `exchange.loans.watch` has the rules.
+"""One validator's watch keys, and what it owes the others. `features.loans.rules.watch` has the rules.
 
     keeper = Keeper(account, mailbox_secret)
     actions = keeper.duties(watch)           # what to send now; the same until the watch shows it
@@ -14,9 +14,9 @@ from itertools import islice
 
 from nacl.public import PrivateKey
 
-from outcry.exchange.loans.watch import Watch, WatchKey
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.loans import NAMES_ITEMS_MAX, Enlist, HandKey, Vouch
+from outcry.features.loans.rules.watch import Watch, WatchKey
+from outcry.features.loans.types.actions import NAMES_ITEMS_MAX, Enlist, HandKey, Vouch
 from outcry.primitives.notes.deeds import Opening
 from outcry.privacy.loans.sealing import NOTHING_SEALED, open_key, open_position, seal
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from secrets import randbelow
 from typing import NamedTuple
 
-from outcry.exchange.types.loans import Liquidate, Taking
+from outcry.features.loans.types.actions import Liquidate, Taking
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import LiquidationClaim, round_context

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final, Self
 
-from outcry.exchange.loans.lenders import YEAR_MINUTES
+from outcry.features.loans.rules.lenders import YEAR_MINUTES
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import BySlot, Change, Quote, by_slot, masked
 from outcry.privacy.statements import Position
@@ -74,7 +74,7 @@ class Basis:
         return min(held, spare // prices[slot]) if prices[slot] else held
 
     def _cover(self, *, is_relief: bool) -> tuple[int, BySlot]:
-        """(limit, prices), as `exchange.loans.deals` wants them."""
+        """(limit, prices), as `features.loans.rules.deals` wants them."""
         if is_relief:
             return cover.liquidation_limit(self.later), self.prices
         prices = self.prices if self.is_good else masked(self.prices, self.backing)

@@ -17,8 +17,8 @@ from typing import Final, NamedTuple, TypeAlias
 
 from msgspec.structs import asdict
 
-from outcry.exchange.types.loans import Deal
-from outcry.exchange.types.notes import Shield, Spend
+from outcry.features.loans.types.actions import Deal
+from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.notes.claims import TransactionClaim, deed_context, payment_context
 from outcry.primitives.notes.deeds import Change, Conversion, Deed

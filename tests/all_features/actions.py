@@ -17,9 +17,13 @@ from msgspec.structs import replace
 from outcry.exchange.orders.commitments import commitment, least_bonds
 from outcry.exchange.orders.offers import Offers
 from outcry.exchange.types import actions as core
-from outcry.exchange.types import listings, loans, notes, perpetuals, resolutions
 from outcry.exchange.types.actions import Action, Lifetime, Side, Trigger
 from outcry.exchange.types.registration import ValidatorKeys
+from outcry.features.listings import types
+from outcry.features.loans.types import actions
+from outcry.features.notes.types import actions as notes
+from outcry.features.perpetuals.types import actions as perpetuals
+from outcry.features.staking.types import resolutions
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import AMOUNT_MAX
@@ -188,16 +192,16 @@ def _accept(draw: Draw) -> Action:
     return core.Accept(offer.market, offer.number, draw.one(1, offer.left))
 
 
-@generates(listings.OpenMarket, "listings", 0.5)
+@generates(types.OpenMarket, "listings", 0.5)
 def _open_market(draw: Draw) -> Action:
     turn = draw.exchange.height // 12
     base, quote = ((XOM, USD), (USD, XOM), (BTC, ETH))[turn % 3]
     tokens = draw.exchange.genesis.tokens
     symbol = f"{tokens[base].symbol}-{tokens[quote].symbol}{turn + 2}"
-    return listings.OpenMarket(symbol, base, quote, draw.one(10**3, 10**6), 1, 1_000, 2_000)
+    return types.OpenMarket(symbol, base, quote, draw.one(10**3, 10**6), 1, 1_000, 2_000)
 
 
-@generates(listings.CloseMarket, "listings", 0.3)
+@generates(types.CloseMarket, "listings", 0.3)
 def _close_market(draw: Draw) -> Action:
     """Usually the oldest listed market, by somebody who has an order there."""
     idle = draw.listed()[:-1]
@@ -206,7 +210,7 @@ def _close_market(draw: Draw) -> Action:
         orders = [*book.bids.orders(), *book.asks.orders()]
         orders = [one for one in orders if one.remaining < one.size] or orders
         draw.account = draw.choice(orders).account if orders else draw.account
-    return listings.CloseMarket(draw.market)
+    return types.CloseMarket(draw.market)
 
 
 # ---- margin -----------------------------------------------------------------------------------
@@ -338,7 +342,7 @@ def _spend(draw: Draw) -> Action:
     return notes.Spend(*_spending(draw, token, out, draw.address() if out else NO_RECIPIENT))
 
 
-@generates(loans.Deal, "loans", 5)
+@generates(actions.Deal, "loans", 5)
 def _deal(draw: Draw) -> Action:
     feature, dollar = draw.exchange.loans, draw.scenario.dollar
     if feature is None or not draw.exchange.notes.log.hidden[USD] or draw.chance(0.15):
@@ -347,24 +351,24 @@ def _deal(draw: Draw) -> Action:
     deed = draw.one("lend", "redeem", "borrow", "borrow", "pledge", "open")
     if deed == "lend":
         out = draw.one(1, 3_000 * dollar, 3_000 * dollar, draw.exchange.notes.log.hidden[USD] // 2)
-        return loans.Deal(*_spending(draw, USD, out), Conversion(shares))
+        return actions.Deal(*_spending(draw, USD, out), Conversion(shares))
     if deed == "redeem":
         out = max(0, lenders.shares // draw.one(1, 3, 100) - 10)
-        return loans.Deal(*_spending(draw, shares, out), Conversion(USD))
+        return actions.Deal(*_spending(draw, shares, out), Conversion(USD))
     if deed == "open":
         leaf = to_word(position_of(NO_PLEDGES, 0, draw.choice(SECRETS), 0))
         opening = Opening(leaf, feature.watch.public or bytes(32), SEALED, bytes(16))
-        return loans.Deal(*_spending(draw, USD, 0), opening)
+        return actions.Deal(*_spending(draw, USD, 0), opening)
     token = USD if deed == "borrow" else draw.choice(feature.terms.pledged)
     size = draw.one(dollar, 500 * dollar, lenders.cash, lenders.cash // 3, lenders.owed)
     debt = cover.largest_standard(size, dollar) * draw.one(1, 1, -1) if token == USD else 0
     lent = max(-AMOUNT_MAX, min(cover.debt_units(debt, lenders.index), AMOUNT_MAX))
     terms = lent, debt, cover.borrowing_limit(lenders.index), NO_PLEDGES
     change = Change(feature.terms.slot_of(token), draw.chance(0.8), *terms)
-    return loans.Deal(*_spending(draw, token, 0), change)
+    return actions.Deal(*_spending(draw, token, 0), change)
 
 
-@generates(loans.Liquidate, "loans")
+@generates(actions.Liquidate, "loans")
 def _liquidate(draw: Draw) -> Action:
     feature, root, quote, debt = draw.exchange.loans, bytes(32), Quote(NO_PLEDGES, 1), 1
     taken = NO_PLEDGES
@@ -374,36 +378,38 @@ def _liquidate(draw: Draw) -> Action:
         worth = debt * quote.index * draw.one(0, 20, 52, 52) // 100
         pledges = zip(feature.terms.pledged, quote.prices, strict=False)
         taken = by_slot([min(worth // (price or 1), log.hidden[one]) for one, price in pledges])
-    round_ = loans.Liquidate(root, quote, [], taken, debt, draw.scalar(), 50)
-    taking = loans.Taking(draw.scalar(), draw.scalar(), to_word(round_.sums), RIGHT)
+    round_ = actions.Liquidate(root, quote, [], taken, debt, draw.scalar(), 50)
+    taking = actions.Taking(draw.scalar(), draw.scalar(), to_word(round_.sums), RIGHT)
     return replace(round_, takings=[taking])
 
 
-@generates(loans.Bid, "loans")
+@generates(actions.Bid, "loans")
 def _bid(draw: Draw) -> Action:
     units = draw.one(0, 10, 5_000) * draw.scenario.dollar
-    return loans.Bid(draw.one(ETH, BTC), draw.one(0, 30_000, 100_000, 500_000), units)
+    return actions.Bid(draw.one(ETH, BTC), draw.one(0, 30_000, 100_000, 500_000), units)
 
 
-generates(loans.Enlist, "loans", 0.3, "owner")(lambda draw: loans.Enlist(draw.randbytes(32)))
+generates(actions.Enlist, "loans", 0.3, "owner")(lambda draw: actions.Enlist(draw.randbytes(32)))
 
 
-@generates(loans.HandKey, "loans", 0.5, "owner")
+@generates(actions.HandKey, "loans", 0.5, "owner")
 def _hand_key(draw: Draw) -> Action:
     feature = draw.exchange.loans
     members = OWNERS if feature is None else feature.watch.members()
-    return loans.HandKey(draw.one(b"1", b"2", b"3") * 32, SEALED, [(to, SEALED) for to in members])
+    return actions.HandKey(
+        draw.one(b"1", b"2", b"3") * 32, SEALED, [(to, SEALED) for to in members]
+    )
 
 
-@generates(loans.Vouch, "loans", 0.5, "validators")
+@generates(actions.Vouch, "loans", 0.5, "validators")
 def _vouch(draw: Draw) -> Action:
     if draw.exchange.loans is None:
-        return loans.Vouch([bytes(32)])
+        return actions.Vouch([bytes(32)])
     watch = draw.exchange.loans.watch
     names = [*watch.applicants, *(key.name for key in watch.proposed.values())]
-    return loans.Vouch(names[:8] or [bytes(32)])
+    return actions.Vouch(names[:8] or [bytes(32)])
 
 
-@generates(loans.Expose, "loans", 0.3, "owner")
+@generates(actions.Expose, "loans", 0.3, "owner")
 def _expose(draw: Draw) -> Action:
-    return loans.Expose([to_word(secret) for secret in draw.sample(SECRETS, 2)])
+    return actions.Expose([to_word(secret) for secret in draw.sample(SECRETS, 2)])

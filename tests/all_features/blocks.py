@@ -15,13 +15,13 @@ from outcry.exchange import (
     WeightInput,
 )
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.perpetuals.guards import ENDING_TICKS_MIN
-from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
 from outcry.exchange.recovery import possible_pauses
 from outcry.exchange.types.actions import PRICE_TICKS_MAX
 from outcry.exchange.types.block import ENTRIES_PER_OBSERVATION_ITEMS_MAX
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.pauses import Pause
+from outcry.features.perpetuals.rules.guards import ENDING_TICKS_MIN
+from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.primitives.anchors import rollup_digest
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX

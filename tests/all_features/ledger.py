@@ -15,14 +15,15 @@ from typing import Any
 
 from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, VerdictInput
 from outcry.exchange.context import fee_collector_address
-from outcry.exchange.perpetuals.margin import SCALE
-from outcry.exchange.perpetuals.terms import insurance_address, margin_token
-from outcry.exchange.staking.rewards import pool_address, reserve_address
-from outcry.exchange.types import events, loans
+from outcry.exchange.types import events
 from outcry.exchange.types.actions import Place, Side
 from outcry.exchange.types.events.leases import Leased
-from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
-from outcry.exchange.types.events.perpetuals import (
+from outcry.exchange.types.genesis import PPM
+from outcry.features.loans.types import actions
+from outcry.features.notes.types.events import Carried, Shielded, Unshielded
+from outcry.features.perpetuals.rules.margin import SCALE
+from outcry.features.perpetuals.rules.terms import insurance_address, margin_token
+from outcry.features.perpetuals.types.events import (
     BackstopPlaced,
     CollateralSold,
     DebtCancelled,
@@ -35,8 +36,8 @@ from outcry.exchange.types.events.perpetuals import (
     MarginMoved,
     PositionChanged,
 )
-from outcry.exchange.types.events.staking import Rewarded, Slashed, StakeChanged
-from outcry.exchange.types.genesis import PPM
+from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require
 from tests.all_features.mandates import ANY, Mandates
@@ -317,23 +318,23 @@ def _shielded(ledger: Ledger, event: Shielded) -> None:
     ledger.add(event.account, WALLET, event.token, -event.units - event.fee)
 
 
-@rule(loans.BidSet)
-def _bid_set(ledger: Ledger, event: loans.BidSet) -> None:
+@rule(actions.BidSet)
+def _bid_set(ledger: Ledger, event: actions.BidSet) -> None:
     if event.units:
         purpose = "bid", event.token, event.discount_ppm
         ledger.mandates.use(event.source, event.account, event.units, purpose)
     ledger.bids[event.account, event.token] = event.units
 
 
-@rule(loans.PledgesBought)
-def _collateral_bought(ledger: Ledger, event: loans.PledgesBought) -> None:
+@rule(actions.PledgesBought)
+def _collateral_bought(ledger: Ledger, event: actions.PledgesBought) -> None:
     ledger.bids[event.account, event.token] -= event.paid
     require(ledger.bids[event.account, event.token] >= 0, "it costs more than was bid")
     ledger.add(event.account, WALLET, event.paid_in, -event.paid)
     ledger.add(event.account, WALLET, event.token, event.units)
 
 
-@rule(events.FeeShared, Carried, Unshielded, loans.FinderRewarded)
+@rule(events.FeeShared, Carried, Unshielded, actions.FinderRewarded)
 def _received(ledger: Ledger, event: events.FeeShared) -> None:
     require(event.units >= 0, "it is negative")
     ledger.add(event.account, WALLET, event.token, event.units)

@@ -17,13 +17,15 @@ from functools import cache
 from outcry.exchange import Admitted, BlockInput, BlockResult, Entry, EntryKind, Void
 from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
-from outcry.exchange.perpetuals.terms import margin_token
 from outcry.exchange.types import actions as core
-from outcry.exchange.types import loans, notes, perpetuals
 from outcry.exchange.types.events import Authorized, Rejected
 from outcry.exchange.types.faults import SealedWrongly
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
+from outcry.features.loans.types import actions as loans
+from outcry.features.notes.types import actions as notes
+from outcry.features.perpetuals.rules.terms import margin_token
+from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.primitives.faults import RemoteFault
 from tests.all_features.findings import Violation, require
 

@@ -9,9 +9,9 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.percentage_of_volume import Participants
 from outcry.exchange.orders.reduction import cut_to_free
-from outcry.exchange.perpetuals.feature import Perpetuals
-from outcry.exchange.perpetuals.markets import PerpetualMarket
 from outcry.exchange.types.actions import CancelAll, Place
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.perpetuals.rules.markets import PerpetualMarket
 
 
 @contextmanager

@@ -12,8 +12,6 @@ from outcry.exchange.money.money import Money
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
-from outcry.exchange.perpetuals.house import House
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import (
     Conditional,
     Lifetime,
@@ -23,6 +21,8 @@ from outcry.exchange.types.actions import (
     Trigger,
 )
 from outcry.exchange.types.genesis import Market
+from outcry.features.perpetuals.rules.house import House
+from outcry.features.staking.rules.stakes import Staking
 from outcry.node.api.channels import telling
 from outcry.node.execution import recording
 from tests.all_features.findings import Violation

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from outcry.cli._validators import dialled
+from outcry.features.staking.cli.shared import dialled
 from outcry.node.config import P2pSection
 from outcry.p2p import peer_id_of_seed
 

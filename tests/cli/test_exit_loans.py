@@ -12,9 +12,9 @@ import trio.testing
 
 from outcry.client import Wallet
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
-from outcry.exchange.types.loans import Expose
+from outcry.features.loans.service import keeping
+from outcry.features.loans.types.actions import Expose
 from outcry.node.keys import create_keys, save_keys
-from outcry.node.loans import keeping
 from outcry.primitives.annex import encode_annex
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.secp256k1 import checksum_address

@@ -9,8 +9,8 @@ from types import SimpleNamespace
 import pytest
 from msgspec.structs import replace
 
-from outcry.cli import _exit_notes
 from outcry.client import Wallet
+from outcry.features.notes.cli import exits
 from outcry.primitives.annex import Annex, encode_annex
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.claims import vault_keys_hash
@@ -126,7 +126,7 @@ def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_
 def test_a_run_proves_the_largest_notes_and_the_next_one_goes_on(
     exchange, outcry, paid, monkeypatch, tmp_path
 ):
-    monkeypatch.setattr(_exit_notes, "PROOFS_MAX", 1)
+    monkeypatch.setattr(exits, "PROOFS_MAX", 1)
     exchange.end()
     exchange.bench.send("stop", 0)
     for held in ([BOBS, 0], [BOBS, BOBS_BTC]):
@@ -169,7 +169,7 @@ def test_without_the_proving_keys_accounts_are_paid_and_notes_wait(
 ):
     keys = ProvingKeys.development()
     others = SimpleNamespace(transaction=b"", opening=b"")
-    monkeypatch.setattr(_exit_notes, "development_keys", lambda: others)
+    monkeypatch.setattr(exits, "development_keys", lambda: others)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     exchange.end()
     done = outcry("exit")

@@ -12,7 +12,6 @@ from outcry.client._orders import SLICE_S_DEFAULT
 from outcry.exchange.orders.commitments import BOND_RATIO
 from outcry.exchange.orders.parents import SLICE_MS_MIN
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
-from outcry.exchange.people.names import REST_MS
 from outcry.exchange.types.actions import (
     ABOUT_CHARS_MAX,
     CLIENT_ID_CHARS_MAX,
@@ -23,6 +22,7 @@ from outcry.exchange.types.actions import (
     SPAN_MS_MAX,
     SWITCH_MS_MAX,
 )
+from outcry.features.names.rules import REST_MS
 
 NUMBERS = {1: "one", 10: "ten"}
 LIMITS = [

@@ -9,18 +9,18 @@ import pytest
 import trio
 
 from outcry.client import Viewer, Wallet
-from outcry.client.notes import _shelf, keys
-from outcry.client.notes._carriers import NodeCarrier
-from outcry.client.notes.faults import (
+from outcry.devnet.plan import Plan
+from outcry.devnet.traders import open_traders
+from outcry.devnet.wiring import Wiring
+from outcry.features.notes.client import cache, keys
+from outcry.features.notes.client.faults import (
     AmountUnfit,
     NoSuchPosition,
     NotCovered,
     NotOpened,
     Overtaken,
 )
-from outcry.devnet.plan import Plan
-from outcry.devnet.traders import open_traders
-from outcry.devnet.wiring import Wiring
+from outcry.features.notes.client.relayers import NodeCarrier
 from outcry.node.api.application import DOCUMENT
 from outcry.node.api.route import JSON
 from tests.client.notes.pool_network import Forger
@@ -55,7 +55,7 @@ def cluster(tmp_path_factory):
 def run(cluster, outcry, monkeypatch, tmp_path):
     """The command for a wallet that has USD and ETH; its own proofs cost nothing."""
     monkeypatch.setenv("OUTCRY_NODE", cluster.node("v0").api)
-    monkeypatch.setattr(_shelf, "cache_folder", lambda: tmp_path / "cache")
+    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
     monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
 
     def run(words, code=0):

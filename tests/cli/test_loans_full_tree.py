@@ -14,8 +14,8 @@ from tests.devnet.newer_release import ROOT, in_package
 pytestmark = pytest.mark.process
 
 SMALL_LIMITS = """
-from outcry.exchange.loans import spare as _spare
-from outcry.exchange.notes import feature as _notes
+from outcry.features.loans.rules import spare as _spare
+from outcry.features.notes.rules import feature as _notes
 
 _notes.KEPT_LEAVES_MAX = 10  # two shieldings, one lender, one position
 _spare.USUAL_FEE_ITEMS_MAX = _spare.DOUBLING_ITEMS = 1

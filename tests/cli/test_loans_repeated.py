@@ -8,12 +8,13 @@ import trio
 
 from outcry.client import Wallet
 from outcry.client.faults import RefusedByNode
-from outcry.client.notes import _shelf, keys
-from outcry.client.notes._carriers import NodeCarrier
-from outcry.client.notes._log import ProvenLog
-from outcry.client.notes.faults import AmountUnfit, NotCovered, NotesTooSmall
 from outcry.devnet.traders import open_traders
-from outcry.exchange.types.faults.loans import PricesMoved
+from outcry.features.loans.types.errors import PricesMoved
+from outcry.features.notes.client import cache as _shelf
+from outcry.features.notes.client import keys
+from outcry.features.notes.client.faults import AmountUnfit, NotCovered, NotesTooSmall
+from outcry.features.notes.client.log import ProvenLog
+from outcry.features.notes.client.relayers import NodeCarrier
 from tests.cli.test_loans import after_its_first_proof, interrupt, one_validator, refused
 from tests.client.notes.pool_network import Forger
 from tests.devnet.scenarios import ETH, move, until

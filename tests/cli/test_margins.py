@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from outcry.answers.perpetuals import (
+from outcry.features.perpetuals.types.responses import (
     MarginView,
     OracleMarketView,
     OracleView,

@@ -7,9 +7,9 @@ from msgspec import structs
 
 from outcry.client import NodeUnreachable, Wallet, moving
 from outcry.exchange.types.genesis import OperatorGenesis, PoolTerms
+from outcry.features.loans.service.keeping import keeper_from, kept_at
 from outcry.node.config import load_config
 from outcry.node.keys import load_keys
-from outcry.node.loans.keeping import keeper_from, kept_at
 from outcry.primitives.notes.development import development_keys
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.evm import local_chain

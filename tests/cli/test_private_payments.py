@@ -12,11 +12,11 @@ import pytest
 import typer
 from msgspec.structs import replace
 
-from outcry.cli import private_notes
-from outcry.cli._purse import status_line
-from outcry.client.notes import _shelf, keys
-from outcry.client.notes._carriers import NodeCarrier
 from outcry.client.synchronous import Viewer
+from outcry.features.notes.cli import balances
+from outcry.features.notes.cli.shielded_wallet import status_line
+from outcry.features.notes.client import cache, keys
+from outcry.features.notes.client.relayers import NodeCarrier
 from outcry.primitives.secp256k1 import checksum_address
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _shared_pool  # noqa: F401
@@ -115,7 +115,7 @@ def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
     lies = [replace(net.pool.view(), entries=0)]  # as if the old payment were still to come
     net.nodes[0].pool.view = lambda: lies.pop() if lies else net.pool.view()
     with ThreadPoolExecutor(1) as payer:
-        monkeypatch.setattr(private_notes, "say", lambda _: payer.submit(pay).result())
+        monkeypatch.setattr(balances, "say", lambda _: payer.submit(pay).result())
         address, got = private("receive --wait --wallet bob.json").out.splitlines()
     assert address == private.bob
     assert re.fullmatch(f'received 2 USD in entry {net.entries - 1} at .+, memo "the new one"', got)
@@ -139,7 +139,7 @@ def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, 
     private(f"pay USD 1 {private.bob} --through-account --memo rent")
     before = private("history --json")
     phrase = outcry("wallet", "phrase", "--yes").out
-    monkeypatch.setattr(_shelf, "cache_folder", lambda: tmp_path / "another machine")
+    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "another machine")
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(phrase.encode())))
     assert outcry("wallet", "recover", "--light", "--wallet", "again.json").code == 0
     assert private("history --json --wallet again.json") == before

@@ -16,10 +16,10 @@ import httpx
 import pytest
 import trio
 
-from outcry.cli import _validators
 from outcry.cli._evidence import read_file
 from outcry.cli.main import EXIT_INTERRUPTED
 from outcry.client import Wallet
+from outcry.features.staking.cli import shared
 from outcry.node.config import load_config
 from outcry.node.founding.genesis import load_genesis, save_genesis
 from outcry.node.keys import load_keys, next_keystore
@@ -230,7 +230,7 @@ def test_a_node_that_has_not_caught_up_is_not_registered(
     name = f"late-{next(iter(lack))}"
     config, mine = make(told, network, name), wallet(EVE + 5)
     network.fund(Trader(EVE + 5), 3 * STAKE_MIN)
-    while network.world.node.exchange.height <= _validators.BEHIND_BLOCKS_MAX:
+    while network.world.node.exchange.height <= shared.BEHIND_BLOCKS_MAX:
         network.call(trio.sleep, 0.05)
     status = httpx.get(f"{network.url}/v1/status", trust_env=False).json()
     with saying(status | {"name": name, "role": "validator"} | lack) as listen:
@@ -363,13 +363,13 @@ def test_who_waits_for_what_does_not_come_is_told_why(
 ) -> None:
     config, mine = make(told, network, "small"), wallet(EVE + 4)
     network.fund(Trader(EVE + 4), 3 * STAKE_MIN)
-    monkeypatch.setattr(_validators, "EPOCHS_WAITED_MAX", 0)
-    monkeypatch.setattr(_validators, "FOLLOW_PAUSE_S", 0.05)
+    monkeypatch.setattr(shared, "EPOCHS_WAITED_MAX", 0)
+    monkeypatch.setattr(shared, "FOLLOW_PAUSE_S", 0.05)
     words = ["--config", config, "--wallet", mine, "--elsewhere", "--stake", "2000", "--wait"]
     done = told("validator", "join", *words, code=1)
     assert "error E477: 0 epochs have passed, and the validator is not voting yet: " in done.err
     wait_until(lambda: told("validator", "status", "small", "--json")["status"] != "candidate")
-    monkeypatch.setattr(_validators, "STALLED_S_MAX", -1.0)
+    monkeypatch.setattr(shared, "STALLED_S_MAX", -1.0)
     done = told("validator", "leave", "--wallet", mine, "--wait", code=1)
     assert (
         "error E477: no new blocks come, and the validator is not out of the set yet: " in done.err

@@ -12,9 +12,9 @@ from typing import Any
 
 import msgspec
 
-from outcry.answers.validators import SealingView
 from outcry.consensus.set_agreement import sign_set
 from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord
+from outcry.features.staking.types.responses import SealingView
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest

@@ -31,10 +31,10 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
+from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, read_steering
 from outcry.node.config import load_config
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
-from outcry.node.oracle.steering import FILE_NAME, read_steering
 from outcry.primitives.durable import replace_file
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 from outcry.settlement.evm import local_chain

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.client.synchronous import Trader
-from outcry.exchange.types.faults.perpetuals import NoPosition
+from outcry.features.perpetuals.types.errors import NoPosition
 
 
 @pytest.fixture

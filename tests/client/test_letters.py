@@ -6,9 +6,9 @@ import pytest
 
 from outcry.answers.chat import SealedMessages, SealedView
 from outcry.chat.sealed import admit_sealed
-from outcry.client.private._keeper import Identity, Keeper
-from outcry.client.private._traffic import Traffic
-from outcry.client.private.private import Private
+from outcry.client.private_chat._keeper import Identity, Keeper
+from outcry.client.private_chat._traffic import Traffic
+from outcry.client.private_chat.private import Private
 from outcry.exchange.envelope import NOBODY, Scope
 from outcry.exchange.money.accounts import KeyRecord
 from outcry.primitives.cid import to_text

@@ -6,9 +6,17 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from outcry.answers.loans import BidsView, BidView, RoundsView, RoundView, SaleView, SeizedView
-from outcry.client import NodeMisbehaved, _loans
-from outcry.node.api import loans as routes
+from outcry.client import NodeMisbehaved
+from outcry.features.loans.client import viewer as _loans
+from outcry.features.loans.service import routes
+from outcry.features.loans.types.responses import (
+    BidsView,
+    BidView,
+    RoundsView,
+    RoundView,
+    SaleView,
+    SeizedView,
+)
 from tests.exchange.loan_world import lent
 from tests.exchange.perpetual_world import ETH_TOKEN
 

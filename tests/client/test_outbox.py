@@ -6,10 +6,10 @@ import pytest
 
 from outcry.chat import Say, Typing
 from outcry.client.faults import NodeUnreachable
-from outcry.client.private import _keeper
-from outcry.client.private._keeper import Identity, Keeper
-from outcry.client.private._keys import Known
-from outcry.client.private._traffic import Traffic
+from outcry.client.private_chat import _keeper
+from outcry.client.private_chat._keeper import Identity, Keeper
+from outcry.client.private_chat._keys import Known
+from outcry.client.private_chat._traffic import Traffic
 from outcry.primitives.ed25519 import SigningKey
 
 ME = Identity(b"n" * 32, b"a" * 20, b"s" * 32)

@@ -22,8 +22,8 @@ from outcry.client import (
 from outcry.client._http import Nodes
 from outcry.exchange.types.actions import SIZE_LOTS_MAX
 from outcry.exchange.types.faults import TriggerReached
-from outcry.exchange.types.faults.perpetuals import LeverageTooHigh, NoPosition
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.perpetuals.types.errors import LeverageTooHigh, NoPosition
 from tests.client.leveraged import DEADLINE_S, MARK, MARKET, POLL_S, move_mark, with_margin
 from tests.client.single_node import SingleNode, local_network
 from tests.client.test_examples import begin, end

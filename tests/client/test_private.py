@@ -11,7 +11,7 @@ from outcry.chat.bodies import Attach
 from outcry.chat.faults import KeyNotAuthorized
 from outcry.chat.private import Doubled, Joined, Left
 from outcry.client import ChatView, DeviceInUse, NoSuchGroup, Trader, Wallet
-from outcry.client.private import Private
+from outcry.client.private_chat import Private
 from tests.client.single_node import SingleNode, running_gateway
 from tests.waiting import until
 

@@ -36,7 +36,7 @@ sys.meta_path.insert(0, NotInstalled())
 SDK = """
 import outcry, outcry.talk
 from outcry.client import aio, synchronous, private, _socket, phrase
-from outcry.client.notes import checks, purse
+from outcry.features.notes.client import checks, purse
 wallet = outcry.Wallet.create()
 fields = {"type": 2, "chainId": 1, "nonce": 0, "to": bytes(20), "data": b"", "value": 0, "gas": 1}
 assert wallet.sign_transaction(fields | {"maxFeePerGas": 1, "maxPriorityFeePerGas": 1})

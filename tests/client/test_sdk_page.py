@@ -8,8 +8,7 @@ from outcry.client import Chain, Trader
 from outcry.client._http import ANSWER_BYTES_MAX
 from outcry.client._orders import SLICE_S_DEFAULT
 from outcry.client._outcomes import EXECUTED_DEADLINE_S, HEARD_DEADLINE_S
-from outcry.client.notes.purse import Purse
-from outcry.client.private import Private
+from outcry.client.private_chat import Private
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
@@ -17,6 +16,7 @@ from outcry.exchange.types.actions import (
     SPAN_MS_MAX,
     SWITCH_MS_MAX,
 )
+from outcry.features.notes.client.shielded_wallet import Purse
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT
 

@@ -10,11 +10,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from trio.testing import MockClock
 
-from outcry.answers.validators import SealingView
 from outcry.client import KeysUnproven
 from outcry.client._http import Nodes
 from outcry.client._sealing import Seals
 from outcry.exchange.types.network import group_of
+from outcry.features.staking.types.responses import SealingView
 from outcry.primitives.validator_set import ValidatorSet
 from tests.client.chain_of_sets import (
     EPOCH_MS,

@@ -7,9 +7,9 @@ import pytest
 import trio
 
 from outcry.answers.markets import BookData
-from outcry.answers.stake_events import RewardedView
 from outcry.client import AuctionView, BookDiverged, RefusedByNode, StreamBroken, Viewer
 from outcry.client.book import LocalBook, book_checksum
+from outcry.features.staking.types.event_views import RewardedView
 
 Serve = Callable[[], Awaitable[Any]]
 Levels = list[tuple[int, int]]

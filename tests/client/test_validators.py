@@ -16,7 +16,7 @@ from outcry.client import (
     Wallet,
 )
 from outcry.exchange.types.faults import InsufficientFunds
-from outcry.exchange.types.faults.staking import NoStaking, StakeTooSmall
+from outcry.features.staking.types.errors import NoStaking, StakeTooSmall
 from outcry.node.keys import NodeKeys, create_keys
 from tests.node.api_served import Living, living, served
 from tests.node.api_world import STAKE_MIN

@@ -14,7 +14,7 @@ from outcry.devnet.crash.crowd import crowd_names, holders
 from outcry.devnet.crash.sizes import CROWD_TRADERS_MAX
 from outcry.devnet.faults import MoneyMissing, PriceNotGood
 from outcry.devnet.traders import running_nodes, wallet_of
-from outcry.node.oracle.steering import read_steering
+from outcry.features.perpetuals.service.oracle.steering import read_steering
 from tests.devnet.scenarios import ETH, devnet, says, whole_report
 
 XOM = "XOM-PERP"

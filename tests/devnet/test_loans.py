@@ -9,14 +9,14 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import Viewer
-from outcry.client._loans import quote_in
 from outcry.devnet import membership
 from outcry.devnet.crash.audit import agreed, roots_at
 from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders, running_nodes
-from outcry.exchange.types.faults.loans import PricesMoved
-from outcry.exchange.types.faults.notes import NoteSpent, ProofWrong
-from outcry.exchange.types.loans import Expose, Liquidate
+from outcry.features.loans.client.viewer import quote_in
+from outcry.features.loans.types.actions import Expose, Liquidate
+from outcry.features.loans.types.errors import PricesMoved
+from outcry.features.notes.types.errors import NoteSpent, ProofWrong
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes import cover
 from outcry.privacy.statements import TRANSACTION

@@ -7,8 +7,8 @@ import msgspec
 import pytest
 
 import outcry.consensus.participation.election as election_module
-import outcry.exchange.staking.rewards
-import outcry.node.validators.participation
+import outcry.features.staking.rules.rewards
+import outcry.features.staking.service.participation
 from outcry.consensus.participation import POWER_TOTAL, SCORE_ONE
 from outcry.devnet.faults import ParticipationStalled
 from outcry.devnet.lab.participation import check_all, draw, full_cast, short_cast, simulate
@@ -404,18 +404,19 @@ def test_a_missing_limit_of_change_is_noticed(monkeypatch):
 
 def test_too_much_emission_is_noticed(monkeypatch):
     monkeypatch.setattr(
-        "outcry.exchange.staking.rewards.YEAR_MS", outcry.exchange.staking.rewards.YEAR_MS // 2
+        "outcry.features.staking.rules.rewards.YEAR_MS",
+        outcry.features.staking.rules.rewards.YEAR_MS // 2,
     )
     assert check_money(sets_of(crowd(), 4), SHORT).passed is False
 
 
 def test_a_judge_that_forgets_contradictions_is_noticed(monkeypatch):
-    judge = outcry.node.validators.participation.judge
+    judge = outcry.features.staking.service.participation.judge
 
     def lenient(rules, measured, *others):
         return judge(rules, replace(measured, convicted=()), *others)
 
-    monkeypatch.setattr("outcry.node.validators.participation.judge", lenient)
+    monkeypatch.setattr("outcry.features.staking.service.participation.judge", lenient)
     history = sets_of(short_cast(0), SHORT.equivocation + 3)
     assert check_equivocator(history, SHORT).passed is False
 

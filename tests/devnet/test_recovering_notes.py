@@ -6,7 +6,7 @@ import pytest
 import trio
 
 from outcry.client import Trader, Viewer, Wallet, phrase_of, wallet_of
-from outcry.client.notes import _shelf
+from outcry.features.notes.client import cache
 from tests.devnet.scenarios import until
 from tests.devnet.test_joining import events
 
@@ -20,7 +20,7 @@ async def test_a_phrase_finds_and_spends_its_notes_through_a_node_that_has_just_
 ):
     cluster = outcry_clusters(validators=1, gateways=1, traders=2, epoch_ms=EPOCH_MS)
     alice, bob = Wallet.from_hex(cluster.state.traders[0].evm_secret), Wallet.create()
-    monkeypatch.setattr(_shelf, "cache_folder", lambda: tmp_path / "the lost machine")
+    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "the lost machine")
     async with Trader.connect(cluster.node("v0").api, alice, evm=cluster.state.evm) as trader:
         await trader.wait_credited(await trader.deposit("USD", "100"))
         await trader.confirm(await trader.authorize())
@@ -41,7 +41,7 @@ async def test_a_phrase_finds_and_spends_its_notes_through_a_node_that_has_just_
     [joined] = [event for event in events(cluster, "g0") if event["event"] == "joined"]
     assert joined["height"] > paid.height
 
-    monkeypatch.setattr(_shelf, "cache_folder", lambda: tmp_path / "the new machine")
+    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "the new machine")
     async with Viewer.connect(cluster.node("g0").api) as viewer:
         await until(viewer.status, lambda status: status.ready)
         recovered = viewer.purse(wallet_of(phrase_of(bob)))

@@ -19,7 +19,6 @@ from outcry.exchange.admission import check_actions
 from outcry.exchange.context import fee_collector_address
 from outcry.exchange.envelope import NOBODY, Envelope, Scope
 from outcry.exchange.orders.commitments import commitment, least_bonds
-from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types.actions import (
     Accept,
     Action,
@@ -74,7 +73,6 @@ from outcry.exchange.types.events import (
     Withdrawn,
 )
 from outcry.exchange.types.events.leases import Leased
-from outcry.exchange.types.events.staking import Rewarded, Slashed
 from outcry.exchange.types.genesis import (
     FeeRules,
     FeeTier,
@@ -83,6 +81,8 @@ from outcry.exchange.types.genesis import (
     StorageRules,
     Token,
 )
+from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.events import Rewarded, Slashed
 from outcry.primitives.cid import RAW, cid_of
 from outcry.primitives.ed25519 import SigningKey
 from tests.exchange.fee_world import DAY_MS

@@ -10,11 +10,11 @@ from typing import Any
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
 from outcry.exchange.envelope import Scope
-from outcry.exchange.people.leases import Leases
-from outcry.exchange.staking.rewards import pool_address
 from outcry.exchange.types.actions import EndLease, Lease
 from outcry.exchange.types.events.leases import Leased, LeaseEnded
 from outcry.exchange.types.genesis import StorageRules
+from outcry.features.leases.rules import Leases
+from outcry.features.staking.rules.rewards import pool_address
 from outcry.primitives.cid import RAW, cid_of
 from outcry.primitives.hashing import digest
 from tests.exchange.staking_world import VALIDATORS, StakingWorld

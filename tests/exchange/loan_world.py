@@ -14,10 +14,10 @@ import os
 from dataclasses import replace
 
 from outcry.exchange import BlockInput, EpochInput, Exchange
-from outcry.exchange.notes import Check
 from outcry.exchange.types.genesis import OperatorGenesis, PoolTerms
-from outcry.exchange.types.loans import Bid
 from outcry.exchange.types.network import ValidatorGenesis
+from outcry.features.loans.types.actions import Bid
+from outcry.features.notes.rules import Check
 from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.deeds import POSITION_SALT_BYTES, Conversion, Quote
 from outcry.primitives.notes.development import development_keys

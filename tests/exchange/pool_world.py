@@ -9,9 +9,9 @@ from py_ecc import optimized_bn128 as curve
 
 from outcry.exchange import BlockInput
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
-from outcry.exchange.notes import Check
 from outcry.exchange.types.genesis import PoolTerms, Token
-from outcry.exchange.types.notes import Shield, Spend
+from outcry.features.notes.rules import Check
+from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives import codec, groth16
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.notes.claims import (

@@ -15,7 +15,7 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import Unplaced
 from outcry.exchange.types.genesis import Market, MarketRules
-from outcry.exchange.types.listings import CloseMarket, OpenMarket
+from outcry.features.listings.types import CloseMarket, OpenMarket
 from tests.exchange.staking_world import StakingWorld
 from tests.exchange.world import ALL, buy, codes, sell
 

@@ -5,10 +5,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from outcry.exchange.envelope import Scope
-from outcry.exchange.people import leases
 from outcry.exchange.types.actions import EndLease, Lease, Transfer
 from outcry.exchange.types.events.leases import Leased, LeaseEnded
 from outcry.exchange.types.genesis import StorageRules
+from outcry.features.leases import rules
 from tests.exchange.lease_world import MIB, RULES, LeaseWorld, file, live
 from tests.exchange.world import BASE, World, codes
 
@@ -85,10 +85,10 @@ def test_who_cannot_pay_gets_nothing(alice):
 def test_there_is_room_for_so_much_and_for_so_long(world, alice, monkeypatch):
     bob = world.outsiders[1]
     assert codes(world.run(world.lease(alice, file(1), 65 * MIB))) == ["E270"]
-    assert codes(world.run(world.lease(alice, file(1), 1, leases.LEASE_EPOCHS_MAX + 1))) == ["E270"]
-    monkeypatch.setattr(leases, "LEASES_PER_OWNER_ITEMS_MAX", 1)
+    assert codes(world.run(world.lease(alice, file(1), 1, rules.LEASE_EPOCHS_MAX + 1))) == ["E270"]
+    monkeypatch.setattr(rules, "LEASES_PER_OWNER_ITEMS_MAX", 1)
     assert codes(world.run(world.lease(alice, file(1)), world.lease(alice, file(2)))) == ["E270"]
-    monkeypatch.setattr(leases, "LEASES_ITEMS_MAX", 1)
+    monkeypatch.setattr(rules, "LEASES_ITEMS_MAX", 1)
     assert codes(world.run(world.lease(bob, file(1)))) == ["E270"]
 
 
@@ -98,7 +98,7 @@ def test_half_of_all_room_is_for_those_who_pay(world, monkeypatch):
         assert told.units == 0
     (told,) = world.run(world.lease(world.traders[4], file(1), MIB)).events
     assert told.units == 1
-    monkeypatch.setattr(leases, "LEASES_ITEMS_MAX", 8)  # of which four are free
+    monkeypatch.setattr(rules, "LEASES_ITEMS_MAX", 8)  # of which four are free
     world.run(world.end(world.traders[0], file(1)))
     (told,) = world.run(world.lease(world.traders[0], file(2), 1)).events
     assert told.units == 0

@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from outcry.exchange import Exchange
 from outcry.exchange.types.events import Filled
-from outcry.exchange.types.listings import CloseMarket, MarketClosed, MarketOpened, OpenMarket
+from outcry.features.listings.types import CloseMarket, MarketClosed, MarketOpened, OpenMarket
 from tests.exchange.everything import MARKETS, STORAGE, TOKENS, UNTOLD, Everything
 from tests.exchange.staking_world import VALIDATORS
 from tests.exchange.world import NETWORK, make_genesis

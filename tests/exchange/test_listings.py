@@ -6,7 +6,6 @@ from msgspec import structs
 from outcry.exchange import BlockInput, EntryKind
 from outcry.exchange.admission import by_rules_of
 from outcry.exchange.envelope import Refused
-from outcry.exchange.matching import listings
 from outcry.exchange.types.actions import (
     Cancel,
     CancelAll,
@@ -21,7 +20,8 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import Closed, Filled
 from outcry.exchange.types.genesis import MarketRules, Token
-from outcry.exchange.types.listings import (
+from outcry.features.listings import rules
+from outcry.features.listings.types import (
     CloseMarket,
     MarketBondFreed,
     MarketClosed,
@@ -137,8 +137,8 @@ def test_a_market_has_to_fit_the_network(world, alice, wrong, says):
     before = world.exchange.account(alice.address).balances
     assert codes(world.ask(alice, asked)) == ["E287"]
     assert world.exchange.account(alice.address).balances == before
-    with pytest.raises(listings.MarketRefused, match=says):
-        world.exchange.context.the(listings.Listings)._check(asked)
+    with pytest.raises(rules.MarketRefused, match=says):
+        world.exchange.context.the(rules.Listings)._check(asked)
 
 
 def test_the_bond_has_to_be_there(world, alice):
@@ -182,7 +182,7 @@ def test_anybody_closes_a_market_that_nobody_uses_and_everybody_gets_his_money(w
 
 
 def test_many_orders_leave_a_closed_market_in_several_blocks(world, alice, monkeypatch):
-    monkeypatch.setattr(listings, "CANCELLED_PER_BLOCK_ITEMS_MAX", 2)
+    monkeypatch.setattr(rules, "CANCELLED_PER_BLOCK_ITEMS_MAX", 2)
     world.ask(alice, LISTED)
     for trader in world.outsiders[1:]:
         world.ask(trader, *(order(Side.BUY, 40 + place, 1) for place in range(3)))

@@ -12,17 +12,15 @@ from outcry.exchange.loops import steps
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.triggers import Triggers
-from outcry.exchange.people.owners import Owners
 from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.exchange.recovery import OWNER_PAUSES_MAX
 from outcry.exchange.snapshots import take
-from outcry.exchange.staking.convictions import Convictions
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.actions import (
     Cancel,
     CancelAll,
@@ -35,11 +33,13 @@ from outcry.exchange.types.actions import (
     Withdraw,
 )
 from outcry.exchange.types.events import Closed, Disarmed, Filled, Withdrawn
-from outcry.exchange.types.events.staking import Slashed
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.exchange.types.pauses import Paused, Resumed
-from outcry.exchange.types.resolutions import Resume
+from outcry.features.staking.rules.convictions import Convictions
+from outcry.features.staking.rules.stakes import Staking
+from outcry.features.staking.types.events import Slashed
+from outcry.features.staking.types.resolutions import Resume
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.faults import TrialLost
 from tests.exchange.loan_world import LoanWorld

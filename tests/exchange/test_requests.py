@@ -18,9 +18,9 @@ from outcry.exchange.types.actions import (
     Withdraw,
 )
 from outcry.exchange.types.events import Authorized, Deposited
-from outcry.exchange.types.events.staking import LeaveAnnounced
 from outcry.exchange.types.genesis import Market, MarketRules
-from outcry.exchange.types.listings import CloseMarket
+from outcry.features.listings.types import CloseMarket
+from outcry.features.staking.types.events import LeaveAnnounced
 from outcry.primitives import codec
 from tests.exchange.staking_world import VAULT, StakingWorld, make_keys
 from tests.exchange.test_commitments import BONDS, RULES, close, commit, run_out

@@ -4,11 +4,11 @@ import pytest
 from msgspec import msgpack, structs
 
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.staking.resolutions import Resolutions
 from outcry.exchange.types.actions import Withdraw
-from outcry.exchange.types.faults.notes import TermsRefused
 from outcry.exchange.types.genesis import PoolTerms
-from outcry.exchange.types.resolutions import (
+from outcry.features.notes.types.errors import TermsRefused
+from outcry.features.staking.rules.resolutions import Resolutions
+from outcry.features.staking.types.resolutions import (
     MOVED,
     NOTICE_DAYS_MIN,
     Abstain,

@@ -4,12 +4,12 @@ import pytest
 
 from outcry.exchange import EntryKind, RoomView
 from outcry.exchange.envelope import Scope
-from outcry.exchange.people import rooms
-from outcry.exchange.people.rooms import Rooms
 from outcry.exchange.types.actions import CloseAccount, CloseRoom, SetRoom, Transfer, Withdraw
 from outcry.exchange.types.events import Withdrawn
 from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.faults import MalformedEnvelope, StateCorrupt
+from outcry.features.rooms import rules
+from outcry.features.rooms.rules import Rooms
 from tests.exchange.staking_world import FUNDS, STAKE_MIN, StakingWorld
 from tests.exchange.world import ALL, BASE, World, buy, codes, sell
 
@@ -66,7 +66,7 @@ def test_who_cannot_put_down_the_bond_opens_nothing(world, alice):
 
 
 def test_there_is_a_limited_number_of_rooms(world, alice, monkeypatch):
-    monkeypatch.setattr(rooms, "ROOMS_ITEMS_MAX", 1)
+    monkeypatch.setattr(rules, "ROOMS_ITEMS_MAX", 1)
     asked = LOUNGE, SetRoom("lobby", "", 0, 0, []), LOUNGE
     assert codes(world.ask(alice, *asked)) == ["E286"]
 

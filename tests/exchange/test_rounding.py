@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from outcry.exchange.types.actions import Accept, Offer
 from outcry.exchange.types.events import Filled, OfferTaken
 from outcry.exchange.types.genesis import PPM, Market, MarketRules, Token, least_lot_units
-from outcry.exchange.types.listings import MarketRefused, OpenMarket, check_terms
+from outcry.features.listings.types import MarketRefused, OpenMarket, check_terms
 from tests.exchange.world import BASE, QUOTE, World, buy, make_genesis, sell
 
 TICKETS = [Token("TICKET", 0), Token("USD", 6)]

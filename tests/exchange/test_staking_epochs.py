@@ -11,10 +11,11 @@ from outcry.exchange import (
     VerdictInput,
     WeightInput,
 )
-from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types.actions import Leave, Withdraw
 from outcry.exchange.types.events import Filled, RollupCut
-from outcry.exchange.types.events.staking import (
+from outcry.exchange.types.faults import EntryMismatch, EpochInvalid
+from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.events import (
     EpochClosed,
     Jailed,
     Released,
@@ -22,7 +23,6 @@ from outcry.exchange.types.events.staking import (
     Slashed,
     StakeChanged,
 )
-from outcry.exchange.types.faults import EntryMismatch, EpochInvalid
 from tests.exchange.staking_world import FUNDS, STAKER, YEAR_MS, StakingWorld
 from tests.exchange.world import (
     BASE,

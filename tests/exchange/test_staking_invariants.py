@@ -9,7 +9,6 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 
 from outcry.exchange import BlockInput, BlockResult
-from outcry.exchange.staking.rewards import pool_address, reserve_address
 from outcry.exchange.types.actions import (
     CancelAll,
     Join,
@@ -20,7 +19,8 @@ from outcry.exchange.types.actions import (
     Withdraw,
 )
 from outcry.exchange.types.events import Deposited, Filled, Withdrawn
-from outcry.exchange.types.events.staking import (
+from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.events import (
     EpochClosed,
     Jailed,
     KeysRotated,

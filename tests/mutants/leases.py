@@ -12,9 +12,9 @@ from types import SimpleNamespace
 
 from msgspec import structs
 
-from outcry.exchange.people.leases import GIB, Leases
 from outcry.exchange.types.actions import Lease
-from outcry.node.validators.challenges import Answer, Challenges
+from outcry.features.leases.rules import GIB, Leases
+from outcry.features.staking.service.challenges import Answer, Challenges
 from outcry.primitives import codec
 from outcry.primitives.pieces import PIECE_BYTES
 from tests.consensus.participation.registry import founded

@@ -10,15 +10,15 @@ Those that the statements could have are in `tests.privacy.statements`, and the 
 from dataclasses import dataclass
 from functools import partial
 
-from outcry.exchange.loans.deals import Deals
-from outcry.exchange.loans.lenders import Lenders
-from outcry.exchange.loans.quotes import Quotes
-from outcry.exchange.loans.rounds import Rounds
-from outcry.exchange.loans.sale import Sale
-from outcry.exchange.loans.watch import Watch, WatchKey
-from outcry.exchange.notes import Notes
-from outcry.exchange.notes.verifying import Verifier
-from outcry.exchange.types.loans import Deal, HandKey
+from outcry.features.loans.rules.deals import Deals
+from outcry.features.loans.rules.lenders import Lenders
+from outcry.features.loans.rules.quotes import Quotes
+from outcry.features.loans.rules.rounds import Rounds
+from outcry.features.loans.rules.sale import Sale
+from outcry.features.loans.rules.watch import Watch, WatchKey
+from outcry.features.loans.types.actions import Deal, HandKey
+from outcry.features.notes.rules import Notes
+from outcry.features.notes.rules.verifying import Verifier
 from outcry.primitives.notes.claims import round_context
 from outcry.primitives.notes.entries import hidden_by, nullifiers_of
 from outcry.privacy.loans.keeper import Keeper

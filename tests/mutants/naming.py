@@ -8,9 +8,9 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
 from outcry.exchange.envelope import Scope
-from outcry.exchange.people.names import REST_MS, Names
-from outcry.exchange.people.rooms import Rooms
 from outcry.exchange.types.actions import CloseAccount, SetRoom, TakeName
+from outcry.features.names.rules import REST_MS, Names
+from outcry.features.rooms.rules import Rooms
 from tests.exchange.staking_world import StakingWorld
 from tests.exchange.world import ALL, BASE, codes
 from tests.mutants.engines import BySeed, Finding

@@ -10,14 +10,14 @@ from functools import partial
 
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
-from outcry.exchange.notes import Notes
-from outcry.exchange.notes.feature import check_form, check_scalars
-from outcry.exchange.notes.limits import Day, Rate
-from outcry.exchange.notes.proofs import Check
-from outcry.exchange.notes.publishing import Publisher
-from outcry.exchange.notes.verifying import Verifier
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.notes import Spend
+from outcry.features.notes.rules import Notes
+from outcry.features.notes.rules.feature import check_form, check_scalars
+from outcry.features.notes.rules.limits import Day, Rate
+from outcry.features.notes.rules.proofs import Check
+from outcry.features.notes.rules.publishing import Publisher
+from outcry.features.notes.rules.verifying import Verifier
+from outcry.features.notes.types.actions import Spend
 from outcry.primitives.notes.entries import nullifiers_of
 from tests.exchange.notes import test_keeping as keeping
 from tests.exchange.notes import test_limits as limits

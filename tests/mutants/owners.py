@@ -11,7 +11,7 @@ from dataclasses import dataclass
 import outcry.exchange.money.accounts
 from outcry.exchange.envelope import Scope
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.people.owners import Owners
+from outcry.exchange.money.owners import Owners
 from outcry.exchange.types.actions import CancelAll, CloseAccount, Transfer, Withdraw
 from outcry.primitives.ed25519 import SigningKey
 from tests.exchange.world import ALL, QUOTE, World, codes

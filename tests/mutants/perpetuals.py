@@ -13,18 +13,18 @@ from functools import partial
 from types import FunctionType
 
 from outcry.exchange.exchange import Exchange
-from outcry.exchange.perpetuals import deleveraging, liquidations, requirements, shares, steps
-from outcry.exchange.perpetuals.feature import Perpetuals
-from outcry.exchange.perpetuals.funds import Funds
-from outcry.exchange.perpetuals.guards import Guard
-from outcry.exchange.perpetuals.house import House
-from outcry.exchange.perpetuals.liquidations import Liquidations
-from outcry.exchange.perpetuals.losses import Losses
-from outcry.exchange.perpetuals.margin import Margin, Position
-from outcry.exchange.perpetuals.markets import PerpetualMarket
-from outcry.exchange.perpetuals.oracle import Oracle
-from outcry.exchange.perpetuals.plan import _recovered
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.features.perpetuals.rules import deleveraging, liquidations, requirements, shares, steps
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.perpetuals.rules.funds import Funds
+from outcry.features.perpetuals.rules.guards import Guard
+from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.liquidations import Liquidations
+from outcry.features.perpetuals.rules.losses import Losses
+from outcry.features.perpetuals.rules.margin import Margin, Position
+from outcry.features.perpetuals.rules.markets import PerpetualMarket
+from outcry.features.perpetuals.rules.oracle import Oracle
+from outcry.features.perpetuals.rules.plan import _recovered
 from tests.exchange.perpetual_world import USD, PerpetualWorld
 from tests.exchange.perpetuals import test_mistakes
 from tests.exchange.perpetuals.books import Broken

@@ -10,9 +10,9 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
 from outcry.exchange import EntryKind
+from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WithdrawalQueue
-from outcry.exchange.people.owners import Owners
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.faults import StateCorrupt
 from tests.exchange.world import ALL, BASE, Trader, World, buy

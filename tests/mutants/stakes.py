@@ -5,9 +5,9 @@ from contextlib import AbstractContextManager
 
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
-from outcry.exchange.staking.rewards import YEAR_MS, Rewards
-from outcry.exchange.staking.stakes import Staking
 from outcry.exchange.types.genesis import PPM
+from outcry.features.staking.rules.rewards import YEAR_MS, Rewards
+from outcry.features.staking.rules.stakes import Staking
 from tests.mutants.registry import Mutant, patched
 from tests.mutants.treasury import Treasury
 

@@ -10,7 +10,7 @@ from outcry.answers.account_events import AccountSnapshot, AccountUpdate
 from outcry.answers.blocks import BlocksData
 from outcry.answers.chat import ChatData, SealedData
 from outcry.answers.markets import BookData, CandlesData, StatisticsView, TradesData
-from outcry.answers.perpetuals import Liquidations, OwnMargins, PerpetualView
+from outcry.features.perpetuals.types.responses import Liquidations, OwnMargins, PerpetualView
 from outcry.node.api.topics import StreamMessage
 
 WAIT_S = 60

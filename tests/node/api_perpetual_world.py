@@ -10,7 +10,7 @@ from contextlib import asynccontextmanager
 
 import httpx
 
-from outcry.exchange.types.perpetuals import AddMargin, SetLeverage
+from outcry.features.perpetuals.types.actions import AddMargin, SetLeverage
 from outcry.node.api.application import DOCUMENT, ROUTES
 from outcry.node.api.route import JSON
 from outcry.primitives import codec

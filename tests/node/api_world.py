@@ -19,7 +19,6 @@ from msgspec.structs import replace
 
 from outcry.answers.node import CheckpointView, EvmView, PeerView, Status
 from outcry.answers.orders import EnvelopeStatus
-from outcry.answers.perpetuals import SourceView
 from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
 from outcry.consensus import Block, Evidence, Finalized, Member, QuorumCertificate
@@ -35,6 +34,9 @@ from outcry.exchange.envelope import sign_authorization
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
+from outcry.features.notes.service.service import Pool
+from outcry.features.perpetuals.types.responses import SourceView
+from outcry.features.staking.service.directory import Validators
 from outcry.node.agreement.members import Members
 from outcry.node.chat.speakers import Speakers
 from outcry.node.config import ApiSection, Config, EvmSection, NodeSection
@@ -49,11 +51,9 @@ from outcry.node.keys import NodeKeys, create_keys
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
-from outcry.node.pool.service import Pool
 from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.telemetry.metrics import Metric, from_statistics
 from outcry.node.telemetry.status import Settled
-from outcry.node.validators.directory import Validators
 from outcry.primitives import codec
 from outcry.primitives.anchors import entry_accumulator
 from outcry.primitives.cid import cid_of

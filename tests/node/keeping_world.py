@@ -16,11 +16,11 @@ import trio
 
 from outcry.consensus import Answered, ValidatorSet
 from outcry.consensus.participation import keepers
-from outcry.exchange.people.leases import LeasedFile
 from outcry.exchange.types.actions import Lease
+from outcry.features.leases.rules import LeasedFile
+from outcry.features.leases.service.keeping import KEPT_PINS, Keeping
+from outcry.features.staking.service.challenges import Challenges
 from outcry.node.files.downloads import Downloads
-from outcry.node.files.leased import KEPT_PINS, Keeping
-from outcry.node.validators.challenges import Challenges
 from outcry.primitives.pieces import PieceTree
 from outcry.primitives.unixfs import Cutter
 from outcry.storage import Index

@@ -22,12 +22,12 @@ from outcry.devnet.lab.participation import short_cast
 from outcry.devnet.lab.participation.run import BLOCKS_MIN
 from outcry.devnet.lab.participation.world import World
 from outcry.exchange import Registration
-from outcry.exchange.people.leases import Leases
 from outcry.exchange.types.actions import Lease
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.validators.challenges import Answer
-from outcry.node.validators.participation import Participation
-from outcry.node.validators.remembered import ParticipationRecord
+from outcry.features.leases.rules import Leases
+from outcry.features.staking.service.challenges import Answer
+from outcry.features.staking.service.participation import Participation
+from outcry.features.staking.service.remembered import ParticipationRecord
 from outcry.primitives import codec
 from outcry.primitives.pieces import PIECE_BYTES
 from outcry.primitives.prices import Price, PriceReport

@@ -13,10 +13,10 @@ import trio
 from msgspec.structs import replace
 
 from outcry.exchange.types.genesis import PoolTerms
-from outcry.exchange.types.notes import Shield, Spend
+from outcry.features.notes.service.settings import PoolSection
+from outcry.features.notes.types.actions import Shield, Spend
 from outcry.node.config import ApiSection
 from outcry.node.keys import create_keys
-from outcry.node.pool.settings import PoolSection
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.entries import BOX_BYTES, NO_RECIPIENT, SHIELD_BOX_BYTES

@@ -6,6 +6,12 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from outcry.consensus import EPOCH_KIND, ONCE_KINDS
+from outcry.features.staking.service.rotation import (
+    KEPT_KINDS,
+    RotationFiles,
+    rotate,
+    rotation_steps,
+)
 from outcry.node.agreement.flush import ENVELOPE_KIND, ROLLUP_KIND, PendingWrites, perform
 from outcry.node.keys import (
     NodeKeys,
@@ -15,7 +21,6 @@ from outcry.node.keys import (
     save_keys,
     take_unused_note,
 )
-from outcry.node.validators.rotation import KEPT_KINDS, RotationFiles, rotate, rotation_steps
 from outcry.storage import Journal, following_journal
 
 NETWORK = b"\7" * 32

@@ -9,9 +9,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from outcry.answers import account_events as said
-from outcry.answers import stake_events as staked
 from outcry.exchange import BlockInput, BlockResult
 from outcry.exchange.types.events import Event, Filled, Halted
+from outcry.features.staking.types import event_views as staked
 from outcry.node.api.channels.account import AccountChannel
 from outcry.node.api.channels.telling import complete
 from outcry.node.api.texts import hexed

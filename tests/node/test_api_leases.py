@@ -4,7 +4,7 @@ import httpx
 import pytest
 
 from outcry.exchange.types.actions import EndLease, Lease
-from outcry.exchange.types.faults.leases import LeasesFull
+from outcry.features.leases.types import LeasesFull
 from outcry.node.api.server import serve_api
 from outcry.primitives.cid import to_text
 from tests.exchange.lease_world import file

@@ -18,9 +18,6 @@ from outcry.exchange import queries
 from outcry.exchange.admission import SINCE
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
-from outcry.exchange.people.leases import LEASES_PER_OWNER_ITEMS_MAX
-from outcry.exchange.people.names import NAMES_PER_OWNER_ITEMS_MAX
-from outcry.exchange.staking.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     MARKETS_EVER_ITEMS_MAX,
@@ -30,7 +27,12 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.genesis import TIERS_ITEMS_MAX, TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
-from outcry.node.api import leases
+from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
+from outcry.features.leases.service import routes
+from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
+from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
+from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
 from outcry.node.api.application import ROUTES
 from outcry.node.api.chat import POSTS_ITEMS_MAX
 from outcry.node.api.envelopes import ENVELOPES_ITEMS_MAX
@@ -38,8 +40,6 @@ from outcry.node.api.markets import BOOK_LEVELS_MAX
 from outcry.node.api.openapi import answers
 from outcry.node.api.worth import POINTS_MAX
 from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
-from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
-from outcry.node.validators.scores import MISSES_ITEMS_MAX
 from outcry.p2p.peers import PEERS_MAX
 from outcry.primitives.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.cid import to_text
@@ -153,7 +153,7 @@ async def test_newer_offers_of_strangers_hide_no_older_one(tmp_path, monkeypatch
 
 
 async def test_all_leases_of_a_file_can_be_read(tmp_path, monkeypatch):
-    monkeypatch.setattr(leases, "LEASES_OF_FILE_ITEMS_MAX", 2)
+    monkeypatch.setattr(routes, "LEASES_OF_FILE_ITEMS_MAX", 2)
     traders = [Trader(number) for number in (1, 2, 3, 4)]
     async with serving(tmp_path) as world, httpx.AsyncClient(trust_env=False) as client:
         await world.fund(*traders)

@@ -6,7 +6,6 @@ Alice buys 100 lots for 6,000 USD. After her fee she has 300 USD, and has to kee
 import pytest
 import trio
 
-from outcry.exchange.perpetuals.terms import insurance_address
 from outcry.exchange.types.actions import (
     SIZE_LOTS_MAX,
     CancelAll,
@@ -17,8 +16,9 @@ from outcry.exchange.types.actions import (
     Side,
     Trigger,
 )
-from outcry.exchange.types.perpetuals import AddMargin, Backstop, Isolate, RemoveMargin
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
+from outcry.features.perpetuals.rules.terms import insurance_address
+from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate, RemoveMargin
 from outcry.node.api.channels import watched
 from tests.node.api_client import connected
 from tests.node.api_perpetual_world import (

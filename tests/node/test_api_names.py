@@ -4,11 +4,11 @@ import pytest
 
 from outcry.answers.accounts import NAMES_ITEMS_MAX
 from outcry.client import RefusedByNode
-from outcry.exchange.people.names import REST_MS
-from outcry.exchange.people.rooms import bond_units
 from outcry.exchange.types.faults import MalformedEnvelope
-from outcry.exchange.types.faults.names import NamesResting
-from outcry.exchange.types.faults.staking import NoStaking
+from outcry.features.names.rules import REST_MS
+from outcry.features.names.types import NamesResting
+from outcry.features.rooms.rules import bond_units
+from outcry.features.staking.types.errors import NoStaking
 from tests.node.api_client import connected
 from tests.node.api_world import STAKE_MIN, Trader
 from tests.node.test_api_orders import done, trading

@@ -10,7 +10,8 @@ from hypothesis import strategies as st
 
 from outcry.consensus.participation import SCORE_ONE, Tally, quality, risen
 from outcry.exchange.types.actions import Join, Leave, TopUp, Unjail
-from outcry.exchange.types.faults.staking import NoStaking
+from outcry.features.staking.service import scores
+from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.faults import (
     EpochNotKept,
     EpochTooLong,
@@ -21,7 +22,6 @@ from outcry.node.config import ApiSection
 from outcry.node.execution.recording import set_mark
 from outcry.node.faults import TooManyRequests
 from outcry.node.keys import create_keys
-from outcry.node.validators import scores
 from outcry.primitives import codec
 from outcry.primitives.validator_set import SetCertificate
 from tests.node.api_client import connected

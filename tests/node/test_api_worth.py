@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.exchange.types.perpetuals import AddMargin, Isolate, RemoveMargin
+from outcry.features.perpetuals.types.actions import AddMargin, Isolate, RemoveMargin
 from outcry.node.risk import past, worth
 from tests.node import api_world
 from tests.node.api_perpetual_world import BTC, DOLLAR, PERP, PRICE, USD, open_perpetual

@@ -10,6 +10,7 @@ import outcry.node.sync.snapshots.history
 import outcry.node.sync.snapshots.joining
 from outcry.consensus import Committee
 from outcry.exchange.types.actions import AllOrNone, CloseAccount, CloseRoom, Lifetime, SetRoom
+from outcry.features.staking.service.directory import Validators
 from outcry.node.faults import StorageMismatch
 from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.history import history_up_to
@@ -21,7 +22,6 @@ from outcry.node.sync.wire import (
     PROTOCOL_SNAPSHOTS,
     BatchesAnswer,
 )
-from outcry.node.validators.directory import Validators
 from outcry.primitives import codec
 from outcry.storage import DiskFull, Snapshot, SnapshotFolder
 from tests.node.api_world import Trader, open_world, sell

@@ -8,10 +8,10 @@ import apsw
 import pytest
 import trio
 
+from outcry.features.leases.service import keeping
+from outcry.features.staking.service.challenges import Shown
 from outcry.node.files import downloads
-from outcry.node.files import leased as keeping
 from outcry.node.files import uploads as files
-from outcry.node.validators.challenges import Shown
 from outcry.primitives import dagpb, protobuf
 from outcry.primitives.cid import DAG_CBOR, DAG_PB, RAW, cid_of
 from outcry.primitives.dagpb import Node, NodeLink

@@ -11,6 +11,7 @@ from outcry.chat.private._tending import MEMBERS_ITEMS_MAX
 from outcry.chat.private.shapes import ACCOUNTS_ITEMS_MAX
 from outcry.chat.room import PAGE_MESSAGES_MAX
 from outcry.chat.rooms import CLOCK_SKEW_MS_MAX as CHAT_SKEW_MS_MAX
+from outcry.features.staking.service.scores import BLOCKS_MAX
 from outcry.node.api import faults as api
 from outcry.node.api.middleware import BODY_TIMEOUT_S
 from outcry.node.api.stream import FAULTS_MAX, IDLE_TIMEOUT_S, STREAMS_MAX, SUBSCRIPTIONS_MAX
@@ -22,7 +23,6 @@ from outcry.node.files.uploads import (
     START_S,
 )
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX, SecretUnreadable
-from outcry.node.validators.scores import BLOCKS_MAX
 from outcry.p2p import (
     _blocks,
     _budget,

@@ -1,7 +1,7 @@
 """Accounts hear what goes into private notes and comes out, and it is no profit of theirs."""
 
 from outcry.answers.account_events import ForfeitedView
-from outcry.answers.pool_events import ProofCarriedView, ShieldedView, UnshieldedView
+from outcry.features.notes.types.event_views import ProofCarriedView, ShieldedView, UnshieldedView
 from outcry.node.api.channels.telling import Names, tell_block
 from outcry.node.api.texts import hexed
 from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals

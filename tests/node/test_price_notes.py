@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.exchange.perpetuals.terms import terms_of
-from outcry.exchange.perpetuals.views import PerpetualView
-from outcry.node.api.price_notes import price_note
+from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.rules.views import PerpetualView
+from outcry.features.perpetuals.service.price_notes import price_note
 from tests.node.api_people import make_genesis
 
 TERMS = terms_of(make_genesis([], staked=False).exchange)[0]

@@ -8,9 +8,9 @@ import numpy as np
 import pytest
 
 from outcry.exchange import Event
-from outcry.exchange.staking.rewards import reserve_address
 from outcry.exchange.types.actions import CancelAll
-from outcry.exchange.types.events.staking import Rewarded
+from outcry.features.staking.rules.rewards import reserve_address
+from outcry.features.staking.types.events import Rewarded
 from outcry.node.execution.flows import FLOWS
 from outcry.node.keys import create_keys
 from outcry.node.risk import Holder, Measure, assess, usual_reference

@@ -7,7 +7,7 @@ from outcry.chat import ChatService
 from outcry.chat.rooms import ROOMS_ITEMS_MAX
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
-from outcry.exchange.people.rooms import ROOMS_ITEMS_MAX as COMMUNITIES_MAX
+from outcry.features.rooms.rules import ROOMS_ITEMS_MAX as COMMUNITIES_MAX
 from outcry.node.chat.speakers import Speakers
 from outcry.primitives.cid import cid_of
 from outcry.storage import BlockRow, ChainRecord, Index, KeyRow

@@ -9,7 +9,7 @@ from functools import reduce
 
 import msgspec
 
-from outcry.exchange.types.notes import PoolCounters
+from outcry.features.notes.types.actions import PoolCounters
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.bn254.poseidon import poseidon

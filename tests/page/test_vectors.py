@@ -7,10 +7,10 @@ from eth_account import Account
 from eth_account.messages import encode_typed_data
 
 from outcry.exchange.admission import SINCE
-from outcry.exchange.loans import Loans
-from outcry.exchange.notes import Notes
-from outcry.exchange.types.loans import Bid
 from outcry.exchange.types.scopes import Scope
+from outcry.features.loans.rules import Loans
+from outcry.features.loans.types.actions import Bid
+from outcry.features.notes.rules import Notes
 from tests.page import loan_vectors, vectors
 
 VIEWS = Path(__file__).resolve().parents[2] / "scripts" / "views.py"

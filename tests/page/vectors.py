@@ -24,12 +24,14 @@ from outcry.exchange.envelope import (
     sign_envelope,
     sign_withdrawal,
 )
-from outcry.exchange.perpetuals.terms import terms_of
 from outcry.exchange.types import actions as a
-from outcry.exchange.types import listings, loans, perpetuals
 from outcry.exchange.types.genesis import PoolTerms, Token
 from outcry.exchange.types.network import TokenContract, group_of
 from outcry.exchange.types.receipt import sign_receipt
+from outcry.features.listings import types
+from outcry.features.loans.types import actions
+from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.node.keys import NodeKeys
 from outcry.primitives import codec, document
 from outcry.primitives.ed25519 import SigningKey
@@ -96,10 +98,10 @@ ACTIONS = {
     "closeRoom": a.CloseRoom("lounge"),
     "lease": a.Lease(CID, 4_096, HASH, 3),
     "endLease": a.EndLease(CID),
-    "openMarket": listings.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500),
-    "closeMarket": listings.CloseMarket(300),
-    "bidForPledges": loans.Bid(2, 35_000, LARGE),
-    "bidForPledges end": loans.Bid(2, 0, 0),
+    "openMarket": types.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500),
+    "closeMarket": types.CloseMarket(300),
+    "bidForPledges": actions.Bid(2, 35_000, LARGE),
+    "bidForPledges end": actions.Bid(2, 0, 0),
 }
 
 

@@ -11,8 +11,8 @@ from tempfile import TemporaryDirectory
 
 import msgspec
 
-from outcry.client.private._keeper import Notes
-from outcry.client.private._keys import Known
+from outcry.client.private_chat._keeper import Notes
+from outcry.client.private_chat._keys import Known
 from outcry.settlement import Gift, Order, Prepared, TokenPlan
 from outcry.settlement._sender import Sent
 from outcry.settlement.deployment import Deployment

@@ -16,7 +16,7 @@ from outcry.chat.private import Device
 from outcry.cli._evidence import check, read_file
 from outcry.cli.deploy import _begun
 from outcry.cli.faults import EvidenceInvalid
-from outcry.client.private._keeper import Notes
+from outcry.client.private_chat._keeper import Notes
 from outcry.devnet.faults import FailureUnreadable, NoCluster, TwinsFileUnreadable
 from outcry.devnet.lab.simulation.failure import read_failure
 from outcry.devnet.lab.simulation.twins import load_failure

@@ -8,11 +8,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from outcry.answers.loans import LoansView
 from outcry.client import LoanPosition, Movement, Viewer
 from outcry.devnet.check import Finding
 from outcry.devnet.crash.loans.people import People, Person, for_each
 from outcry.devnet.lab.linking.rounds import judge, name_owners
+from outcry.features.loans.types.responses import LoansView
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import (
     PoolEntry,

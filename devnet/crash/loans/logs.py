@@ -19,7 +19,7 @@ ENDED: Final = "proposal_ended"
 
 
 class Line(msgspec.Struct, frozen=True):
-    """See `node.loans.proposing`."""
+    """See `features.loans.service.proposing`."""
 
     event: str
     positions: int = 0

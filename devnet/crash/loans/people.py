@@ -12,10 +12,10 @@ from typing import Final, TypeVar
 
 import trio
 
-from outcry.answers.loans import LoansView
 from outcry.client import Purse, Trader, Viewer, text
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.traders import open_traders, running_nodes
+from outcry.features.loans.types.responses import LoansView
 from outcry.primitives.notes.cover import ONE
 
 LOANS_DOLLARS: Final = (1_000, 2_000, 5_000)

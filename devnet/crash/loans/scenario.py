@@ -13,7 +13,6 @@ from typing import Final
 
 import trio
 
-from outcry.answers.loans import RoundView
 from outcry.client import ClientFault, Viewer, text
 from outcry.client._polling import poll
 from outcry.devnet.check import Finding
@@ -24,6 +23,7 @@ from outcry.devnet.crash.loans.logs import BEGUN, ENDED, Line, Logs
 from outcry.devnet.crash.loans.people import People, gather
 from outcry.devnet.crash.report import HeldRound, LoanReport
 from outcry.devnet.faults import PriceNotGood
+from outcry.features.loans.types.responses import RoundView
 from outcry.primitives.secp256k1 import checksum_address
 
 KILLABLE_VALIDATORS_MIN: Final = 4  # with fewer the network would stop, so none is killed

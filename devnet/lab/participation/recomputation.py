@@ -25,7 +25,7 @@ from outcry.consensus.participation import (
     judge,
 )
 from outcry.consensus.report import ReportLink
-from outcry.exchange.staking.registry import REGISTRATIONS_ITEMS_MAX
+from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.cid import cid_of
 from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
 

@@ -20,7 +20,6 @@ from outcry.devnet.lab.simulation.standin import verify as stand_in_verify
 from outcry.exchange import envelope_id
 from outcry.exchange.envelope import Scope, sign_authorization, sign_envelope
 from outcry.exchange.money.inbox import deposited
-from outcry.exchange.staking.rewards import reserve_address
 from outcry.exchange.types.actions import (
     Action,
     CancelAll,
@@ -40,6 +39,7 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
+from outcry.features.staking.rules.rewards import reserve_address
 from outcry.node.execution.upgrading import KNOWN
 from outcry.primitives import ed25519
 from outcry.primitives.cid import cid_of

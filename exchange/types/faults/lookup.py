@@ -1,5 +1,6 @@
 """Finds the error that a code in a block's events stands for."""
 
+import re
 from collections.abc import Iterator
 from functools import cache
 
@@ -7,7 +8,7 @@ from outcry.exchange import protocol  # noqa: F401  # defines the errors of all 
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import BadSeal
 
-_MODULES = ("outcry.exchange.types", BadSeal.__module__)
+_MODULES = re.compile(rf"outcry\.(exchange|features\.\w+)\.types|{re.escape(BadSeal.__module__)}")
 
 
 @cache
@@ -15,7 +16,7 @@ def _by_code() -> dict[str, type[RemoteFault]]:
     return {
         kind.code: kind
         for kind in _subclasses(RemoteFault)
-        if "code" in vars(kind) and kind.__module__.startswith(_MODULES)
+        if "code" in vars(kind) and _MODULES.match(kind.__module__)
     }
 
 

@@ -1,13 +1,13 @@
 """What can be subscribed to, one file per channel."""
 
+from outcry.features.perpetuals.service.liquidations_channel import LiquidationsChannel
+from outcry.features.perpetuals.service.margin_channel import MarginChannel
+from outcry.features.perpetuals.service.market_channel import PerpetualChannel
 from outcry.node.api.channels.account import AccountChannel
 from outcry.node.api.channels.blocks import BlocksChannel
 from outcry.node.api.channels.book import BookChannel
 from outcry.node.api.channels.candles import CandlesChannel
 from outcry.node.api.channels.chat import ChatChannel, PrivateChannel
-from outcry.node.api.channels.liquidations import LiquidationsChannel
-from outcry.node.api.channels.margin import MarginChannel
-from outcry.node.api.channels.perpetual import PerpetualChannel
 from outcry.node.api.channels.statistics import StatisticsChannel
 from outcry.node.api.channels.trades import TradesChannel
 from outcry.node.api.hub import Channel

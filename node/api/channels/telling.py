@@ -49,8 +49,32 @@ from outcry.answers.account_events import (
     TriggeredView,
     WithdrawnView,
 )
-from outcry.answers.pool_events import ProofCarriedView, ShieldedView, UnshieldedView
-from outcry.answers.stake_events import (
+from outcry.exchange import Exchange, ParentView
+from outcry.exchange.orders.brackets import order_of
+from outcry.exchange.types import events as happened
+from outcry.exchange.types.actions import Lifetime
+from outcry.exchange.types.events import Event
+from outcry.exchange.types.events.leases import Leased, LeaseEnded
+from outcry.exchange.types.events.names import Named
+from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
+from outcry.exchange.views import armed_view
+from outcry.features.notes.types.event_views import ProofCarriedView, ShieldedView, UnshieldedView
+from outcry.features.notes.types.events import Carried, Shielded, Unshielded
+from outcry.features.perpetuals.rules.terms import insurance_address
+from outcry.features.perpetuals.service.account_events import (
+    OwnEvent,
+    collateral_sold,
+    isolated,
+    own_event,
+)
+from outcry.features.perpetuals.types.events import (
+    CollateralSold,
+    Funded,
+    Isolated,
+    PriceStateChanged,
+)
+from outcry.features.rooms.service import room_event
+from outcry.features.staking.types.event_views import (
     CollectedFeesView,
     JailedView,
     JoinedView,
@@ -62,23 +86,7 @@ from outcry.answers.stake_events import (
     SlashedView,
     StakeChangedView,
 )
-from outcry.exchange import Exchange, ParentView
-from outcry.exchange.orders.brackets import order_of
-from outcry.exchange.perpetuals.terms import insurance_address
-from outcry.exchange.types import events as happened
-from outcry.exchange.types.actions import Lifetime
-from outcry.exchange.types.events import Event
-from outcry.exchange.types.events.leases import Leased, LeaseEnded
-from outcry.exchange.types.events.names import Named
-from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
-from outcry.exchange.types.events.perpetuals import (
-    CollateralSold,
-    Funded,
-    Isolated,
-    PriceStateChanged,
-)
-from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
-from outcry.exchange.types.events.staking import (
+from outcry.features.staking.types.events import (
     EpochClosed,
     Jailed,
     Joined,
@@ -90,13 +98,10 @@ from outcry.exchange.types.events.staking import (
     StakeChanged,
     Unjailed,
 )
-from outcry.exchange.views import armed_view
 from outcry.node.api.account_state import broker_text, parent_order, waiting_order
-from outcry.node.api.channels.margin_telling import OwnEvent, collateral_sold, isolated, own_event
 from outcry.node.api.markets import side_text
 from outcry.node.api.meanings import meaning_of
 from outcry.node.api.offers import offer_events
-from outcry.node.api.rooms import room_event
 from outcry.node.api.texts import hexed
 from outcry.node.execution.fee_shares import FeeShare
 from outcry.primitives.cid import to_text

@@ -22,10 +22,10 @@ from outcry.exchange import Exchange
 from outcry.exchange.orders.brackets import Exit
 from outcry.exchange.orders.offers import PrivateOffer
 from outcry.exchange.orders.parents import Parent
-from outcry.exchange.people.rooms import chat_name
-from outcry.exchange.perpetuals.backstops import BackstopOffer
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.subaccounts import subaccount_address
+from outcry.features.perpetuals.rules.backstops import BackstopOffer
+from outcry.features.rooms.rules import chat_name
 from outcry.node.execution.history import KINDS, waiting_row
 from outcry.node.execution.state import State, read_state
 from outcry.node.faults import SnapshotInvalid, StorageMismatch

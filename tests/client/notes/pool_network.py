@@ -17,10 +17,10 @@ from msgspec.structs import replace
 from outcry.answers.node import ProtocolView
 from outcry.client import Wallet
 from outcry.exchange.types.genesis import PoolTerms
+from outcry.features.notes.service.settings import PoolSection
 from outcry.node.api.server import serve_api
 from outcry.node.config import ApiSection
 from outcry.node.keys import create_keys
-from outcry.node.pool.settings import PoolSection
 from outcry.primitives import groth16
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER

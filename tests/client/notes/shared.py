@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Iterator
 import pytest
 
 from outcry.client import Viewer
-from outcry.client.notes import _shelf, keys
+from outcry.features.notes.client import cache, keys
 from tests.client.notes.pool_network import Forger, PoolNetwork, pool_network
 
 
@@ -18,7 +18,7 @@ def _shared_pool(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PoolNetwo
 @pytest.fixture(name="net")
 def _net(shared_pool, monkeypatch, tmp_path) -> PoolNetwork:
     """Honest nodes, a cache that is empty, and proofs that cost nothing."""
-    monkeypatch.setattr(_shelf, "cache_folder", lambda: tmp_path / "cache")
+    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
     monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
     shared_pool.be_honest()
     return shared_pool

@@ -4,11 +4,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from outcry.client._loans import round_quote_in
-from outcry.client.notes import borrower
-from outcry.client.notes._goals import Sight
-from outcry.client.notes.faults import NotCovered
-from outcry.node.api.loans import read_loans
+from outcry.features.loans.client import borrower
+from outcry.features.loans.client.viewer import round_quote_in
+from outcry.features.loans.service.routes import read_loans
+from outcry.features.notes.client.faults import NotCovered
+from outcry.features.notes.client.goals import Sight
 from tests.exchange.loan_world import FEE, lent
 from tests.exchange.perpetual_world import BTC, USD
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.client.notes import faults, keys
-from outcry.client.notes.progress import PROVING
-from outcry.node.pool.key_file import KeyFile
+from outcry.features.notes.client import faults, keys
+from outcry.features.notes.client.progress import PROVING
+from outcry.features.notes.service.key_file import KeyFile
 from outcry.privacy import keys as proving_keys
 from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.client.notes.pool_network import USD

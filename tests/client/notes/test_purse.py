@@ -20,11 +20,11 @@ from outcry.client import (
 )
 from outcry.client._http import Nodes
 from outcry.client._submission import LIFETIME_BLOCKS
-from outcry.client.notes import _carriers, _log, _spending, faults, keys
-from outcry.client.notes._carriers import NodeCarrier
-from outcry.client.notes.progress import MERGING
-from outcry.exchange.types.faults.notes import DayLimitReached
-from outcry.node.pool.faults import NotCarrying, SpendEndsTooSoon
+from outcry.features.notes.client import faults, keys, log, relayers, spending
+from outcry.features.notes.client.progress import MERGING
+from outcry.features.notes.client.relayers import NodeCarrier
+from outcry.features.notes.service.faults import NotCarrying, SpendEndsTooSoon
+from outcry.features.notes.types.errors import DayLimitReached
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import decode_entry
 from outcry.privacy.habits import Habit
@@ -232,7 +232,7 @@ async def test_nor_name_other_keys(net) -> None:
 
 
 async def test_nothing_is_fetched_twice(net, viewer, monkeypatch) -> None:
-    monkeypatch.setattr(_log, "PAGE_ENTRIES", 2)
+    monkeypatch.setattr(log, "PAGE_ENTRIES", 2)
     wallet, firsts = net.owner(1, 2, 3), []
     await viewer.purse(wallet).balances()
     known = net.entries
@@ -272,7 +272,7 @@ async def test_a_cache_that_cannot_be_written_costs_only_time(net, viewer, tmp_p
 
 @pytest.mark.parametrize("swollen", [lambda entries: entries[:1], lambda _: [bytes(2_000)] * 2])
 async def test_nor_feed_it_slowly_or_without_end(net, monkeypatch, swollen) -> None:
-    monkeypatch.setattr(_log, "PAGE_ENTRIES", 2)
+    monkeypatch.setattr(log, "PAGE_ENTRIES", 2)
     wallet, pages = net.owner(1, 1, 1), []
 
     def page(*asked):
@@ -357,7 +357,7 @@ async def test_a_carrier_that_never_finishes_its_answer_is_left(monkeypatch) -> 
     async def drip(*_):
         await trio.sleep(5)
 
-    monkeypatch.setattr(_carriers, "EXECUTED_DEADLINE_S", 0.01)
+    monkeypatch.setattr(relayers, "EXECUTED_DEADLINE_S", 0.01)
     monkeypatch.setattr(Nodes, "_attempt", drip)
     with pytest.raises(Unanswered):
         await NodeCarrier(NOBODY, bytes(20), FEE).last_valid()
@@ -452,7 +452,7 @@ async def test_a_carriers_word_is_not_believed(viewer, payee, saved, monkeypatch
         pass
 
     monkeypatch.setattr(NodeCarrier, "carry", pretend)
-    monkeypatch.setattr(_spending, "SHOWN_DEADLINE_S", 0.01)
+    monkeypatch.setattr(spending, "SHOWN_DEADLINE_S", 0.01)
     with pytest.raises(faults.Unsettled, match="repeat exactly the same"):
         await viewer.purse(saved()).pay("USD", "1", payee.address, memo="a secret memo")
     [note] = (tmp_path / "wallet.json.under-way").iterdir()

@@ -10,8 +10,8 @@ from dataclasses import replace as with_
 
 from msgspec.structs import replace
 
-from outcry.exchange.types.faults.loans import PricesMoved, RoundMalformed
-from outcry.exchange.types.faults.notes import NoteSpent, ProofWrong, RootUnknown
+from outcry.features.loans.types.errors import PricesMoved, RoundMalformed
+from outcry.features.notes.types.errors import NoteSpent, ProofWrong, RootUnknown
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes.deeds import Quote, by_slot

@@ -13,7 +13,7 @@ from contextlib import suppress
 from fractions import Fraction
 from random import Random
 
-from outcry.exchange.loans.deals import CALM_MS
+from outcry.features.loans.rules.deals import CALM_MS
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import Sold
 from outcry.privacy.wallet.faults import NotEnough

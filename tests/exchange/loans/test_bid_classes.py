@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.exchange.loans import sale
-from outcry.exchange.types.faults.loans import BidRefused
-from outcry.exchange.types.loans import Bid
+from outcry.features.loans.rules import sale
+from outcry.features.loans.types.actions import Bid
+from outcry.features.loans.types.errors import BidRefused
 from tests.exchange.loan_world import lent
 from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN, WALLET
 from tests.exchange.world import codes

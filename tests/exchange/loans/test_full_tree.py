@@ -3,11 +3,11 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.loans import deals, spare
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.notes import feature
-from outcry.exchange.types.faults.loans import PricesMoved
-from outcry.exchange.types.faults.notes import DayLimitReached, PoolFeeWrong, ProofWrong, TreeFull
+from outcry.features.loans.rules import deals, spare
+from outcry.features.loans.types.errors import PricesMoved
+from outcry.features.notes.rules import feature
+from outcry.features.notes.types.errors import DayLimitReached, PoolFeeWrong, ProofWrong, TreeFull
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.deeds import NO_PLEDGES, Change

@@ -5,12 +5,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from outcry.exchange.loans.deals import CALM_MS
-from outcry.exchange.loans.lenders import INDEX_UNITS_MAX, YEAR_MINUTES, Lenders
-from outcry.exchange.types.faults.loans import DeedMalformed, LendersShort, LendersWait, NoLoans
-from outcry.exchange.types.faults.notes import DayLimitReached, PoolShort
 from outcry.exchange.types.genesis import MINUTE_MS
-from outcry.exchange.types.loans import Bid
+from outcry.features.loans.rules.deals import CALM_MS
+from outcry.features.loans.rules.lenders import INDEX_UNITS_MAX, YEAR_MINUTES, Lenders
+from outcry.features.loans.types.actions import Bid
+from outcry.features.loans.types.errors import DeedMalformed, LendersShort, LendersWait, NoLoans
+from outcry.features.notes.types.errors import DayLimitReached, PoolShort
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Conversion

@@ -4,11 +4,11 @@ from dataclasses import replace as with_
 
 import pytest
 
-from outcry.exchange.loans.deals import CALM_MS
-from outcry.exchange.loans.quotes import CEILING_MS
-from outcry.exchange.perpetuals.oracle import MARK_TICKS_MAX
-from outcry.exchange.types.faults.loans import LendersWait, PricesMoved
-from outcry.exchange.types.faults.notes import ProofWrong
+from outcry.features.loans.rules.deals import CALM_MS
+from outcry.features.loans.rules.quotes import CEILING_MS
+from outcry.features.loans.types.errors import LendersWait, PricesMoved
+from outcry.features.notes.types.errors import ProofWrong
+from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.primitives.notes.deeds import NO_PLEDGES, Quote
 from outcry.primitives.notes.entries import Round, Sold
 from outcry.privacy.loans.proposals import propose

@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.exchange.loans import Loans
-from outcry.exchange.notes import Notes
-from outcry.exchange.types.notes import Shield
+from outcry.features.loans.rules import Loans
+from outcry.features.notes.rules import Notes
+from outcry.features.notes.types.actions import Shield
 from tests.exchange import loan_world
 from tests.exchange.loan_world import LoanWorld, lent
 from tests.exchange.perpetual_world import ETH, USD, USD_TOKEN

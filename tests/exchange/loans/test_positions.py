@@ -6,9 +6,9 @@ from unittest.mock import patch
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.notes import feature, publishing
-from outcry.exchange.types.faults.loans import DeedMalformed, LendersShort, PricesMoved
-from outcry.exchange.types.faults.notes import (
+from outcry.features.loans.types.errors import DeedMalformed, LendersShort, PricesMoved
+from outcry.features.notes.rules import feature, publishing
+from outcry.features.notes.types.errors import (
     NoteSpent,
     PoolBusy,
     PoolFeeWrong,

@@ -5,17 +5,17 @@ from dataclasses import replace as with_
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.loans.quotes import QUOTE_AGE_MS_MAX
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.faults.loans import PricesMoved, RoundMalformed
-from outcry.exchange.types.faults.notes import (
+from outcry.features.loans.rules.quotes import QUOTE_AGE_MS_MAX
+from outcry.features.loans.types.actions import ROUND_ITEMS_MAX, Liquidate, Taking
+from outcry.features.loans.types.errors import PricesMoved, RoundMalformed
+from outcry.features.notes.types.errors import (
     NotAScalar,
     NoteSpent,
     PoolBusy,
     ProofWrong,
     RootUnknown,
 )
-from outcry.exchange.types.loans import ROUND_ITEMS_MAX, Liquidate, Taking
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.notes.deeds import Quote

@@ -5,10 +5,10 @@ from unittest.mock import patch
 import pytest
 
 from outcry.exchange import EntryKind
-from outcry.exchange.loans import sale
 from outcry.exchange.types.faults import InsufficientFunds
-from outcry.exchange.types.faults.loans import BidRefused
-from outcry.exchange.types.loans import Bid, FinderRewarded, PledgesBought
+from outcry.features.loans.rules import sale
+from outcry.features.loans.types.actions import Bid, FinderRewarded, PledgesBought
+from outcry.features.loans.types.errors import BidRefused
 from outcry.primitives.notes.entries import Purchase, Sold
 from tests.exchange.loan_world import COIN, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN, WALLET, of

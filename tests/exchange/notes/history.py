@@ -14,7 +14,7 @@ from random import Random
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.faults.notes import DayLimitReached, NoteSpent, ProofWrong
+from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, ProofWrong
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import (
     BOX_BYTES,

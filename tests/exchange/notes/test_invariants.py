@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from outcry.exchange.types.faults.notes import DayLimitReached, NoteSpent, ProofWrong
+from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, ProofWrong
 from outcry.primitives.notes.entries import NO_NOTES
 from tests.exchange.notes.history import play
 

@@ -7,11 +7,11 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.notes import Notes, publishing
 from outcry.exchange.snapshots import take
 from outcry.exchange.types import faults
-from outcry.exchange.types.faults.notes import DayLimitReached, NoteSpent, PoolBusy
-from outcry.exchange.types.notes import PoolCounters
+from outcry.features.notes.rules import Notes, publishing
+from outcry.features.notes.types.actions import PoolCounters
+from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, PoolBusy
 from outcry.primitives import keccak_tree, sections
 from outcry.primitives.annex import Annex
 from outcry.primitives.balances import balance_leaf

@@ -5,9 +5,9 @@ from unittest.mock import patch
 import pytest
 
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.notes import publishing
-from outcry.exchange.notes.limits import SAVED_MS_MAX, SECOND_ITEMS_MAX, Rate
-from outcry.exchange.types.faults.notes import DayLimitReached, PoolBusy, PoolShort, ProofWrong
+from outcry.features.notes.rules import publishing
+from outcry.features.notes.rules.limits import SAVED_MS_MAX, SECOND_ITEMS_MAX, Rate
+from outcry.features.notes.types.errors import DayLimitReached, PoolBusy, PoolShort, ProofWrong
 from tests.exchange.pool_world import DAY_UNITS, FEE, STRANGER, WRONG, filled
 from tests.exchange.world import BASE, QUOTE, codes, restored
 

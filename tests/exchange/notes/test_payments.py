@@ -8,10 +8,9 @@ from msgspec import structs
 from outcry.exchange import admit, unsealed
 from outcry.exchange.envelope import Scope, seal_envelope
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.notes import feature
 from outcry.exchange.types import faults
-from outcry.exchange.types.events.notes import Carried, Shielded, Unshielded
-from outcry.exchange.types.faults.notes import (
+from outcry.features.notes.rules import feature
+from outcry.features.notes.types.errors import (
     CarrierBondMissing,
     NotAScalar,
     NoteSpent,
@@ -20,6 +19,7 @@ from outcry.exchange.types.faults.notes import (
     SpendExpired,
     TreeFull,
 )
+from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.primitives import codec
 from outcry.primitives.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.bn254.field import ORDER, from_word, to_word

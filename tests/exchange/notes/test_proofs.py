@@ -6,12 +6,12 @@ import pytest
 from msgspec import structs
 
 from outcry.exchange import BlockInput, Refused
-from outcry.exchange.notes import Check
-from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
 from outcry.exchange.types.actions import Pay, Together
 from outcry.exchange.types.events import ActionRejected, Forfeited
-from outcry.exchange.types.faults.notes import CarrierBondMissing, PoolBusy, ProofWrong
 from outcry.exchange.types.genesis import Token
+from outcry.features.notes.rules import Check
+from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
+from outcry.features.notes.types.errors import CarrierBondMissing, PoolBusy, ProofWrong
 from outcry.primitives import groth16
 from outcry.primitives.notes.entries import BOX_BYTES
 from tests.exchange.pool_world import BOND, FEE, KEYS, STRANGER, WRONG, filled, known_key

@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.types.faults.notes import NoteSpent, ProofWrong
+from outcry.features.notes.types.errors import NoteSpent, ProofWrong
 from outcry.primitives.notes.development import development_keys
 from outcry.privacy.statements import TRANSACTION
 from outcry.privacy.wallet.drafts import Carriage, draft, shield

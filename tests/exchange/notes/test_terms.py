@@ -6,7 +6,7 @@ from msgspec.structs import replace
 from outcry.exchange import Exchange
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types import faults
-from outcry.exchange.types.faults.notes import PoolClosed, TermsRefused
+from outcry.features.notes.types.errors import PoolClosed, TermsRefused
 from outcry.primitives.notes.development import development_keys
 from tests.exchange.pool_world import GAMMA, KEYS, TERMS, PoolWorld, known_key
 from tests.exchange.world import NETWORK, World, codes, make_genesis, restored

@@ -9,7 +9,13 @@ from outcry.exchange import EntryKind
 from outcry.exchange.types import actions as asked
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side, Trigger
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.perpetuals import AddMargin, Backstop, Isolate, RemoveMargin, SetLeverage
+from outcry.features.perpetuals.types.actions import (
+    AddMargin,
+    Backstop,
+    Isolate,
+    RemoveMargin,
+    SetLeverage,
+)
 from tests.exchange.perpetual_world import (
     BTC,
     BTC_TOKEN,

@@ -16,9 +16,9 @@ from outcry.exchange.types.actions import (
     Trigger,
 )
 from outcry.exchange.types.events import Forfeited, Withdrawn
-from outcry.exchange.types.events.perpetuals import Isolated
 from outcry.exchange.types.faults import StateCorrupt, VoidBondMissing
-from outcry.exchange.types.perpetuals import AddMargin, Isolate
+from outcry.features.perpetuals.types.actions import AddMargin, Isolate
+from outcry.features.perpetuals.types.events import Isolated
 from outcry.primitives.ed25519 import SigningKey
 from tests.exchange.perpetual_world import (
     BTC,

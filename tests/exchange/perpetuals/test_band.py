@@ -5,7 +5,7 @@ import pytest
 from outcry.exchange.types import actions as asked
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.events import Closed, Filled, Offered
-from outcry.exchange.types.perpetuals import Isolate
+from outcry.features.perpetuals.types.actions import Isolate
 from tests.exchange.perpetual_world import BTC, ETH, USD, of
 from tests.exchange.perpetuals.history import BookedWorld
 from tests.exchange.perpetuals.test_orders import buy, reasons, sell

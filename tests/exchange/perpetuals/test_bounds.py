@@ -3,13 +3,13 @@
 import pytest
 
 from outcry.exchange.matching.engine import Engine
-from outcry.exchange.perpetuals import liquidations, reopening
-from outcry.exchange.perpetuals.desk import Desk
-from outcry.exchange.perpetuals.steps import STEPS_PER_POSITION_MAX, next_step
 from outcry.exchange.types.actions import SIZE_LOTS_MAX
 from outcry.exchange.types.events import Closed
-from outcry.exchange.types.events.perpetuals import Liquidating
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.features.perpetuals.rules import liquidations, reopening
+from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.steps import STEPS_PER_POSITION_MAX, next_step
+from outcry.features.perpetuals.types.events import Liquidating
 from outcry.primitives import codec
 from tests.exchange.perpetual_world import BTC, ETH, USD, PerpetualWorld, of
 from tests.exchange.perpetuals.history import BookedWorld

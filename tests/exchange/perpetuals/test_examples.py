@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from outcry.exchange.types.actions import CancelAll, Withdraw
-from outcry.exchange.types.events.perpetuals import Funded, Liquidating
-from outcry.exchange.types.perpetuals import AddMargin, Backstop, RemoveMargin
+from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin
+from outcry.features.perpetuals.types.events import Funded, Liquidating
 from tests.exchange.perpetual_world import (
     BTC,
     BTC_LOT,

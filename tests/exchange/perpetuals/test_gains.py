@@ -7,7 +7,7 @@ import pytest
 
 from outcry.exchange.types import actions as asked
 from outcry.exchange.types.actions import Side, Trigger
-from outcry.exchange.types.events.perpetuals import DebtCancelled, LossShared
+from outcry.features.perpetuals.types.events import DebtCancelled, LossShared
 from tests.exchange.perpetual_world import BTC, ETH, USD, of, reduce, stop
 from tests.exchange.perpetuals.test_band import privately, with_traders
 from tests.exchange.perpetuals.test_orders import buy, reasons, sell

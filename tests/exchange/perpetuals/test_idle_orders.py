@@ -8,13 +8,13 @@ import sys
 import pytest
 
 from outcry.exchange import EntryKind
-from outcry.exchange.perpetuals import backstops, departures, feature, liquidations
 from outcry.exchange.snapshots import take
 from outcry.exchange.types import actions as asked
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.events import Closed, Filled, ParentEnded
-from outcry.exchange.types.events.perpetuals import Liquidating
-from outcry.exchange.types.perpetuals import Backstop, RemoveMargin
+from outcry.features.perpetuals.rules import backstops, departures, feature, liquidations
+from outcry.features.perpetuals.types.actions import Backstop, RemoveMargin
+from outcry.features.perpetuals.types.events import Liquidating
 from tests.exchange.perpetual_world import BTC, ETH, USD, USD_TOKEN, PerpetualWorld, of, reduce
 from tests.exchange.perpetuals.test_band import privately, with_traders
 from tests.exchange.perpetuals.test_orders import buy, reasons, sell

@@ -3,7 +3,6 @@
 import pytest
 
 from outcry.exchange import BlockInput
-from outcry.exchange.perpetuals import liquidations
 from outcry.exchange.types.actions import (
     Bracket,
     Cancel,
@@ -15,13 +14,14 @@ from outcry.exchange.types.actions import (
     Trigger,
 )
 from outcry.exchange.types.events import Closed, Disarmed, Triggered
-from outcry.exchange.types.events.perpetuals import (
+from outcry.features.perpetuals.rules import liquidations
+from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin
+from outcry.features.perpetuals.types.events import (
     InsurancePaid,
     Liquidating,
     LossShared,
     PositionChanged,
 )
-from outcry.exchange.types.perpetuals import AddMargin, Backstop, RemoveMargin
 from tests.exchange.perpetual_world import (
     BTC,
     BTC_LOT,

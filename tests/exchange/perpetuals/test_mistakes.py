@@ -6,9 +6,9 @@
 from fractions import Fraction
 
 from outcry.exchange.types.actions import Side
-from outcry.exchange.types.events.perpetuals import Liquidating, MarginMoved, PositionChanged
 from outcry.exchange.types.genesis import Market
-from outcry.exchange.types.perpetuals import AddMargin, Backstop, RemoveMargin
+from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin
+from outcry.features.perpetuals.types.events import Liquidating, MarginMoved, PositionChanged
 from outcry.primitives.prices import Price
 from tests.exchange.perpetual_world import (
     BTC,

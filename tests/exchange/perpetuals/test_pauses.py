@@ -3,13 +3,13 @@
 import pytest
 
 from outcry.exchange import EntryKind
-from outcry.exchange.perpetuals.feature import Perpetuals
-from outcry.exchange.perpetuals.funding import Funding
-from outcry.exchange.perpetuals.funds import Funds
 from outcry.exchange.types.actions import CancelAll, CloseAccount, Withdraw
 from outcry.exchange.types.events import Closed, Filled, Withdrawn
-from outcry.exchange.types.events.perpetuals import Liquidating
-from outcry.exchange.types.perpetuals import AddMargin, RemoveMargin
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.perpetuals.rules.funding import Funding
+from outcry.features.perpetuals.rules.funds import Funds
+from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin
+from outcry.features.perpetuals.types.events import Liquidating
 from tests.exchange.perpetual_world import BTC, ETH, USD, USD_TOKEN, PerpetualWorld, of
 from tests.exchange.recovering import Recovering, plant
 from tests.exchange.world import buy, codes, sell

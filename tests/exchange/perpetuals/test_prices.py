@@ -6,16 +6,16 @@ import pytest
 
 from outcry.exchange import BlockInput, EpochInput, Reported
 from outcry.exchange.matching.auctions import clear
-from outcry.exchange.perpetuals import reopening
-from outcry.exchange.perpetuals.funding import premium, rate_for
-from outcry.exchange.perpetuals.oracle import Oracle
-from outcry.exchange.perpetuals.terms import terms_of
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.events import Filled
-from outcry.exchange.types.events.perpetuals import Funded, FundingSettled, PriceStateChanged
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import Market, Token
-from outcry.exchange.types.perpetuals import AddMargin, RemoveMargin
+from outcry.features.perpetuals.rules import reopening
+from outcry.features.perpetuals.rules.funding import premium, rate_for
+from outcry.features.perpetuals.rules.oracle import Oracle
+from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin
+from outcry.features.perpetuals.types.events import Funded, FundingSettled, PriceStateChanged
 from outcry.primitives.prices import Price
 from tests.exchange.perpetual_world import (
     BTC,

@@ -7,11 +7,11 @@ import pytest
 import trio
 from trio.testing import wait_all_tasks_blocked
 
+from outcry.features.loans.service.blocks import Blocks
+from outcry.features.loans.service.proposing import Proposer
+from outcry.features.loans.service.provers import Provers
+from outcry.features.loans.service.reporting import report
 from outcry.node.execution.feed import BlockUpdate, Feed
-from outcry.node.loans.blocks import Blocks
-from outcry.node.loans.proposing import Proposer
-from outcry.node.loans.provers import Provers
-from outcry.node.loans.reporting import report
 from outcry.primitives import groth16
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import Exposed, Round

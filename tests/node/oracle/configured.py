@@ -4,8 +4,8 @@ from functools import cache
 
 from msgspec.structs import replace
 
+from outcry.features.perpetuals.service.oracle.choice import choose
 from outcry.node.config import load_config
-from outcry.node.oracle.choice import choose
 from tests.genesis import make_genesis
 
 GENESIS_MS = 1_000

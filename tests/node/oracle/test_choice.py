@@ -4,8 +4,8 @@ import pytest
 
 from outcry.consensus import upgrades
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
 from outcry.node.faults import ConfigInvalid
-from outcry.node.oracle.exchanges import EXCHANGES
 from tests.node.oracle.configured import REAL, chosen
 
 THREE = 'source = ["Kraken", "gemini:http://127.0.0.1:1/KEY", "coinbase"]'

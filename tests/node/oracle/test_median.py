@@ -6,9 +6,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.exchange.perpetuals import oracle
-from outcry.node.oracle.median import QUOTE_AGE_MS_MAX, RecordedQuote, price_of
-from outcry.node.oracle.source import Quote
+from outcry.features.perpetuals.rules import oracle
+from outcry.features.perpetuals.service.oracle.median import (
+    QUOTE_AGE_MS_MAX,
+    RecordedQuote,
+    price_of,
+)
+from outcry.features.perpetuals.service.oracle.source import Quote
 from outcry.primitives import codec
 from outcry.primitives.prices import Price, PriceReport, decode_prices
 

@@ -8,8 +8,8 @@ import trio
 
 from outcry.exchange import BlockInput, Exchange
 from outcry.exchange.types.genesis import Market, MarketRules, Token
-from outcry.node.oracle.own_book import BEHIND_MS_MAX, OwnBook
-from outcry.node.oracle.reporting import PriceReporter
+from outcry.features.perpetuals.service.oracle.own_book import BEHIND_MS_MAX, OwnBook
+from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
 from outcry.node.telemetry.vitals import of_parts, of_perpetuals
 from outcry.primitives.prices import Price, decode_prices
 from tests.exchange.world import World, buy, sell

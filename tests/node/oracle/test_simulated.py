@@ -6,8 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES, STRAY_PPM_MAX, Walk
 from outcry.node.faults import ConfigInvalid
-from outcry.node.oracle.walk import FIRST_PRICES, STRAY_PPM_MAX, Walk
 from tests.node.oracle.configured import GENESIS_MS, source_of
 from tests.saved_files import SAVED
 

@@ -9,7 +9,7 @@ import pytest
 from outcry.devnet.faults import NoCluster, UnknownNode
 from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.devnet.steering import SteeringRefused, set_fault, shock, steer
-from outcry.node.oracle.steering import SHOCKS_MAX, read_steering
+from outcry.features.perpetuals.service.oracle.steering import SHOCKS_MAX, read_steering
 from tests.node.oracle.configured import source_of
 
 NOW_MS = 5_000_000

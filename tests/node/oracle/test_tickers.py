@@ -11,9 +11,9 @@ import pytest
 import trio
 from structlog.testing import capture_logs
 
-from outcry.node.oracle import tickers
-from outcry.node.oracle.exchanges import EXCHANGES
-from outcry.node.oracle.source import Quote
+from outcry.features.perpetuals.service.oracle import tickers
+from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
+from outcry.features.perpetuals.service.oracle.source import Quote
 from tests.node.oracle.ticker_server import DOCUMENTED, Answer, TickerServer
 from tests.waiting import until
 

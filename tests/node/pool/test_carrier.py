@@ -6,13 +6,9 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.answers.pool import CarriedView
 from outcry.exchange.envelope import Envelope, Scope, SealedEnvelope, sign_authorization
-from outcry.exchange.types.faults.notes import DayLimitReached, NoteSpent, RootUnknown, SpendExpired
-from outcry.node.faults import NotReady
-from outcry.node.pool import account, carrier
-from outcry.node.pool.carrier import HEIGHTS_LEFT_MIN
-from outcry.node.pool.faults import (
+from outcry.features.notes.service import account, relayer
+from outcry.features.notes.service.faults import (
     CarrierBusy,
     CarrierFeeTooLow,
     NotCarrying,
@@ -20,7 +16,11 @@ from outcry.node.pool.faults import (
     SpendEndsTooSoon,
     SpendUnderWay,
 )
-from outcry.node.pool.service import Pool
+from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
+from outcry.features.notes.service.service import Pool
+from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, RootUnknown, SpendExpired
+from outcry.features.notes.types.responses import CarriedView
+from outcry.node.faults import NotReady
 from tests.exchange.pool_world import STRANGER, WRONG
 from tests.node.pool_world import ASKED, BOND, BONDS, FEE, HIDDEN, USD, open_pool_world
 
@@ -68,7 +68,7 @@ async def test_a_spend_travels_open_if_nobody_can_be_sealed_to(tmp_path):
 async def test_spends_that_come_together_share_envelopes_and_each_is_told_its_place(
     world, monkeypatch
 ):
-    monkeypatch.setattr(carrier, "GATHER_MS", 300)
+    monkeypatch.setattr(relayer, "GATHER_MS", 300)
     spends = [world.spend() for _ in range(12)]
     answers = await world.carry(*spends)
     assert len({carried.envelope for carried in answers}) < len(spends)
@@ -200,7 +200,7 @@ async def test_a_restarted_node_uses_no_nonce_of_what_is_still_under_way(world):
 
 @pytest.mark.parametrize("bound", ["UNDER_WAY_ITEMS_MAX", "UNCHECKED_ITEMS_MAX"])
 async def test_a_node_holds_only_so_many_spends(world, monkeypatch, bound):
-    monkeypatch.setattr(carrier, bound, 2)
+    monkeypatch.setattr(relayer, bound, 2)
     answers = kinds(await world.carry(*(world.spend() for _ in range(3))))
     assert (answers.count(CarriedView), answers.count(CarrierBusy)) == (2, 1)
     await world.block()

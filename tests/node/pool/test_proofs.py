@@ -7,12 +7,12 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.exchange.notes import Notes
-from outcry.exchange.types.faults.notes import ProofWrong
+from outcry.features.notes.rules import Notes
+from outcry.features.notes.service.proofs import PROOFS, TURN_ITEMS_MAX, Proofs
+from outcry.features.notes.types.errors import ProofWrong
 from outcry.node import worker_pool
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
-from outcry.node.pool.proofs import PROOFS, TURN_ITEMS_MAX, Proofs
 from outcry.primitives import groth16
 from outcry.primitives.worker import framed
 from tests.exchange.pool_world import WRONG, PoolWorld

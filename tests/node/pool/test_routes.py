@@ -11,12 +11,12 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.answers.pool import CarriedView, PoolPage, PoolView
+from outcry.features.notes.service.key_file import PIECE_BYTES
+from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
+from outcry.features.notes.types.responses import CarriedView, PoolPage, PoolView
 from outcry.node.api import allowance
 from outcry.node.api.application import DOCUMENT
-from outcry.node.api.pool import PAGE_ITEMS_MAX
 from outcry.node.api.server import serve_api
-from outcry.node.pool.key_file import PIECE_BYTES
 from outcry.node.telemetry.vitals import of_parts
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import EMPTY_LOG, continued

@@ -3,14 +3,14 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.cli._pool_check import check_pool
+from outcry.features.notes.cli.doctor import check_pool
+from outcry.features.notes.service.service import Pool, carrier_fees, check_kernel
+from outcry.features.notes.service.settings import PoolSection
 from outcry.node.config import Config, EvmSection, NodeSection
 from outcry.node.faults import ConfigInvalid
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys
 from outcry.node.opening import open_node
-from outcry.node.pool.service import Pool, carrier_fees, check_kernel
-from outcry.node.pool.settings import PoolSection
 from outcry.primitives.bn254 import building, kernel
 from outcry.primitives.bn254.kernel import KernelMissing
 from tests.node.api_world import make_genesis

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.exchange.types.loans import ROUND_ITEMS_MAX
+from outcry.features.loans.types.actions import ROUND_ITEMS_MAX
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Quote

@@ -2,7 +2,7 @@
 
 from random import Random
 
-from outcry.exchange.types.notes import Shield, Spend
+from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives import codec
 from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.entries import PoolEntry, Shielding, Spending

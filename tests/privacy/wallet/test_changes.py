@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.exchange.loans.deals import SLACK_PARTS
+from outcry.features.loans.rules.deals import SLACK_PARTS
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Change, Quote

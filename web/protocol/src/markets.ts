@@ -39,7 +39,7 @@ export type Market = SpotMarket | PerpetualMarket;
 
 const MARKETS_MAX = 4_096; // ids are below
 const PERPETUALS_VERSION = 3;
-// As `exchange.perpetuals.terms`: the asset, the decimals of a lot of it, and the millionths of a
+// As `features.perpetuals.rules.terms`: the asset, the decimals of a lot of it, and the millionths of a
 // dollar that a tick is for a lot.
 const DOLLARS = ["USD", "USDC", "USDT", "DAI"];
 const EVERYWHERE = [["BTC", 3, 100] as const, ["ETH", 3, 10] as const];

@@ -1,6 +1,6 @@
 // What a visitor wants to do: the command for it, and the position that it would leave.
 //
-// Nothing is sent from here. The checks are those of `client.notes.borrower`, without its fees.
+// Nothing is sent from here. The checks are those of `features.loans.client.borrower`, without its fees.
 
 import { formatUnits, parseUnits, type Token } from "@outcry/protocol";
 import { Basis, type Holdings, owedUnits, roundedShares } from "@outcry/protocol/cover";

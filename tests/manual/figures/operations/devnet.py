@@ -16,9 +16,9 @@ from outcry.devnet.outcomes import TROUBLE_S_MAX
 from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.traders import FUNDS_TOKENS
-from outcry.exchange.perpetuals.guards import CALM_UPDATES, JUMP_PPM_MAX
 from outcry.exchange.types.actions import CLIENT_ID_CHARS_MAX
-from outcry.node.oracle.walk import FIRST_PRICES
+from outcry.features.perpetuals.rules.guards import CALM_UPDATES, JUMP_PPM_MAX
+from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
 from outcry.primitives.tables import ROWS_MAX
 from outcry.settlement import _evm_faucet as faucet
 

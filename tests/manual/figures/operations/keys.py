@@ -1,6 +1,6 @@
 """Figures in docs/operations/keys.md."""
 
-from outcry.exchange.staking.registry import KEYS_RESERVED_EPOCHS
+from outcry.features.staking.rules.registry import KEYS_RESERVED_EPOCHS
 from outcry.node import keys
 
 _NUMBERS = {5: "five", 8: "eight"}

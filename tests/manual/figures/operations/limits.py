@@ -2,10 +2,11 @@
 
 from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 
-from outcry.exchange.loans.deals import RELIEFS_SECOND_ITEMS_MAX, SPARE_ENTRIES
-from outcry.exchange.loans.rounds import VALIDATOR_SECOND_ITEMS_MAX
-from outcry.exchange.notes.limits import SECOND_ITEMS_MAX
-from outcry.exchange.notes.publishing import BACKLOG_ITEMS_MAX
+from outcry.features.loans.rules.deals import RELIEFS_SECOND_ITEMS_MAX, SPARE_ENTRIES
+from outcry.features.loans.rules.rounds import VALIDATOR_SECOND_ITEMS_MAX
+from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
+from outcry.features.notes.rules.publishing import BACKLOG_ITEMS_MAX
+from outcry.features.notes.service import account, proofs, relayer
 from outcry.node.api import (
     allowance,
     connection,
@@ -21,7 +22,6 @@ from outcry.node.api.channels import watched
 from outcry.node.chat.service import CHECK_PAUSES
 from outcry.node.config import P2pSection
 from outcry.node.orders.intake import GOSSIP_THREADS_MAX
-from outcry.node.pool import account, carrier, proofs
 from outcry.node.sync.requests import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
 from outcry.node.telemetry.memory import LOOK_S_MAX
 from outcry.p2p import _budget, _conduct, _gossip, _guard, _handshakes, _host, _ping
@@ -112,7 +112,7 @@ FIGURES = [
     f"| {_PARTS[watched.PAUSE_TIMES_MIN + 1]} for each;",
     f"returns to the system within {_SPANS[int(2 * LOOK_S_MAX)]}",
     f"| proofs of one client in a second | {allowance.PROOFS_PER_SECOND_MAX} |",
-    f"that wait for their check | {carrier.UNCHECKED_ITEMS_MAX} |",
+    f"that wait for their check | {relayer.UNCHECKED_ITEMS_MAX} |",
     f"a block waits for no more | {proofs.OFFERED_ITEMS_MAX} |",
     f"that are not executed yet | {account.UNDER_WAY_ITEMS_MAX} |",
     f"of a second, right or wrong | {SECOND_ITEMS_MAX} |",

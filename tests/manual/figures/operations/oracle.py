@@ -1,12 +1,12 @@
 """Limits and defaults in docs/operations/oracle.md."""
 
-from outcry.exchange.perpetuals.oracle import SOURCES_MIN
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
-from outcry.node.oracle import replay, tickers
-from outcry.node.oracle.exchanges import EXCHANGES
-from outcry.node.oracle.median import QUOTE_AGE_MS_MAX
-from outcry.node.oracle.reporting import REPORT_INTERVAL_MS
-from outcry.node.oracle.walk import FIRST_PRICES, STRAY_PPM_MAX
+from outcry.features.perpetuals.rules.oracle import SOURCES_MIN
+from outcry.features.perpetuals.service.oracle import replay, tickers
+from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
+from outcry.features.perpetuals.service.oracle.median import QUOTE_AGE_MS_MAX
+from outcry.features.perpetuals.service.oracle.reporting import REPORT_INTERVAL_MS
+from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES, STRAY_PPM_MAX
 
 _OFTEN = {500: "Twice a second", 1_000: "once a second"}
 

@@ -5,6 +5,14 @@ import msgspec
 
 from outcry.cli.init import API_DEFAULT, P2P_DEFAULT
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
+from outcry.features.loans.service.service import PROVERS_USUAL_ITEMS_MAX
+from outcry.features.notes.service.settings import WORKERS_MAX
+from outcry.features.perpetuals.service.oracle.choice import REPORT_IDLE_MS_MAX
+from outcry.features.perpetuals.service.oracle.settings import (
+    LAG_MS_MAX,
+    NOISE_PPM_MAX,
+    SOURCES_MAX,
+)
 from outcry.node.config import (
     API_WORKERS_MAX,
     CONFIG_BYTES_MAX,
@@ -15,11 +23,7 @@ from outcry.node.config import (
     TimingSection,
 )
 from outcry.node.directory import ADDRESSES_MAX, KEY_CHARS_MIN
-from outcry.node.loans.service import PROVERS_USUAL_ITEMS_MAX
-from outcry.node.oracle.choice import REPORT_IDLE_MS_MAX
-from outcry.node.oracle.settings import LAG_MS_MAX, NOISE_PPM_MAX, SOURCES_MAX
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX
-from outcry.node.pool.settings import WORKERS_MAX
 
 
 def range_of(section: type[msgspec.Struct], name: str) -> tuple[int, int]:

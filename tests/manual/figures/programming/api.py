@@ -5,6 +5,11 @@ from outcry.client._http import BUSY_S
 from outcry.client.book import CHECKSUM_LEVELS
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SIZE_LOTS_MAX
 from outcry.exchange.views import MERGED_LEVELS_MAX
+from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
+from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
+from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQUIDATIONS
+from outcry.features.perpetuals.service.market_routes import ROWS
+from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.node.api.allowance import (
     _V6_PREFIX_BITS,
     ENTRIES_PER_SECOND_MAX,
@@ -14,15 +19,12 @@ from outcry.node.api.channels.blocks import SNAPSHOT_BLOCKS
 from outcry.node.api.channels.book import GROUPED_INTERVAL_S, STREAM_LEVELS
 from outcry.node.api.channels.candles import SNAPSHOT_CANDLES
 from outcry.node.api.channels.chat import SNAPSHOT_MESSAGES
-from outcry.node.api.channels.liquidations import SNAPSHOT_LIQUIDATIONS
 from outcry.node.api.channels.trades import SNAPSHOT_TRADES
 from outcry.node.api.channels.watched import LOOK_INTERVAL_S
 from outcry.node.api.chat import POSTS_ITEMS_MAX
 from outcry.node.api.envelopes import ENVELOPES_ITEMS_MAX
 from outcry.node.api.hub import PART_BYTES_MAX
 from outcry.node.api.markets import BOOK_LEVELS, BOOK_LEVELS_MAX, ROWS_MAX
-from outcry.node.api.perpetuals import ROWS
-from outcry.node.api.pool import PAGE_ITEMS_MAX
 from outcry.node.api.recent import KEPT_S_MIN
 from outcry.node.api.server import MESSAGE_BYTES_MAX
 from outcry.node.api.stream import (
@@ -35,9 +37,7 @@ from outcry.node.api.stream import (
 from outcry.node.api.topics import ID_CHARS_MAX, SUBMIT_ITEMS_MAX
 from outcry.node.config import ApiSection
 from outcry.node.orders.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
-from outcry.node.pool.carrier import HEIGHTS_LEFT_MIN
 from outcry.node.settlement.claims import NEWEST_OWN_ITEMS, WITHDRAWALS_ITEMS_MAX
-from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 
 DEFAULTS = ApiSection(listen="127.0.0.1:1")
 _OFTEN = {1.0: "once a second"}

@@ -7,9 +7,9 @@ from outcry.chat._rates import POSTS_BURST_MAX
 from outcry.chat._retention import DECISIONS, TALK
 from outcry.cli.terminal.commands import COMMANDS
 from outcry.cli.terminal.pictures import FORMATS, PICTURE_BYTES_MAX
-from outcry.exchange.people.names import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
-from outcry.exchange.people.rooms import BOND_RATIO, ROOMS_ITEMS_MAX
 from outcry.exchange.types import actions
+from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
+from outcry.features.rooms.rules import BOND_RATIO, ROOMS_ITEMS_MAX
 from outcry.node.chat.speakers import POSTS_PER_MINUTE, POSTS_PER_MINUTE_KNOWN
 from outcry.node.risk.assessment import DAYS_MAX
 

@@ -1,8 +1,8 @@
 """Limits in docs/trading/loans.md."""
 
-from outcry.exchange.loans import deals, lenders, sale, spare
-from outcry.exchange.loans.quotes import CEILING_MS, NEGLIGIBLE_PARTS, QUOTE_AGE_MS_MAX
-from outcry.exchange.types.loans import ROUND_ITEMS_MAX
+from outcry.features.loans.rules import deals, lenders, sale, spare
+from outcry.features.loans.rules.quotes import CEILING_MS, NEGLIGIBLE_PARTS, QUOTE_AGE_MS_MAX
+from outcry.features.loans.types.actions import ROUND_ITEMS_MAX
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import BORROWING_PERCENT, LIQUIDATION_PERCENT, PENALTY_PERCENT
 from outcry.privacy.loans import discovery

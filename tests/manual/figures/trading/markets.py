@@ -17,7 +17,7 @@ from outcry.exchange.types.genesis import (
     ExchangeGenesis,
     Market,
 )
-from outcry.exchange.types.listings import UNITS_MAX
+from outcry.features.listings.types import UNITS_MAX
 from outcry.node.chat.speakers import MARKET_ROOMS_ITEMS_MAX
 
 SPANS = {86_400_000: "a day", 3_600_000: "an hour"}

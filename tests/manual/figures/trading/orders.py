@@ -23,7 +23,6 @@ from outcry.exchange.orders.places import (
 )
 from outcry.exchange.orders.switches import CANCELLED_PER_BLOCK_ITEMS_MAX, SWITCH_MS_MIN
 from outcry.exchange.orders.triggers import TRIGGERED_ORDERS_PER_BLOCK_MAX
-from outcry.exchange.perpetuals.desk import ORDERS_PER_MARKET_MAX
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     CLIENT_ID_CHARS_MAX,
@@ -35,6 +34,7 @@ from outcry.exchange.types.actions import (
     SPAN_MS_MAX,
     SWITCH_MS_MAX,
 )
+from outcry.features.perpetuals.rules.desk import ORDERS_PER_MARKET_MAX
 from outcry.node.orders.forecast import WAIT_MS_MAX
 from outcry.primitives.codec import AMOUNT_MAX
 

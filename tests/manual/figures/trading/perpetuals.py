@@ -2,21 +2,29 @@
 
 from decimal import Decimal
 
-from outcry.exchange.perpetuals import funding, guards, losses, oracle, requirements, steps, terms
-from outcry.exchange.perpetuals.deleveraging import CLASSES
-from outcry.exchange.perpetuals.departures import DEPARTURES_PER_UPDATE_MAX
-from outcry.exchange.perpetuals.desk import ORDERS_PER_MARKET_MAX
-from outcry.exchange.perpetuals.feature import ROLLUP_MOVE_PPM
-from outcry.exchange.perpetuals.house import INSURANCE_SHARE_PPM
-from outcry.exchange.perpetuals.liquidations import (
+from outcry.features.perpetuals.rules import (
+    funding,
+    guards,
+    losses,
+    oracle,
+    requirements,
+    steps,
+    terms,
+)
+from outcry.features.perpetuals.rules.deleveraging import CLASSES
+from outcry.features.perpetuals.rules.departures import DEPARTURES_PER_UPDATE_MAX
+from outcry.features.perpetuals.rules.desk import ORDERS_PER_MARKET_MAX
+from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
+from outcry.features.perpetuals.rules.house import INSURANCE_SHARE_PPM
+from outcry.features.perpetuals.rules.liquidations import (
     DUST_DOLLARS,
     OFFERS_PER_UPDATE_MAX,
     REVIEWED_ORDERS_MIN,
     REVIEWED_ORDERS_PER_UPDATE_MAX,
 )
-from outcry.exchange.perpetuals.margin import INSTALMENTS
-from outcry.exchange.perpetuals.plan import FOK_ORDERS_MAX
-from outcry.exchange.perpetuals.queries import WARNING_PERCENT
+from outcry.features.perpetuals.rules.margin import INSTALMENTS
+from outcry.features.perpetuals.rules.plan import FOK_ORDERS_MAX
+from outcry.features.perpetuals.rules.queries import WARNING_PERCENT
 from tests.exchange.perpetual_world import MARKETS, TOKENS
 from tests.exchange.world import make_genesis
 

@@ -1,7 +1,7 @@
 """Limits in docs/trading/private-payments.md."""
 
-from outcry.client.notes._fees import USUAL_FEES_MAX
-from outcry.client.notes._spending import CARRIERS_ITEMS_MAX
+from outcry.features.notes.client.fees import USUAL_FEES_MAX
+from outcry.features.notes.client.spending import CARRIERS_ITEMS_MAX
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX
 from outcry.privacy.wallet import boxes
 

@@ -1,4 +1,4 @@
-// The pool's log, as far as validators have signed it: `client.notes._log`.
+// The pool's log, as far as validators have signed it: `features.notes.client.log`.
 //
 // A node can keep the newest entries back; it cannot add, drop or change one. It is asked for all of
 // them, in order, and no key is used meanwhile: so it does not learn which ones matter to the asker.

@@ -1,4 +1,4 @@
-// Written by scripts/views.py from answers/loans.py, which explains the fields.
+// Written by scripts/views.py from features/loans/types/responses.py, which explains the fields.
 
 import type { Units } from "../amounts.ts";
 

@@ -1,4 +1,4 @@
-// Written by scripts/views.py from answers/perpetuals.py, which explains the fields.
+// Written by scripts/views.py from features/perpetuals/types/responses.py, which explains the fields.
 
 import type { Units } from "../amounts.ts";
 import type { Refusal } from "./node.ts";

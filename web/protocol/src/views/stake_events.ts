@@ -1,4 +1,4 @@
-// Written by scripts/views.py from answers/stake_events.py, which explains the fields.
+// Written by scripts/views.py from features/staking/types/event_views.py, which explains the fields.
 
 import type { Units } from "../amounts.ts";
 

@@ -1,1 +1,0 @@
-"""What owners are to others: accounts, names, community rooms, leased files."""

@@ -1,0 +1,43 @@
+"""Files that validators keep for a wallet, so that they outlive the node that took them."""
+
+from pathlib import Path
+
+import trio
+
+from outcry.client._owner import Owner
+from outcry.client._submission import Submission
+from outcry.client.files import measure
+from outcry.client.views import LeasesView
+from outcry.exchange.types.actions import LEASE_BYTES_MAX, EndLease, Lease
+from outcry.features.leases.types import LeasesFull
+from outcry.primitives.cid import from_text
+
+
+class Leases(Owner):
+    """A wallet that leases room for its files."""
+
+    async def lease_file(self, path: str | Path, seconds: float) -> Submission:
+        """Have validators store a file for at least so many seconds, or for so much longer. Put it
+        on a node first: they fetch it from there.
+
+        Errors: OSError; `LeasesFull` for an empty file or above 1 GiB.
+        """
+        cid, size, pieces = await trio.to_thread.run_sync(_measure, Path(path))
+        epochs = max(1, -int(-seconds * 1_000 // self.genesis.epoch_ms))
+        return await self.batch([Lease(cid, size, pieces, epochs)])
+
+    async def end_lease(self, cid: str) -> Submission:
+        """Have validators delete a file. Nothing is paid back."""
+        return await self.batch([EndLease(from_text(cid))])
+
+    async def leases(self) -> LeasesView:
+        """An account's files that validators store, where they are, and the price of more."""
+        return await self.leases_of(self.address)
+
+
+def _measure(path: Path) -> tuple[bytes, int, bytes]:
+    """Errors: `LeasesFull` before a file is read that is too large; OSError."""
+    size = path.stat().st_size
+    if not 0 < size <= LEASE_BYTES_MAX:
+        raise LeasesFull(f"{size} bytes cannot be leased; choose 1 to {LEASE_BYTES_MAX}")
+    return measure(path)

@@ -1,0 +1,330 @@
+"""Room that people lease with the validators: which files are kept, for whom, and until when.
+
+    leases.act(ActionContext(account, Lease(cid, size, pieces, epochs), source, position))
+    leases.begin_epoch(epoch)                 # some end
+    leases.give_keys(beacon)                  # once in each: to those that came since
+    leases.at(number % len(leases))           # one of them, by its place
+
+The exchange never sees a file. It knows its name, its size and the root of the tree over its pieces
+(`primitives.pieces`), so that anybody can check who still has it. Which validators keep a file
+follows from the `key` of its lease. That is made of the beacon, which nobody knew when the lease
+was asked for, so nobody chooses his keepers.
+
+An owner's first `free_bytes` cost nothing. Whatever is beyond is paid in advance, to the pool of
+the validators' rewards.
+"""
+
+from dataclasses import dataclass
+from typing import Final
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.actions import EndLease, Lease
+from outcry.exchange.types.block import EpochInput
+from outcry.exchange.types.events.leases import Leased, LeaseEnded
+from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.features.leases.types import LeaseDiffers, LeasesFull, UnknownLease
+from outcry.features.staking.rules.stakes import Staking
+from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.hashing import digest
+from outcry.primitives.sections import Form
+
+LEASES_ITEMS_MAX: Final = 20_000  # of all, half of them for nothing: LeasesFull
+LEASES_PER_OWNER_ITEMS_MAX: Final = 500  # likewise
+OWNER_PARTS: Final = 40  # an owner may have one part of the places that cost nothing and are left
+LEASE_EPOCHS_MAX: Final = 1_000_000  # to come, of one lease: LeasesFull
+GIB: Final = 1 << 30
+_KEY: Final = "outcry/lease/1"
+
+
+@dataclass(slots=True, eq=False)
+class LeasedFile:
+    """A file of `size` bytes that is kept up to and including the epoch `last`.
+
+    `place` is where it stands among all. Who keeps it follows from `key`; as long as that is empty,
+    nobody has to.
+    """
+
+    number: int
+    account: bytes
+    owner: bytes
+    cid: bytes
+    size: int
+    pieces: bytes
+    last: int
+    is_free: bool
+    place: int
+    key: bytes = b""
+
+
+@dataclass(frozen=True, slots=True)
+class LeaseStatistics:
+    """Files that are kept now, and their bytes; and those of them that cost nothing."""
+
+    files: int
+    bytes: int
+    free_files: int
+    free_bytes: int
+
+
+class LeaseRecord(Record):
+    """A `LeasedFile`; its place is that in the list."""
+
+    number: Unsigned
+    account: Bytes20
+    owner: Bytes20
+    cid: bytes
+    size: Unsigned
+    pieces: Bytes32
+    last: Unsigned
+    is_free: bool
+    key: bytes
+
+
+class LeasesRecord(Record):
+    """The leases in epoch `epoch`, by place. `keyed`, `next` are numbers of leases. `ending` has
+    those that end with each epoch, in the order in which they do."""
+
+    epoch: Unsigned
+    keyed: Unsigned
+    next: Unsigned
+    leases: list[LeaseRecord]
+    ending: list[tuple[Unsigned, list[Unsigned]]]
+
+
+class Leases(Feature):
+    """All leases of an exchange in epoch `epoch`. What is paid goes from the free balance of token
+    `token` to the pool of the validators' rewards."""
+
+    actions = (Lease, EndLease)
+    form = Form("leases", 1, LeasesRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        staking = context.the(Staking)
+        self.rules = context.genesis.storage
+        self.epoch = staking.epoch
+        self.token = staking.token
+        self.keyed = 0
+        """All up to this number have their keys."""
+        self._pool = staking.rewards.pool
+        self._next = 1
+        self._all: list[LeasedFile] = []
+        self._by_name: dict[tuple[bytes, bytes], LeasedFile] = {}
+        self._by_owner: dict[bytes, dict[int, LeasedFile]] = {}
+        self._ending: dict[int, dict[int, LeasedFile]] = {}  # by their last epoch
+        self._without_key: dict[int, LeasedFile] = {}
+        self._bytes = self._free_files = self._free_bytes = 0
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        """Validators who stake nothing would lose nothing by keeping nothing."""
+        return genesis.staking is not None
+
+    def __len__(self) -> int:
+        return len(self._all)
+
+    def at(self, place: int) -> LeasedFile:
+        """The one at a place, 0 to len - 1. Places change whenever a lease ends."""
+        return self._all[place]
+
+    def all(self) -> list[LeasedFile]:
+        """All of them, at this instant."""
+        return list(self._all)
+
+    def of_owner(self, owner: bytes) -> list[LeasedFile]:
+        """Those of all accounts of an owner, the oldest first."""
+        return list(self._by_owner.get(owner, {}).values())
+
+    def statistics(self) -> LeaseStatistics:
+        return LeaseStatistics(len(self._all), self._bytes, self._free_files, self._free_bytes)
+
+    # ---- what people ask for ------------------------------------------------------------------
+
+    def act(self, request: ActionContext) -> None:
+        """Carry out a `Lease` or an `EndLease`.
+
+        Errors: the `ActionFault` of the action's own handler; then nothing changed.
+        """
+        if isinstance(request.action, Lease):
+            self._lease(request, request.action)
+        else:
+            assert isinstance(request.action, EndLease)
+            self._end_early(request.account, request.action)
+
+    def _lease(self, request: ActionContext, action: Lease) -> None:
+        """Have a file kept, or one that is kept for longer.
+
+        From: an envelope with the scopes TRANSFER and CHAT.
+        Checks: it is the same file as before, if there is one; room; funds.
+        Effects: `Leased`. What it costs is paid at once, and not given back.
+        Errors: `LeaseDiffers`, `LeasesFull`, `InsufficientFunds`.
+        """
+        account = request.account
+        known = self._by_name.get((account.address, action.cid))
+        if known is not None and (known.size, known.pieces) != (action.size, action.pieces):
+            raise LeaseDiffers(
+                f"the lease has {known.size} bytes or other pieces; {LeaseDiffers.advice}"
+            )
+        last = (self.epoch if known is None else known.last) + action.epochs
+        if last - self.epoch > LEASE_EPOCHS_MAX:
+            raise LeasesFull(
+                f"a lease can run for {LEASE_EPOCHS_MAX} epochs ahead; lease the file for less time"
+            )
+        is_free = self._has_room(account, action.size) if known is None else known.is_free
+        units = 0 if is_free else self.price(action.size, action.epochs)
+        self._pay(account, units)
+        if known is None:
+            known = self._add(account, action, last, is_free)
+        else:
+            self._forget_end(known)
+            known.last = last
+        self._ending.setdefault(last, {})[known.number] = known
+        told = known.number, known.cid, known.size, known.pieces, last, units
+        self.context.engine.emit(Leased(request.source, account.address, *told))
+
+    def price(self, size: int, epochs: int) -> int:
+        """Units for so many bytes and epochs beyond what is free, rounded up once."""
+        return -(-size * epochs * self.rules.units_per_gib // GIB)
+
+    def _has_room(self, account: Account, size: int) -> bool:
+        """Whether there is room for `size` bytes more, and whether they cost nothing.
+
+        Of all room half is for what costs nothing: whoever pays finds the rest.
+        Errors: `LeasesFull`.
+        """
+        rules, mine = self.rules, self._by_owner.get(account.owner.address, {})
+        if len(self._all) >= LEASES_ITEMS_MAX or len(mine) >= LEASES_PER_OWNER_ITEMS_MAX:
+            raise LeasesFull(
+                f"this owner has leased {len(mine)} files of {LEASES_PER_OWNER_ITEMS_MAX}, and all "
+                f"owners {len(self._all)} of {LEASES_ITEMS_MAX}; end a lease first"
+            )
+        if self._bytes + size > rules.bytes_max:
+            raise LeasesFull(
+                f"validators have room for {rules.bytes_max - self._bytes} bytes more; lease a "
+                "smaller file, or this one later"
+            )
+        used = sum(item.size for item in mine.values() if item.is_free)
+        free = min(rules.free_bytes - used, rules.bytes_max // 2 - self._free_bytes)
+        held = sum(item.is_free for item in mine.values())
+        left = LEASES_ITEMS_MAX // 2 - self._free_files
+        if not left or held >= max(1, (left + held) // OWNER_PARTS):
+            free = 0  # or some could have them all, for files of a byte
+        if size > free and not rules.units_per_gib:
+            raise LeasesFull(
+                f"you can lease {max(0, free)} bytes more without a fee, and this network sells no "
+                "room; end a lease first"
+            )
+        return size <= free
+
+    def _pay(self, account: Account, units: int) -> None:
+        """Errors: `InsufficientFunds`."""
+        self.context.money.check_free(account, self.token, units, "the lease")
+        if units:
+            self.context.money.pay(account, self._pool, self.token, units)
+
+    def _add(self, account: Account, action: Lease, last: int, is_free: bool) -> LeasedFile:
+        owner, place = account.owner.address, len(self._all)
+        told = action.cid, action.size, action.pieces
+        found = LeasedFile(self._next, account.address, owner, *told, last, is_free, place)
+        self._next += 1
+        self._enter(found)
+        return found
+
+    def _enter(self, lease: LeasedFile) -> None:
+        """Let a lease be found, but for its end."""
+        self._all.append(lease)
+        self._by_name[lease.account, lease.cid] = lease
+        self._by_owner.setdefault(lease.owner, {})[lease.number] = lease
+        if not lease.key:
+            self._without_key[lease.number] = lease
+        self._count(lease, 1)
+
+    def _count(self, lease: LeasedFile, by: int) -> None:
+        self._bytes += by * lease.size
+        self._free_files += by * lease.is_free
+        self._free_bytes += by * lease.is_free * lease.size
+
+    def _end_early(self, account: Account, action: EndLease) -> None:
+        """Have a file kept no more.
+
+        From: an envelope with the scope CHAT.
+        Checks: the account has leased it.
+        Effects: `LeaseEnded`.
+        Errors: `UnknownLease`.
+        """
+        known = self._by_name.get((account.address, action.cid))
+        if known is None:
+            raise UnknownLease("the account has no lease for this file")
+        self._forget_end(known)
+        self._end(known)
+
+    def leave(self, account: Account, _source: bytes) -> None:
+        """Have nothing kept any more for an account, with a main account nothing for its owner."""
+        for lease in self.of_owner(account.owner.address):
+            if account.number == 0 or lease.account == account.address:
+                self._forget_end(lease)
+                self._end(lease)
+
+    # ---- epochs -------------------------------------------------------------------------------
+
+    def begin_epoch(self, given: EpochInput) -> None:
+        """What was leased up to the epoch before ends; a joint restart or a pause skips some."""
+        self.epoch = given.epoch
+        for last in sorted(last for last in self._ending if last < given.epoch):
+            for lease in self._ending.pop(last).values():
+                self._end(lease)
+
+    def give_keys(self, beacon: bytes) -> None:
+        """Say who keeps what was leased since the last time.
+
+        Between two blocks: whoever asked for a lease in the one before did not know `beacon` yet.
+        """
+        for lease in self._without_key.values():
+            lease.key = digest(_KEY, self.context.network, beacon, lease.number.to_bytes(8, "big"))
+        self._without_key.clear()
+        self.keyed = self._next - 1
+
+    def _forget_end(self, lease: LeasedFile) -> None:
+        ending = self._ending[lease.last]
+        del ending[lease.number]
+        if not ending:
+            del self._ending[lease.last]
+
+    def _end(self, lease: LeasedFile) -> None:
+        """Effects: `LeaseEnded`. The last of all takes its place."""
+        moved = self._all.pop()
+        if moved is not lease:
+            self._all[lease.place], moved.place = moved, lease.place
+        del self._by_name[lease.account, lease.cid]
+        mine = self._by_owner[lease.owner]
+        del mine[lease.number]
+        if not mine:
+            del self._by_owner[lease.owner]
+        self._without_key.pop(lease.number, None)
+        self._count(lease, -1)
+        self.context.engine.emit(LeaseEnded(lease.number, lease.account, lease.cid))
+
+    def record(self) -> LeasesRecord:
+        names = LeaseRecord.__struct_fields__
+        return LeasesRecord(
+            self.epoch,
+            self.keyed,
+            self._next,
+            [LeaseRecord(*(getattr(lease, name) for name in names)) for lease in self._all],
+            [(last, list(leases)) for last, leases in sorted(self._ending.items())],
+        )
+
+    def restore(self, record: LeasesRecord) -> None:
+        self.epoch, self.keyed, self._next = record.epoch, record.keyed, record.next
+        for place, kept in enumerate(record.leases):
+            told = {name: getattr(kept, name) for name in LeaseRecord.__struct_fields__}
+            self._enter(LeasedFile(place=place, **told))
+        self._by_owner = {
+            owner: dict(sorted(leases.items())) for owner, leases in self._by_owner.items()
+        }
+        known = {lease.number: lease for lease in self._all}
+        for last, numbers in record.ending:
+            self._ending[last] = {number: known[number] for number in numbers}

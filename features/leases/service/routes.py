@@ -1,0 +1,97 @@
+"""Routes about leases: which files validators keep for whom, until when, and what that costs."""
+
+from typing import Any, Final
+
+import msgspec
+
+from outcry.answers.files import LeasesOfAccount, LeasesOfFile, LeaseView
+from outcry.features.leases.rules import LeasedFile, Leases
+from outcry.features.staking.types.errors import NoStaking
+from outcry.node.api.face import NodeFace
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.texts import GivenCid, GivenHex20, cid_bytes, hexed, unhexed
+from outcry.primitives.cid import to_text
+
+LEASES_OF_FILE_ITEMS_MAX: Final = 100  # more are on the next page
+
+
+class AccountQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    account: GivenHex20
+
+
+class FileQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    cid: GivenCid
+    after: GivenHex20 | None = None
+
+
+async def list_leases(call: Call[AccountQuery, Nothing]) -> LeasesOfAccount:
+    """An account that is not known has leased nothing; that is no error. Errors: `NoStaking`."""
+    node, address = call.node, unhexed(call.parameters.account)
+    leases, exchange = _leases(node), node.genesis.exchange
+    account = node.exchange.accounts.get(address)
+    mine = [] if account is None else leases.of_owner(account.owner.address)
+    return LeasesOfAccount(
+        account=hexed(address),
+        leases=await _views(call, [item for item in mine if item.account == address]),
+        epoch_ms=node.genesis.epoch_ms,
+        free_bytes=leases.rules.free_bytes,
+        free_bytes_used=sum(item.size for item in mine if item.is_free),
+        token=exchange.tokens[leases.token].symbol,
+        units_per_gib=leases.rules.units_per_gib,
+    )
+
+
+async def read_leases(call: Call[FileQuery, Nothing]) -> LeasesOfFile:
+    """Who has leased a file, whoever it is. Errors: `BadRequest`, `NoStaking`."""
+    cid, leases = cid_bytes(call.parameters.cid), _leases(call.node)
+    after = b"" if call.parameters.after is None else unhexed(call.parameters.after)
+    found = [item for item in leases.all() if item.cid == cid and item.account > after]
+    page = sorted(found, key=lambda item: item.account)[:LEASES_OF_FILE_ITEMS_MAX]
+    following = hexed(page[-1].account) if len(found) > len(page) else None
+    return LeasesOfFile(await _views(call, page), following)
+
+
+def _leases(node: NodeFace) -> Leases:
+    """Errors: `NoStaking`."""
+    if node.exchange.leases is None:
+        raise NoStaking
+    return node.exchange.leases
+
+
+async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[LeaseView]:
+    node, epoch = call.node, _leases(call.node).epoch
+    ends_ms, epoch_ms = await node.validators.ends_ms(), node.genesis.epoch_ms
+
+    def view(item: LeasedFile) -> LeaseView:
+        return LeaseView(
+            cid=to_text(item.cid),
+            account=hexed(item.account),
+            size=item.size,
+            last=item.last,
+            until_ms=ends_ms + (item.last - epoch) * epoch_ms,
+            is_free=item.is_free,
+            keepers=node.validators.keepers(item.key) if item.key else [],
+        )
+
+    # In a thread: to draw the keepers of many files takes a while.
+    return await call.services.read(lambda: list(map(view, found)))
+
+
+LEASE_ROUTES = [
+    Route(
+        "GET",
+        "/v1/leases",
+        "The leases of an account, and what leases cost",
+        list_leases,
+        LeasesOfAccount,
+        AccountQuery,
+    ),
+    Route(
+        "GET",
+        "/v1/leases/{cid}",
+        "Which validators store a leased file, and until when",
+        read_leases,
+        LeasesOfFile,
+        FileQuery,
+    ),
+]

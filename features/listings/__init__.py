@@ -1,0 +1,1 @@
+"""Spot markets that anyone opens and closes (docs/trading/markets.md)."""

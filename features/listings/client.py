@@ -1,0 +1,74 @@
+"""Markets that a wallet opens and closes, beside those of the genesis."""
+
+from string import digits
+
+from outcry.client import amounts
+from outcry.client._owner import Owner
+from outcry.client._submission import Submission
+from outcry.client.amounts import Amount
+from outcry.client.faults import AmountOffGrid
+from outcry.client.genesis import find_token
+from outcry.client.words import market_symbol
+from outcry.exchange.types.faults import InsufficientFunds
+from outcry.features.listings.types import CloseMarket, MarketRefused, OpenMarket, check_terms
+
+
+class Listings(Owner):
+    """A wallet that lets others trade what nobody could trade for each other."""
+
+    async def open_market(
+        self,
+        market: str,
+        *,
+        price_step: Amount,
+        size_step: Amount,
+        maker_percent: Amount | None = None,
+        taker_percent: Amount | None = None,
+    ) -> Submission:
+        """Open a market, such as XOM-USD. Errors: `MarketRefused`; `InsufficientFunds` for the
+        bond.
+        """
+        symbol, tokens = market_symbol(market), self.genesis.exchange.tokens
+        base, _, quote = symbol.partition("-")
+        if quote not in [token.symbol for token in tokens]:
+            quote = quote.rstrip(digits)
+        (base_id, lots), (quote_id, ticks) = [
+            find_token(self.genesis, name) for name in (base, quote)
+        ]
+        lot_units = amounts.units(size_step, lots)
+        step = amounts.number(price_step, "price step") * amounts.number(size_step, "size step")
+        try:
+            tick_units = amounts.units(step, ticks)
+        except AmountOffGrid:
+            raise AmountOffGrid(
+                f"a step of {price_step} for {size_step} {lots.symbol} is {amounts.plain(step)} "
+                f"{ticks.symbol}, which cannot be paid exactly; take larger steps"
+            ) from None
+        first = self.genesis.exchange.markets[0]
+        fees = _ppm(maker_percent, first.maker_ppm), _ppm(taker_percent, first.taker_ppm)
+        action = OpenMarket(symbol, base_id, quote_id, lot_units, tick_units, *fees)
+        check_terms(action, self.genesis.exchange)
+        await self.markets()
+        if symbol in self._known:
+            raise MarketRefused(
+                f"there is, or was, a market {symbol}; add another number to the name"
+            )
+        bond = self.staking.stake_min
+        free = (await self.account(self.address)).free(self.staking.token)
+        if free < bond:
+            raise InsufficientFunds(
+                f"a market takes a bond of {self.stake_text(bond)}, {self.stake_text(free)} are "
+                "free; deposit more"
+            )
+        return await self.batch([action])
+
+    async def close_market(self, market: str) -> Submission:
+        """Close a market that anyone has opened: cancel its orders, and release its bond."""
+        return await self.batch([CloseMarket(self.grid(market).market)])
+
+
+def _ppm(percent: Amount | None, usual: int) -> int:
+    """Errors: `AmountOffGrid`."""
+    if percent is None:
+        return usual
+    return 0 if str(percent) == "0" else amounts.ppm(percent)

@@ -1,0 +1,1 @@
+"""Loans against private positions (docs/trading/loans.md)."""

@@ -1,0 +1,225 @@
+"""A wallet's positions and shares on their way out of the vault, for `outcry exit`."""
+
+import sys
+from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, Final
+
+import typer
+
+from outcry.cli._output import progress
+from outcry.cli._vault import UNSENT, amount_text, money_text, open_pool, pay
+from outcry.features.notes.cli.exits import PROOFS_MAX, Leaving
+from outcry.features.notes.client.faults import NoSuchPosition
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.privacy.keys import ProvingKeys
+from outcry.privacy.wallet.positions import OwnPosition
+from outcry.settlement import Chain, Exits, Payment, TransactionReverted
+from outcry.settlement.faults import DebtUncovered
+from outcry.settlement.loan_exit import LoanExit, Locked
+
+ALL: Final = "all"
+
+Outcomes = dict[Payment, dict[str, Any]]
+Send = Callable[[Callable[[Chain], Awaitable[Outcomes]]], Outcomes]
+
+
+@dataclass
+class Pledged:
+    """A position that had something `locked` when the command began. `outcomes` are those of the
+    payments that were sent for it; it `is_repaid` if they have paid its debt."""
+
+    own: OwnPosition
+    locked: Locked
+    outcomes: Outcomes | None = None
+    is_repaid: bool = False
+
+    @property
+    def name(self) -> str:
+        """As `outcry loan list` counts it."""
+        return f"position {self.own.number}"
+
+    @property
+    def is_owing(self) -> bool:
+        """Whether a debt still keeps its pledges in."""
+        return self.locked.due > 0 and not self.is_repaid
+
+
+class LoansLeaving:
+    """The `positions` of a wallet, and what it has lent. `recipient` gets all of it.
+
+    Errors of all methods: those of the chain.
+    """
+
+    def __init__(self, exits: Exits, leaving: Leaving, loans: LoanExit, recipient: bytes) -> None:
+        self._exits, self._leaving, self._loans = exits, leaving, loans
+        self._recipient = recipient
+        self._lenders = list(dict.fromkeys([recipient, leaving.account]))
+        self._lent = exits.deployment.tokens[loans.terms.token]
+        self._collected: list[tuple[Payment, dict[str, Any]]] = []
+        found = (Pledged(own, self._locked(own)) for own in leaving.positions)
+        self.positions = [one for one in found if any(one.locked.left)]
+        coming = sum(one.units for one in leaving.owed() if one.token == loans.terms.shares)
+        self._shares = coming + sum(map(loans.shares_of, self._lenders))
+        self._waiting = self._collections(coming)
+
+    # ---- sending ------------------------------------------------------------------------------
+
+    def take_out(self, send: Send, keys: Callable[[], ProvingKeys], repay: Collection[str]) -> None:
+        """Collect, and then unlock: a position with a debt only if the user wants to `repay` it.
+
+        Errors: `DebtUncovered`, after all that can be done; those of `keys`.
+        """
+        if self.positions and (refusal := open_pool(self._loans.way, send)):
+            for one in self.positions:
+                one.outcomes = dict.fromkeys(self._unproven(one), refusal)
+        elif self._loans.way.pool.is_open():
+            self._collect(send)
+            self._unlock_all(send, keys, repay)
+
+    def _collect(self, send: Send) -> None:
+        """Have the lenders' part paid, for the shares that have left their notes."""
+        self._waiting = self._collections()
+        if self._waiting:
+            self._collected += send(partial(pay, payments=self._waiting)).items()
+            self._waiting = []
+
+    def _unlock_all(
+        self, send: Send, keys: Callable[[], ProvingKeys], repay: Collection[str]
+    ) -> None:
+        lacking, proofs = 0, 0
+        for one in self.positions:
+            if proofs == PROOFS_MAX or (one.is_owing and not self._is_wanted(one, repay)):
+                continue
+            one.locked = self._locked(one.own)  # it may have been settled while the user thought
+            if one.is_owing and self._exits.held(self._loans.terms.token) < one.locked.due:
+                lacking += one.locked.due
+                continue
+            proofs += 1
+            one.outcomes = send(partial(self._unlock, one, self._proven(one, keys())))
+            one.is_repaid = one.is_owing and any(told["tx"] for told in one.outcomes.values())
+        if self._shares and any(one.is_repaid for one in self.positions):
+            self._collect(send)
+        if lacking:
+            held = self._exits.held(self._loans.terms.token)
+            address = checksum_address(self._leaving.account)
+            raise DebtUncovered(self._money(lacking), self._money(held), address)
+
+    def offered(self, keys: Callable[[], ProvingKeys]) -> list[Payment]:
+        """What anybody may send without paying a debt."""
+        free = [one for one in self.positions if not one.is_owing][:PROOFS_MAX]
+        return [*self._collections(), *(item for one in free for item in self._proven(one, keys()))]
+
+    async def _unlock(self, one: Pledged, payments: Sequence[Payment], chain: Chain) -> Outcomes:
+        """The first payment that the vault accepts pays the debt."""
+        due, outcomes = one.locked.due, Outcomes()
+        if due and not self._lent.is_coin:
+            try:
+                await self._approve(chain, due)
+            except TransactionReverted as fault:
+                return {payment: UNSENT | {"refused": fault.sentence} for payment in payments}
+        wei = due * self._lent.scale if self._lent.is_coin else 0
+        for payment in payments:
+            outcomes |= await pay(chain, [payment], wei=wei)
+            wei = 0 if outcomes[payment]["tx"] else wei
+        return outcomes
+
+    async def _approve(self, chain: Chain, units: int) -> None:
+        token = self._loans.terms.token
+        try:
+            await chain.approve(token, units)
+        except TransactionReverted:  # some tokens change an approval to nothing else than zero
+            await chain.approve(token, 0)
+            await chain.approve(token, units)
+
+    def _is_wanted(self, one: Pledged, repay: Collection[str]) -> bool:
+        if repay:
+            pays_off = one.locked.worth >= one.locked.due
+            return str(one.own.number) in repay or (ALL in repay and pays_off)
+        question = f"{self._bargain(one)}. Pay that from the wallet?"
+        return sys.stdin.isatty() and typer.confirm(question, err=True)
+
+    def _proven(self, one: Pledged, keys: ProvingKeys) -> list[Payment]:
+        with progress(f"proving {one.name}"):
+            proved = self._leaving.prove_position(one.own, keys, self._recipient)
+        return self._loans.unlockings(one.name, one.locked, proved, self._recipient)
+
+    def _unproven(self, one: Pledged) -> list[Payment]:
+        return self._loans.unlockings(one.name, one.locked, None, self._recipient)
+
+    def _locked(self, own: OwnPosition) -> Locked:
+        return self._loans.locked(own.now.nullifier, own.now.pledges, own.now.debt)
+
+    def _collections(self, coming: int = 0) -> list[Payment]:
+        first, *others = self._lenders
+        more = (item for lender in others for item in self._loans.collections(lender))
+        return [*self._loans.collections(first, coming), *more]
+
+    # ---- telling ------------------------------------------------------------------------------
+
+    def payments(self) -> list[tuple[Payment, dict[str, Any]]]:
+        """All that is owed, each with what was done about it."""
+        told = [*self._collected, *((payment, UNSENT) for payment in self._waiting)]
+        for one in self.positions:
+            told += (one.outcomes or dict.fromkeys(self._unproven(one), UNSENT)).items()
+        return told
+
+    def for_programs(self) -> dict[str, Any]:
+        """The wallet's shares, and the debts that it had when the command began."""
+        debts = [
+            {
+                "position": one.own.number,
+                "token": self._lent.symbol,
+                "debt": amount_text(one.locked.due, self._lent),
+                "worth": amount_text(one.locked.worth, self._lent),
+                "repaid": one.is_repaid,
+            }
+            for one in self.positions
+            if one.locked.due
+        ]
+        return {"shares": amount_text(self._shares, self._lent), "debts": debts}
+
+    def for_people(self) -> Iterator[str]:
+        """The same in lines, each with the next step."""
+        for one in self.positions:
+            if one.is_repaid:
+                yield f"{one.name}: the wallet has paid its debt of {self._money(one.locked.due)}"
+            elif one.is_owing:
+                command = f"outcry exit --repay {one.own.number}"
+                yield f"{self._bargain(one)}. To pay that after the end: {command}"
+        if self._shares:
+            again = " with the same --notes-to" * (self._recipient != self._leaving.account)
+            yield (
+                "lenders get more whenever a debt is paid or settled after the end: repeat this "
+                f"command later{again}"
+            )
+
+    def _bargain(self, one: Pledged) -> str:
+        tokens, locked = self._exits.deployment.tokens, one.locked
+        slots = zip(self._loans.terms.pledged, locked.left, strict=True)
+        pledges = " and ".join(money_text(units, tokens[token]) for token, units in slots if units)
+        worth = "only " * (locked.worth < locked.due) + self._money(locked.worth)
+        return (
+            f"{one.name} owes {self._money(locked.due)} for {pledges}, worth {worth} at the last "
+            "prices"
+        )
+
+    def _money(self, units: int) -> str:
+        return money_text(units, self._lent)
+
+
+def check_numbers(repay: Collection[str], leaving: Leaving | None) -> None:
+    """Errors: `NoSuchPosition` unless the wallet has all positions that these words name."""
+    known = {ALL, *(str(own.number) for own in (leaving.positions if leaving else ()))}
+    if unknown := sorted({*repay} - known):
+        raise NoSuchPosition(
+            f"the wallet has no position {unknown[0]}; see outcry exit --dry-run, and name one of "
+            "those with --repay"
+        )
+
+
+def find_loans(exits: Exits, leaving: Leaving, recipient: bytes) -> LoansLeaving | None:
+    """None if nobody has lent."""
+    loans = LoanExit.of(leaving.way)
+    return None if loans is None else LoansLeaving(exits, leaving, loans, recipient)

@@ -1,0 +1,25 @@
+"""`outcry loan`: borrow against a private position, and take part in liquidations."""
+
+from outcry.cli._option_groups import App
+from outcry.features.loans.cli.positions import add, borrow, list_, open_, repay, take_out
+from outcry.features.loans.cli.rounds import bid, bids, liquidate, rounds, unbid
+
+app = App(
+    help="Borrow against pledges that the public does not see.",
+    no_args_is_help=True,
+    epilog="To begin: outcry private shield ETH 2, outcry loan open, outcry loan add ETH 1",
+)
+for name, command, example in (
+    ("list", list_, ""),
+    ("open", open_, ""),
+    ("add", add, "ETH 1.5"),
+    ("borrow", borrow, "1000"),
+    ("repay", repay, "all"),
+    ("take-out", take_out, "ETH all"),
+    ("rounds", rounds, "--limit 10"),
+    ("bid", bid, "ETH 5000 --discount 3"),
+    ("unbid", unbid, "ETH"),
+    ("bids", bids, ""),
+    ("liquidate", liquidate, ""),
+):
+    app.command(name, epilog=f"Example: outcry loan {name} {example}".rstrip())(command)

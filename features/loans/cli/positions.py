@@ -1,0 +1,196 @@
+"""`outcry loan list`, `open`, `add`, `borrow`, `repay` and `take-out`: a wallet's positions."""
+
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import OwnerOptions
+from outcry.cli._output import print_json, print_rows, say
+from outcry.features.loans.cli.operations import dealt_row, position_row, print_dealt
+from outcry.features.notes.cli.shielded_wallet import (
+    FeeMaxOption,
+    KeysOption,
+    ThroughAccountOption,
+    ViewingKeyOption,
+    key_of,
+    with_purse,
+    with_sending_purse,
+)
+
+if TYPE_CHECKING:
+    from outcry.client import Dealt, Purse, Viewer
+
+WARNING_HEALTH_PERCENT = 110  # a position with less gets a warning
+
+PledgeArgument = Annotated[str, typer.Argument(help="Token that is pledged: ETH or BTC.")]
+SomeArgument = Annotated[str, typer.Argument(help="Amount in tokens, such as 1.5, or all.")]
+PositionOption = Annotated[
+    int | None,
+    typer.Option("--position", min=1, help="Its number, if the wallet has several positions."),
+]
+
+
+def list_(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
+    """Show your positions. One is liquidated if its health falls below 100%."""
+    rows = with_purse(options.node, key_of(options.wallet, viewing_key), _positions)
+    if options.as_json:
+        print_json({"positions": rows})
+    elif rows:
+        _print_positions(rows)
+    else:
+        typer.echo("no positions; to open one: outcry loan open")
+
+
+def open_(
+    options: OwnerOptions,
+    fee_token: Annotated[
+        str | None,
+        typer.Option(metavar="TOKEN", help="Token for the fee; default: a pledge that you hold."),
+    ] = None,
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+) -> None:
+    """Open an empty position; a note pays the fee. Validators can read it, but not whose it is."""
+
+    async def work(viewer: "Viewer", purse: "Purse", _line: object) -> dict[str, Any]:
+        opened = await purse.open_position(fee_token=fee_token, fee_max=fee_max)
+        return position_row(viewer, (await viewer.loans()).token, opened)
+
+    told = with_sending_purse(
+        options.node, open_wallet(options.wallet), keys, work, "a position", own=through_account
+    )
+    if options.as_json:
+        print_json(told)
+    else:
+        typer.echo(f"position {told['position']} is open")
+        say("to pledge notes to it: outcry loan add TOKEN AMOUNT")
+
+
+def add(
+    options: OwnerOptions,
+    token: PledgeArgument,
+    amount: SomeArgument,
+    position: PositionOption = None,
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+) -> None:
+    """Pledge notes to a position. The fee comes on top.
+
+    Validators see the amount. If it is the one that you shielded, they know whose position it is:
+    so pledge a smaller, round one.
+    """
+
+    def change(purse: "Purse") -> "Awaitable[Dealt]":
+        return purse.pledge(token, amount, position=position, fee_max=fee_max)
+
+    _change(change, options, keys, own=through_account)
+
+
+def borrow(
+    options: OwnerOptions,
+    amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 1000.")],
+    position: PositionOption = None,
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+) -> None:
+    """Borrow notes, until the debt is 70% of the pledges. At 80% the position is liquidated.
+
+    The amount is rounded to three digits, and sent in parts of 1, 2 or 5 times a power of ten, each
+    with a fee. Everybody sees these, so a single one hides best. If the command stops early, repeat
+    it: it borrows only what is left.
+    """
+
+    def change(purse: "Purse") -> "Awaitable[Dealt]":
+        return purse.borrow(amount, position=position, fee_max=fee_max)
+
+    _change(change, options, keys, own=through_account)
+
+
+def repay(
+    options: OwnerOptions,
+    amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 500, or all.")],
+    position: PositionOption = None,
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+) -> None:
+    """Repay a debt from your notes; rounded and sent like a loan. The fees come on top."""
+
+    def change(purse: "Purse") -> "Awaitable[Dealt]":
+        return purse.repay(amount, position=position, fee_max=fee_max)
+
+    _change(change, options, keys, own=through_account)
+
+
+def take_out(
+    options: OwnerOptions,
+    token: PledgeArgument,
+    amount: SomeArgument,
+    position: PositionOption = None,
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+) -> None:
+    """Turn a pledge into a note again, as far as the debt allows. The fee comes out of it."""
+
+    def change(purse: "Purse") -> "Awaitable[Dealt]":
+        return purse.take_out(token, amount, position=position, fee_max=fee_max)
+
+    _change(change, options, keys, own=through_account)
+
+
+def _change(
+    change: "Callable[[Purse], Awaitable[Dealt]]",
+    options: OwnerOptions,
+    keys: Path | None,
+    *,
+    own: bool,
+) -> None:
+    """Make a change, and show the position after it."""
+
+    async def work(viewer: "Viewer", purse: "Purse", _line: object) -> dict[str, Any]:
+        dealt = await change(purse)
+        after = (await _positions(viewer, purse))[dealt.movements[-1].position - 1]
+        return dealt_row(viewer, dealt) | {"position": after}
+
+    told = with_sending_purse(
+        options.node, open_wallet(options.wallet), keys, work, "this change of a position", own=own
+    )
+    if options.as_json:
+        print_json(told)
+    else:
+        print_dealt(told)
+        _print_positions([told["position"]])
+
+
+async def _positions(viewer: "Viewer", purse: "Purse") -> list[dict[str, Any]]:
+    lent = (await viewer.loans()).token
+    return [position_row(viewer, lent, one) for one in await purse.positions()]
+
+
+def _print_positions(rows: list[dict[str, Any]]) -> None:
+    columns = {"position": "position>", "held": "pledges", "worth": "worth>", "debt": "debt>"}
+    columns |= {"health": "health>", "borrowable": "can borrow>", "liquidations": "liquidated>"}
+    print_rows(f"private positions, in {rows[0]['token']}", columns, list(map(_for_people, rows)))
+    for row in rows:
+        name, health = f"position {row['position']}", row["health_percent"]
+        if health is not None and health < WARNING_HEALTH_PERCENT:
+            say(f"warning: {name} is liquidated below 100%; add a pledge, or repay")
+        if row["is_exposed"]:
+            say(f"warning: everybody can read {name}; for a private one: outcry loan open")
+
+
+def _for_people(row: dict[str, Any]) -> dict[str, Any]:
+    held = ", ".join(f"{amount} {symbol}" for symbol, amount in row["pledges"].items())
+    health, times = row["health_percent"], row["liquidations"]
+    return row | {
+        "held": held or None,
+        "health": None if health is None else f"{health}%",
+        "liquidations": f"{times} times" if times > 1 else "once" if times else None,
+    }

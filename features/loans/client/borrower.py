@@ -1,0 +1,345 @@
+"""A purse as a borrower: it opens positions, pledges notes to them, borrows, repays, takes out."""
+
+import os
+from dataclasses import dataclass, replace
+from typing import Final
+
+from outcry.client._polling import poll
+from outcry.client.amounts import Amount
+from outcry.client.genesis import find_token
+from outcry.features.loans.client.trader import find_pledge
+from outcry.features.loans.client.viewer import quote_in, terms_or_refusal
+from outcry.features.loans.rules.watch import VOUCHING_MS_MAX
+from outcry.features.loans.types.errors import LendersShort
+from outcry.features.loans.types.responses import LoansView
+from outcry.features.notes.client.faults import (
+    AmountUnfit,
+    NoSuchPosition,
+    NotCovered,
+    NotesTooSmall,
+    NotOpened,
+)
+from outcry.features.notes.client.goals import Aim, Dealt, Pursuer, Pursuit, Sight
+from outcry.features.notes.client.progress import VOUCHING, WATCH_KEY
+from outcry.features.notes.client.spending import RECENT_S, Wish
+from outcry.primitives.notes import cover
+from outcry.primitives.notes.deeds import POSITION_SALT_BYTES
+from outcry.privacy.loans.positions import health_percent
+from outcry.privacy.statements import Position
+from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares, standard_parts
+from outcry.privacy.wallet.planning import Intent, Plan, most_at_once, most_for_position, plan
+from outcry.privacy.wallet.positions import OwnPosition, new_opening
+from outcry.privacy.wallet.records import Kind
+from outcry.privacy.wallet.wallet import Wallet
+
+WATCH_KEY_DEADLINE_S: Final = 30.0  # for validators to make one; then E193
+VOUCHING_DEADLINE_S: Final = VOUCHING_MS_MAX / 1_000 + 10
+
+
+@dataclass(frozen=True)
+class LoanPosition:
+    """A wallet's `number`th position. Amounts are units, of the lent token but for the `pledges`.
+
+    Its `health_percent` is None without a debt; below 100 it is liquidated. `borrowable` is what it
+    could borrow more now. If it `is_exposed`, everybody can read it, for ever.
+    """
+
+    number: int
+    pledges: dict[str, int]
+    worth: int
+    debt: int
+    health_percent: int | None
+    borrowable: int
+    liquidations: int
+    is_exposed: bool
+
+
+class Borrower(Pursuer):
+    """What a `Purse` does with positions. If `position` is left out, the wallet must have one only.
+
+    All changes are safe to repeat. They raise the errors of `pay`, and `NoLoans`, `NoSuchPosition`,
+    `AmountUnfit`, `NotCovered` and `Overtaken`. If the tree of notes is full, the fee for `pledge`
+    and `take_out` includes the surcharge that `Viewer.loans` names; `fee_max` bounds the sum.
+    """
+
+    async def positions(self) -> list[LoanPosition]:
+        """All positions of the wallet, at the last good prices. Errors: `NoLoans`."""
+        loans = await self._viewer.loans()
+        async with self._looking() as wallet:
+            return [self._shown(own, loans) for own in wallet.positions()]
+
+    async def open_position(
+        self, *, fee_token: str | None = None, fee_max: Amount | None = None
+    ) -> LoanPosition:
+        """Open an empty position. Validators can read it, and do not learn whose it is. Notes pay
+        the fee: of `fee_token`, or else of a pledge or of the lent token.
+
+        Errors: those of `pay`; `NoLoans`, `NotOpened`.
+        """
+        self._owner()
+        token = await self._fee_token(fee_token)
+        carriers = self._carriers_for(token, fee_max)
+        salt = os.urandom(POSITION_SALT_BYTES)
+        opening = new_opening(self._viewing, await self._watch_key(), salt)
+
+        async def intent(fee: int) -> Intent:
+            await self._check_fee(token, fee)
+            return Intent(token, 0, opening, token)
+
+        async def opened() -> OwnPosition | None:
+            async with self._holdings.newest() as wallet:
+                return next((one for one in wallet.positions() if one.began_as(opening)), None)
+
+        async with self._turn:
+            await self._send_unnoted(Wish(carriers, intent))
+        self._progress(VOUCHING, 0, 0)
+        if (own := await poll(opened, VOUCHING_DEADLINE_S)) is None:
+            raise NotOpened("too few validators have vouched for the position; repeat it later")
+        return self._shown(own, await self._viewer.loans())
+
+    async def pledge(
+        self,
+        token: str,
+        amount: Amount,
+        *,
+        position: int | None = None,
+        fee_max: Amount | None = None,
+    ) -> Dealt:
+        """Move an amount, or "all", from notes into a position. Everybody sees the token only. The
+        fee comes on top. A weak position takes only what makes it healthy.
+        """
+        return await self._move(token, amount, 1, position, fee_max)
+
+    async def take_out(
+        self,
+        token: str,
+        amount: Amount,
+        *,
+        position: int | None = None,
+        fee_max: Amount | None = None,
+    ) -> Dealt:
+        """Move an amount, or "all", from a position into a note. The fee comes out of it."""
+        return await self._move(token, amount, -1, position, fee_max)
+
+    async def borrow(
+        self, amount: Amount, *, position: int | None = None, fee_max: Amount | None = None
+    ) -> Dealt:
+        """Borrow about an amount of the lent token as notes; the fees come out of it. It is rounded
+        to three digits, and sent in standard parts that everybody sees. Errors: `LendersShort`.
+        """
+        return await self._owe(amount, 1, position, fee_max)
+
+    async def repay(
+        self, amount: Amount, *, position: int | None = None, fee_max: Amount | None = None
+    ) -> Dealt:
+        """Repay about an amount, or "all", from notes; rounded and sent like a loan. The fees come
+        on top. A weak position takes only what makes it healthy.
+        """
+        return await self._owe(amount, -1, position, fee_max)
+
+    # Opening
+
+    async def _watch_key(self) -> bytes:
+        """Errors: `NotOpened`."""
+
+        async def ask() -> str | None:
+            loans = await self._viewer.loans()
+            if loans.watch_key is None and not loans.lenders.supply:
+                raise NotOpened("nobody has lent yet; somebody must run: outcry lend AMOUNT")
+            self._progress(WATCH_KEY, 0, 0)
+            return loans.watch_key
+
+        if (key := await poll(ask, WATCH_KEY_DEADLINE_S)) is None:
+            raise NotOpened("validators have no watch key at present")
+        return bytes.fromhex(key.removeprefix("0x"))
+
+    async def _fee_token(self, symbol: str | None) -> int:
+        terms = terms_or_refusal(self._viewer.genesis)
+        if symbol is not None:
+            return find_token(self._viewer.genesis, symbol)[0]
+        async with self._holdings.newest() as wallet:
+            held, fees = wallet.balances(), self._holdings.told.tokens
+        rich = (token for token in terms.pledged if held.get(token, 0) > 2 * fees[token].fee)
+        return next(rich, terms.token)
+
+    async def _check_fee(self, token: int, fee: int) -> None:
+        """Errors: `NotesTooSmall`."""
+        async with self._holdings.newest(RECENT_S) as wallet:
+            held = most_at_once(wallet.notes(), token)
+        if held < fee:
+            symbol = self._viewer.genesis.exchange.tokens[token].symbol
+            raise NotesTooSmall(
+                f"the fee is {self._text(token, fee)}, and your notes can pay "
+                f"{self._text(token, held)}; add some with: outcry private shield {symbol} AMOUNT"
+            )
+
+    # Pledges
+
+    async def _move(
+        self, symbol: str, amount: Amount, sign: int, number: int | None, fee_max: Amount | None
+    ) -> Dealt:
+        token = find_pledge(self._viewer.genesis, symbol)
+        slot = terms_or_refusal(self._viewer.genesis).pledged.index(token)
+
+        async def surcharge() -> int:
+            pledge = (await self._viewer.loans()).pledges[slot]
+            return pledge.add_surcharge if sign > 0 else pledge.take_out_surcharge
+
+        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max, surcharge)
+        number = await self._number(number)
+
+        def size(sight: Sight) -> int:
+            wallet, fee = sight.wallet, sight.fee
+            if sign > 0:
+                limit = most_for_position(wallet.notes(), token, fee)
+                return self._within(wallet, token, units, limit)
+            held = _chosen(wallet, number).now.pledges[slot]
+            if not held:
+                raise AmountUnfit(f"the position holds no {symbol.upper()}; see outcry loan list")
+            if not fee < (units or held) <= held:
+                raise AmountUnfit(
+                    f"the position holds {self._text(token, held)}, and the fee is "
+                    f"{self._text(token, fee)}; take out an amount in between"
+                )
+            return units or held
+
+        def step(sight: Sight, left: int) -> Plan:
+            (before, basis), change = _standing(sight, number), sign * left
+            pledges = [held + change * (at == slot) for at, held in enumerate(before.pledges)]
+            if basis.spare(replace(before, pledges=pledges), is_relief=sign > 0) < 0:
+                free = self._text(token, basis.removable(before, slot))
+                raise _not_covered(basis, is_relief=sign > 0, most=f"take out at most {free}")
+            return plan(sight.wallet.notes(), basis.pledge(before, token, slot, change), sight.fee)
+
+        aim = Aim(Kind.PLEDGED if sign > 0 else Kind.TAKEN_OUT, token, number, units)
+        return await self._pursue(Pursuit(aim, carriers, self._viewer.loans, size, step))
+
+    # Debts
+
+    async def _owe(
+        self, amount: Amount, sign: int, number: int | None, fee_max: Amount | None
+    ) -> Dealt:
+        terms = terms_or_refusal(self._viewer.genesis)
+        token, units = terms.token, self._units(terms.token, amount)
+        carriers, number = self._carriers_for(token, fee_max), await self._number(number)
+
+        def size(sight: Sight) -> int:
+            return (self._loan if sign > 0 else self._repayable)(sight, number, units)
+
+        def step(sight: Sight, left: int) -> Plan:
+            before, basis = _standing(sight, number)
+            shares = sign * cover.largest_standard(left, terms.dollar)
+            self._check_debt(before, basis, shares)
+            return plan(sight.wallet.notes(), basis.borrow(before, token, shares), sight.fee)
+
+        aim = Aim(Kind.BORROWED if sign > 0 else Kind.REPAID, token, number, units)
+        return await self._pursue(Pursuit(aim, carriers, self._viewer.loans, size, step))
+
+    def _loan(self, sight: Sight, number: int, units: int | None) -> int:
+        """The shares for a loan of so much. Errors: `AmountUnfit`, `NotCovered`, `LendersShort`."""
+        terms = terms_or_refusal(self._viewer.genesis)
+        (before, basis), cash = _standing(sight, number), sight.loans.lenders.cash
+        shares = rounded_shares(units or 0, basis.index, terms.dollar)
+        if not shares:
+            least = self._text(terms.token, cover.up(terms.dollar * basis.index, cover.ONE))
+            raise AmountUnfit(f"a loan is {least} or more; name its amount")
+        self._check_debt(before, basis, shares)
+        if cover.debt_units(shares, basis.index) > cash:
+            free = self._text(terms.token, cash)
+            raise LendersShort(f"the lenders have only {free} left; {LendersShort.advice}")
+        return shares
+
+    def _repayable(self, sight: Sight, number: int, units: int | None) -> int:
+        """The shares for a repayment of so much. Errors: `AmountUnfit`, `NotesTooSmall`."""
+        terms = terms_or_refusal(self._viewer.genesis)
+        (before, basis), wallet, fee = _standing(sight, number), sight.wallet, sight.fee
+        if not before.debt:
+            raise AmountUnfit("the position owes nothing; for its pledges: outcry loan take-out")
+        owed = -cover.debt_units(-before.debt, basis.later)
+        shares = min(before.debt, rounded_shares(units or 0, basis.index, terms.dollar))
+        if units is None or owed <= units < owed + terms.dollar:
+            shares = before.debt
+        if not shares or (units or 0) >= owed + terms.dollar:
+            raise AmountUnfit(
+                f"it takes {self._text(terms.token, owed)} to repay the position; repay a dollar "
+                "or more of that, or all"
+            )
+        parts = list(standard_parts(shares, terms.dollar))
+        due = -sum(cover.debt_units(-part, basis.later) for part in parts)
+        limit = most_for_position(wallet.notes(), terms.token, fee) - fee * (len(parts) - 1)
+        self._within(wallet, terms.token, due, max(0, limit))
+        return shares
+
+    def _check_debt(self, before: Position, basis: Basis, shares: int) -> None:
+        """Errors: `NotCovered`."""
+        if shares > 0 and not any(before.pledges):
+            raise NotCovered("the position is empty; pledge notes first: outcry loan add")
+        if basis.spare(replace(before, debt=before.debt + shares), is_relief=shares < 0) < 0:
+            token = terms_or_refusal(self._viewer.genesis).token
+            free = self._text(token, self._borrowable(before, basis))
+            raise _not_covered(basis, is_relief=shares < 0, most=f"borrow at most {free}")
+
+    # Both
+
+    async def _number(self, number: int | None) -> int:
+        """That of the position which is meant. Errors: `OnlyViewing`, `NoSuchPosition`."""
+        self._owner()
+        async with self._holdings.newest() as wallet:
+            return _chosen(wallet, number).number
+
+    def _borrowable(self, position: Position, basis: Basis) -> int:
+        """An amount that `borrow` takes, after its rounding."""
+        dollar = terms_or_refusal(self._viewer.genesis).dollar
+        return largest_loan(basis.borrowable(position), basis.index, dollar)
+
+    def _shown(self, own: OwnPosition, loans: LoansView) -> LoanPosition:
+        now, quote = own.now, quote_in(loans)
+        slots = zip(loans.pledges, now.pledges, strict=False)
+        tokens = self._viewer.genesis.exchange.tokens
+        return LoanPosition(
+            number=own.number,
+            pledges={tokens[pledge.token].symbol: units for pledge, units in slots if units},
+            worth=cover.worth(now.pledges, quote.prices) // cover.ONE,
+            debt=-cover.debt_units(-now.debt, quote.index),
+            health_percent=health_percent(now, quote),
+            borrowable=self._borrowable(now, _basis(loans)),
+            liquidations=own.liquidations,
+            is_exposed=own.is_exposed,
+        )
+
+
+def _basis(loans: LoansView) -> Basis:
+    is_good = all(pledge.is_good for pledge in loans.pledges)
+    return Basis.of(quote_in(loans), is_good, [pledge.backs_loans for pledge in loans.pledges])
+
+
+def _standing(sight: Sight, number: int) -> tuple[Position, Basis]:
+    """A position as it is, and what a proof for it is made for."""
+    return _chosen(sight.wallet, number).now, _basis(sight.loans)
+
+
+def _chosen(wallet: Wallet, number: int | None) -> OwnPosition:
+    """Errors: `NoSuchPosition`."""
+    found = wallet.positions()
+    if not found:
+        raise NoSuchPosition("the wallet has no position; open one with: outcry loan open")
+    if number is None and len(found) > 1:
+        raise NoSuchPosition(f"the wallet has {len(found)} positions; {NoSuchPosition.advice}")
+    if number is not None and not 1 <= number <= len(found):
+        raise NoSuchPosition(f"the wallet has no position {number}; {NoSuchPosition.advice}")
+    return found[(number or 1) - 1]
+
+
+def _not_covered(basis: Basis, *, is_relief: bool, most: str) -> NotCovered:
+    if is_relief:
+        return NotCovered(
+            "the position is weak, and would stay so; add or repay more in one step, which is one "
+            "note, or 1, 2 or 5 times a power of ten"
+        )
+    if not basis.is_good:
+        wait = "wait until outcry lend status shows one"
+        step = f"{most}, or {wait}" if any(basis.backing) else wait
+        return NotCovered(f"a pledge has no good price now; {step}")
+    return NotCovered(
+        f"the debt would be above {cover.BORROWING_PERCENT}% of the pledges; {most}, or pledge more"
+    )

@@ -1,0 +1,131 @@
+"""A purse as a lender: it turns notes of the lent token into shares, and back."""
+
+from dataclasses import dataclass
+
+from outcry.client.amounts import Amount
+from outcry.features.loans.client.viewer import terms_or_refusal
+from outcry.features.loans.types.errors import LendersShort, LendersWait
+from outcry.features.loans.types.responses import LoansView
+from outcry.features.notes.client.faults import AmountUnfit
+from outcry.features.notes.client.goals import Aim, Dealt, Pursuer, Pursuit, Sight
+from outcry.features.notes.client.spending import Wish
+from outcry.primitives.notes.cover import up
+from outcry.primitives.notes.deeds import Conversion
+from outcry.privacy.wallet.planning import Intent, Plan, Step, notes_to_redeem
+from outcry.privacy.wallet.records import Kind, Note
+
+
+@dataclass(frozen=True)
+class LentBalance:
+    """A wallet has so many of the lenders' `shares`, which are worth so many `units` at present."""
+
+    shares: int
+    units: int
+
+
+class Lender(Pursuer):
+    """What a `Purse` does with the lenders."""
+
+    async def lent(self) -> LentBalance:
+        """The wallet's shares, and what they are worth with their interest. Errors: `NoLoans`."""
+        loans = await self._viewer.loans()
+        async with self._looking() as wallet:
+            shares = wallet.balances().get(loans.shares, 0)
+        return LentBalance(shares, loans.lenders.units_for(shares))
+
+    async def lend(self, amount: Amount, *, fee_max: Amount | None = None) -> Dealt:
+        """Lend an amount of the lent token, or "all", from notes. Everybody sees the amount, and
+        nobody who lends. The fee comes on top. It is safe to repeat, like `pay`.
+
+        Errors: those of `pay`; `NoLoans`, `LendersWait`, `AmountUnfit`.
+        """
+        terms = terms_or_refusal(self._viewer.genesis)
+        token, deed = terms.token, Conversion(terms.shares)
+        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
+        self._owner()
+
+        async def intent(fee: int) -> Intent:
+            loans, covered = await self._calm_loans(), await self._covered(token, units, fee)
+            if not loans.lenders.supply and covered <= terms.dollar:
+                first = self._text(token, terms.dollar)
+                raise AmountUnfit(f"the first lender gives up {first}; lend more than that")
+            if covered <= fee:
+                cost = self._text(token, fee)
+                raise AmountUnfit(f"to redeem it would cost {cost}; lend more than that")
+            return Intent(token, covered, deed, token)
+
+        async with self._turn:
+            wanted = Intent(token, units or 0, deed, token)
+            sent = await self._send_once(Wish(carriers, intent), wanted)
+        return Dealt([sent.movement], sent.fees, sent.begun_ms)
+
+    async def redeem(self, amount: Amount, *, fee_max: Amount | None = None) -> Dealt:
+        """Turn shares that are worth an amount, or "all", into a note of the lent token. The fee
+        comes out of that, so shares that are worth no more than it stay. It is safe to repeat.
+
+        Errors: those of `lend`; `LendersShort` if too much is lent out; `Overtaken`.
+        """
+        terms = terms_or_refusal(self._viewer.genesis)
+        token, units = terms.token, self._units(terms.token, amount)
+
+        def size(sight: Sight) -> int:
+            lenders = sight.loans.lenders
+            held = sum(note.units for note in _worth_a_fee(sight))
+            shares = held if units is None else up(units * lenders.supply, max(1, lenders.value))
+            self._check_redemption(sight, shares, held)
+            return shares
+
+        def step(sight: Sight, left: int) -> Plan | None:
+            notes = notes_to_redeem(_worth_a_fee(sight), left, sight.tried)
+            shares, fee = min(left, sum(note.units for note in notes)), sight.fee
+            if sight.loans.lenders.units_for(shares) <= fee:
+                return None
+            intent = Intent(terms.shares, shares, Conversion(token), token)
+            return Plan(Step(terms.shares, [note.place for note in notes], fee, intent), 1, fee)
+
+        aim, carriers = Aim(Kind.REDEEMED, token, 0, units), self._carriers_for(token, fee_max)
+        return await self._pursue(Pursuit(aim, carriers, self._calm_loans, size, step))
+
+    async def _calm_loans(self) -> LoansView:
+        """Errors: `LendersWait`, before notes are merged for nothing."""
+        loans = await self._viewer.loans()
+        if loans.is_selling:
+            raise LendersWait(f"seized pledges are on sale; {LendersWait.advice}")
+        if not loans.are_lenders_waiting:
+            return loans
+        if loans.lenders.owed and not all(pledge.is_good for pledge in loans.pledges):
+            raise LendersWait(f"pledges have no good price now; {LendersWait.advice}")
+        raise LendersWait(f"another round may follow in seconds; {LendersWait.advice}")
+
+    def _check_redemption(self, sight: Sight, shares: int, held: int) -> None:
+        """Errors: `AmountUnfit`, `LendersShort`."""
+        token, lenders, fee = sight.loans.token, sight.loans.lenders, sight.fee
+        units, own = lenders.units_for(shares), self._text(token, lenders.units_for(held))
+        if not sight.wallet.notes(sight.loans.shares):
+            raise AmountUnfit("you have lent nothing; to lend: outcry lend AMOUNT")
+        if not held:
+            raise AmountUnfit(
+                f"the fee is {self._text(token, fee)}, and no note of your shares is worth more; "
+                "leave them, or try a cheaper carrier"
+            )
+        if shares > held or units <= fee:
+            raise AmountUnfit(
+                f"your shares are worth {own}, and the fee is {self._text(token, fee)}; redeem an "
+                "amount in between, or all"
+            )
+        if units > lenders.cash:
+            free = self._text(token, lenders.cash)
+            raise LendersShort(f"only {free} are not lent out; {LendersShort.advice}")
+
+
+def _worth_a_fee(sight: Sight) -> list[Note]:
+    """The notes of shares but for the tiny ones, which anybody can give to a wallet.
+
+    One that was tried stays, whatever has become of the fee.
+    """
+    lenders, notes = sight.loans.lenders, sight.wallet.notes(sight.loans.shares)
+    return [
+        note
+        for note in notes
+        if lenders.units_for(note.units) > sight.fee or note.place in sight.tried
+    ]

@@ -1,0 +1,44 @@
+"""Liquidates the positions whose secrets validators have published, as anybody may."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import trio
+
+from outcry.client._http import Nodes
+from outcry.features.loans.client.viewer import round_quote_in
+from outcry.features.notes.client.keys import Prover
+from outcry.features.notes.client.log import ProvenLog
+from outcry.features.notes.client.progress import CARRYING, HASHING, Stages
+from outcry.privacy.loans.discovery import batches_of
+from outcry.privacy.loans.proposals import propose
+from outcry.privacy.loans.watcher import Watcher
+from outcry.privacy.statements import LIQUIDATION
+
+if TYPE_CHECKING:
+    from outcry.features.loans.client.trader import Bids
+
+
+async def liquidate_exposed(
+    trader: "Bids", nodes: Nodes, keys: Path | None, progress: Stages
+) -> int:
+    """How many it has liquidated. Each round is made for the prices of its own moment."""
+    await trader.loans()
+    pool = ProvenLog(trader, nodes, progress)
+    await pool.catch_up()
+    progress(HASHING, 0, 0)
+    watcher = await trio.to_thread.run_sync(Watcher.of_exposed, pool.entries)
+    prover, done = Prover(nodes, pool, keys, progress), set[bytes]()
+    if watcher.exposed:
+        await prover.ready()
+    while True:
+        quote, unpriced = round_quote_in(await trader.loans())
+        weak = [one for one in watcher.positions.weak(quote, unpriced) if one not in done]
+        if not weak:
+            return len(done)
+        batch = watcher.positions.round_of(batches_of(weak)[0], quote, unpriced)
+        proposal = propose(watcher.with_paths(batch), quote, trader.network, trader.address)
+        proofs = [await prover.prove(LIQUIDATION, *task) for task in proposal.tasks]
+        progress(CARRYING, 0, 0)
+        await trader.confirm(await trader.batch([proposal.liquidate(proofs)]))
+        done.update(batch)

@@ -1,0 +1,58 @@
+"""What an account does about liquidations: it buys seized pledges, and finds exposed positions."""
+
+import re
+from pathlib import Path
+
+from outcry.client import amounts
+from outcry.client._outcomes import Outcomes
+from outcry.client._owner import Owner
+from outcry.client._submission import Submission
+from outcry.client.amounts import Amount
+from outcry.client.faults import UnknownSymbol
+from outcry.client.genesis import find_token
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.loans.client.viewer import terms_or_refusal
+from outcry.features.loans.types.actions import DISCOUNT_PPM_MAX, Bid
+from outcry.features.notes.client.progress import Stages, silent
+
+_ZERO = re.compile(r"0+(\.0*)?")
+
+
+class Bids(Owner, Outcomes):
+    """An account that takes part in the liquidation of private positions."""
+
+    async def bid_for_pledges(self, token: str, amount: Amount, discount: Amount) -> Submission:
+        """Set an amount of the lent token aside to buy seized pledges, at `discount` percent below
+        the index or cheaper. It replaces your bid for that token, and stands until it is filled.
+
+        Errors: `NoLoans`, `UnknownSymbol`, `AmountOffGrid`.
+        """
+        money = self.genesis.exchange.tokens[terms_or_refusal(self.genesis).token]
+        ppm = 0 if _ZERO.fullmatch(str(discount)) else amounts.ppm(discount, DISCOUNT_PPM_MAX)
+        bid = Bid(find_pledge(self.genesis, token), ppm, amounts.units(amount, money))
+        return await self.batch([bid])
+
+    async def end_bid(self, token: str) -> Submission:
+        """Free what is left of your bid for seized pledges of a token."""
+        return await self.batch([Bid(find_pledge(self.genesis, token), 0, 0)])
+
+    async def liquidate_exposed(
+        self, *, keys: str | Path | None = None, progress: Stages = silent
+    ) -> int:
+        """Liquidate all weak positions whose secrets validators have published, for the reward of a
+        finder; returns how many. `keys` and `progress` are as for a `purse`.
+
+        Errors: `NoLoans`, `LogUnproven`, `NoProvingKeys`; `RefusedByNode` if another was first.
+        """
+        from outcry.features.loans.client.liquidator import liquidate_exposed
+
+        file = None if keys is None else Path(keys)
+        return await liquidate_exposed(self, self._nodes, file, progress)
+
+
+def find_pledge(genesis: NetworkGenesis, symbol: str) -> int:
+    """The number of a token that can be pledged. Errors: `NoLoans`, `UnknownSymbol`."""
+    pledged, tokens = terms_or_refusal(genesis).pledged, genesis.exchange.tokens
+    if symbol.strip().upper() not in (symbols := [tokens[number].symbol for number in pledged]):
+        raise UnknownSymbol("pledge", symbol, symbols)
+    return find_token(genesis, symbol)[0]

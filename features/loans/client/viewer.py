@@ -1,0 +1,120 @@
+"""What is public of loans, as a part of `Viewer`. A `purse` lends and borrows."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from msgspec.structs import astuple
+
+from outcry.client.faults import NodeMisbehaved
+from outcry.features.loans.types.responses import (
+    BidsView,
+    BidView,
+    LoansView,
+    RoundsView,
+    RoundView,
+)
+from outcry.primitives.notes.cover import ONE
+from outcry.primitives.notes.deeds import Quote, by_slot
+
+if TYPE_CHECKING:
+    from msgspec import Struct
+
+    from outcry.client._http import Nodes
+    from outcry.exchange.types.network import NetworkGenesis
+    from outcry.features.loans.rules.terms import LoanTerms
+
+ROUNDS_DEFAULT: Final = 50
+BID_PAGES_MAX: Final = 20  # more than all size classes fill; a longer list: E443
+_NUMBERS: Final = range(1 << 63)
+_TIMES_MS: Final = range(1 << 47)  # a later one has no date
+
+
+class Loans:
+    """One network's loans. docs/trading/loans.md has their rules."""
+
+    _nodes: Nodes
+    genesis: NetworkGenesis
+
+    async def loans(self) -> LoansView:
+        """What lenders own and earn, the prices of pledges, and what is on sale.
+        Errors: `NoLoans`.
+        """
+        terms = terms_or_refusal(self.genesis)
+        told = await self._nodes.get("/v1/loans", LoansView)
+        if not _makes_sense(told, terms):
+            raise NodeMisbehaved(self._nodes.endpoints[0], "loans that this network cannot have")
+        return told
+
+    async def loan_rounds(
+        self, *, limit: int = ROUNDS_DEFAULT, before: int | None = None
+    ) -> list[RoundView]:
+        """Liquidation rounds with their sums, newest first; `before` is the number of one."""
+        terms = terms_or_refusal(self.genesis)
+        told = await self._nodes.get("/v1/loans/rounds", RoundsView, limit=limit, before=before)
+        if not all(_is_round(one, terms) for one in told.rounds):
+            raise NodeMisbehaved(self._nodes.endpoints[0], "rounds that this network cannot have")
+        return told.rounds
+
+    async def loan_bids(self) -> list[BidView]:
+        """Everybody's bids for seized pledges, in the order in which they are filled."""
+        terms = terms_or_refusal(self.genesis)
+        page = await self._nodes.get("/v1/loans/bids", BidsView)
+        bids = list(page.bids)
+        for _ in range(BID_PAGES_MAX):
+            if page.next is not None:
+                page = await self._nodes.get("/v1/loans/bids", BidsView, after=page.next)
+                bids += page.bids
+        is_possible = all(one.token in terms.pledged and _has_numbers(one) for one in bids)
+        if page.next is not None or not is_possible:
+            raise NodeMisbehaved(self._nodes.endpoints[0], "bids that this network cannot have")
+        return sorted(bids, key=lambda one: terms.pledged.index(one.token))
+
+
+def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:
+    """Which token is lent, and which are pledged. Errors: `NoLoans`."""
+    from outcry.features.loans.rules.terms import loan_terms
+    from outcry.features.loans.types.errors import NoLoans
+
+    terms = loan_terms(genesis.exchange)
+    if terms is None:
+        raise NoLoans
+    return terms
+
+
+def quote_in(told: LoansView) -> Quote:
+    """The last good prices, and the present index."""
+    return Quote(by_slot([pledge.price for pledge in told.pledges]), told.lenders.index)
+
+
+def round_quote_in(told: LoansView) -> tuple[Quote, list[int]]:
+    """The quote for a round, and the slots in which it has a ceiling."""
+    prices = [one.price if one.ceiling is None else one.ceiling for one in told.pledges]
+    unpriced = [slot for slot, one in enumerate(told.pledges) if one.ceiling is not None]
+    return Quote(by_slot(prices), told.lenders.index), unpriced
+
+
+def _has_numbers(*views: Struct) -> bool:
+    """Whether all their numbers are in range."""
+    fields = (field for view in views for field in astuple(view))
+    return all(field in _NUMBERS for field in fields if isinstance(field, int))
+
+
+def _is_round(told: RoundView, terms: LoanTerms) -> bool:
+    return (
+        all(one.token in terms.pledged for one in told.seized)
+        and _has_numbers(told, *told.seized, *filter(None, [told.sale]))
+        and told.time_ms in _TIMES_MS
+    )
+
+
+def _makes_sense(told: LoansView, terms: LoanTerms) -> bool:
+    """A node's word may be untrue, which the exchange finds; but it must have a meaning."""
+    tokens = told.token, told.shares, [pledge.token for pledge in told.pledges]
+    return (
+        tokens == (terms.token, terms.shares, terms.pledged)
+        and _has_numbers(told.lenders, *told.pledges)
+        and ONE <= told.lenders.index <= _NUMBERS.stop // 2
+        and (told.watch_key is None or re.fullmatch("0x[0-9a-f]{64}", told.watch_key) is not None)
+    )

@@ -1,0 +1,266 @@
+"""What an owner's proof may do beside paying: open a position, change one, lend, or redeem.
+
+A change names the prices and the limit by which its proof shows the position as covered. They may
+be worse for the owner than the true ones, never better: so a proof survives a small move of the
+market, and no loan is ever judged by an old price.
+
+Also a change that only helps must leave the position above the liquidation limit. Each change gives
+it a new nullifier, so a weak one could else stay ahead of every round by adding a unit at a time.
+Such a relief has some room of its own, so that a flood of payments leaves no owner to the rounds.
+
+Lenders wait a while longer than the value of a share is in doubt: a redemption can be proved in
+advance, and would else come before the round that shows the loss.
+"""
+
+from typing import Final
+
+from msgspec.structs import asdict
+
+from outcry.exchange.orders.action_context import ActionContext
+from outcry.features.loans.rules.lenders import BoundedDebts, Lenders
+from outcry.features.loans.rules.quotes import Quotes
+from outcry.features.loans.rules.sale import Sale
+from outcry.features.loans.rules.spare import DEAL_LEAVES_MAX, SPARE_LEAVES, SpareForExits
+from outcry.features.loans.rules.terms import LoanTerms
+from outcry.features.loans.rules.watch import Watch
+from outcry.features.loans.types.actions import Deal
+from outcry.features.loans.types.errors import DeedMalformed, LendersShort, LendersWait, PricesMoved
+from outcry.features.notes.rules.feature import Notes, check_form, check_scalars
+from outcry.features.notes.rules.limits import Rate
+from outcry.features.notes.rules.verifying import Case
+from outcry.features.notes.types.errors import PoolFeeWrong, PoolShort
+from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.notes import cover
+from outcry.primitives.notes.deeds import Change, Conversion, Opening, masked
+from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
+
+SLACK_PARTS: Final = 10_000  # an owner may give up one of so many of a loan's money; more: E135
+SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130
+RELIEFS_SECOND_ITEMS_MAX: Final = 50  # beyond the proofs that all share; more: E130
+CALM_MS: Final = 15_000  # after a sale, or a price that was not good, lenders wait so long: E137
+
+
+class Deals:
+    """The rules for the action `Deal`. From the block time `calm_ms` on, lenders need not wait."""
+
+    def __init__(
+        self,
+        notes: Notes,
+        terms: LoanTerms,
+        lenders: Lenders,
+        quotes: Quotes,
+        watch: Watch,
+        sale: Sale,
+    ) -> None:
+        self._notes = notes
+        self._terms = terms
+        self._lenders = lenders
+        self._quotes = quotes
+        self._watch = watch
+        self._sale = sale
+        self.calm_ms = 0
+        self.reliefs = Rate(per_second=RELIEFS_SECOND_ITEMS_MAX)
+        notes.verifier.learn(Deal, self._check)
+
+    @property
+    def are_lenders_waiting(self) -> bool:
+        """Whether nobody may lend or redeem now."""
+        return self._is_value_in_doubt() or self._notes.context.time_ms < self.calm_ms
+
+    @property
+    def spare(self) -> SpareForExits | None:
+        """What deals take their leaves from, if the tree is full and the protocol has it."""
+        notes = self._notes
+        return None if notes.has_room(DEAL_LEAVES_MAX) else notes.context.get(SpareForExits)
+
+    def note_doubt(self) -> None:
+        """Once a block, before a sale can end in it."""
+        if self._is_value_in_doubt():
+            self.calm_ms = self._notes.context.time_ms + CALM_MS
+
+    def _is_value_in_doubt(self) -> bool:
+        """Positions are hidden: they may hold all that the pool has of a token without a price."""
+        lenders, held = self._lenders, [self._notes.log.hidden[one] for one in self._terms.pledged]
+        is_priced = not lenders.owed or self._quotes.is_negligible(held, lenders.value)
+        return self._sale.is_on or not is_priced
+
+    def carry_out(self, request: ActionContext, deal: Deal) -> None:
+        """Replace notes and a position as a proof says, and do its deed.
+
+        From: an envelope of the carrier with scope TRANSFER; the owner is nobody here.
+        Checks: those of `_check` and of `Notes.check`, then the proof.
+        Effects: `Carried`; an entry, with its nullifiers and leaves.
+        Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
+        """
+        notes, carrier, token = self._notes, request.account.address, self.fee_token(deal)
+        notes.verifier.verify(request, notes.check(deal, carrier, notes.context.height))
+        surcharge = self.surcharge(deal)
+        if spare := self.spare:
+            self._count(deal, spare)
+        proceeds = self._do(deal)
+        spending = asdict(deal.entry(notes.context.time_ms, carrier))
+        dealing = Dealing(**spending, deed=deal.deed, fee_token=token, proceeds=proceeds)
+        entry = notes.log.append(dealing)
+        notes.pay_fee(request, token, deal.fee, entry, surcharge)
+
+    def fee_token(self, deal: Deal) -> int:
+        """The token in which network and carrier are paid: never the lenders' shares."""
+        return self._terms.token if deal.token == self._terms.shares else deal.token
+
+    def surcharge(self, deal: Deal) -> int:
+        """The units that the network takes for a deal beyond its usual fee."""
+        change = _pledge_change(deal)
+        return 0 if change is None else self.pledge_surcharge(deal.token, change.gains)
+
+    def pledge_surcharge(self, token: int, gains: bool) -> int:
+        """The `surcharge` for adding a token to a position, or else for taking it out."""
+        spare, slot = self.spare, self._terms.slot_of(token)
+        if spare is None or slot is None:
+            return 0
+        usual = self._notes.network_fee(token)
+        return (usual << spare.doublings(slot, gains)) - usual
+
+    def _count(self, deal: Deal, spare: SpareForExits) -> None:
+        if change := _pledge_change(deal):
+            spare.count_change(self._terms.pledged.index(deal.token), change.gains)
+        else:
+            spare.count_deal(self._exit_dollars(deal))
+
+    def _do(self, deal: Deal) -> int:
+        """The units of the note that the lenders give, if any."""
+        deed, lenders = deal.deed, self._lenders
+        if isinstance(deed, Opening):
+            self._watch.await_vouchers(deed)
+            return 0
+        if isinstance(deed, Change):
+            lenders.lend(deed.lent, deed.debt)
+            return 0
+        proceeds = self._proceeds(deal)
+        if deal.token == self._terms.token:
+            lenders.buy(deal.out - deal.fee, proceeds)
+        else:
+            lenders.redeem(deal.out, proceeds + deal.fee)
+        return proceeds
+
+    def _proceeds(self, deal: Deal) -> int:
+        if deal.token == self._terms.token:
+            return self._lenders.shares_for(deal.out - deal.fee, self._terms.dollar)
+        return self._lenders.units_for(deal.out) - deal.fee
+
+    # ---- checks -------------------------------------------------------------------------------
+
+    def _check(self, deal: Deal, carrier: bytes, height: int) -> Case:
+        """Errors: those of `Notes.check`, and of the deed's own check."""
+        notes, deed, token = self._notes, deal.deed, self.fee_token(deal)
+        network_fee = notes.network_fee(token) + self.surcharge(deal)
+        check_form(deal, height)
+        if deal.fee < network_fee:
+            raise PoolFeeWrong(
+                f"a fee of {deal.fee} units must cover the network's {network_fee}; "
+                f"{PoolFeeWrong.advice}"
+            )
+        if deal.recipient != NO_RECIPIENT or deal.box == NO_NOTES:
+            raise _malformed("a deed has no recipient, and always makes notes")
+        notes.check_unspent(deal.root, deal.nullifiers)
+        if isinstance(deed, Conversion):
+            self._check_conversion(deal, deed)
+        elif deal.out != deal.fee or deal.token != token:
+            raise _malformed("only the fee becomes public, and it is never paid in shares")
+        elif isinstance(deed, Change):
+            self._check_change(deal, deed)
+        else:
+            check_scalars(deed.leaf)
+            self._watch.check_key(deed.key)
+            notes.check_hidden(token, deal.fee)
+        notes.check_leaving(token, deal.fee, deal.fee)
+        self._check_room(deal)
+        case = notes.case_of(deal, carrier)
+        if not (isinstance(deed, Change) and deed.is_relief):
+            return case
+        rate = case.rate if case.rate.room(notes.context.time_ms) > 0 else self.reliefs
+        return case._replace(rate=rate, spare_entries=SPARE_ENTRIES)
+
+    def _check_room(self, deal: Deal) -> None:
+        """Errors: `TreeFull`."""
+        spare, is_way_out = self.spare, self._is_way_out(deal)
+        if spare is None or not is_way_out:
+            self._notes.check_room(DEAL_LEAVES_MAX - SPARE_LEAVES * is_way_out)
+        elif _pledge_change(deal) is None:
+            spare.check_class(self._exit_dollars(deal))
+
+    def _is_way_out(self, deal: Deal) -> bool:
+        if isinstance(deal.deed, Change):
+            return deal.deed.debt <= 0
+        return deal.token == self._terms.shares
+
+    def _exit_dollars(self, deal: Deal) -> int:
+        """The size of a repayment or a redemption."""
+        deed = deal.deed
+        units = -deed.lent if isinstance(deed, Change) else self._lenders.units_for(deal.out)
+        return units // self._terms.dollar
+
+    def _check_conversion(self, deal: Deal, deed: Conversion) -> None:
+        """Errors: `DeedMalformed`, `LendersWait`, `PoolShort`, `LendersShort`."""
+        terms, lenders = self._terms, self._lenders
+        if {deal.token, deed.into} != {terms.token, terms.shares}:
+            raise _malformed("lenders take the lent token for shares, and shares for it")
+        if self.are_lenders_waiting:
+            raise LendersWait(f"the value of a share is not known now; {LendersWait.advice}")
+        if self._proceeds(deal) <= 0:
+            raise DeedMalformed("after the fee this would bring nothing; choose a larger amount")
+        if deal.token == terms.token:
+            self._notes.check_hidden(deal.token, deal.out)
+        elif deal.out > lenders.shares:
+            raise PoolShort(f"notes hold only {lenders.shares} shares; {PoolShort.advice}")
+        else:
+            self._check_cash(lenders.units_for(deal.out))
+
+    def _check_change(self, deal: Deal, change: Change) -> None:
+        """Errors: `DeedMalformed`, `PricesMoved`, `PoolShort`, `LendersShort`."""
+        if change.slot != self._terms.slot_of(deal.token):
+            raise _malformed(f"token {deal.token} does not have this slot")
+        if deal.token == self._terms.token:
+            self._check_loan(change)
+        elif change.slot is None or change.lent or change.debt:
+            raise _malformed(f"token {deal.token} is not lent, or cannot be pledged")
+        self._notes.check_hidden(deal.token, deal.out - change.lent)
+        self._check_cover(change)
+
+    def _check_loan(self, change: Change) -> None:
+        lenders, size = self._lenders, abs(change.debt)
+        if not size or size != cover.largest_standard(size, self._terms.dollar):
+            raise _malformed("a debt changes by 1, 2 or 5 times a power of ten dollars of shares")
+        due = cover.debt_units(change.debt, lenders.index)
+        if not due - cover.up(abs(due), SLACK_PARTS) <= change.lent <= due:
+            raise PricesMoved(f"these shares of debt are {abs(due)} units; {PricesMoved.advice}")
+        if lenders.owed + change.debt < 0:
+            raise PoolShort(f"positions owe only {lenders.owed} shares; {PoolShort.advice}")
+        self._check_cash(change.lent)
+        owing = cover.debt_units(lenders.owed + change.debt, lenders.index) + lenders.claim
+        if change.debt > 0 and owing > AMOUNT_MAX and self._notes.context.get(BoundedDebts):
+            raise LendersShort(f"all debts together would be too large; {LendersShort.advice}")
+
+    def _check_cover(self, change: Change) -> None:
+        """A pledge without a good price counts as nothing, except in a relief."""
+        index, quotes = self._lenders.index, self._quotes
+        limit = (cover.liquidation_limit if change.is_relief else cover.borrowing_limit)(index)
+        prices = quotes.prices if change.is_relief else masked(quotes.prices, quotes.backing)
+        is_too_dear = any(told > true for told, true in zip(change.prices, prices, strict=True))
+        if change.limit < limit or is_too_dear:
+            raise PricesMoved(f"the proof counts on better prices; {PricesMoved.advice}")
+
+    def _check_cash(self, units: int) -> None:
+        if units > self._lenders.cash:
+            raise LendersShort(
+                f"this needs {units} units, and the lenders have {self._lenders.cash} that are not "
+                f"lent out; {LendersShort.advice}"
+            )
+
+
+def _pledge_change(deal: Deal) -> Change | None:
+    deed = deal.deed
+    return deed if isinstance(deed, Change) and deed.slot is not None else None
+
+
+def _malformed(why: str) -> DeedMalformed:
+    return DeedMalformed(f"{why}; {DeedMalformed.advice}")

@@ -1,0 +1,174 @@
+"""Loans as one feature of the exchange: its actions, its part of the audit, and what is kept.
+
+    loans.act(ActionContext(carrier, deal, source, position))
+    loans.lenders.value, loans.quotes.prices, loans.watch.public, loans.sale.left
+
+What lenders own is no account's, and so a part of the pool: it counts for the daily limit, and
+rollup blocks tell it to the vault. The state root binds the lenders' figures; all else follows from
+the pool's log and from the blocks.
+"""
+
+from collections import Counter
+from operator import sub
+
+from msgspec.structs import astuple
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.block import EpochInput
+from outcry.exchange.types.faults import StateCorrupt
+from outcry.features.loans.rules.deals import Deals
+from outcry.features.loans.rules.lenders import INDEX_UNITS_MAX, BoundedDebts, Lenders
+from outcry.features.loans.rules.quotes import Quotes
+from outcry.features.loans.rules.rounds import VALIDATOR_SECOND_ITEMS_MAX, Rounds
+from outcry.features.loans.rules.sale import Sale, SaleRecord
+from outcry.features.loans.rules.terms import LoanFeature, loan_terms
+from outcry.features.loans.rules.watch import Watch, WatchRecord
+from outcry.features.loans.types.actions import Bid, Deal, Enlist, Expose, HandKey, Liquidate, Vouch
+from outcry.features.notes.rules import Notes
+from outcry.features.notes.rules.limits import Rate
+from outcry.primitives import annex
+from outcry.primitives.codec import Bytes20, Record, Unsigned
+from outcry.primitives.notes.deeds import Change, Quote, by_slot
+from outcry.primitives.notes.entries import Dealing, Round, decode_entry, hidden_by
+from outcry.primitives.sections import Form
+
+
+class LoansRecord(Record):
+    """Each part's state. Validators have used up their `rates` to these block times, and reliefs
+    theirs to `reliefs_ms`."""
+
+    lenders: Lenders
+    quotes: list[tuple[Quote, Unsigned]]
+    watch: WatchRecord
+    sale: SaleRecord
+    rounds: list[Unsigned]
+    rates: list[tuple[Bytes20, int]]
+    reliefs_ms: int
+    calm_ms: Unsigned
+
+
+class Loans(LoanFeature):
+    """The lenders, the watch over positions, the rounds and the sale of one network."""
+
+    actions = (Deal, Liquidate, Bid, Enlist, HandKey, Vouch, Expose)
+    needs = ("notes",)
+    form = Form("loans", 1, LoansRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        terms = loan_terms(context.genesis)
+        assert terms is not None, "see `is_in`"
+        self.terms = terms
+        self._notes = context.the(Notes)
+        self._notes.publisher.lending = self
+        self._counted = [0] * len(context.supply)  # `owned` when conservation was last checked
+        self._assemble(Lenders())
+
+    def _assemble(self, lenders: Lenders) -> None:
+        self.lenders = lenders
+        self.quotes, self.watch = Quotes(self.context, self.terms), Watch(self.context)
+        self.sale = Sale(self.context, self.terms, lenders, self.quotes)
+        parts = self._notes, self.terms, lenders, self.quotes, self.watch, self.sale
+        self.deals, self.rounds = Deals(*parts), Rounds(*parts)
+
+    # ---- a block ------------------------------------------------------------------------------
+
+    def begin_epoch(self, _epoch: EpochInput) -> None:
+        self.watch.begin_epoch()
+        self.rounds.rates.clear()
+
+    def begin_block(self) -> None:
+        """Let interest accrue, and note the prices, which the perpetual markets have by now."""
+        index_max = self.lenders.index_max if self.context.get(BoundedDebts) else INDEX_UNITS_MAX
+        self.lenders.accrue(self.context.time_ms, index_max)
+        if self.lenders.owed:
+            self.quotes.note(self.lenders.index)
+        self.watch.begin_block()
+
+    def act(self, request: ActionContext) -> None:
+        """Carry out one of the `actions`. Errors: see where it leads."""
+        action = request.action
+        if isinstance(action, Deal):
+            self.deals.carry_out(request, action)
+        elif isinstance(action, Liquidate):
+            self.rounds.hold(request, action)
+        elif isinstance(action, Bid):
+            self.sale.bid(request, action)
+        elif isinstance(action, Enlist | HandKey | Vouch | Expose):
+            self.watch.act(request.account.address, action)
+
+    def leave(self, account: Account, source: bytes) -> None:
+        self.sale.leave(account, source)
+
+    def end_block(self) -> None:
+        self.deals.note_doubt()
+        self.sale.end_block()
+
+    # ---- the lenders' part of the pool --------------------------------------------------------
+
+    def owned(self) -> list[int]:
+        """The units that lenders own, by token: their cash, and all that belongs to the sale."""
+        owned = [0] * len(self._counted)
+        owned[self.terms.token] = self.lenders.cash + self.sale.proceeds
+        for token, units in zip(self.terms.pledged, self.sale.left, strict=True):
+            owned[token] = units
+        return owned
+
+    def for_vault(self) -> annex.Loans | None:
+        """After the end the shares in notes get all, the reserve's part included."""
+        lenders, terms = self.lenders, self.terms
+        if not lenders.supply and not self.watch.key:
+            return None
+        money = terms.token, terms.shares, lenders.shares, lenders.index, self.owned()[terms.token]
+        pledges = by_slot(terms.pledged), self.quotes.prices, by_slot(self.sale.left)
+        return annex.Loans(*money, *pledges)
+
+    # ---- what must hold, and what is kept -----------------------------------------------------
+
+    def count_held(self, held: list[int]) -> None:
+        owned = self.owned()
+        if min(owned) < 0:
+            raise StateCorrupt(f"the lenders own {owned} units by token")
+        for token, units in enumerate(map(sub, owned, self._counted)):
+            held[token] += units
+        self._counted = owned
+
+    def in_care(self) -> Counter[int]:
+        return Counter(dict(enumerate(self.owned())))
+
+    def bonds(self) -> Counter[tuple[Account, int]]:
+        return self.sale.reserved()
+
+    def audit(self) -> None:
+        """Errors: `StateCorrupt` if the log gives other debts or shares than the lenders count."""
+        owed = shares = 0
+        for entry in map(decode_entry, self._notes.entries):
+            shares += sum(units for token, units in hidden_by(entry) if token == self.terms.shares)
+            if isinstance(entry, Round):
+                owed -= entry.debt
+            elif isinstance(entry, Dealing) and isinstance(entry.deed, Change):
+                owed += entry.deed.debt
+        if (owed, shares) != (self.lenders.owed, self.lenders.shares):
+            raise StateCorrupt("debts and shares are not what the entries of the pool's log give")
+
+    def counters(self) -> tuple[object, ...]:
+        return (("loans", *astuple(self.lenders)),) if self.lenders.supply else ()
+
+    def record(self) -> LoansRecord:
+        rates = [(account, rate.used_ms) for account, rate in self.rounds.rates.items()]
+        parts = list(self.quotes.recent.items()), self.watch.record(), self.sale.record()
+        deals = self.deals.reliefs.used_ms, self.deals.calm_ms
+        return LoansRecord(self.lenders, *parts, self.rounds.entries, rates, *deals)
+
+    def restore(self, record: LoansRecord) -> None:
+        self._assemble(record.lenders)
+        self.quotes.recent = dict(record.quotes)
+        self.watch.restore(record.watch)
+        self.sale.restore(record.sale)
+        self.rounds.entries = list(record.rounds)
+        for account, used_ms in record.rates:
+            self.rounds.rates[account] = Rate(used_ms, VALIDATOR_SECOND_ITEMS_MAX)
+        self.deals.reliefs.used_ms, self.deals.calm_ms = record.reliefs_ms, record.calm_ms
+        self._counted = self.owned()

@@ -1,0 +1,82 @@
+"""The leaves beyond a full tree, which are for deals that end or save a loan.
+
+Nobody lends or borrows in a full tree, so debts and shares can leave only once. A repayment or a
+redemption shows its amount, and takes room only from the deals of its own size class. To use up a
+class one has to have that much money in loans, `CLASS_ITEMS_MAX` times over.
+
+A change of pledges hides its amount, and its proof need not use a position: nobody can tell it from
+a fake. So its fee bounds it. Whoever raises the network's fee to x has paid it `DOUBLING_ITEMS`
+times x, from notes that nobody can fill again. Each token counts for itself, since the fee in one
+may be worth far less than in another.
+"""
+
+from typing import Final
+
+from outcry.exchange.context import ExchangeContext
+from outcry.features.loans.rules.terms import LoanFeature
+from outcry.features.notes.types.errors import TreeFull
+from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.notes.formulas import PLEDGES
+from outcry.primitives.sections import Form
+
+DEAL_LEAVES_MAX: Final = 4  # with less room than that the tree is full for loans
+SPARE_LEAVES: Final = 1 << 20  # that all size classes have; before version 6, all deals
+CLASS_DOLLARS: Final = (1, 10, 100, 1_000)  # each class ends below one; larger deals have no limit
+CLASS_ITEMS_MAX: Final = SPARE_LEAVES // len(CLASS_DOLLARS) // DEAL_LEAVES_MAX  # more: E128
+USUAL_FEE_ITEMS_MAX: Final = 65_536  # changes of one token in one direction; then the fee doubles,
+DOUBLING_ITEMS: Final = 4_096  # and again after each so many; a lower fee: E123
+
+
+class SpareRecord(Record):
+    """As `SpareForExits`."""
+
+    deals: list[Unsigned]
+    added: list[Unsigned]
+    taken_out: list[Unsigned]
+
+
+class SpareForExits(LoanFeature):
+    """What a full tree has taken: repayments and redemptions as `deals` by size class, and by slot
+    how often pledges were `added` and `taken_out`."""
+
+    form = Form("spare_for_exits", 1, SpareRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self.deals = [0] * len(CLASS_DOLLARS)
+        self.added = [0] * PLEDGES
+        self.taken_out = [0] * PLEDGES
+
+    def check_class(self, dollars: int) -> None:
+        """Errors: `TreeFull` if the class of a deal of so many whole dollars is used up."""
+        size = _class_of(dollars)
+        if size is not None and self.deals[size] >= CLASS_ITEMS_MAX:
+            raise TreeFull(
+                f"the tree of notes has no room left for amounts of this size; move "
+                f"{CLASS_DOLLARS[size]} dollars or more at once"
+            )
+
+    def count_deal(self, dollars: int) -> None:
+        """Count a repayment or a redemption that has passed `check_class`."""
+        if (size := _class_of(dollars)) is not None:
+            self.deals[size] += 1
+
+    def doublings(self, slot: int, gains: bool) -> int:
+        """How often the network's fee has doubled for adding to a slot, or else for taking out."""
+        count = (self.added if gains else self.taken_out)[slot]
+        return max(0, (count - USUAL_FEE_ITEMS_MAX) // DOUBLING_ITEMS + 1)
+
+    def count_change(self, slot: int, gains: bool) -> None:
+        """Count a change of pledges that has paid its fee."""
+        (self.added if gains else self.taken_out)[slot] += 1
+
+    def record(self) -> SpareRecord:
+        return SpareRecord(self.deals, self.added, self.taken_out)
+
+    def restore(self, record: SpareRecord) -> None:
+        self.deals = list(record.deals)
+        self.added, self.taken_out = list(record.added), list(record.taken_out)
+
+
+def _class_of(dollars: int) -> int | None:
+    return next((size for size, above in enumerate(CLASS_DOLLARS) if dollars < above), None)

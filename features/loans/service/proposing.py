@@ -1,0 +1,130 @@
+"""A validator reads the positions, finds the weak ones, and proposes their liquidation.
+
+It keeps nothing on disk: after a restart it reads the pool's log again. If a round of its own is
+refused, because another one was first with a position, it finds the rest again with the next block.
+"""
+
+from collections.abc import Callable
+from functools import partial
+from time import monotonic, time_ns
+from typing import Final
+
+import structlog
+import trio
+
+from outcry.exchange import Exchange
+from outcry.features.loans.rules import Loans
+from outcry.features.loans.service.blocks import Blocks
+from outcry.features.loans.service.provers import Provers
+from outcry.features.loans.types.actions import Liquidate
+from outcry.features.notes.service.account import CarryingAccount
+from outcry.features.notes.service.relayer import open_pool
+from outcry.features.notes.types.errors import CarrierBondMissing, NoteSpent
+from outcry.primitives.bn254.field import to_word
+from outcry.primitives.faults import Fault
+from outcry.primitives.notes.deeds import Quote
+from outcry.primitives.notes.entries import Round, decode_entry
+from outcry.privacy.loans.discovery import EXPOSE_MS, LATE_MS, Discovery
+from outcry.privacy.loans.keeper import Keeper
+from outcry.privacy.loans.proposals import propose
+from outcry.privacy.loans.watcher import Watcher
+
+log = structlog.get_logger(__name__)
+
+PAGE_ENTRIES: Final = 2_000  # of the log, between two chances to stop
+RETRY_S: Final = 1.0  # after a proposal has failed
+
+
+class Proposer:
+    """Without `provers` it only watches. `late` and `overdue` are as of its last look: how many are
+    weak for too long, and the secrets that it is to expose."""
+
+    def __init__(
+        self, exchange: Exchange, loans: Loans, keeper: Keeper, account: CarryingAccount
+    ) -> None:
+        self._exchange = exchange
+        self._loans = loans
+        self._keeper = keeper
+        self._account = account
+        self.watcher = Watcher(keeper.secret_of)
+        self.discovery = Discovery(self.watcher.positions)
+        self.provers: Provers | None = None
+        self.overdue: list[bytes] = []
+        self.late = self.proposals = 0
+
+    async def run(self, blocks: Blocks, is_ready: Callable[[], bool]) -> None:
+        """Until cancelled."""
+        while True:
+            height = self._exchange.height
+            if is_ready() and self._keeper.holds_key(self._loans.watch):
+                await self._look()
+                await self._propose_in_turn(blocks)
+            if self._exchange.height == height:
+                await blocks.next()
+
+    async def _look(self) -> None:
+        """At the state of one block, however many follow meanwhile."""
+        loans, watcher, entries = self._loans, self.watcher, open_pool(self._exchange)[0].entries
+        end, time_ms, quote = len(entries), self._exchange.time_ms, loans.quotes.now
+        rounds, unpriced = len(loans.rounds.entries), loans.quotes.unpriced(quote) if quote else []
+        while watcher.entries < end:
+            page = entries[watcher.entries : min(end, watcher.entries + PAGE_ENTRIES)]
+            await trio.to_thread.run_sync(watcher.read, page)
+        await trio.to_thread.run_sync(self.discovery.look, quote, time_ms, rounds, unpriced)
+        self.late = len(self.discovery.weak_for(LATE_MS))
+        known = watcher.positions.by_nullifier
+        secrets = (known[nullifier].secret for nullifier in self.discovery.weak_for(EXPOSE_MS))
+        self.overdue = [to_word(secret) for secret in secrets if secret not in watcher.exposed]
+
+    async def _propose_in_turn(self, blocks: Blocks) -> None:
+        """The turns move on with each round."""
+        members, quote = list(self._loans.watch.members()), self.discovery.quote
+        if self.provers is None or quote is None or self._account.address not in members:
+            return
+        place, rounds = members.index(self._account.address), len(self._loans.rounds.entries)
+        try:
+            if batch := self.discovery.batch((place - rounds) % len(members)):
+                await self._propose(self.provers, batch, quote, blocks)
+        except Fault as fault:
+            log.warning("proposal_failed", code=fault.code, reason=fault.sentence)
+            await trio.sleep(RETRY_S)
+
+    async def _propose(
+        self, provers: Provers, batch: list[bytes], quote: Quote, blocks: Blocks
+    ) -> None:
+        """Errors: those of a block that would refuse it; `CarrierBusy`; `Untrue`."""
+        exchange, finder, began = self._exchange, self._account.address, monotonic()
+        if not self._account.has_bond():
+            raise CarrierBondMissing(f"0x{finder.hex()} lacks a bond; {CarrierBondMissing.advice}")
+        waiting_ms = time_ns() // 1_000_000 - self.discovery.found_ms(batch)
+        rounds = len(self._loans.rounds.entries)
+        log.info("proposal_begun", positions=len(batch), height=exchange.height)
+        proposal = propose(self.watcher.with_paths(batch), quote, exchange.network, finder)
+        action = proposal.liquidate(await provers.prove(proposal.tasks))
+        proved = monotonic()
+        try:
+            open_pool(exchange)[0].verifier.check(action, finder, exchange.height + 1)
+        except NoteSpent:
+            log.info("proposal_overtaken", positions=len(batch))
+            return
+        sent = await self._account.seal(action)
+        self.proposals += 1
+        await blocks.until_executed(partial(self._account.is_over, sent))
+        log.info(
+            "proposal_ended",
+            positions=len(batch),
+            entry=self._entry_of(action, rounds),
+            waiting_ms=waiting_ms,
+            proving_ms=round((proved - began) * 1_000),
+            sequencing_ms=round((monotonic() - proved) * 1_000),
+        )
+
+    def _entry_of(self, action: Liquidate, rounds: int) -> int | None:
+        """The place of its round in the log, behind so many `rounds`; None if it has none."""
+        entries, own = open_pool(self._exchange)[0].entries, action.takings[0].nullifier
+        for place in self._loans.rounds.entries[rounds:]:
+            held = decode_entry(entries[place])
+            assert isinstance(held, Round)
+            if (held.finder, held.positions[0][0]) == (self._account.address, own):
+                return place
+        return None

@@ -1,0 +1,154 @@
+"""Routes about loans. Owners read their positions from the pool's log, and ask for none here."""
+
+from bisect import bisect
+from typing import Annotated, Final
+
+import msgspec
+
+from outcry.exchange import Exchange
+from outcry.features.loans.rules import Loans
+from outcry.features.loans.types.errors import NoLoans
+from outcry.features.loans.types.responses import (
+    BidsView,
+    BidView,
+    LendersView,
+    LoansView,
+    PledgeView,
+    RoundsView,
+    RoundView,
+    SaleView,
+    SeizedView,
+)
+from outcry.features.notes.service.relayer import open_pool
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.texts import GivenNumber, hexed
+from outcry.primitives.notes.cover import debt_units
+from outcry.primitives.notes.entries import Round, Sold, decode_entry
+
+ROUNDS_ITEMS_MAX: Final = 200  # in one answer; more: refused with E401
+ROUNDS_USUAL_ITEMS: Final = 50
+BIDS_PER_TOKEN_ITEMS_MAX: Final = 1_000  # in one answer; more are on the next page
+
+
+class RoundsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    limit: Annotated[int, msgspec.Meta(ge=1, le=ROUNDS_ITEMS_MAX)] = ROUNDS_USUAL_ITEMS
+    before: GivenNumber | None = None
+
+
+class BidsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The page begins `after` so many bids of each token."""
+
+    after: GivenNumber = 0
+
+
+def _loans_of(exchange: Exchange) -> Loans:
+    """Errors: `NoLoans`, `PoolClosed`."""
+    if exchange.loans is None:
+        raise NoLoans
+    open_pool(exchange)
+    return exchange.loans
+
+
+async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
+    exchange = call.node.exchange
+    loans, tokens = _loans_of(exchange), exchange.genesis.tokens
+    terms, sale, watch_key = loans.terms, loans.sale, loans.watch.public
+    prices, good = loans.quotes.prices, loans.quotes.good
+    ceilings, backing = loans.quotes.ceilings, loans.quotes.backing
+    pledges = [
+        PledgeView(
+            token,
+            tokens[token].symbol,
+            prices[slot],
+            good[slot],
+            sale.left[slot],
+            sale.discounts_ppm[slot],
+            sum(bid.units for bid in sale.bids[slot].values()),
+            ceilings.get(slot),
+            backing[slot],
+            loans.deals.pledge_surcharge(token, gains=True),
+            loans.deals.pledge_surcharge(token, gains=False),
+        )
+        for slot, token in enumerate(terms.pledged)
+    ]
+    return LoansView(
+        height=exchange.height,
+        time_ms=exchange.time_ms,
+        token=terms.token,
+        symbol=tokens[terms.token].symbol,
+        shares=terms.shares,
+        lenders=msgspec.convert(loans.lenders, LendersView, from_attributes=True),
+        pledges=pledges,
+        watch_key=None if watch_key is None else hexed(watch_key),
+        is_selling=sale.is_on,
+        are_lenders_waiting=loans.deals.are_lenders_waiting,
+        rounds=len(loans.rounds.entries),
+    )
+
+
+async def list_rounds(call: Call[RoundsQuery, Nothing]) -> RoundsView:
+    exchange, before = call.node.exchange, call.parameters.before
+    loans = _loans_of(exchange)
+    count = len(loans.rounds.entries)
+    newest = count if before is None else min(count, before - 1)
+    numbers = range(newest, 0, -1)[: call.parameters.limit]
+    return RoundsView([_round_view(exchange, loans, number) for number in numbers])
+
+
+def _round_view(exchange: Exchange, loans: Loans, number: int) -> RoundView:
+    log, place = open_pool(exchange)[0].entries, loans.rounds.entries[number - 1]
+    held, tokens = decode_entry(log[place]), exchange.genesis.tokens
+    assert isinstance(held, Round)
+    slots = zip(held.tokens, held.taken, held.quote.prices, strict=False)
+    first = bisect(loans.sale.entries, place)
+    later = loans.sale.entries[first : first + 1]
+    return RoundView(
+        number=number,
+        entry=place,
+        time_ms=held.time_ms,
+        finder=hexed(held.finder),
+        positions=len(held.positions),
+        is_single=len(held.positions) == 1,
+        debt=debt_units(held.debt, held.quote.index),
+        seized=[SeizedView(token, tokens[token].symbol, *told) for token, *told in slots],
+        health_percent=held.health_percent,
+        sale=_sale_view(later[0], log[later[0]]) if later else None,
+    )
+
+
+def _sale_view(place: int, wire: bytes) -> SaleView:
+    sold = decode_entry(wire)
+    assert isinstance(sold, Sold)
+    surplus = sold.proceeds - sold.claim - sold.rewards
+    losses = sold.reserve_loss, max(0, -surplus) - sold.reserve_loss
+    money = sold.claim, sold.proceeds, sold.rewards, max(0, surplus)
+    return SaleView(place, sold.time_ms, *money, *losses)
+
+
+async def list_bids(call: Call[BidsQuery, Nothing]) -> BidsView:
+    exchange = call.node.exchange
+    loans, tokens = _loans_of(exchange), exchange.genesis.tokens
+    queues = [loans.sale.queue(slot) for slot in range(len(loans.terms.pledged))]
+    start, end = call.parameters.after, call.parameters.after + BIDS_PER_TOKEN_ITEMS_MAX
+    return BidsView(
+        [
+            BidView(hexed(who.address), token, tokens[token].symbol, bid.discount_ppm, bid.units)
+            for token, queue in zip(loans.terms.pledged, queues, strict=True)
+            for who, bid in queue[start:end]
+        ],
+        end if any(len(queue) > end for queue in queues) else None,
+    )
+
+
+LOAN_ROUTES = [
+    Route("GET", "/v1/loans", "The lenders, and the prices of pledges", read_loans, LoansView),
+    Route(
+        "GET",
+        "/v1/loans/rounds",
+        "Liquidation rounds with their sums, newest first",
+        list_rounds,
+        RoundsView,
+        RoundsQuery,
+    ),
+    Route("GET", "/v1/loans/bids", "The bids for seized pledges", list_bids, BidsView, BidsQuery),
+]

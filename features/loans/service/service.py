@@ -1,0 +1,152 @@
+"""All that one validator does about private positions, put together.
+
+    watching = Watching(node, keys, account)
+    nursery.start_soon(watching.run)
+
+It does nothing until somebody has lent, and starts its provers with the first debt. It speaks
+through the node's account, so a node whose EVM key is with a signer takes no part.
+"""
+
+import os
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final, Protocol
+
+import structlog
+import trio
+
+from outcry.exchange import Exchange
+from outcry.features.loans.rules import Loans
+from outcry.features.loans.service.blocks import Blocks
+from outcry.features.notes.service.account import CarryingAccount
+from outcry.features.notes.service.relayer import open_pool
+from outcry.node.config import Config
+from outcry.node.execution.feed import Feed
+from outcry.node.keys import NodeKeys
+from outcry.primitives.faults import Fault, RemoteFault
+
+if TYPE_CHECKING:  # statements and prover: a node of a network without loans never loads them
+    from outcry.features.loans.service.proposing import Proposer
+    from outcry.privacy.loans.keeper import Keeper
+
+log = structlog.get_logger(__name__)
+
+PROVERS_USUAL_ITEMS_MAX: Final = 4  # on a machine with more cores, unless node.toml asks for more
+
+
+class Host(Protocol):
+    """What the watch uses of its node."""
+
+    @property
+    def config(self) -> Config: ...
+    @property
+    def exchange(self) -> Exchange: ...
+    @property
+    def feed(self) -> Feed: ...
+    def closed(self) -> RemoteFault | None: ...
+
+
+@dataclass(frozen=True)
+class WatchStatistics:
+    """The private positions that this validator watches.
+
+    lacks_key    1 while somebody has lent, and this validator cannot read positions
+    positions    private positions that this validator reads
+    weak         positions that can be liquidated at the present prices
+    late         positions that have been weak for a minute
+    unreadable   new positions that this validator could not read, since start
+    proposals    liquidation rounds that this validator has sent, since start
+    provers      processes that prove liquidations for this validator at present
+    """
+
+    lacks_key: bool = False
+    positions: int = 0
+    weak: int = 0
+    late: int = 0
+    unreadable: int = 0
+    proposals: int = 0
+    provers: int = 0
+
+
+class Watching:
+    """See the module."""
+
+    def __init__(self, node: Host, keys: NodeKeys, account: CarryingAccount | None) -> None:
+        self._node = node
+        self._account = account
+        self._keys = keys
+        self._blocks = Blocks(node.feed)
+        self._at_work: tuple[Loans, Keeper, Proposer] | None = None
+
+    async def run(self) -> None:
+        """Until cancelled."""
+        node = self._node
+        if not self._is_called_for():
+            return
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(self._blocks.run)
+            while (loans := node.exchange.loans) is None or not loans.lenders.supply:
+                await self._blocks.next()
+            if self._account is None:
+                meaning = "its EVM key is with a signer, so it neither vouches nor liquidates"
+                log.warning("not_watching", meaning=meaning)
+                nursery.cancel_scope.cancel()
+            else:
+                await self._watch(nursery, loans, self._account)
+
+    async def _watch(self, nursery: trio.Nursery, loans: Loans, account: CarryingAccount) -> None:
+        from outcry.features.loans.service.keeping import keep, kept_at, mailbox_of
+        from outcry.features.loans.service.proposing import Proposer
+        from outcry.features.loans.service.reporting import report
+        from outcry.privacy.loans.keeper import Keeper
+
+        network, blocks = self._node.exchange.network, self._blocks
+        keeper = Keeper(account.address, mailbox_of(network, self._keys))
+        nursery.start_soon(keep, kept_at(self._node.config), network, keeper, loans, blocks)
+        proposer = Proposer(self._node.exchange, loans, keeper, account)
+        self._at_work = loans, keeper, proposer
+        nursery.start_soon(proposer.run, blocks, self._is_ready)
+        told = blocks, lambda: proposer.overdue, self._is_ready
+        nursery.start_soon(report, loans, keeper, account, *told)
+        if self._node.config.pool.liquidate:
+            while not loans.lenders.owed:
+                await blocks.next()
+            await self._prove_for(proposer)
+
+    async def _prove_for(self, proposer: "Proposer") -> None:
+        from outcry.features.loans.service.provers import Provers
+        from outcry.privacy.loans.proving import Setup
+
+        config, (_, terms) = self._node.config, open_pool(self._node.exchange)
+        setup = Setup(terms.keys, config.pool.keys and str(config.path(config.pool.keys)))
+        try:
+            proposer.provers = Provers(setup, await trio.to_thread.run_sync(setup.load))
+        except Fault as fault:
+            log.warning("not_liquidating", code=fault.code, reason=fault.sentence)
+            return
+        usual = min(len(os.sched_getaffinity(0)), PROVERS_USUAL_ITEMS_MAX)
+        await proposer.provers.run(usual if config.pool.provers is None else config.pool.provers)
+
+    def _is_called_for(self) -> bool:
+        node = self._node
+        return node.config.node.role == "validator" and Loans.is_in(node.exchange.genesis)
+
+    def _is_ready(self) -> bool:
+        return self._node.closed() is None
+
+    def statistics(self) -> WatchStatistics:
+        if self._at_work is None:
+            return WatchStatistics()
+        loans, keeper, proposer = self._at_work
+        return WatchStatistics(
+            not keeper.holds_key(loans.watch),
+            len(proposer.watcher.positions.by_nullifier),
+            len(proposer.discovery.weak),
+            proposer.late,
+            keeper.unreadable,
+            proposer.proposals,
+            0 if proposer.provers is None else proposer.provers.running,
+        )
+
+    def parts(self) -> dict[str, object]:
+        """What has statistics, by its name in the metrics."""
+        return {"watch": self} if self._is_called_for() else {}

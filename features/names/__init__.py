@@ -1,0 +1,1 @@
+"""Unique names for the owners of accounts (docs/trading/accounts.md)."""

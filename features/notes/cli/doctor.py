@@ -1,0 +1,29 @@
+"""The check of `outcry doctor` for private payments: all that would keep a node from starting."""
+
+from collections.abc import Iterator
+
+from outcry.cli._findings import Finding, blamed, ok
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.notes.service.key_file import KeyFile
+from outcry.features.notes.service.service import carrier_fees, check_kernel
+from outcry.node.config import Config
+from outcry.primitives.faults import LocalFault
+
+
+def check_pool(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
+    """The kernel and `[pool]`. Only the node knows the keys of a pool that was opened later."""
+    if genesis is None:
+        return
+    rules, settings = genesis.exchange, config.pool
+    try:
+        check_kernel(rules)
+        carrier_fees(settings.fees, rules.tokens)
+        if settings.keys:
+            file = KeyFile.read(config.path(settings.keys))
+            if rules.pool is not None:
+                file.check(rules.pool.keys)
+    except LocalFault as fault:
+        yield blamed("pool", fault)
+        return
+    if rules.pays_notes:
+        yield ok("pool", "this machine can check the proofs of private payments")

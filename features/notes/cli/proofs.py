@@ -1,0 +1,140 @@
+"""`outcry private show`, `check` and `association`: proofs of one payment, or of an origin."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli._output import instant, print_json, say
+from outcry.features.notes.cli.balances import memo_text
+from outcry.features.notes.cli.shielded_wallet import (
+    KeysOption,
+    StatusLine,
+    ViewingKeyOption,
+    key_of,
+    money,
+    read_file,
+    text_of,
+    with_purse,
+    with_viewer,
+)
+
+if TYPE_CHECKING:
+    from outcry.client import Viewer
+    from outcry.features.notes.client.checks import ShownOrigin, ShownPayment
+    from outcry.privacy.wallet.association import AssociationSet
+
+LIST_BYTES_MAX = 128 << 20  # a longer file with accounts: wrong use
+
+EntryArgument = Annotated[int, typer.Argument(min=0, help="Its number in outcry private history.")]
+ProofArgument = Annotated[str, typer.Argument(help="The proof that you were shown, or its file.")]
+ListArgument = Annotated[
+    Path,
+    typer.Argument(metavar="LIST", help="A file with the address of one account on each line."),
+]
+
+association = App(
+    help="Prove that a withdrawal comes from one of the accounts on a list, and not from which.",
+    no_args_is_help=True,
+    epilog="Example: outcry private association show 17 accounts.txt",
+)
+
+
+def show(options: OwnerOptions, entry: EntryArgument, viewing_key: ViewingKeyOption = "") -> None:
+    """Print the proof of one payment that you made or got, such as an accountant wants.
+
+    It shows time, amount, payee and memo, and nothing else of your notes.
+    """
+    proof = with_purse(
+        options.node, key_of(options.wallet, viewing_key), lambda _, purse: purse.show(entry)
+    )
+    if options.as_json:
+        print_json({"entry": entry, "proof": proof})
+    else:
+        typer.echo(proof)
+        say("anybody can check it with: outcry private check")
+
+
+def check(options: QueryOptions, proof: ProofArgument) -> None:
+    """Check the proof of a payment against the pool's log. You need no wallet."""
+    text = text_of(proof)
+
+    async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
+        paid = await viewer.check_payment(text, progress=line)
+        told = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
+        return _entry_of(viewer, paid) | told
+
+    told = with_viewer(options.node, work)
+    if options.as_json:
+        print_json(told)
+        return
+    lines = {"paid to": told["payee"], "memo": memo_text(told["memo"]) or "-"}
+    _print_true("payment", told, lines)
+    if not told["by_payer"]:
+        typer.echo(
+            "this is a payee's proof. From a payer it does not show that the payee got the money: "
+            "a payer has one that does"
+        )
+
+
+@association.command(
+    "show", epilog="Example: outcry private association show 17 accounts.txt > origin.txt"
+)
+def show_origin(
+    options: OwnerOptions,
+    entry: EntryArgument,
+    listed: ListArgument,
+    keys: KeysOption = None,
+    viewing_key: ViewingKeyOption = "",
+) -> None:
+    """Print the proof that an account on the list had shielded the money of your withdrawal."""
+    accounts = _accounts_in(listed)
+    key = key_of(options.wallet, viewing_key)
+    proof = with_purse(options.node, key, lambda _, purse: purse.show_origin(entry, accounts), keys)
+    if options.as_json:
+        print_json({"entry": entry, "proof": proof})
+    else:
+        typer.echo(proof)
+        say("anybody who has the list can check it with: outcry private association check")
+
+
+@association.command(
+    "check", epilog="Example: outcry private association check origin.txt accounts.txt"
+)
+def check_origin(options: QueryOptions, proof: ProofArgument, listed: ListArgument) -> None:
+    """Check that an account on the list had shielded a withdrawal's money. You need no wallet."""
+    from outcry.primitives.secp256k1 import checksum_address
+
+    text, accounts = text_of(proof), _accounts_in(listed)
+
+    async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
+        taken = await viewer.check_origin(text, accounts, progress=line)
+        told = {"account": checksum_address(taken.account), "listed": len(accounts.accounts)}
+        return _entry_of(viewer, taken) | told
+
+    told = with_viewer(options.node, work)
+    if options.as_json:
+        print_json(told)
+    else:
+        origin = f"an account on the list of {told['listed']}"
+        _print_true("withdrawal", told, {"paid to": told["account"], "origin": origin})
+
+
+def _entry_of(viewer: "Viewer", shown: "ShownPayment | ShownOrigin") -> dict[str, Any]:
+    amount = money(viewer, shown.token, shown.units)
+    return {"entry": shown.entry, "time_ms": shown.time_ms, **amount}
+
+
+def _print_true(kind: str, told: dict[str, Any], more: dict[str, str]) -> None:
+    typer.echo(f"true: entry {told['entry']} of the pool's log is this {kind}")
+    lines = {"time": instant(told["time_ms"]), "amount": f"{told['amount']} {told['token']}"}
+    for name, value in (lines | more).items():
+        typer.echo(f"{name:<9} {value}")
+
+
+def _accounts_in(path: Path) -> "AssociationSet":
+    """Errors: `ListUnusable`; BadParameter, exit code 2."""
+    from outcry.privacy.wallet.association import AssociationSet
+
+    return AssociationSet.parse(read_file(path, LIST_BYTES_MAX))

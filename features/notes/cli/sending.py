@@ -1,0 +1,237 @@
+"""`outcry private shield`, `pay` and `withdraw`: into the pool, within it, and out of it."""
+
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._all import is_all
+from outcry.cli._connect import (
+    finish,
+    open_trader,
+    open_wallet,
+    say_done,
+    sending_may_end,
+    telling_more,
+)
+from outcry.cli._option_groups import OwnerOptions, SendOptions
+from outcry.cli._options import (
+    AmountArgument,
+    TokenArgument,
+    YesOption,
+)
+from outcry.cli._output import confirm, instant, print_json, say
+from outcry.cli._who import check_who, is_name, receiver_of
+from outcry.features.notes.cli.balances import row_of
+from outcry.features.notes.cli.shielded_wallet import (
+    FeeMaxOption,
+    KeysOption,
+    StatusLine,
+    ThroughAccountOption,
+    money,
+    status_line,
+    text_of,
+    with_sending_purse,
+)
+
+if TYPE_CHECKING:
+    from outcry.client import Trader, Viewer, Wallet
+    from outcry.features.notes.client.shielded_wallet import Purse, Sent
+    from outcry.privacy.habits import Assessment
+
+_OWN = "me"  # too short for a name
+
+SentArgument = Annotated[
+    str, typer.Argument(help="Amount in tokens, such as 12.5, or all. The fee comes on top.")
+]
+
+
+def shield(
+    options: SendOptions,
+    token: TokenArgument,
+    amount: AmountArgument,
+    memo: Annotated[str, typer.Option("--memo", help="A few words that only you read.")] = "",
+) -> None:
+    """Turn money of your account into a private note. The network's fee comes on top.
+
+    Everybody sees the account and the amount, but not what becomes of the note.
+    """
+    from outcry.cli._run import run
+
+    opened = open_wallet(options.wallet)
+
+    async def work() -> dict[str, Any]:
+        async with open_trader(options.node, opened, account=options.account) as trader:
+            shielded = await _all_but_the_fee(trader, token) if is_all(amount) else amount
+            told = await finish(
+                trader, await trader.shield(token, shielded, memo=memo), wait=options.wait
+            )
+            with telling_more():
+                await _keep_proving_keys(trader)
+            return told | {"token": token.upper(), "amount": shielded}
+
+    with sending_may_end():
+        told = run(work)
+    if options.as_json:
+        print_json(told)
+    else:
+        say_done(told, f"{told['amount']} {told['token']} shielded")
+        say("only your wallet's key finds notes again; write it down: outcry wallet phrase")
+
+
+async def _keep_proving_keys(trader: "Trader") -> None:
+    """Those of a ceremony, as a purse does at its first look. The note may need them to leave."""
+    keys = (await trader.pool()).keys
+    if keys is not None and keys.ceremony is not None:
+        with status_line() as line:
+            await trader.purse(trader.wallet, progress=line).balances()
+
+
+async def _all_but_the_fee(trader: "Trader", token: str) -> str:
+    """Errors: `NoPool`; BadParameter if nothing is left."""
+    from outcry.client.genesis import find_token
+    from outcry.features.notes.client.faults import NoPool
+
+    number, parameters = find_token(trader.genesis, token)
+    pool = await trader.pool()
+    if not pool.is_open:
+        raise NoPool
+    free = sum(held.free for held in await trader.balances() if held.token == number)
+    if free <= pool.tokens[number].fee:
+        raise typer.BadParameter(
+            f"this account has no {parameters.symbol} beyond the fee; see: outcry wallet balance"
+        )
+    return money(trader, number, free - pool.tokens[number].fee)["amount"]
+
+
+def pay(
+    options: OwnerOptions,
+    token: TokenArgument,
+    amount: SentArgument,
+    address: Annotated[str, typer.Argument(help="The payee's private address, or a file with it.")],
+    memo: Annotated[
+        str, typer.Option("--memo", help="A few words that only you and the payee read.")
+    ] = "",
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+) -> None:
+    """Pay from your private notes. Nobody else sees payer, payee or amount.
+
+    If the command stops early for any reason, repeat it: it finishes the same payment and does not
+    make a second one.
+    """
+    from outcry.privacy.wallet.keys import PrivateAddress
+
+    written = text_of(address)
+    if written.startswith("0x"):
+        raise typer.BadParameter(
+            "this is the address of an account; ask the payee for what outcry private receive "
+            "prints, or pay the account in public with: outcry private withdraw"
+        )
+    payee = PrivateAddress.parse(written).text()
+
+    async def work(_: "Viewer", purse: "Purse", _line: StatusLine) -> "Sent":
+        return await purse.pay(token, amount, payee, memo=memo, fee_max=fee_max)
+
+    told = _send(
+        options.node,
+        open_wallet(options.wallet),
+        keys,
+        work,
+        "a private payment",
+        own=through_account,
+    )
+    if options.as_json:
+        print_json(told)
+    else:
+        _print_sent(told, f"paid {told['amount']} {told['token']}")
+        say(f"to prove it to somebody: outcry private show {told['entry']}")
+
+
+def withdraw(
+    options: OwnerOptions,
+    token: TokenArgument,
+    amount: SentArgument,
+    account: Annotated[
+        str, typer.Argument(help="Address or name of the account that gets it, or me for yours.")
+    ],
+    yes: YesOption = False,
+    fee_max: FeeMaxOption = None,
+    through_account: ThroughAccountOption = False,
+    keys: KeysOption = None,
+) -> None:
+    """Move money from your private notes to an account, which may be new.
+
+    Everybody sees the amount and that account. So you are told first among how many owners the
+    withdrawal hides, and what gives you away. Repeating the command is safe, as for a payment.
+    """
+    from outcry.privacy.wallet.texts import ADDRESS
+
+    if account.startswith(f"{ADDRESS.prefix}_") and not is_name(account):
+        raise typer.BadParameter("this is a private address; to pay it: outcry private pay")
+    if account != _OWN:
+        check_who(account)
+    opened = open_wallet(options.wallet)
+    assessed: dict[str, Any] = {}
+
+    async def work(viewer: "Viewer", purse: "Purse", line: StatusLine) -> "Sent":
+        from outcry.client.genesis import find_token
+
+        def approve(units: int, assessment: "Assessment") -> None:
+            line.clear()
+            assessed.update(_tell_habits(assessment))
+            if not yes:
+                what = money(viewer, find_token(viewer.genesis, token)[0], units)
+                confirm(f"Withdraw {what['amount']} {what['token']}?")
+
+        to = opened.account if account == _OWN else await receiver_of(viewer, account)
+        return await purse.withdraw(token, amount, to, fee_max=fee_max, approve=approve)
+
+    told = (
+        _send(options.node, opened, keys, work, "this withdrawal", own=through_account) | assessed
+    )
+    if options.as_json:
+        print_json(told)
+    else:
+        _print_sent(told, f"withdrew {told['amount']} {told['token']} to {told['account']}")
+
+
+def _tell_habits(assessment: "Assessment") -> dict[str, Any]:
+    """Say how well a withdrawal hides; returns the same for programs."""
+    owners, crowd = assessment.owners, assessment.crowd
+    told = f"hides among {owners} owners" if owners > 1 else "hides among nobody: it points to you"
+    better = f"; with other habits it could hide among {crowd}" if crowd > owners else ""
+    say(f"this withdrawal {told}{better}")
+    for caution in assessment.warnings:
+        say(f"warning: {caution.sentence}")
+        say(f"  instead: {caution.advice}")
+    return {"owners": owners, "crowd": crowd, "habits": [one.habit for one in assessment.warnings]}
+
+
+def _send(
+    node: str,
+    wallet: "Wallet",
+    keys: Path | None,
+    work: "Callable[[Viewer, Purse, StatusLine], Awaitable[Sent]]",
+    what: str,
+    *,
+    own: bool,
+) -> dict[str, Any]:
+    """What `work` has sent, for programs."""
+
+    async def sending(viewer: "Viewer", purse: "Purse", line: StatusLine) -> dict[str, Any]:
+        sent = await work(viewer, purse, line)
+        fees = money(viewer, sent.movement.token, sent.fees)["amount"]
+        return row_of(viewer, sent.movement) | {"fees": fees, "begun_ms": sent.begun_ms}
+
+    return with_sending_purse(node, wallet, keys, sending, what, own=own)
+
+
+def _print_sent(told: dict[str, Any], done: str) -> None:
+    if told["begun_ms"] is None:
+        typer.echo(f"{done} in entry {told['entry']}, for {told['fees']} {told['token']} in fees")
+    else:
+        typer.echo(f"{done} in entry {told['entry']}, as was begun at {instant(told['begun_ms'])}")
+        typer.echo("nothing was sent a second time; to do that, repeat the command")

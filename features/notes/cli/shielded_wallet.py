@@ -1,0 +1,191 @@
+"""From the options of `outcry private` to a purse, and its progress on the terminal."""
+
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from time import monotonic
+from typing import TYPE_CHECKING, Annotated, TypeVar
+
+import typer
+
+from outcry.cli._connect import (
+    money_may_be_left,
+    open_trader,
+    open_viewer,
+    open_wallet,
+    speaks_through_vault,
+)
+from outcry.cli._output import LINE_S, say, waiting_may_end
+
+if TYPE_CHECKING:
+    from outcry.client import Viewer, Wallet
+    from outcry.features.notes.client.shielded_wallet import Purse
+
+TEXT_BYTES_MAX = 8_192  # a longer file holds no address, key or proof: wrong use
+
+T = TypeVar("T")
+
+ViewingKeyOption = Annotated[
+    str,
+    typer.Option(
+        "--viewing-key",
+        metavar="FILE|KEY",
+        help="Read with this viewing key instead of a wallet.",
+    ),
+]
+KeysOption = Annotated[
+    Path | None,
+    typer.Option(
+        "--keys",
+        metavar="FILE",
+        help="The network's proving keys; default: those that a node serves.",
+    ),
+]
+FeeMaxOption = Annotated[
+    str | None,
+    typer.Option(
+        "--fee-max",
+        metavar="AMOUNT",
+        help="Highest fee for one proof; default: ten times the network's usual one.",
+    ),
+]
+ThroughAccountOption = Annotated[
+    bool,
+    typer.Option(
+        "--through-account",
+        help="Send the proof from your own account, if no node carries it. Everybody sees that.",
+    ),
+]
+
+
+class StatusLine:
+    """Says what a purse does at present: in one line of a terminal, else in a line now and then."""
+
+    def __init__(self) -> None:
+        from rich.console import Console
+        from rich.progress import BarColumn, Progress, SpinnerColumn, TaskProgressColumn
+
+        console = Console(stderr=True)
+        columns = SpinnerColumn(), "{task.description}", BarColumn(), TaskProgressColumn()
+        self._bar = Progress(*columns, console=console, transient=True, redirect_stdout=False)
+        self._is_terminal = console.is_terminal
+        self._said_at = monotonic()
+
+    def __call__(self, stage: str, done: int, total: int) -> None:
+        if self._is_terminal:
+            self._draw(stage, done, total)
+        elif monotonic() - self._said_at >= LINE_S:
+            self._said_at = monotonic()
+            say(f"{stage}: {done} of {total}" if total else stage)
+
+    def clear(self) -> None:
+        """Make room for other output; the next stage brings the line back."""
+        if self._bar.live.is_started:
+            self._bar.stop()
+
+    def _draw(self, stage: str, done: int, total: int) -> None:
+        for task in self._bar.tasks:
+            if (task.description, task.total) == (stage, total or None):
+                self._bar.update(task.id, completed=done)
+                break
+            self._bar.remove_task(task.id)
+        else:
+            self._bar.add_task(stage, total=total or None, completed=done)
+        self._bar.start()
+
+
+@contextmanager
+def status_line() -> Iterator[StatusLine]:
+    """A line that is gone afterwards."""
+    line = StatusLine()
+    try:
+        yield line
+    finally:
+        line.clear()
+
+
+def key_of(wallet: Path, viewing_key: str) -> "Wallet | str":
+    """The viewing key if one is given, else the wallet. Errors: those of `open_wallet`."""
+    return text_of(viewing_key) if viewing_key else open_wallet(wallet)
+
+
+def text_of(given: str) -> str:
+    """An address, a key or a proof: as it is given, or what the file of that name holds.
+
+    Errors: BadParameter, exit code 2.
+    """
+    from os.path import isfile  # which, unlike a Path, takes a text that is too long for a name
+
+    names_file = isfile(given) or given.endswith(".txt")  # so a missing one is called missing
+    return read_file(Path(given), TEXT_BYTES_MAX) if names_file else given
+
+
+def read_file(path: Path, bytes_max: int) -> str:
+    """Errors: BadParameter, exit code 2."""
+    from outcry.primitives.text_files import TextUnreadable, read_text
+
+    try:
+        return read_text(path, bytes_max=bytes_max)
+    except (OSError, TextUnreadable) as error:
+        reason = error.strerror if isinstance(error, OSError) else error
+        raise typer.BadParameter(f"{path} cannot be read: {reason}") from None
+
+
+def with_viewer(node: str, work: "Callable[[Viewer, StatusLine], Awaitable[T]]") -> T:
+    """The result of `work`. Errors: those of `open_viewer`, and its own."""
+    from outcry.cli._run import run
+
+    async def working() -> T:
+        async with open_viewer(node) as viewer:
+            with status_line() as line:
+                return await work(viewer, line)
+
+    return run(working)
+
+
+def with_purse(
+    node: str,
+    key: "Wallet | str",
+    work: "Callable[[Viewer, Purse], Awaitable[T]]",
+    keys: Path | None = None,
+) -> T:
+    """Likewise, for `work` that reads the notes of a key."""
+    with money_may_be_left():
+        return with_viewer(
+            node, lambda viewer, line: work(viewer, viewer.purse(key, keys=keys, progress=line))
+        )
+
+
+def with_sending_purse(
+    node: str,
+    wallet: "Wallet",
+    keys: Path | None,
+    work: "Callable[[Viewer, Purse, StatusLine], Awaitable[T]]",
+    what: str,
+    *,
+    own: bool,
+) -> T:
+    """Likewise, for `work` that sends `what`. Through the vault the wallet's `own` account always
+    carries it."""
+    from outcry.cli._run import run
+
+    if own := own or speaks_through_vault():
+        say(f"warning: everybody will see that your account made {what}")
+
+    async def sending() -> T:
+        async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
+            with status_line() as line:
+                purse = viewer.purse(wallet, keys=keys, progress=line)
+                return await work(viewer, purse.through_account() if own else purse, line)
+
+    with waiting_may_end("the same command, which pays only once"):
+        return run(sending)
+
+
+def money(viewer: "Viewer", token: int, units: int) -> dict[str, str]:
+    """An amount for programs."""
+    from outcry.client import text
+    from outcry.features.loans.rules.terms import note_tokens
+
+    parameters = note_tokens(viewer.genesis.exchange)[token]
+    return {"token": parameters.symbol, "amount": text(units, parameters)}

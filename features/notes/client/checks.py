@@ -1,0 +1,58 @@
+"""What somebody shows of a private payment or withdrawal, held against the proven log."""
+
+from dataclasses import dataclass
+
+import trio
+
+from outcry.features.notes.client.log import ProvenLog
+from outcry.primitives.notes.entries import Spending
+from outcry.privacy.wallet.association import Association, AssociationSet
+from outcry.privacy.wallet.disclosure import Disclosure
+
+
+@dataclass(frozen=True)
+class ShownPayment:
+    """In `entry` of the log, `units` of a token were paid to the private address `payee`.
+
+    Only a proof `by_payer` also shows that the payee's wallet can find the note.
+    """
+
+    entry: int
+    time_ms: int
+    token: int
+    units: int
+    payee: str
+    memo: str
+    by_payer: bool
+
+
+@dataclass(frozen=True)
+class ShownOrigin:
+    """In `entry` of the log, `account` got `units` that a listed account had shielded."""
+
+    entry: int
+    time_ms: int
+    token: int
+    units: int
+    account: bytes
+
+
+async def check_payment(pool: ProvenLog, proof: str) -> ShownPayment:
+    """Errors: `Mistyped`, `NoSuchEntry`, `FalseDisclosure`; those of `ProvenLog.catch_up`."""
+    disclosure = Disclosure.parse(proof)
+    await pool.catch_up()
+    time_ms, token, units, payee, memo, by_payer = disclosure.check(pool.entry(disclosure.entry))
+    return ShownPayment(disclosure.entry, time_ms, token, units, payee.text(), memo, by_payer)
+
+
+async def check_origin(
+    pool: ProvenLog, network: bytes, proof: str, accounts: AssociationSet
+) -> ShownOrigin:
+    """Errors: as `check_payment`."""
+    association = Association.parse(proof)
+    await pool.catch_up()
+    entry = pool.entry(association.entry)
+    await trio.to_thread.run_sync(association.check, network, entry, accounts, pool.keys)
+    assert isinstance(entry, Spending), "or the check had failed"
+    withdrawn = entry.token, entry.out - entry.fee, entry.recipient
+    return ShownOrigin(association.entry, entry.time_ms, *withdrawn)

@@ -1,0 +1,181 @@
+"""Moves an amount in as many proofs as that needs, and only once.
+
+A loan changes by standard numbers, and shares are redeemed two notes at a time. So what is written
+down is not a step but a goal: how much is to move from an entry of the log on. What is left of it,
+and the leaves that the next step spends, come from one look at the wallet. All attempts at that
+step use the same position or the same note, so one at most is executed.
+"""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from msgspec import field
+from msgspec.structs import replace
+
+from outcry.client.faults import RefusedByNode
+from outcry.features.loans.types.errors import PricesMoved
+from outcry.features.loans.types.responses import LoansView
+from outcry.features.notes.client.faults import Overtaken
+from outcry.features.notes.client.pending import Begun
+from outcry.features.notes.client.relayers import Carrier
+from outcry.features.notes.client.spender import Carriers, Spender
+from outcry.features.notes.client.spending import RECENT_S, Stepping
+from outcry.features.notes.types.errors import PoolFeeWrong
+from outcry.primitives.codec import Record
+from outcry.privacy.wallet.planning import Plan
+from outcry.privacy.wallet.records import Kind, Movement
+from outcry.privacy.wallet.wallet import Wallet
+
+PRICE_TRIES_ITEMS_MAX: Final = 3  # proofs that prices or fees may overtake in a call; then it ends
+
+_OUTDATED: Final = frozenset({PricesMoved.code, PoolFeeWrong.code, "E162"})
+
+
+@dataclass(frozen=True)
+class Dealt:
+    """What was done, as validators have signed it: `movements` of the wallet, the oldest first.
+
+    `fees` are the units that this call paid for proofs. `begun_ms` is None unless an earlier call
+    had begun the same: this one only did what was left.
+    """
+
+    movements: list[Movement]
+    fees: int
+    begun_ms: int | None
+
+
+class Aim(Record):
+    """Movements of a `kind` and `token`, in a `position` or else 0, for `units` or else all.
+
+    A token has one goal at a time in each position, and one outside of them.
+    """
+
+    kind: Kind
+    token: int
+    position: int
+    units: int | None
+
+    def is_served_by(self, moved: Movement) -> bool:
+        """Whether a movement is of the kind that is wanted."""
+        return (moved.kind, moved.token, moved.position) == (self.kind, self.token, self.position)
+
+    def is_crossed_by(self, moved: Movement) -> bool:
+        """Whether a movement has liquidated the position, or changed it the other way."""
+        is_contrary = moved.token == self.token and moved.kind is not self.kind
+        is_here = bool(self.position) and moved.position == self.position
+        return is_here and (is_contrary or moved.kind is Kind.LIQUIDATED)
+
+
+class Sight(NamedTuple):
+    """All that a step is planned from. `tried` are the places of the last attempt's notes."""
+
+    wallet: Wallet
+    loans: LoansView
+    fee: int
+    tried: list[int]
+
+
+@dataclass(frozen=True)
+class Pursuit:
+    """How to reach an `aim`. Sizes are shares, or for a pledge its units.
+
+    loans   asks a node; it and the next two may raise to stop everything
+    size    how much is to move, while nothing has
+    step    the next one, given the size that is left; None if that is not worth a proof
+    """
+
+    aim: Aim
+    carriers: Carriers
+    loans: Callable[[], Awaitable[LoansView]]
+    size: Callable[[Sight], int]
+    step: Callable[[Sight, int], Plan | None]
+
+
+class _Goal(Record):
+    """So much `size` is to move after the log's first `entries`. It is counted anew until something
+    has moved, and an attempt that was made for the `largest` count may still be executed."""
+
+    aim: Aim
+    entries: int
+    size: int = 0
+    largest: int = 0
+    tried: list[int] = field(default_factory=list)
+
+    def done(self, wallet: Wallet) -> list[Movement]:
+        """Its movements so far."""
+        return list(filter(self.aim.is_served_by, self._since(wallet)))
+
+    def moved(self, wallet: Wallet) -> int:
+        """Their size."""
+        return sum(one.shares or one.units for one in self.done(wallet))
+
+    def is_overtaken(self, wallet: Wallet) -> bool:
+        """Whether something else has changed what it changes."""
+        is_crossed = any(map(self.aim.is_crossed_by, self._since(wallet)))
+        return is_crossed or self.moved(wallet) > self.largest
+
+    def _since(self, wallet: Wallet) -> list[Movement]:
+        return [one for one in wallet.history if one.entry >= self.entries]
+
+
+class _Next(NamedTuple):
+    goal: _Goal
+    planned: Plan
+    carriers: list[Carrier]
+
+
+class Pursuer(Spender):
+    """A purse that has goals."""
+
+    async def _pursue(self, pursuit: Pursuit) -> Dealt:
+        """Errors: those of the `pursuit` and of `Stepping.take`; `Overtaken`."""
+        aim = pursuit.aim
+        subject = self._viewer.network + f"goal {aim.position} {aim.token}".encode()
+        async with self._turn:
+            with Begun(_Goal, self._owner().payments, self._viewing, subject) as begun:
+                dealt = await self._reach(pursuit, begun)
+                begun.end()
+        return dealt
+
+    async def _reach(self, pursuit: Pursuit, begun: Begun[_Goal]) -> Dealt:
+        """A goal is written down just before each step, so a wish that is unfit leaves nothing."""
+        goal = await self._resumed(pursuit.aim, begun.step)
+        begun_ms = begun.since_ms if goal else None
+        stepping, refusals = Stepping(*self._parts(), begun), 0
+        while True:
+            async with self._holdings.newest(RECENT_S) as wallet:
+                now = goal or _Goal(pursuit.aim, wallet.entries)
+                if (step := await _next_step(pursuit, now, wallet)) is None:
+                    return Dealt(now.done(wallet), stepping.fees, begun_ms)
+            if goal is None:
+                begun.end()
+            goal = step.goal
+            begun.begin(goal)
+            try:
+                await stepping.take(step.planned, step.carriers)
+            except RefusedByNode as fault:
+                refusals += 1
+                if fault.code not in _OUTDATED or refusals >= PRICE_TRIES_ITEMS_MAX:
+                    raise
+
+    async def _resumed(self, aim: Aim, left: _Goal | None) -> _Goal | None:
+        """The goal that an earlier call has `left`, if that is the same and still holds."""
+        async with self._holdings.newest() as wallet:
+            return left if left and left.aim == aim and not left.is_overtaken(wallet) else None
+
+
+async def _next_step(pursuit: Pursuit, goal: _Goal, wallet: Wallet) -> _Next | None:
+    """None if the goal is reached. Errors: those of the `pursuit`; `Overtaken`."""
+    if goal.is_overtaken(wallet):
+        raise Overtaken
+    moved = goal.moved(wallet)
+    if moved and moved >= goal.size:
+        return None
+    carriers = await pursuit.carriers()
+    sight = Sight(wallet, await pursuit.loans(), carriers[0].fee, goal.tried)
+    size = goal.size if moved else pursuit.size(sight)
+    if (planned := pursuit.step(sight, size - moved)) is None:
+        return None
+    goal = replace(goal, size=size, largest=max(size, goal.largest), tried=planned.step.places)
+    return _Next(goal, planned, carriers)

@@ -1,0 +1,71 @@
+"""One key's notes, kept up with the proven log."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from math import inf
+
+import trio
+
+from outcry.features.notes.client.log import PAGE_ENTRIES, ProvenLog
+from outcry.features.notes.client.progress import HASHING, SCANNING, Stages
+from outcry.features.notes.types.responses import PoolView
+from outcry.privacy.wallet.faults import WalletUnreadable
+from outcry.privacy.wallet.keys import ViewingKey
+from outcry.privacy.wallet.wallet import Wallet
+
+
+class Holdings:
+    """Scans each entry once on a machine. `told` is what a node said of the pool the last time."""
+
+    told: PoolView
+
+    def __init__(self, pool: ProvenLog, viewing: ViewingKey, progress: Stages) -> None:
+        self.pool = pool
+        self._viewing = viewing
+        self._progress = progress
+        self._file = "notes-" + viewing.derive("name of the saved wallet").hex()
+        self._wallet: Wallet | None = None
+        self._reading = trio.Lock()
+        self._caught_up_at = -inf
+
+    @asynccontextmanager
+    async def newest(self, age_s: float = 0) -> AsyncIterator[Wallet]:
+        """The notes after all that a node proves now, or has proven in the last `age_s` seconds.
+        Neither they nor the log change in here.
+
+        Errors: those of `ProvenLog.catch_up`.
+        """
+        async with self._reading:
+            if trio.current_time() - self._caught_up_at >= age_s:
+                self.told = await self.pool.catch_up()
+                self._caught_up_at = trio.current_time()
+            if self._wallet is None:
+                self._wallet = await trio.to_thread.run_sync(self._saved)
+            await self._scan(self._wallet)
+            if self._wallet.running != self.pool.running:  # it was saved from a longer log
+                self._wallet = Wallet(self._viewing)
+                await self._scan(self._wallet)
+            yield self._wallet
+
+    async def hash_tree(self) -> None:
+        """Do now what only a proof needs: the first time it takes seconds for a long log."""
+        async with self.newest(age_s=inf) as wallet:
+            self._progress(HASHING, 0, 0)
+            await trio.to_thread.run_sync(lambda: wallet.root)
+
+    async def _scan(self, wallet: Wallet) -> None:
+        entries, first = self.pool.entries, wallet.entries
+        for start in range(first, len(entries), PAGE_ENTRIES):
+            self._progress(SCANNING, start - first, len(entries) - first)
+            await trio.to_thread.run_sync(wallet.read, entries[start : start + PAGE_ENTRIES])
+        if wallet.entries > first:
+            await trio.to_thread.run_sync(self._save, wallet)
+
+    def _saved(self) -> Wallet:
+        try:
+            return Wallet.from_bytes(self._viewing, self.pool.shelf.get(self._file))
+        except WalletUnreadable:
+            return Wallet(self._viewing)
+
+    def _save(self, wallet: Wallet) -> None:
+        self.pool.shelf.put(self._file, wallet.to_bytes())

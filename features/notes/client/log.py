@@ -1,0 +1,204 @@
+"""The pool's log, as far as validators have signed it.
+
+    await pool.catch_up()
+    pool.entries
+
+A node can keep the newest entries back; it cannot add, drop or change one. It is asked for all of
+them, in order, so it does not learn which ones matter to the asker.
+"""
+
+from functools import reduce
+from itertools import count
+from typing import TYPE_CHECKING, Final
+
+import msgspec
+import trio
+
+from outcry.client._http import Nodes
+from outcry.client.faults import (
+    ClientFault,
+    NodeMisbehaved,
+    NodeUnreachable,
+    RefusedByNode,
+    Unanswered,
+)
+from outcry.features.notes.client.cache import Shelf
+from outcry.features.notes.client.faults import LogUnproven, NoPool, NoSuchEntry
+from outcry.features.notes.client.progress import FETCHING, SIGNING, Stages
+from outcry.features.notes.types.actions import PoolCounters
+from outcry.features.notes.types.responses import PoolPage, PoolView
+from outcry.primitives import codec
+from outcry.primitives.notes.entries import (
+    EMPTY_LOG,
+    ENTRY_BYTES_MAX,
+    PoolEntry,
+    continued,
+    decode_entry,
+)
+from outcry.primitives.notes.keys import VerifyingKeys
+
+if TYPE_CHECKING:
+    from outcry.client.viewer import Viewer
+
+PAGE_ENTRIES: Final = 2_000  # in one request, and in one file
+PAGE_DEADLINE_S: Final = 300.0  # for so many; then the next node is asked
+
+_COUNTER: Final = "notes"
+_KEYS_FILE: Final = "verifying-keys"
+_DIGEST_BYTES: Final = 32
+_UNPROVEN: Final = (ValueError, codec.Malformed, *codec.UNDECODABLE)
+
+
+class _Page(codec.Record):
+    """Entries in a file, and the log's hash after the last of them."""
+
+    entries: list[bytes]
+    running: bytes
+
+
+class ProvenLog:
+    """The first `entries` of the log, whose hash is `running`. Only one task uses it at a time."""
+
+    def __init__(self, viewer: "Viewer", nodes: Nodes, progress: Stages) -> None:
+        self._viewer = viewer
+        self._nodes = nodes
+        self._progress = progress
+        self._keys: VerifyingKeys | None = None
+        self.shelf = Shelf(viewer.network)
+        self.entries: list[bytes] = []
+        self.running = EMPTY_LOG
+
+    @property
+    def keys(self) -> VerifyingKeys:
+        """Those by which the exchange checks proofs; known after `catch_up`."""
+        assert self._keys is not None
+        return self._keys
+
+    def entry(self, number: int) -> PoolEntry:
+        """Errors: `NoSuchEntry`."""
+        if not 0 <= number < len(self.entries):
+            raise NoSuchEntry(number, len(self.entries))
+        return decode_entry(self.entries[number])
+
+    async def catch_up(self) -> PoolView:
+        """Get what a node has more, and return what else it says of the pool, without proof.
+
+        Errors: `NoPool`, `LogUnproven`, `KeysUnproven`, and those of any request.
+        """
+        if self._keys is None:
+            await trio.to_thread.run_sync(self._load)
+        fault: ClientFault = NoPool()
+        for _ in tuple(self._nodes.endpoints):
+            try:
+                told = await self._viewer.pool()
+                if told.keys is not None:
+                    if self._keys is None or told.entries > len(self.entries):
+                        await self._extend(told.keys.verifying)
+                    return told
+            except _UNPROVEN as error:
+                fault = LogUnproven(self._nodes.endpoints[0], str(error))
+            except (NodeMisbehaved, RefusedByNode) as error:
+                fault = error
+            self.change_node()
+        raise fault
+
+    def change_node(self) -> None:
+        """Ask another one from now on, if there is one."""
+        self._nodes.demote(self._nodes.endpoints[0])
+
+    async def network_fee(self, token: int) -> int:
+        """The units that the network takes for a proof, by the genesis or by signatures.
+
+        Errors: `LogUnproven`, `KeysUnproven`, and those of any request.
+        """
+        if (terms := self._viewer.genesis.exchange.pool) is not None:
+            return terms.fee_units[token]
+        try:
+            return (await self._signed()).fees[token]
+        except _UNPROVEN as error:
+            raise LogUnproven(self._nodes.endpoints[0], str(error)) from None
+
+    async def _signed(self) -> PoolCounters:
+        """Errors: those of `_UNPROVEN`."""
+        signed = await self._viewer.proven_counter(_COUNTER)
+        if signed is None:
+            raise ValueError("the signed state has no pool")
+        return PoolCounters(*signed)
+
+    async def _extend(self, verifying: str) -> None:
+        """Up to the next state that validators sign. Errors: those of `_UNPROVEN`."""
+        self._progress(SIGNING, 0, 0)
+        signed = await self._signed()
+        total, running = signed.entries, signed.running
+        keys = _named_keys(bytes.fromhex(verifying.removeprefix("0x")), signed.keys)
+        known = len(self.entries)
+        if total < known:
+            raise ValueError("the signed state is older than one that was seen before")
+        new = await self._fetch(known, total)
+        if reduce(continued, new, self.running) != running:
+            raise ValueError("the validators signed other entries")
+        before, self.running, self._keys = self.running, running, keys
+        self.entries += new
+        await trio.to_thread.run_sync(self._save, known, before)
+
+    async def _fetch(self, first: int, end: int) -> list[bytes]:
+        """The entries with these numbers, as a node tells them."""
+        found: list[bytes] = []
+        while missing := end - first - len(found):
+            self._progress(FETCHING, len(found), end - first)
+            found += await self._page(first + len(found), min(missing, PAGE_ENTRIES))
+        return found
+
+    async def _page(self, first: int, wanted: int) -> list[bytes]:
+        """Only the last one can be held against the signatures: till then, each has its bounds."""
+        asked = {"from": first, "limit": PAGE_ENTRIES}
+        try:
+            with trio.fail_after(PAGE_DEADLINE_S):
+                answer = await self._nodes.ask("GET", "/v1/pool/entries", parameters=asked)
+        except trio.TooSlowError:
+            raise ValueError("it sends the entries too slowly") from None
+        except Unanswered as fault:
+            raise NodeUnreachable(", ".join(self._nodes.endpoints), fault.reason) from None
+        page = msgspec.msgpack.decode(answer.body, type=PoolPage).entries[:wanted]
+        if len(page) < wanted or max(map(len, page)) > ENTRY_BYTES_MAX:
+            raise ValueError("it lacks entries that the validators signed")
+        return page
+
+    def _save(self, first: int, running: bytes) -> None:
+        """Write the pages with the entries from `first` on; `running` is the hash before those."""
+        if not first:
+            self.shelf.put(_KEYS_FILE, self.keys.digest() + codec.encode(self.keys))
+        while first < len(self.entries):
+            number = first // PAGE_ENTRIES
+            end = (number + 1) * PAGE_ENTRIES
+            running = reduce(continued, self.entries[first:end], running)
+            page = _Page(self.entries[end - PAGE_ENTRIES : end], running)
+            self.shelf.put(_page_file(number), codec.encode(page))
+            first = end
+
+    def _load(self) -> None:
+        """Take what was proven earlier, up to the first file that is not as it was written."""
+        self.entries, self.running = [], EMPTY_LOG
+        try:
+            kept = self.shelf.get(_KEYS_FILE)
+            self._keys = _named_keys(kept[_DIGEST_BYTES:], kept[:_DIGEST_BYTES])
+            for number in count():
+                page = msgspec.msgpack.decode(self.shelf.get(_page_file(number)), type=_Page)
+                if reduce(continued, page.entries, self.running) != page.running:
+                    return
+                self.entries += page.entries
+                self.running = page.running
+        except _UNPROVEN:
+            return
+
+
+def _page_file(number: int) -> str:
+    return f"log-{number:06}"
+
+
+def _named_keys(data: bytes, digest: bytes) -> VerifyingKeys:
+    """Errors: those of `_UNPROVEN`, unless these are the keys with this digest."""
+    keys = codec.decode(VerifyingKeys, data, bytes_max=len(data))
+    if keys.digest() != digest:
+        raise ValueError("the validators signed other keys")
+    return keys

@@ -1,0 +1,133 @@
+"""Who brings a proof to the exchange: a node for a fee, or the payer's own account."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from math import inf
+from typing import TYPE_CHECKING, Final, Protocol
+
+import trio
+
+from outcry.client._http import Nodes
+from outcry.client._outcomes import EXECUTED_DEADLINE_S
+from outcry.client._polling import poll
+from outcry.client._submission import EXECUTED, LIFETIME_BLOCKS
+from outcry.client.faults import NodeUnreachable, RefusedByNode, Unanswered
+from outcry.client.meanings import meaning
+from outcry.client.viewer import open_nodes
+from outcry.client.views import EnvelopeView
+from outcry.features.notes.client.unproven import makes_sense
+from outcry.features.notes.types.actions import Spend
+from outcry.features.notes.types.responses import CarriedView, PoolView
+from outcry.primitives import codec
+
+if TYPE_CHECKING:
+    from outcry.client.trader import Trader
+
+_REJECTED: Final = "rejected"
+_NOT_FOUND: Final = 404
+
+
+class Carrier(Protocol):
+    """The `account` that a proof is made for, and the whole `fee` that it takes for one."""
+
+    @property
+    def account(self) -> bytes: ...
+
+    @property
+    def fee(self) -> int: ...
+
+    async def last_valid(self) -> int:
+        """For a new spend, by its own height: another node's could be a mark to know that by.
+
+        Errors: those of any request.
+        """
+
+    async def carry(self, spend: Spend) -> None:
+        """Return when it says that the spend is executed.
+
+        Errors: `RefusedByNode` and `NodeUnreachable` if it says that it was not, or did not get it;
+        any other `ClientFault` if that is open. Only the log proves anything.
+        """
+
+
+@dataclass(frozen=True)
+class NodeCarrier:
+    """A node that carries with its own account. No other node is asked about the spend."""
+
+    endpoint: str
+    account: bytes
+    fee: int
+
+    async def last_valid(self) -> int:
+        async with self._asked() as node:
+            told = await node.get("/v1/pool", PoolView)
+        if not makes_sense(told, len(told.tokens)):
+            raise NodeUnreachable(self.endpoint, "it names no height")
+        return told.height + LIFETIME_BLOCKS
+
+    async def carry(self, spend: Spend) -> None:
+        async with self._asked() as node:
+            body = {"spend": "0x" + codec.encode(spend).hex()}
+            carried = (await node.post("/v1/pool/spends", body)).read(CarriedView)
+            ended = await poll(lambda: _ended(node, carried), inf)
+        assert ended is not None
+        if code := ended.code or dict(ended.rejections).get(carried.position):
+            why, advice = meaning(code)
+            raise RefusedByNode(code, f"refused when its turn came: {why}", advice)
+
+    @asynccontextmanager
+    async def _asked(self) -> AsyncIterator[Nodes]:
+        """Errors: `Unanswered` if the work in here takes too long, however slowly bytes come."""
+        with trio.move_on_after(EXECUTED_DEADLINE_S):
+            async with open_nodes(self.endpoint) as node:
+                yield node
+                return
+        raise Unanswered("the carrier takes too long")
+
+
+@dataclass(frozen=True)
+class OwnCarrier:
+    """A trader's account, which everybody then sees beside the spend."""
+
+    trader: "Trader"
+    fee: int
+
+    @property
+    def account(self) -> bytes:
+        return self.trader.address
+
+    async def last_valid(self) -> int:
+        if self.trader._is_insisting:  # else validators could let it expire in the vault's inbox
+            return codec.AMOUNT_MAX
+        return (await self.trader.pool()).height + LIFETIME_BLOCKS
+
+    async def carry(self, spend: Spend) -> None:
+        sent = await self.trader.batch([spend])
+        await self.trader.confirm(sent)
+
+
+async def offering(nodes: Nodes, token: int, tokens: int) -> list[NodeCarrier]:
+    """The nodes that carry proofs in one of so many tokens now, the cheapest first."""
+    told = await nodes.get_each("/v1/pool", PoolView)
+    if not told:  # all are slow, or gone
+        view = await nodes.get("/v1/pool", PoolView)
+        told = {nodes.endpoints[0]: view}
+    found = [
+        NodeCarrier(endpoint, bytes.fromhex(offer.account.removeprefix("0x")), offer.fees[token])
+        for endpoint in nodes.endpoints
+        if endpoint in told and makes_sense(told[endpoint], tokens)
+        if (offer := told[endpoint].carrier)
+    ]
+    return sorted(found, key=lambda carrier: carrier.fee)
+
+
+async def _ended(node: Nodes, carried: CarriedView) -> EnvelopeView | None:
+    """The carrier's envelope, once it has had its turn. Errors: `Unanswered`."""
+    try:
+        found = await node.get(f"/v1/envelopes/{carried.envelope}", EnvelopeView)
+    except (NodeUnreachable, RefusedByNode) as fault:
+        if isinstance(fault, RefusedByNode) and fault.status == _NOT_FOUND:
+            return None
+        raise Unanswered(fault.told()[0]) from None
+    return found if found.state in EXECUTED or found.state == _REJECTED else None

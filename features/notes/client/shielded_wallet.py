@@ -1,0 +1,244 @@
+"""The private notes of one wallet on one network."""
+
+import time
+from collections import Counter
+from collections.abc import Awaitable, Callable
+from copy import copy
+from dataclasses import dataclass
+from functools import partial
+from typing import Final, Self
+
+import trio
+
+from outcry.client import amounts
+from outcry.client._polling import poll
+from outcry.client.amounts import Amount
+from outcry.client.faults import InvalidKey
+from outcry.client.genesis import check_receiver, find_token
+from outcry.client.trader import Trader
+from outcry.features.loans.client.borrower import Borrower
+from outcry.features.loans.client.lender import Lender
+from outcry.features.loans.rules.terms import note_tokens
+from outcry.features.notes.client.spender import viewing_key_of as viewing_key_of
+from outcry.features.notes.client.spending import RECENT_S, Wish
+from outcry.features.notes.client.spending import Sent as Sent
+from outcry.features.notes.types.errors import DayLimitReached
+from outcry.primitives.bn254.field import to_word
+from outcry.primitives.notes.entries import decode_entry
+from outcry.primitives.secp256k1 import ADDRESS_BYTES
+from outcry.privacy.habits import Assessment, assess
+from outcry.privacy.statements import ASSOCIATION
+from outcry.privacy.wallet.association import Association, AssociationSet, draft_association
+from outcry.privacy.wallet.disclosure import disclose
+from outcry.privacy.wallet.keys import PrivateAddress
+from outcry.privacy.wallet.planning import Payment, Transfer, Withdrawal, check_transfer
+from outcry.privacy.wallet.records import Kind, Movement
+
+RECEIVED_DEADLINE_S: Final = 3_600.0  # then `wait_received` returns nothing
+
+
+Approval = Callable[[int, Assessment], None]
+"""Is given the units of a withdrawal and how well it hides; raises to stop it."""
+
+
+@dataclass(frozen=True)
+class PrivateBalance:
+    """The `units` of a token in so many unspent `notes`."""
+
+    token: int
+    symbol: str
+    units: int
+    notes: int
+
+
+class Purse(Lender, Borrower):
+    """The private notes, shares and positions of one wallet. Made by `Viewer.purse`.
+
+    Each call first reads what the pool's log has gained. It raises `NoPool` or `LogUnproven` if no
+    node proves that. The first one on a machine also fetches the proving keys: without them, notes
+    cannot leave the vault once the nodes are gone.
+    """
+
+    @property
+    def address(self) -> str:
+        """Where the wallet is paid. It does not show which account that is."""
+        return self._viewing.address.text()
+
+    @property
+    def viewing_key(self) -> str:
+        """A key that reads all notes and payments of the wallet, for ever, and spends nothing."""
+        return self._viewing.text()
+
+    # Reading
+
+    async def balances(self) -> list[PrivateBalance]:
+        """The sum of the unspent notes, for each token that has some."""
+        tokens = note_tokens(self._viewer.genesis.exchange)
+        async with self._looking() as wallet:
+            notes = Counter(note.token for note in wallet.notes())
+            return [
+                PrivateBalance(token, tokens[token].symbol, units, notes[token])
+                for token, units in wallet.balances().items()
+            ]
+
+    async def history(self) -> list[Movement]:
+        """All that came, left, was merged, lent, pledged and borrowed, newest first."""
+        async with self._looking() as wallet:
+            return wallet.history[::-1]
+
+    async def wait_received(
+        self, *, after: int | None = None, deadline_s: float = RECEIVED_DEADLINE_S
+    ) -> list[Movement]:
+        """Wait for payments to the wallet, from now on or behind the entry `after`. Returns them
+        oldest first, or none after `deadline_s` seconds.
+        """
+        async with self._looking() as wallet:
+            first = wallet.entries if after is None else after + 1
+
+        async def ask() -> list[Movement] | None:
+            async with self._holdings.newest() as wallet:
+                new = [moved for moved in wallet.history if moved.entry >= first]
+            return [moved for moved in new if moved.kind is Kind.RECEIVED] or None
+
+        return await poll(ask, deadline_s) or []
+
+    # Spending
+
+    async def pay(
+        self, token: str, amount: Amount, to: str, *, memo: str = "", fee_max: Amount | None = None
+    ) -> Sent:
+        """Pay an amount, or "all", to a private address. Only the payee reads the `memo`. The fee
+        comes on top; `fee_max` allows a dearer proof than is usual.
+
+        It is safe to repeat: if the outcome of the same payment is unknown, this finishes that one.
+        So give equal payments different memos.
+
+        Errors: `Mistyped`, `MemoTooLong`, `OnlyViewing`, `NotesTooSmall`, `NoCarrier`,
+        `CarrierTooDear`, `NoProvingKeys`; `Unsettled` if it may be executed.
+        """
+        number, _ = find_token(self._viewer.genesis, token)
+        payee = PrivateAddress.parse(to)
+        payment = partial(Payment, number, payee=payee, memo=memo.encode(errors="replace").decode())
+        return await self._send(number, amount, payment, fee_max, _nothing)
+
+    async def withdraw(
+        self,
+        token: str,
+        amount: Amount,
+        to: bytes,
+        *,
+        fee_max: Amount | None = None,
+        approve: Approval | None = None,
+    ) -> Sent:
+        """Move an amount, or "all", from notes to any account. Everybody sees amount and account.
+        Before anything is sent, `approve` is called with the units and their `Assessment`, and can
+        raise to stop. It is safe to repeat, like `pay`.
+
+        Errors: those of `pay`; `InvalidKey`; `PaidToNobody`; `DayLimitReached`.
+        """
+        number, _ = find_token(self._viewer.genesis, token)
+        _check_account(to)
+        check_receiver(self._viewer.genesis, to)
+
+        async def check(units: int, fee: int) -> None:
+            await self._check_day(number, units)
+            if approve is not None:
+                approve(units, await self._assess(number, units, fee, to))
+
+        return await self._send(
+            number, amount, partial(Withdrawal, number, recipient=to), fee_max, check
+        )
+
+    async def assess(self, token: str, amount: Amount, to: bytes) -> Assessment:
+        """Among how many owners a withdrawal would hide now, and the habits that give it away."""
+        _check_account(to)
+        number, parameters = find_token(self._viewer.genesis, token)
+        units = amounts.units(amount, parameters)
+        async with self._holdings.newest():
+            told = self._holdings.told
+        fee = told.carrier.fees[number] if told.carrier else told.tokens[number].fee
+        return await self._assess(number, units, fee, to)
+
+    def through_account(self) -> Self:
+        """A purse that needs no carrier: its account brings the proofs, and everybody sees that.
+        If a `Trader` made this purse, it is the trader's account.
+        """
+        other, viewer = copy(self), self._viewer
+        other._carrying = (
+            viewer
+            if isinstance(viewer, Trader)
+            else Trader(self._nodes, viewer.genesis, self._owner())
+        )
+        return other
+
+    # Showing
+
+    async def show(self, entry: int) -> str:
+        """The proof of one payment from or to the wallet, for `check_payment`.
+
+        Errors: `NoSuchEntry`, `NothingToShow`.
+        """
+        async with self._holdings.newest():
+            return disclose(self._viewing, entry, self._pool.entry(entry)).text()
+
+    async def show_origin(self, entry: int, accounts: AssociationSet) -> str:
+        """The proof that one of these accounts shielded the money of a withdrawal, not which one,
+        for `check_origin`.
+
+        Errors: `NoSuchEntry`, `NotAssociated`, `NoProvingKeys`.
+        """
+        async with self._holdings.newest():
+            withdrawal = self._pool.entry(entry)
+        drafted = draft_association(self._viewing, self._viewer.network, withdrawal, accounts)
+        proof = await self._prover.prove(ASSOCIATION, *drafted)
+        return Association(entry, to_word(accounts.root), proof).text()
+
+    async def _send(
+        self,
+        token: int,
+        amount: Amount,
+        transfer_of: Callable[[int], Transfer],
+        fee_max: Amount | None,
+        check: Callable[[int, int], Awaitable[None]],
+    ) -> Sent:
+        """Send so many units as `amount` says, unless `check` raises for them and their fee."""
+        self._owner()
+        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
+        check_transfer(transfer_of(units or 1))
+
+        async def transfer(fee: int) -> Transfer:
+            covered = await self._covered(token, units, fee)
+            await check(covered, fee)
+            return transfer_of(covered)
+
+        async with self._turn:
+            return await self._send_once(Wish(carriers, transfer), transfer_of(units or 0))
+
+    async def _check_day(self, token: int, units: int) -> None:
+        """Errors: `DayLimitReached`, before notes are merged for nothing."""
+        may_leave = (await self._viewer.pool()).tokens[token].may_leave
+        if units > may_leave:
+            raise DayLimitReached(
+                f"only {self._text(token, may_leave)} more may leave the pool today; withdraw "
+                "less, or wait until midnight UTC"
+            )
+
+    async def _assess(self, token: int, units: int, fee: int, to: bytes) -> Assessment:
+        async with self._holdings.newest(RECENT_S) as wallet:
+            entries = map(decode_entry, self._pool.entries)
+            # A node that names a later time would take the warnings away.
+            now_ms = min(self._holdings.told.time_ms, time.time_ns() // 1_000_000)
+            asked = wallet.history, token, units, to, now_ms, fee
+            return await trio.to_thread.run_sync(assess, entries, *asked)
+
+
+async def _nothing(_units: int, _fee: int) -> None:
+    pass
+
+
+def _check_account(to: object) -> None:
+    """Errors: `InvalidKey`, above all for text, which is how `pay` takes its address."""
+    if not isinstance(to, bytes) or len(to) != ADDRESS_BYTES:
+        raise InvalidKey(
+            f"an account is given as {ADDRESS_BYTES} bytes; convert its text with parse_address"
+        )

@@ -1,0 +1,219 @@
+"""Carries a transfer out, once: merges notes, proves, finds a carrier, and waits for the log.
+
+What a carrier answers only says what to try next. A transfer is done if the proven log shows it,
+and is planned anew only if the log shows that its notes went to something else.
+"""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import Final, Generic
+
+import msgspec
+import trio
+
+from outcry.client._polling import poll
+from outcry.client.faults import ClientFault, NodeUnreachable, RefusedByNode
+from outcry.features.notes.client.faults import Unsettled
+from outcry.features.notes.client.holdings import Holdings
+from outcry.features.notes.client.keys import Prover
+from outcry.features.notes.client.pending import Begun, T
+from outcry.features.notes.client.progress import CARRYING, MERGING, Stages
+from outcry.features.notes.client.relayers import Carrier
+from outcry.features.notes.types.errors import NoteSpent
+from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
+from outcry.privacy.statements import TRANSACTION
+from outcry.privacy.wallet.drafts import Carriage, Draft, draft
+from outcry.privacy.wallet.keys import SpendingKey
+from outcry.privacy.wallet.planning import Intent, Payment, Plan, Step, Transfer, plan
+from outcry.privacy.wallet.records import Kind, Movement
+from outcry.privacy.wallet.wallet import Wallet
+
+CARRIERS_ITEMS_MAX: Final = 3  # that are tried for one step; then the call ends with an error
+SHOWN_DEADLINE_S: Final = 30.0  # from "executed" until the log shows it; then the next is tried
+RECENT_S: Final = 5.0  # an older log is brought up to date before a step
+
+_SPENT_OR_UNDER_WAY: Final = frozenset({NoteSpent.code, "E164"})
+
+
+@dataclass(frozen=True)
+class Sent:
+    """A payment or withdrawal that the validators have signed.
+
+    `fees` are the units that this call paid for proofs, merges included. `begun_ms` is None unless
+    an earlier call or another program had begun the same: this one made no second.
+    """
+
+    movement: Movement
+    fees: int
+    begun_ms: int | None
+
+
+@dataclass(frozen=True)
+class Wish:
+    """What is wanted, before it is known what it costs.
+
+    carriers  those that may bring it, the cheapest first
+    transfer  says how much, given the fee of a proof; may raise to stop everything
+    """
+
+    carriers: Callable[[], Awaitable[list[Carrier]]]
+    transfer: Callable[[int], Awaitable[Transfer]]
+
+
+class Stepping(Generic[T]):
+    """The steps of one call, whose caller plans them; it has paid so many `fees` for them."""
+
+    def __init__(
+        self,
+        network: bytes,
+        key: SpendingKey,
+        holdings: Holdings,
+        prover: Prover,
+        progress: Stages,
+        begun: Begun[T],
+    ) -> None:
+        self._network = network
+        self._key = key
+        self._holdings = holdings
+        self._prover = prover
+        self._progress = progress
+        self._begun = begun
+        self._leaves: set[bytes] = set()  # the first one of each attempt of this call
+        self.fees = self._merges = 0
+
+    async def take(self, planned: Plan, carriers: list[Carrier]) -> Movement:
+        """What has spent a leaf of a plan's next step, be it this call or anything else.
+
+        Errors: the first carrier's refusal if all have refused, else `Unsettled`.
+        """
+        if planned.proofs > 1:
+            self._progress(MERGING, self._merges, self._merges + planned.proofs - 1)
+            self._merges += 1
+        moved = await self._carry(planned.step, carriers)
+        self.fees += moved.fee if self._is_ours(moved) else 0
+        return moved
+
+    def _is_ours(self, moved: Movement) -> bool:
+        entry = self._holdings.pool.entry(moved.entry)
+        return isinstance(entry, Spending) and entry.leaves[0] in self._leaves
+
+    async def _carry(self, step: Step, carriers: list[Carrier]) -> Movement:
+        await self._prover.ready()
+        await self._holdings.hash_tree()
+        faults: list[ClientFault] = []
+        for carrier in carriers[:CARRIERS_ITEMS_MAX]:
+            try:
+                if (made := await self._draft(step, carrier)) is None:
+                    break
+                return await self._attempt(step, made, carrier)
+            except ClientFault as fault:
+                faults.append(fault)
+        if moved := await self._shown(step):
+            return moved
+        if faults and all(isinstance(fault, RefusedByNode | NodeUnreachable) for fault in faults):
+            raise faults[0]
+        raise self._unsettled()
+
+    async def _draft(self, step: Step, carrier: Carrier) -> Draft | None:
+        """A new attempt; None if a note is spent, or the notes cannot pay a dearer carrier."""
+        async with self._holdings.newest(RECENT_S) as wallet:
+            if _spender(wallet, step) or carrier.fee > max(step.fee, _fee_room(wallet, step)):
+                return None
+            carriage = Carriage(self._network, carrier.account, await carrier.last_valid())
+            paying = msgspec.structs.replace(step, fee=carrier.fee)
+            return await trio.to_thread.run_sync(draft, wallet, self._key, paying, carriage)
+
+    async def _attempt(self, step: Step, made: Draft, carrier: Carrier) -> Movement:
+        """Errors: `Unsettled`; those of `Carrier.carry`."""
+        spend = made.spend(await self._prover.prove(TRANSACTION, made.claim, made.secrets))
+        self._leaves.add(spend.leaves[0])
+        self._progress(CARRYING, 0, 0)
+        try:
+            await carrier.carry(spend)
+        except RefusedByNode as fault:
+            if fault.code not in _SPENT_OR_UNDER_WAY:
+                raise
+        if moved := await poll(partial(self._shown, step), SHOWN_DEADLINE_S):
+            return moved
+        self._holdings.pool.change_node()
+        raise self._unsettled()
+
+    async def _shown(self, step: Step) -> Movement | None:
+        """What has spent a note of the step. A failing node is no answer: it may be executed."""
+        try:
+            async with self._holdings.newest() as wallet:
+                return _spender(wallet, step)
+        except ClientFault:
+            return None
+
+    def _unsettled(self) -> Unsettled:
+        told = "the proof was sent, and the pool's log does not show it yet"
+        if self._begun.is_written:
+            return Unsettled(told)
+        return Unsettled(
+            f"{told}; it could not be noted beside the wallet, so wait ten minutes and look before "
+            "you repeat it: outcry private history"
+        )
+
+
+class Sending(Stepping[Step]):
+    """One call that sends a transfer."""
+
+    async def send(self, wish: Wish) -> Sent:
+        """Errors: `Unsettled`; `NotEnough`; those of `wish`, of a carrier and of the log."""
+        async with self._holdings.newest() as wallet:
+            moved = self._begun.step and _spender(wallet, self._begun.step)
+        if moved and (sent := self._settle(moved)):
+            return sent
+        carriers = await wish.carriers()
+        left = self._begun.step
+        transfer = (left and left.transfer) or await wish.transfer(carriers[0].fee)
+        while True:
+            planned = await self._plan(transfer, carriers[0].fee)
+            if sent := self._settle(await self.take(planned, carriers)):
+                return sent
+
+    def _settle(self, moved: Movement) -> Sent | None:
+        """Note what has spent the notes of a step: the transfer, or something before it."""
+        step, since_ms = self._begun.step, self._begun.since_ms
+        self._begun.end()
+        if step is None or not _fulfils(moved, self._holdings.pool.entry(moved.entry), step):
+            return None
+        return Sent(moved, self.fees, None if self._is_ours(moved) else since_ms or moved.time_ms)
+
+    async def _plan(self, transfer: Transfer, fee: int) -> Plan:
+        """For the step that was begun, or else a new one, whose last step is written down."""
+        async with self._holdings.newest(RECENT_S) as wallet:
+            if (step := self._begun.step) is not None:
+                if _spender(wallet, step) or _fee_room(wallet, step) >= fee:
+                    return Plan(step, 1, fee)
+                # Fees have risen beyond its notes. Others may be taken only once these are gone.
+                return Plan(Step(step.token, step.places, fee), 1, fee)
+            planned = plan(wallet.notes(), transfer, fee)
+        if planned.proofs == 1:
+            self._begun.begin(planned.step)
+        return planned
+
+
+def _spender(wallet: Wallet, step: Step) -> Movement | None:
+    return next(filter(None, map(wallet.spender, step.leaves)), None)
+
+
+def _fee_room(wallet: Wallet, step: Step) -> int:
+    """The highest fee that the notes of a step can pay."""
+    held = sum(wallet.note(place).units for place in step.places)
+    return held - (step.transfer.units if step.transfer else 0) if step.pays_fee else AMOUNT_MAX
+
+
+def _fulfils(moved: Movement, entry: PoolEntry, step: Step) -> bool:
+    """Whether a movement is the transfer of a step."""
+    transfer = step.transfer
+    if transfer is None or moved.units != transfer.units:
+        return False
+    if isinstance(transfer, Intent):
+        return isinstance(entry, Dealing) and entry.deed == transfer.deed
+    if isinstance(transfer, Payment):
+        return (moved.kind, moved.payee, moved.memo) == (Kind.PAID, transfer.payee, transfer.memo)
+    return (moved.kind, moved.account) == (Kind.WITHDRAWN, transfer.recipient)

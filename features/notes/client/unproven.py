@@ -1,0 +1,36 @@
+"""What a node says of the pool without proof: it may be untrue, but it must have a meaning."""
+
+import re
+from typing import Final
+
+from outcry.client._http import Nodes
+from outcry.client.faults import NodeMisbehaved
+from outcry.features.notes.types.responses import PoolView
+
+_NUMBERS: Final = range(1 << 62)
+_ACCOUNT: Final = re.compile("0x[0-9a-f]{40}")
+_HASH: Final = re.compile("0x[0-9a-f]{64}")
+
+
+async def pool_of(nodes: Nodes, tokens: int) -> PoolView:
+    """Of a network with so many tokens. Errors: those of `Nodes.get`."""
+    told = await nodes.get("/v1/pool", PoolView)
+    if not makes_sense(told, tokens):
+        raise NodeMisbehaved(nodes.endpoints[0], "a pool that this network cannot have")
+    return told
+
+
+def makes_sense(told: PoolView, tokens: int) -> bool:
+    """Whether a network with so many tokens could have this pool."""
+    numbers = [told.height, told.time_ms, told.entries]
+    if told.keys is not None:
+        if [held.token for held in told.tokens] != [*range(tokens)]:
+            return False
+        if told.keys.ceremony is not None and not _HASH.fullmatch(told.keys.ceremony):
+            return False
+    fees = [held.fee for held in told.tokens]
+    if told.carrier is not None:
+        if len(told.carrier.fees) != tokens or not _ACCOUNT.fullmatch(told.carrier.account):
+            return False
+        fees += told.carrier.fees
+    return all(number in _NUMBERS for number in numbers) and min(fees, default=0) >= 0

@@ -1,0 +1,256 @@
+"""A node as the carrier of private payments: it brings the proofs of owners who have no account.
+
+    nursery.start_soon(carrier.run)
+    carried = await carrier.carry(spend)
+
+A wrong proof costs its carrier a bond, and nothing else does: so the node checks each one itself.
+It keeps nothing on disk, and nothing about who has asked. If it loses a spend, the wallet sends it
+again: notes are spent once.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+import trio
+
+from outcry.exchange import Exchange
+from outcry.exchange.types.genesis import PoolTerms
+from outcry.features.loans.types.actions import Deal
+from outcry.features.loans.types.errors import NoLoans
+from outcry.features.notes.rules import Notes
+from outcry.features.notes.service.account import (
+    UNDER_WAY_ITEMS_MAX,
+    CarryingAccount,
+    Sent,
+    loads_of,
+)
+from outcry.features.notes.service.faults import (
+    CarrierBusy,
+    CarrierFeeTooLow,
+    NotCarrying,
+    ProofRefused,
+    SpendEndsTooSoon,
+    SpendUnderWay,
+)
+from outcry.features.notes.service.proofs import Proofs
+from outcry.features.notes.types.actions import Spend
+from outcry.features.notes.types.errors import PoolClosed
+from outcry.features.notes.types.responses import CarriedView, CarrierView
+from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.faults import RemoteFault
+
+HEIGHTS_LEFT_MIN: Final = 20  # a spend that is valid for fewer is refused with E163
+UNCHECKED_ITEMS_MAX: Final = 200  # spends that wait for the check of their proof; one more: E161
+GATHER_MS: Final = 20  # spends that come within this time share envelopes
+
+
+@dataclass(frozen=True)
+class CarrierStatistics:
+    """Private payments that this node carries for others.
+
+    ready        1 while this node carries private payments
+    sent         private payments that this node has sent, since start
+    under_way    private payments that this node has taken, and that are not executed yet
+    refused      private payments that this node has refused since start, by code
+    """
+
+    ready: bool
+    sent: int
+    under_way: int
+    refused: dict[str, int]
+
+
+@dataclass(eq=False, slots=True)
+class _Parcel:
+    """A spend that was taken. Once it is `done`, it has its `position` in an envelope, or none."""
+
+    spend: Spend
+    done: trio.Event = field(default_factory=trio.Event)
+    outcome: Sent | CarrierBusy | None = None
+    position: int = 0
+
+
+def open_pool(exchange: Exchange) -> tuple[Notes, PoolTerms]:
+    """The pool of a network, and its terms. Errors: `PoolClosed`."""
+    notes = exchange.notes
+    if notes is None or notes.terms is None:
+        raise PoolClosed(f"this network has no open pool of private notes; {PoolClosed.advice}")
+    return notes, notes.terms
+
+
+class Carrier:
+    """Carries with `account`, for the units that `fees` names by token, unless `closed` says why
+    the node takes no envelopes."""
+
+    def __init__(
+        self,
+        account: CarryingAccount,
+        exchange: Exchange,
+        proofs: Proofs,
+        fees: Mapping[int, int],
+        closed: Callable[[], RemoteFault | None],
+    ) -> None:
+        self._account = account
+        self._exchange = exchange
+        self._proofs = proofs
+        self._fees = fees
+        self._closed = closed
+        self._parcels: set[_Parcel] = set()
+        self._by_nullifier: dict[bytes, _Parcel] = {}
+        self._unsent: list[_Parcel] = []
+        self._wake = trio.Event()
+        self._unchecked = 0
+        self._looked = 0  # the height at which it was last seen what is over
+        self._sent = 0
+        self._refused: Counter[str] = Counter()
+
+    @property
+    def trouble(self) -> str:
+        """What its operator has to mend before the node carries; empty if nothing."""
+        if self._account.has_bond():
+            return ""
+        return f"its account 0x{self._account.address.hex()} has no free balance for a bond"
+
+    def offer(self) -> CarrierView | None:
+        """For how much the node carries; None if it does not at present."""
+        try:
+            _, terms = self._check_ready()
+        except RemoteFault:
+            return None
+        fees = [self._fee(terms, token) for token in range(len(terms.fee_units))]
+        return CarrierView("0x" + self._account.address.hex(), fees, HEIGHTS_LEFT_MIN)
+
+    async def carry(self, spend: Spend) -> CarriedView:
+        """Send a spend; one that is on its way already is not sent again.
+
+        From: anybody.
+        Checks: all that a block would, the fee, the time that is left, room; at last the proof.
+        Effects: the spend leaves in an envelope of the node's account, also if nobody waits.
+        Errors: those of `Notes.check`, of `features.notes.service.faults`, and of a node that is
+        closed.
+        """
+        try:
+            parcel = self._under_way(spend) or await self._take(spend)
+            await parcel.done.wait()
+            sent = parcel.outcome
+            if not isinstance(sent, Sent):
+                raise sent or CarrierBusy("it is stopping")
+        except RemoteFault as fault:
+            self._refused[fault.code] += 1
+            raise
+        last_valid = min(sent.last_valid, spend.last_valid)
+        return CarriedView("0x" + sent.name.hex(), parcel.position, last_valid)
+
+    async def run(self) -> None:
+        """Send what was taken, until cancelled."""
+        while True:
+            await self._wake.wait()
+            await trio.sleep(GATHER_MS / 1_000)
+            self._wake = trio.Event()
+            parcels, self._unsent = self._unsent, []
+            try:
+                await self._send(parcels)
+            except CarrierBusy as fault:
+                for parcel in parcels:
+                    parcel.outcome = fault
+            finally:
+                for parcel in parcels:
+                    parcel.done.set()
+
+    def _check_ready(self) -> tuple[Notes, PoolTerms]:
+        if (closed := self._closed()) is not None:
+            raise closed
+        pool = open_pool(self._exchange)
+        if trouble := self.trouble:
+            raise NotCarrying(trouble)
+        return pool
+
+    def _fee(self, terms: PoolTerms, token: int) -> int:
+        """The network's part and the node's together."""
+        networks = terms.fee_units[token]
+        return min(networks + self._fees.get(token, networks), AMOUNT_MAX)
+
+    def _asked(self, terms: PoolTerms, spend: Spend) -> int:
+        """The fee for one spend, with the network's surcharge."""
+        loans = self._exchange.loans
+        if loans is None or not isinstance(spend, Deal):
+            return self._fee(terms, spend.token)
+        return self._fee(terms, loans.deals.fee_token(spend)) + loans.deals.surcharge(spend)
+
+    def _under_way(self, spend: Spend) -> _Parcel | None:
+        """The same spend, if it was taken before. Errors: `SpendUnderWay`."""
+        self._forget()
+        for nullifier in spend.nullifiers:
+            parcel = self._by_nullifier.get(nullifier)
+            if parcel is not None and not self._is_over(parcel):
+                if parcel.spend != spend:
+                    raise SpendUnderWay
+                return parcel
+        return None
+
+    async def _take(self, spend: Spend) -> _Parcel:
+        """Only a proof shows who may use a nullifier: none is held for a spend before that."""
+        key = self._check(spend).keys.transaction
+        claim = spend.claim(self._exchange.network, self._account.address)
+        self._unchecked += 1
+        try:
+            if not await self._proofs.is_right(key, spend.proof, claim):
+                raise ProofRefused(self._account.address)
+        finally:
+            self._unchecked -= 1
+        return self._under_way(spend) or self._hold(spend)
+
+    def _check(self, spend: Spend) -> PoolTerms:
+        notes, terms = self._check_ready()
+        height = self._exchange.height
+        if isinstance(spend, Deal) and self._exchange.loans is None:
+            raise NoLoans
+        notes.check(spend, self._account.address, height + 1)
+        if spend.fee < (asked := self._asked(terms, spend)):
+            raise CarrierFeeTooLow(spend.fee, asked)
+        if spend.last_valid < height + HEIGHTS_LEFT_MIN:
+            raise SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)
+        is_full = len(self._parcels) + self._unchecked >= UNDER_WAY_ITEMS_MAX
+        if is_full or self._unchecked >= UNCHECKED_ITEMS_MAX:
+            raise CarrierBusy("too many others wait")
+        return terms
+
+    def _hold(self, spend: Spend) -> _Parcel:
+        parcel = _Parcel(spend)
+        self._parcels.add(parcel)
+        self._by_nullifier |= dict.fromkeys(spend.nullifiers, parcel)
+        self._unsent.append(parcel)
+        self._wake.set()
+        return parcel
+
+    async def _send(self, parcels: list[_Parcel]) -> None:
+        """Errors: `CarrierBusy`, then none was sent."""
+        await self._account.authorize()
+        loads = list(loads_of([parcel.spend for parcel in parcels]))
+        rest = iter(parcels)
+        for load, outcome in zip(loads, await self._account.send(loads), strict=True):
+            for position in range(len(load)):
+                parcel = next(rest)
+                parcel.outcome, parcel.position = outcome, position
+                self._sent += isinstance(outcome, Sent)
+
+    def _is_over(self, parcel: _Parcel) -> bool:
+        if isinstance(parcel.outcome, Sent):
+            return self._account.is_over(parcel.outcome)
+        return parcel.done.is_set()
+
+    def _forget(self) -> None:
+        """Let go of the spends that are over, once for each block."""
+        if self._looked == self._exchange.height:
+            return
+        self._looked = self._exchange.height
+        self._parcels = {parcel for parcel in self._parcels if not self._is_over(parcel)}
+        held = self._by_nullifier.items()
+        self._by_nullifier = {name: parcel for name, parcel in held if parcel in self._parcels}
+
+    def statistics(self) -> CarrierStatistics:
+        under_way = sum(not self._is_over(parcel) for parcel in self._parcels)
+        is_ready = self.offer() is not None
+        return CarrierStatistics(is_ready, self._sent, under_way, dict(self._refused))

@@ -1,0 +1,102 @@
+"""Routes about the pool of private notes. None of them asks who the client is.
+
+A wallet reads the whole log, so that no node learns which notes are its own. It believes the log by
+the counters in the signed proof of any account.
+"""
+
+from contextlib import ExitStack
+from typing import Annotated, Any, Final
+
+import msgspec
+from starlette.responses import Response
+
+from outcry.features.loans.types.actions import Deal
+from outcry.features.notes.types.actions import Spend
+from outcry.features.notes.types.responses import CarriedView, PoolView
+from outcry.node.api.files import BYTES_MEDIA
+from outcry.node.api.route import JSON, MSGPACK, Call, Media, Nothing, Route
+from outcry.node.api.sending import LongAnswer
+from outcry.node.api.texts import GivenHex, GivenNumber, unhexed
+from outcry.node.faults import BadRequest
+from outcry.primitives import codec
+from outcry.primitives.codec import Malformed
+
+PAGE_ITEMS_MAX: Final = 2_000  # entries in one answer, some 1.2 MB; more: refused with E401
+SPEND_BYTES_MAX: Final = 4_096  # a larger body: refused with E413
+KEYS_NAME: Final = "proving.keys"
+_CARRIED: Final[Any] = Spend | Deal
+
+
+class EntriesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    first: GivenNumber = msgspec.field(default=0, name="from")
+    limit: Annotated[int, msgspec.Meta(ge=1, le=PAGE_ITEMS_MAX)] = PAGE_ITEMS_MAX
+
+
+class OneSpend(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """`spend`: a `Spend` or `Deal` whose proof names this node's carrier, its bytes in hex."""
+
+    spend: GivenHex
+
+
+async def read_pool(call: Call[Nothing, Nothing]) -> PoolView:
+    return call.node.pool.view()
+
+
+async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
+    """A `PoolPage` in msgpack: hex would double what every wallet has to fetch.
+
+    Errors: `PoolClosed`, `TooManyRequests`.
+    """
+    page = call.node.pool.page(call.parameters.first, call.parameters.limit)
+    call.services.allowance.spend_entries(call.client, len(page.entries))
+    return Response(msgspec.msgpack.encode(page), media_type=MSGPACK)
+
+
+async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
+    """Errors: `BadRequest`, `TooManyRequests`, and those of
+    `features.notes.service.relayer.Carrier.carry`."""
+    try:
+        spend: Spend = codec.decode(_CARRIED, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
+    except Malformed as fault:
+        raise BadRequest(
+            f"this is not a spend: {fault.sentence}; see docs/programming/api.md"
+        ) from None
+    call.services.allowance.spend_proof(call.client)
+    return await call.node.pool.carry(spend)
+
+
+async def read_keys(call: Call[Nothing, Nothing]) -> Response:
+    """Errors: `PoolClosed`, `NotFound`, `TooManyRequests`, `NotReady`."""
+    file = call.node.pool.key_file()
+    with ExitStack() as held:
+        held.enter_context(call.services.files.take(call.client))
+        return LongAnswer(file.pieces(), file.size, held.pop_all(), BYTES_MEDIA, KEYS_NAME)
+
+
+POOL_ROUTES = [
+    Route(
+        "GET",
+        "/v1/pool",
+        "The pool of private notes, and this node's carrier",
+        read_pool,
+        PoolView,
+    ),
+    Route(
+        "GET",
+        "/v1/pool/entries",
+        "The pool's log, oldest first",
+        list_entries,
+        Media(MSGPACK),
+        EntriesQuery,
+    ),
+    Route(
+        "POST",
+        "/v1/pool/spends",
+        "Have this node carry a private payment",
+        carry_spend,
+        CarriedView,
+        body={JSON: OneSpend},
+        body_bytes_max=SPEND_BYTES_MAX,
+    ),
+    Route("GET", "/v1/pool/keys", "The file with the proving keys", read_keys, Media(BYTES_MEDIA)),
+]

@@ -1,0 +1,225 @@
+"""All that one node does for the pool of private notes, put together.
+
+    pool = Pool(node, keys, proofs, groups)
+    await nursery.start(pool.run)
+    pool.view(), pool.page(0, 100), await pool.carry(spend), pool.key_file()
+
+A pool may open while the node runs, so nothing here remembers whether it is open.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Protocol
+
+import trio
+
+from outcry.answers.node import PoolStatus
+from outcry.exchange import Exchange
+from outcry.exchange.types.genesis import ExchangeGenesis, Token
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.exchange.types.receipt import Receipt
+from outcry.features.notes.service.account import CarryingAccount
+from outcry.features.notes.service.faults import NotCarrying
+from outcry.features.notes.service.key_file import KeyFile
+from outcry.features.notes.service.proofs import Proofs
+from outcry.features.notes.service.relayer import Carrier, open_pool
+from outcry.features.notes.types.actions import Spend
+from outcry.features.notes.types.responses import (
+    CarriedView,
+    PoolKeysView,
+    PoolPage,
+    PoolTokenView,
+    PoolView,
+)
+from outcry.node.amounts import Amount, units
+from outcry.node.config import Config
+from outcry.node.faults import ConfigInvalid, NotFound
+from outcry.node.keys import NodeKeys
+from outcry.node.orders.groups import Groups
+from outcry.primitives import codec
+from outcry.primitives.bn254 import kernel
+from outcry.primitives.bn254.field import to_word
+from outcry.primitives.codec import Malformed
+from outcry.primitives.faults import RemoteFault
+from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKeys
+from outcry.primitives.notes.tree import EMPTY_ROOT
+
+_SWITCHED_OFF = "its operator has switched that off"
+_KEY_ELSEWHERE = "its EVM key is with a signer"
+
+
+class Host(Protocol):
+    """What the pool uses of its node."""
+
+    @property
+    def config(self) -> Config: ...
+    @property
+    def genesis(self) -> NetworkGenesis: ...
+    @property
+    def exchange(self) -> Exchange: ...
+    def closed(self) -> RemoteFault | None: ...
+    async def submit(self, wires: list[bytes]) -> list[Receipt | RemoteFault]: ...
+
+
+@dataclass(frozen=True)
+class PoolStatistics:
+    """The pool of private notes.
+
+    entries            shieldings and private payments in the pool's log
+    wrong_proofs       wrong proofs in blocks, each of which cost its carrier a bond
+    hidden_units       units of this token in private notes and positions, and with lenders
+    may_leave_units    units of this token that can still be withdrawn from the pool today
+    """
+
+    entries: int
+    wrong_proofs: int
+    hidden_units: dict[str, int]
+    may_leave_units: dict[str, int]
+
+
+def check_kernel(genesis: ExchangeGenesis) -> None:
+    """See that a node can follow a network that has a pool, or may open one at any time.
+
+    Without the kernel it would stop at the first note. Errors: `KernelMissing`.
+    """
+    if genesis.pays_notes:
+        kernel.library()
+
+
+def carrier_fees(asked: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[int, int]:
+    """Units by token for amounts by symbol, in any case. Errors: `ConfigInvalid`."""
+    numbers = {token.symbol.upper(): number for number, token in enumerate(tokens)}
+    fees = {}
+    for symbol, amount in asked.items():
+        number = numbers.get(symbol.upper())
+        if number is None:
+            raise ConfigInvalid(
+                f"fees under [pool]: this network has no token {symbol}; name one of "
+                f"{', '.join(numbers)}"
+            )
+        try:
+            fees[number] = units(amount, tokens[number].decimals)
+        except Malformed as fault:
+            raise ConfigInvalid(f"fees under [pool]: {fault.sentence}") from None
+    return fees
+
+
+class Pool:
+    """See the module. `carrier` is None if the node is not to carry, and `account` if its key is
+    elsewhere.
+
+    Errors: `ConfigInvalid`.
+    """
+
+    def __init__(self, node: Host, keys: NodeKeys, proofs: Proofs, groups: Groups) -> None:
+        self._config = node.config
+        self._closed = node.closed
+        self._exchange = exchange = node.exchange
+        self._tokens = node.genesis.exchange.tokens
+        self._proofs = proofs
+        self._key_file: KeyFile | None = None
+        self.carrier: Carrier | None = None
+        settings = node.config.pool
+        self._why_not = _KEY_ELSEWHERE if settings.carry else _SWITCHED_OFF
+        fees = carrier_fees(settings.fees, self._tokens)
+        self.account: CarryingAccount | None = None
+        if keys.evm:
+            domain = node.genesis.domain()
+            self.account = CarryingAccount(keys.evm_key(), domain, exchange, groups, node.submit)
+            if settings.carry:
+                self.carrier = Carrier(self.account, exchange, proofs, fees, node.closed)
+
+    async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
+        """Check proofs and carry until cancelled. Errors: `ConfigInvalid`, before `started`."""
+        await self._read_key_file()
+        task_status.started()
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(self._proofs.run, self._config.pool.workers)
+            if self.carrier is not None:
+                nursery.start_soon(self.carrier.run)
+
+    async def _read_key_file(self) -> None:
+        if not self._config.pool.keys:
+            return
+        path = self._config.path(self._config.pool.keys)
+        self._key_file = await trio.to_thread.run_sync(KeyFile.read, path)
+        if self.is_open:
+            self._key_file.check(open_pool(self._exchange)[1].keys)
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the network takes private payments."""
+        notes = self._exchange.notes
+        return notes is not None and notes.terms is not None
+
+    def view(self) -> PoolView:
+        """The pool after the newest block."""
+        now = self._exchange.height, self._exchange.time_ms
+        if not self.is_open:
+            return PoolView(False, *now, 0, 0, _hexed(to_word(EMPTY_ROOT)), [], None, None)
+        notes, terms = open_pool(self._exchange)
+        pool = notes.view()
+        amounts = zip(self._tokens, pool.hidden, pool.may_leave, terms.fee_units, strict=True)
+        tokens = [
+            PoolTokenView(number, token.symbol, hidden, may_leave, fee)
+            for number, (token, hidden, may_leave, fee) in enumerate(amounts)
+        ]
+        told = *now, pool.entries, pool.leaves, _hexed(pool.root)
+        offer = None if self.carrier is None else self.carrier.offer()
+        return PoolView(True, *told, tokens, self._keys_view(terms.keys), offer)
+
+    def _keys_view(self, keys: VerifyingKeys) -> PoolKeysView:
+        return PoolKeysView(
+            verifying=_hexed(codec.encode(keys)),
+            proving=_hexed(keys.proving),
+            ceremony=None if keys.ceremony == NO_CEREMONY else _hexed(keys.ceremony),
+            is_served=self._serves(keys),
+        )
+
+    def page(self, first: int, limit: int) -> PoolPage:
+        """Up to `limit` entries of the log. Errors: `PoolClosed`."""
+        entries = open_pool(self._exchange)[0].entries
+        return PoolPage(first, len(entries), entries[first : first + limit])
+
+    async def carry(self, spend: Spend) -> CarriedView:
+        """See `Carrier.carry`."""
+        if self.carrier is None:
+            raise NotCarrying(self._why_not)
+        return await self.carrier.carry(spend)
+
+    def key_file(self) -> KeyFile:
+        """Errors: `PoolClosed`, `NotFound`."""
+        _, terms = open_pool(self._exchange)
+        if self._key_file is None or not self._serves(terms.keys):
+            raise NotFound("this node does not have the proving keys; use another one")
+        return self._key_file
+
+    def _serves(self, keys: VerifyingKeys) -> bool:
+        return self._key_file is not None and self._key_file.sha256 == keys.proving
+
+    def status(self) -> PoolStatus | None:
+        """What an operator wants to know; None while the pool is not open."""
+        if not self.is_open:
+            return None
+        trouble = self._why_not if self.carrier is None else self.carrier.trouble
+        return PoolStatus(len(open_pool(self._exchange)[0].entries), trouble)
+
+    def statistics(self) -> PoolStatistics:
+        """Errors: `PoolClosed`."""
+        notes, _ = open_pool(self._exchange)
+        pool = notes.view()
+        symbols = [token.symbol for token in self._tokens]
+        hidden = dict(zip(symbols, notes.publisher.held(), strict=True))
+        may_leave = dict(zip(symbols, pool.may_leave, strict=True))
+        return PoolStatistics(pool.entries, pool.wrong_proofs, hidden, may_leave)
+
+    def parts(self) -> dict[str, object]:
+        """What has statistics, by its name in the metrics; nothing while the pool is not open."""
+        if not self.is_open:
+            return {}
+        pool = self if self._closed() is None else None  # old blocks would look like withdrawals
+        return {"pool": pool, "proofs": self._proofs, "carrier": self.carrier}
+
+
+def _hexed(data: bytes) -> str:
+    return "0x" + data.hex()

@@ -1,0 +1,1 @@
+"""Perpetual futures and their price oracle (docs/trading/perpetuals.md)."""

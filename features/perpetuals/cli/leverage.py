@@ -1,0 +1,219 @@
+"""Orders in perpetual markets: their options, their margin beforehand, and isolated ones."""
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._connect import open_trader, open_wallet
+from outcry.cli._option_groups import TraderOptions
+from outcry.cli._output import print_json, say
+from outcry.cli._placing import Placing, placed_rows
+from outcry.features.perpetuals.cli.tables import position_row
+from outcry.primitives.faults import Fault
+from outcry.primitives.human_text import harmless
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from outcry.client import Grid, Place, Trader
+
+LeverageOption = Annotated[
+    int | None,
+    typer.Option(
+        "--leverage",
+        min=1,
+        help="In a perpetual market: set the account's leverage there first. It stays so.",
+    ),
+]
+IsolatedOption = Annotated[
+    str | None,
+    typer.Option(
+        "--isolated",
+        metavar="USD",
+        help="In a perpetual market: risk only so much of the free balance, in a subaccount that "
+        "returns it when the position is closed.",
+    ),
+]
+PreviewOption = Annotated[
+    bool,
+    typer.Option(
+        "--preview",
+        help="In a perpetual market: only show the margin and the liquidation price; send nothing.",
+    ),
+]
+
+
+@dataclass(frozen=True)
+class Leverage:
+    """The values of these options."""
+
+    times: int | None
+    isolated: str | None
+    preview: bool
+
+    def check(self, *, others: bool, exits_rest: bool) -> None:
+        """Check that the options can be combined. Errors: BadParameter, exit code 2."""
+        if self.isolated is not None and others:
+            raise typer.BadParameter(
+                "--isolated excludes --reduce-only, --good-for, --iceberg, --commit and trading in "
+                "parts; leave them out, or send such an order with the position's --subaccount"
+            )
+        if self.isolated is not None and exits_rest:
+            raise typer.BadParameter(
+                "an isolated order with exits has to trade at once; add --lifetime ioc, or set "
+                "them when it has traded, with: outcry position protect"
+            )
+
+    def check_market(self, grid: "Grid") -> None:
+        """Errors: BadParameter, exit code 2."""
+        is_asked = self.times is not None or self.isolated is not None or self.preview
+        if is_asked and not grid.is_perpetual:
+            raise typer.BadParameter(
+                f"{grid.symbol} is a spot market; leave out --leverage, --isolated and --preview, "
+                "or choose one of: outcry market perpetuals"
+            )
+
+    def show(self, order: "Callable[[Trader], Place]", options: TraderOptions) -> None:
+        """Print what an order would need and leave."""
+        from outcry.cli._run import run
+
+        opened = open_wallet(options.wallet)
+
+        async def work() -> dict[str, Any]:
+            async with open_trader(options.node, opened, account=options.account) as trader:
+                return await self._foreseen(trader, order(trader))
+
+        told = run(work)
+        print_json(told) if options.as_json else typer.echo("\n".join(preview_lines(told)))
+
+    async def prepare(self, trader: "Trader", order: "Place") -> dict[str, Any] | None:
+        """Say what an order will need and leave, and return that; set the account's leverage.
+
+        Only the exchange refuses an order. But the leverage is not changed for one that it would.
+        Errors: `RefusedByNode` then; those of `Trader.set_leverage` and `confirm`.
+        """
+        from outcry.client import RefusedByNode
+
+        try:
+            told = await self._foreseen(trader, order)
+        except RefusedByNode as fault:
+            say(f"the margin is not known beforehand: {harmless(fault.sentence)} ({fault.code})")
+            told = None
+        for line in preview_lines(told) if told and not told["refusal"] else ():
+            say(line)
+        if self.times is None or self.isolated is not None:
+            return told
+        symbol = trader.symbol_of(order)
+        if (await trader.margin()).leverage.get(symbol) != self.times:
+            if told and told["refusal"]:
+                raise RefusedByNode(*told["refusal"].values())
+            await trader.confirm(await trader.set_leverage(symbol, self.times))
+        return told
+
+    async def _foreseen(self, trader: "Trader", order: "Place") -> dict[str, Any]:
+        from outcry.client import text
+
+        found = await trader.preview(order, self.times, self.isolated)
+        grid, after, refusal = trader.grid(trader.symbol_of(order)), found.after, found.refusal
+        held = [
+            position_row(trader, after, it) for it in after.positions if it.market == grid.symbol
+        ]
+        return {
+            "market": grid.symbol,
+            "side": order.side.name.lower(),
+            "size": grid.ordered_text(order.size),
+            "price": grid.price_text(found.price),
+            "leverage": after.leverage.get(grid.symbol),
+            "token": grid.quote.symbol,
+            "margin": text(found.needed, grid.quote),
+            "fee": text(found.fee, grid.quote),
+            "free": text(after.free, grid.quote),
+            "position": held[0] if held else None,
+            "refusal": refusal
+            and {"code": refusal.code, "message": refusal.message, "next": refusal.next},
+        }
+
+
+def preview_lines(told: dict[str, Any]) -> list[str]:
+    """What an order needs and leaves, for people; or why it would be refused."""
+    if told["refusal"]:
+        lines = "the order would be refused, {code}: {message}", "  next: {next}"
+        return [harmless(line.format(**told["refusal"])) for line in lines]
+    held, after = told["position"], "no position"
+    if held is not None:
+        price = held["liquidation_price"]
+        ends = f"liquidation at {price}" if price else "no liquidation price"
+        after = f"{held['side']} {held['size']}, {ends}"
+    needs = "{side} {size} {market} at {price} takes {margin} {token} of margin at {leverage}x"
+    return [
+        f"{needs.format(**told)}, and a fee of up to {told['fee']}",
+        f"if it is filled: {after}, free margin {told['free']} {told['token']}",
+    ]
+
+
+def warn_of_late_stop(grid: "Grid", preview: dict[str, Any] | None, stop_loss: str | None) -> None:
+    """Say so if the position would be liquidated before the mark reaches its stop-loss."""
+    held = preview and preview["position"]
+    if stop_loss is None or not held or held["liquidation_price"] is None:
+        return
+    beyond = grid.price(held["liquidation_price"]) - grid.price(stop_loss)
+    if beyond >= 0 if held["side"] == "long" else beyond <= 0:
+        say("warning: the liquidation comes before the stop-loss; move the stop, or add margin")
+
+
+async def isolate(
+    trader: "Trader", order: "Place", chosen: Leverage, exits: tuple[str | None, str | None]
+) -> Placing:
+    """Send an isolated order. Its `exits`, a take-profit and a stop-loss, follow its trades."""
+    assert chosen.isolated is not None
+    grid = trader.grid(trader.symbol_of(order))
+    if any(exits):
+        await _check_exits(trader, grid, order, exits)
+
+    async def tell(told: dict[str, Any]) -> list[str]:
+        holders = [await trader.isolated(grid.symbol)]
+        if holders == [None]:  # it has not traded, and its subaccount is free again
+            holders = [trader.subaccount(it.subaccount) for it in (await trader.accounts())[1:]]
+        for holder in filter(None, holders):
+            if await holder.placed_by(bytes.fromhex(told["envelope"][2:])):
+                told["subaccount"] = (await holder.account(holder.address)).subaccount
+                told["orders"] = await placed_rows(holder, told["envelope"])
+                return [_whereabouts(told)]
+        return []
+
+    async def protect(told: dict[str, Any]) -> None:
+        try:
+            holder = await trader.isolated(grid.symbol)
+            if holder is None or await holder.position(grid.symbol) is None:
+                return
+            done = await holder.confirm(await holder.protect(grid.symbol, *exits))
+        except Fault:
+            say("the order was executed, but its exits are not set; see: outcry position list")
+            raise
+        told["orders"] += await placed_rows(holder, done.id)
+
+    sent = await trader.isolate(order, chosen.isolated, chosen.times)
+    return Placing(sent, trader, tell, protect if any(exits) else None)
+
+
+def _whereabouts(told: dict[str, Any]) -> str:
+    if all(order["filled"] == "0" and order["status"] != "open" for order in told["orders"]):
+        return "nothing was traded; without a position, the isolated margin is free again"
+    number = told["subaccount"]
+    return f"isolated in subaccount {number}; commands about its orders need --subaccount {number}"
+
+
+async def _check_exits(
+    trader: "Trader", grid: "Grid", order: "Place", exits: tuple[str | None, str | None]
+) -> None:
+    """Refuse exits that would be refused when the position is open. Errors: BadParameter."""
+    from outcry.client import Side
+
+    mark = (await trader.perpetual(grid.symbol)).mark or 0
+    low, high = exits[::-1] if order.side is Side.BUY else exits
+    if (low and grid.price(low) >= mark) or (high and grid.price(high) <= mark):
+        raise typer.BadParameter(
+            f"the mark is {grid.price_text(mark)}, at or beyond an exit; put --take-profit on the "
+            "side where the position gains, and --stop-loss on the other"
+        )

@@ -1,0 +1,302 @@
+"""`outcry position`: positions in perpetual markets."""
+
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._connect import send
+from outcry.cli._option_groups import App, SendOptions, TraderOptions
+from outcry.cli._options import (
+    ShownArgument,
+)
+from outcry.cli._order_options import SideArgument
+from outcry.cli._output import print_json, print_rows
+from outcry.cli._placing import Placing, send_placing, waiting_row
+from outcry.features.perpetuals.cli.markets import PerpetualArgument
+from outcry.features.perpetuals.cli.tables import ask_about, margin_row, position_row, warning
+from outcry.primitives.human_text import harmless
+
+if TYPE_CHECKING:
+    from outcry.client import BackstopView, MarginView, Trader, Viewer
+
+app = App(
+    help="List, close and protect positions in perpetual markets.",
+    no_args_is_help=True,
+    epilog="Example: outcry position list",
+)
+
+NEAR_PERCENT = 2  # of the mark; a liquidation price that is nearer gets a remark
+ENTRIES_ITEMS_MAX = 1_000  # of the margin's history, searched for what an order has realised
+_POSITIONS = {
+    "market": "market",
+    "side": "side",
+    "size": "size>",
+    "entry": "entry>",
+    "mark": "mark>",
+    "profit": "profit>",
+    "funding": "funding>",
+    "liquidation_price": "liquidation>",
+    "margin": "margin",
+}
+_ORDER = {"order": "order>", "market": "market", "side": "side", "size": "size>", "price": "price>"}
+_STOPS = _ORDER | {"when": "when the mark", "trigger": "to>", "subaccount": "subaccount>"}
+_BACKSTOPS = _ORDER | {"remaining": "left>", "subaccount": "subaccount>"}
+
+
+@app.command("list", epilog="Example: outcry position list")
+def list_positions(options: TraderOptions, who: ShownArgument = None) -> None:
+    """List the positions, isolated ones included, with their stops and backstop offers.
+
+    The liquidation price is the mark at which the account is liquidated if nothing else changes.
+    """
+    told = ask_about(who, options, _positions)
+    if options.as_json:
+        print_json(told)
+        return
+    if told["positions"]:
+        rows = [row | {"margin": _margin_text(row)} for row in told["positions"]]
+        print_rows(f"positions; amounts in {told['margins'][0]['token']}", _POSITIONS, rows)
+    else:
+        typer.echo("no positions; to see where you can open one: outcry market perpetuals")
+    if told["stops"]:
+        print_rows("stops and take-profits", _STOPS, told["stops"])
+    if told["backstops"]:
+        print_rows("backstop offers", _BACKSTOPS, told["backstops"])
+    held = {row["subaccount"] for row in told["positions"]}
+    for row in told["margins"]:
+        if row["isolated"] and row["subaccount"] not in held:
+            typer.echo(
+                f"an isolated order waits in {row['isolated']}: outcry order list --subaccount "
+                f"{row['subaccount']}"
+            )
+        if line := warning(row):
+            typer.echo(line)
+    for remark in told["remarks"]:
+        typer.echo(harmless(remark))
+
+
+def _margin_text(row: dict[str, Any]) -> str:
+    kind = f"isolated in subaccount {row['subaccount']}" if row["isolated"] else "cross"
+    return f"{row['leverage']}x {kind}"
+
+
+async def _positions(viewer: "Viewer", address: bytes) -> dict[str, Any]:
+    from outcry.client import parse_address
+
+    margins, markets = await viewer.account_margins(address), viewer.perpetual_symbols()
+    stops = [
+        waiting_row(viewer, order) | {"subaccount": margin.subaccount}
+        for margin in margins
+        for order in await viewer.account_waiting_orders(parse_address(margin.address))
+        if order.market in markets
+    ]
+    return {
+        "positions": [position_row(viewer, it, held) for it in margins for held in it.positions],
+        "stops": stops,
+        "backstops": [_backstop_row(viewer, it, offer) for it in margins for offer in it.backstops],
+        "margins": [margin_row(viewer, margin) for margin in margins],
+        "remarks": await _remarks(viewer, margins),
+    }
+
+
+async def _remarks(viewer: "Viewer", margins: "list[MarginView]") -> list[str]:
+    """What the table hides: a mark that stands still, and a liquidation that is not far."""
+    held = [(margin, position) for margin in margins for position in margin.positions]
+    found, markets = [], {position.market for _, position in held}
+    for view in await viewer.perpetuals() if held else ():
+        if view.symbol in markets and view.state != "good":
+            index = viewer.grid(view.symbol).price_text(view.index or view.mark or 0)
+            found.append(
+                f"{view.symbol} is {view.state}: its mark stands still, and the index is {index}; "
+                f"see: outcry oracle status {view.symbol}"
+            )
+    for margin, position in held:
+        if margin.health == "healthy" and position.liquidation_price is not None:
+            percent = 100 * abs(position.liquidation_price - position.mark) / position.mark
+            if percent < NEAR_PERCENT:
+                found.append(f"{position.market} is {percent:.2f}% from its liquidation price")
+    return found
+
+
+def _backstop_row(viewer: "Viewer", margin: "MarginView", offer: "BackstopView") -> dict[str, Any]:
+    grid = viewer.grid(offer.market)
+    return {
+        "order": offer.order,
+        "market": grid.symbol,
+        "side": offer.side,
+        "size": grid.size_text(offer.size),
+        "price": grid.price_text(offer.price) if offer.price else "any",
+        "remaining": grid.size_text(offer.remaining),
+        "subaccount": margin.subaccount,
+        "envelope": offer.envelope,
+    }
+
+
+@app.command("close", epilog="Example: outcry position close BTC-PERP 50%")
+def close(
+    options: SendOptions,
+    market: PerpetualArgument,
+    size: Annotated[
+        str, typer.Argument(help="Size to close, or a percentage of the position such as 50%.")
+    ] = "all",
+    price: Annotated[
+        str | None,
+        typer.Option(
+            "--price",
+            help="Worst price to accept; default: 5% from the mark. A halted market needs one.",
+        ),
+    ] = None,
+) -> None:
+    """Close a position, or a part of it, at once. If the book is too thin, the rest stays open.
+
+    If the account has no position in the market, its isolated position there is closed.
+    """
+
+    async def work(trader: "Trader") -> Placing:
+        holder = await trader.holder_of(market)
+
+        async def tell(told: dict[str, Any]) -> list[str]:
+            told |= await _closed(trader, holder, market, told)
+            return _closed_lines(told)
+
+        return Placing(await holder.close_position(market, size, price), holder, tell)
+
+    send_placing(work, options)
+
+
+async def _closed(
+    trader: "Trader", holder: "Trader", market: str, told: dict[str, Any]
+) -> dict[str, Any]:
+    """What the executed envelope has realised, and what is left of the position of `holder`."""
+    from outcry.client import parse_address, text
+
+    grid = trader.grid(market)
+    sells = any(order["side"] == "sell" for order in told["orders"])
+    entries = await holder.margin_history(market, limit=ENTRIES_ITEMS_MAX)
+    trades = [
+        entry
+        for entry in entries
+        if (entry.height, entry.kind) == (told["height"], "trade") and (entry.size < 0) == sells
+    ]
+    left = [
+        position_row(trader, margin, held)
+        for margin in await trader.account_margins(trader.address)
+        for held in margin.positions
+        if held.market == grid.symbol and parse_address(margin.address) == holder.address
+    ]
+    return {
+        "market": grid.symbol,
+        "closed": grid.size_text(abs(sum(entry.size for entry in trades))),
+        "realised": text(sum(entry.units for entry in trades), grid.quote),
+        "fee": text(sum(entry.fee for entry in trades), grid.quote),
+        "token": grid.quote.symbol,
+        "left": left[0] if left else None,
+    }
+
+
+def _closed_lines(told: dict[str, Any]) -> list[str]:
+    lines = []
+    if told["closed"] != "0":
+        is_loss = told["realised"].startswith("-")
+        lines.append(
+            f"realised a {'loss' if is_loss else 'profit'} of {told['realised'].lstrip('-')} "
+            f"{told['token']}, before the fee"
+        )
+    if told["left"] is None:
+        return [*lines, f"the position in {told['market']} is closed"]
+    lines.append("still open: {side} {size} {market}".format(**told["left"]))
+    states = {order["status"] for order in told["orders"]}
+    if "open" in states:
+        lines.append("the market is halted, and the order waits for the auction that reopens it")
+    elif states & {"unfilled", "band"}:
+        lines.append(
+            "the book had no more at an acceptable price; repeat this later, or leave an order "
+            "there with: outcry order place --reduce-only"
+        )
+    return lines
+
+
+@app.command("protect", epilog="Example: outcry position protect BTC-PERP --stop-loss 57000")
+def protect(
+    options: SendOptions,
+    market: PerpetualArgument,
+    take_profit: Annotated[
+        str | None,
+        typer.Option("--take-profit", metavar="PRICE", help="Close with a profit at this mark."),
+    ] = None,
+    stop_loss: Annotated[
+        str | None,
+        typer.Option("--stop-loss", metavar="PRICE", help="Close against a loss at this mark."),
+    ] = None,
+    size: Annotated[
+        str | None,
+        typer.Option(
+            "--size",
+            help="Size to close, or a percentage such as 50%; default: the whole position.",
+        ),
+    ] = None,
+) -> None:
+    """Close a position once the mark reaches a price. These orders end with the position.
+
+    Without --size they replace those that this command has set for the whole position before. If
+    the account has no position in the market, its isolated position there is protected.
+    """
+    if take_profit is None and stop_loss is None:
+        raise typer.BadParameter("a price is missing; give --take-profit, --stop-loss, or both")
+
+    async def work(trader: "Trader") -> Placing:
+        holder = await trader.holder_of(market)
+        return Placing(await holder.protect(market, take_profit, stop_loss, size), holder)
+
+    send_placing(work, options)
+
+
+@app.command("leverage", epilog="Example: outcry position leverage BTC-PERP 5")
+def leverage(
+    options: SendOptions,
+    market: PerpetualArgument,
+    times: Annotated[
+        int, typer.Argument(min=1, help="Leverage, up to what outcry market perpetuals shows.")
+    ],
+) -> None:
+    """Choose the account's leverage in a market: how much can be opened with its margin.
+
+    It does not move the liquidation price of a position; adding margin does. For an isolated
+    position, name its --subaccount.
+    """
+    send(
+        lambda trader: trader.set_leverage(market, times),
+        f"the account's leverage in {market} is {times}",
+        options,
+    )
+
+
+@app.command("backstop", epilog="Example: outcry position backstop BTC-PERP buy 0.5")
+def backstop(
+    options: SendOptions,
+    market: PerpetualArgument,
+    side: SideArgument,
+    size: Annotated[str, typer.Argument(help="The most to take over.")],
+    price: Annotated[str | None, typer.Argument(help="Worst price; default: any.")] = None,
+) -> None:
+    """Offer to take over what the book leaves of liquidations, at their discount to the mark.
+
+    The offer needs margin. It stands until it is filled, or ended with outcry order cancel.
+    """
+
+    async def work(trader: "Trader") -> Placing:
+        async def tell(told: dict[str, Any]) -> list[str]:
+            margin = await trader.margin()
+            rows = [_backstop_row(trader, margin, offer) for offer in margin.backstops]
+            told["backstops"] = [row for row in rows if row["envelope"] == told["envelope"]]
+            told["orders"] = []
+            line = "order {order} waits for liquidations: {side} up to {size} {market} at "
+            return [line.format(**row) + _limit(row["price"]) for row in told["backstops"]]
+
+        return Placing(await trader.backstop(market, side, size, price), trader, tell)
+
+    send_placing(work, options)
+
+
+def _limit(price: str) -> str:
+    return "any price" if price == "any" else f"{price} or better"

@@ -1,0 +1,159 @@
+"""Why an action about margin was refused, in people's numbers, and the command that helps.
+
+The numbers are those of now, a moment after the refusal.
+"""
+
+from collections.abc import Awaitable, Callable
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from outcry.answers.node import Refusal
+from outcry.client._refusals import order_of
+from outcry.client.amounts import Grid, text
+from outcry.client.known_markets import KnownMarkets
+from outcry.exchange.types.actions import Action, Place, Reduce
+from outcry.exchange.types.faults import InsufficientFunds, MarketHalted, NoLiquidity
+from outcry.features.perpetuals.types.actions import AddMargin, Isolate, RemoveMargin, SetLeverage
+from outcry.features.perpetuals.types.errors import (
+    CollateralRefused,
+    MarginBound,
+    MarginShort,
+    NoPosition,
+    PriceUncertain,
+)
+from outcry.features.perpetuals.types.responses import MarginView, PreviewView
+
+if TYPE_CHECKING:
+    from outcry.features.perpetuals.client.trader import Positions
+
+Preview = Callable[[Place, int | None, int | None], Awaitable[PreviewView]]
+"""That of an order, with a leverage and isolated units."""
+Told = tuple[str, str]
+
+
+async def explain_margin(
+    trader: "Positions",
+    known: KnownMarkets,
+    preview: Preview,
+    action: Action,
+    code: str,
+    whose: str,
+) -> Told | None:
+    """The reason and the next step; None if there is no more to say than the code does.
+
+    `whose` are the options that name the account in a command.
+    """
+    if isinstance(action, RemoveMargin) and code == MarginBound.code:
+        return _bound(trader, await trader.margin(), action, whose)
+    if isinstance(action, AddMargin) and code == CollateralRefused.code:
+        return _collateral(trader, known, action)
+    if isinstance(action, SetLeverage) and code == MarginShort.code:
+        grid, margin = trader.grid(known[action.market].symbol), await trader.margin()
+        told = (
+            f"at {action.leverage}x the position and orders in {grid.symbol} need more margin, and "
+            f"{grid.money_text(max(margin.free, 0))} are free"
+        )
+        return (
+            told,
+            f"close a part, or add margin: outcry margin add {grid.quote.symbol} AMOUNT{whose}",
+        )
+    order = order_of(action)
+    if order is None or not known[order.market].is_perpetual:
+        return None
+    grid = trader.grid(known[order.market].symbol)
+    if code == MarginShort.code and isinstance(action, Isolate):
+        return short_text(grid, await preview(order, action.leverage, action.units), action.units)
+    if code == MarginShort.code:
+        return short_text(grid, await preview(order, None, None), 0, whose)
+    if code == PriceUncertain.code and (note := (await trader.perpetual(grid.symbol)).note):
+        return f"{grid.symbol} has no good price: {note}", PriceUncertain.advice
+    if code == NoLiquidity.code and isinstance(order, Reduce):
+        return (
+            f"the book of {grid.symbol} has no offer near the mark, so the position stays open",
+            f"repeat this later, or leave an order there: outcry order place {grid.symbol} "
+            f"{order.side.name.lower()} {grid.ordered_text(order.size)} PRICE --reduce-only",
+        )
+    if code == MarketHalted.code and isinstance(order, Reduce) and not order.price:
+        return (
+            f"{grid.symbol} has halted, and an order can wait for its auction only with a price",
+            f"give the worst one that you accept: outcry position close {grid.symbol} --price "
+            f"PRICE{whose}; the index is in: outcry market perpetuals",
+        )
+    if code == NoPosition.code:
+        size = sum(it.size for it in (await trader.margin()).positions if it.market == grid.symbol)
+        held = f"is {grid.position_text(size)}" if size else "has no position"
+        told = (
+            f"a reduce-only order to {order.side.name.lower()} reduces nothing: the account {held}"
+        )
+        return f"{told} in {grid.symbol}", f"see all positions with: outcry position list{whose}"
+    return None
+
+
+def in_words(grid: Grid, preview: PreviewView, isolated: int, whose: str) -> PreviewView:
+    """A preview whose refusal names amounts of tokens, where the exchange counts units."""
+    code = preview.refusal.code if preview.refusal else ""
+    if code == MarginShort.code:
+        told = short_text(grid, preview, isolated, whose)
+    elif code == InsufficientFunds.code and isolated:
+        free = f"the free balance is less than {grid.money_text(isolated)}"
+        told = free, "isolate less, or free some with: outcry margin remove"
+    else:
+        return preview
+    return replace(preview, refusal=Refusal(code, *told))
+
+
+def short_text(grid: Grid, preview: PreviewView, isolated: int, whose: str = "") -> Told:
+    """The margin that an order needs, and what is missing; `isolated` units come with it."""
+    after = preview.after
+    leverage = after.leverage.get(grid.symbol)
+    told = (
+        f"it needs {grid.money_text(preview.needed)} of margin{f' at {leverage}x' * bool(leverage)}"
+        f" and {grid.money_text(preview.fee)} for the fee"
+    )
+    if after.free >= 0:
+        return told, f"cancel other orders, which need margin too, or repeat this; {_see(whose)}"
+    told += f": {grid.money_text(-after.free)} are missing"
+    if isolated:
+        amount = text(isolated - after.free, grid.quote)
+        return told, f"make the order smaller, or repeat it with --isolated {amount} or more"
+    add = f"outcry margin add {grid.quote.symbol} {text(-after.free, grid.quote)}{whose}"
+    return told, f"make the order smaller, raise its --leverage, or add at least that: {add}"
+
+
+def _see(whose: str) -> str:
+    return f"see: outcry margin status{whose}"
+
+
+def _bound(trader: "Positions", margin: MarginView, action: RemoveMargin, whose: str) -> Told:
+    token = trader.genesis.exchange.tokens[action.token]
+    may_leave = sum(item.withdrawable for item in margin.collateral if item.token == action.token)
+    if action.token == margin.token:
+        may_leave = margin.withdrawable
+    told = f"{text(may_leave, token)} {token.symbol} may leave the margin now"
+    if action.units:
+        told += f", not {text(action.units, token)}"
+    if may_leave:
+        return told, f"take that much with: outcry margin remove {token.symbol} all{whose}"
+    if action.token != margin.token and all(it.token != action.token for it in margin.collateral):
+        return f"the margin has no {token.symbol}", _see(whose)
+    return told, f"close positions and cancel orders first; {_see(whose)}"
+
+
+def _collateral(trader: "Positions", known: KnownMarkets, action: AddMargin) -> Told | None:
+    tokens = trader.genesis.exchange.tokens
+    token = tokens[action.token]
+    for symbol in known.perpetual_symbols():
+        terms = known.find_perpetual(symbol)[1]
+        if terms.collateral is None or terms.collateral.token != action.token:
+            continue
+        if action.units % terms.collateral.lot_units:
+            lot = f"{text(terms.collateral.lot_units, token)} {token.symbol}"
+            return f"{token.symbol} is margin in steps of {lot}", "add a multiple of that"
+        dollars = tokens[terms.market.quote].symbol
+        return (
+            f"the insurance could not buy {text(action.units, token)} {token.symbol} more, or they "
+            "have no price",
+            f"add less, or {dollars}; see the insurance with: outcry market insurance",
+        )
+    return None

@@ -1,0 +1,295 @@
+"""A trader's margin and positions in perpetual markets."""
+
+from abc import abstractmethod
+from decimal import Decimal
+from secrets import token_hex
+from typing import Self
+
+from outcry.client import amounts
+from outcry.client._orders import Orders, exits_by_mark
+from outcry.client._refusals import subaccount_option
+from outcry.client._submission import Submission, Submitter
+from outcry.client.amounts import Amount, Grid
+from outcry.client.faults import AmountOffGrid
+from outcry.client.genesis import find_token
+from outcry.client.viewer import ROWS_DEFAULT
+from outcry.exchange.types.actions import (
+    SIZE_LOTS_MAX,
+    Action,
+    Conditional,
+    Lifetime,
+    Place,
+    Reduce,
+    SelfTrade,
+    Side,
+    Trigger,
+)
+from outcry.exchange.types.faults import InvalidOrder, TriggerReached
+from outcry.exchange.types.subaccounts import subaccount_address
+from outcry.features.perpetuals.client.refusals import explain_margin, in_words
+from outcry.features.perpetuals.rules.terms import Terms
+from outcry.features.perpetuals.types.actions import (
+    AddMargin,
+    Backstop,
+    Isolate,
+    RemoveMargin,
+    SetLeverage,
+)
+from outcry.features.perpetuals.types.errors import IsolationRefused, LeverageTooHigh, NoPosition
+from outcry.features.perpetuals.types.responses import (
+    MarginEntryView,
+    MarginView,
+    PositionView,
+    PreviewView,
+)
+from outcry.primitives.secp256k1 import checksum_address
+
+_WHOLE = "position"  # the exits of a whole position are "position-profit" and "position-stop"
+
+
+class Positions(Orders):
+    """A wallet that trades with leverage. docs/trading/perpetuals.md has the rules."""
+
+    _submitter: Submitter
+    _number: int
+    _is_insisting: bool
+
+    @abstractmethod
+    def _beside(self, address: bytes, holder: bytes, number: int) -> Self:
+        """A trader for another account, whose keys `holder` lists."""
+
+    async def add_margin(self, token: str, amount: Amount) -> Submission:
+        """Move free tokens into the account's margin: dollars, or whole lots of collateral."""
+        number, parameters = find_token(self.genesis, token)
+        return await self.batch([AddMargin(number, amounts.units(amount, parameters))])
+
+    async def remove_margin(self, token: str, amount: Amount | None = None) -> Submission:
+        """Move tokens from the margin to the free balance; by default all that may leave."""
+        number, parameters = find_token(self.genesis, token)
+        units = 0 if amount is None else amounts.units(amount, parameters)
+        return await self.batch([RemoveMargin(number, units)])
+
+    async def margin(self) -> MarginView:
+        """The account's margin, without isolated positions."""
+        return (await self.account_margins(self.address))[0]
+
+    async def margin_history(
+        self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
+    ) -> list[MarginEntryView]:
+        """All that has changed an account's margin, newest first: trades, funding, liquidations."""
+        return await self.account_margin_history(
+            self.address, market=market, limit=limit, before=before
+        )
+
+    async def positions(self) -> list[PositionView]:
+        """The account's positions, then the isolated ones. A size below 0 is short."""
+        margins = await self.account_margins(self.address)
+        return [position for margin in margins for position in margin.positions]
+
+    async def position(self, market: str) -> PositionView | None:
+        """The account's position in a market; if it has none, the isolated one, or None."""
+        symbol = self.terms(market).market.symbol
+        return next((item for item in await self.positions() if item.market == symbol), None)
+
+    async def holder_of(self, market: str) -> Self:
+        """The trader that has the `position`: this one, or that of an isolated subaccount. Errors:
+        `NoPosition`.
+        """
+        return (await self._held(market))[0]
+
+    async def isolated(self, market: str) -> Self | None:
+        """A trader for the account's isolated subaccount in a market, if there is one."""
+        symbol = self.terms(market).market.symbol
+        margins = await self.account_margins(self.address)
+        return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)
+
+    async def set_leverage(self, market: str, leverage: int) -> Submission:
+        """Let the account's position and orders in a market need at least their value divided by
+        `leverage` as margin. Errors: `LeverageTooHigh`.
+        """
+        number, terms = self._known.find_perpetual(market)
+        return await self.batch([SetLeverage(number, _allowed(terms, leverage))])
+
+    async def close_position(
+        self, market: str, size: Amount | None = None, price: Amount | None = None
+    ) -> Submission:
+        """Close the `position` in a market: all of it, a `size`, or a part such as "50%". It trades
+        at once, at `price` or better, and within 5% of the mark; what the book does not take stays
+        open. Errors: `NoPosition`.
+        """
+        holder, position = await self._held(market)
+        grid = self.grid(market)
+        ticks = 0 if price is None else grid.price(price)
+        return await holder.batch([_closing(grid, position, size, ticks)])
+
+    async def protect(
+        self,
+        market: str,
+        take_profit: Amount | None = None,
+        stop_loss: Amount | None = None,
+        size: Amount | None = None,
+    ) -> Submission:
+        """Close the `position` in a market once the mark reaches `take_profit` or `stop_loss`. Both
+        end with the position.
+
+        Without a `size` they are for the whole position, however it changes, and replace earlier
+        ones of that kind; their client ids are "position-profit" and "position-stop". With a `size`
+        they are added, and the first one ends the other. Errors: `NoPosition`, `TriggerReached`.
+        """
+        if take_profit is None and stop_loss is None:
+            raise InvalidOrder("nothing protects the position; give a take-profit or a stop-loss")
+        holder, position = await self._held(market)
+        grid = self.grid(market)
+        name = _WHOLE if size is None else token_hex(4)
+        closing = _closing(grid, position, size, 0)
+        exits = exits_by_mark(grid, closing, name, take_profit, stop_loss)
+        for item in exits:
+            _check_waits(grid, item, position)
+        if size is not None:
+            return await holder.batch(exits)
+        waiting = await holder.waiting_orders()
+        old = {item.client_id: item.order for item in waiting if item.market == grid.symbol}
+        # They name no other: if the book takes only a part of one, the other protects the rest.
+        return await holder.batch(
+            [
+                Conditional(it.order, it.when, it.price, 0, "", old.get(it.order.client_id, 0))
+                for it in exits
+            ]
+        )
+
+    async def isolate(
+        self, order: Place, margin: Amount, leverage: int | None = None
+    ) -> Submission:
+        """Place `order` in a subaccount that risks `margin` of the main account's free dollars, and
+        no more. The money comes back when there is neither a position nor an order.
+
+        `leverage` is by default that of the isolated position in this market, or else of the main
+        account. Errors: `LeverageTooHigh`.
+        """
+        terms = self.terms(self.symbol_of(order))
+        if isinstance(order, Reduce):
+            raise InvalidOrder(
+                "an isolated order cannot be reduce-only; close the position instead"
+            )
+        units = amounts.units(margin, self.grid(terms.market.symbol).quote)
+        return await self.batch([Isolate(order, units, await self._isolating(terms, leverage))])
+
+    async def backstop(
+        self, market: str, side: Side | str, size: Amount, price: Amount | None = None
+    ) -> Submission:
+        """Offer to take over up to `size` of what the book leaves of liquidations, at their
+        discount, but at no worse than `price`. `margin` lists the offer, and `cancel` ends it.
+        """
+        symbol = self.terms(market).market.symbol
+        return await self.batch([Backstop(self.order(symbol, side, size, price, Lifetime.GTC))])
+
+    async def preview(
+        self, order: Place, leverage: int | None = None, isolated: Amount | None = None
+    ) -> PreviewView:
+        """The margin and the liquidation price if `order` were filled, with another `leverage`, or
+        with `isolated` dollars as by `isolate`. Nothing is sent. Errors: `LeverageTooHigh`.
+        """
+        terms = self.terms(self.symbol_of(order))
+        units = None
+        if isolated is not None:
+            units = amounts.units(isolated, self.grid(terms.market.symbol).quote)
+            leverage = await self._isolating(terms, leverage)
+        times = None if leverage is None else _allowed(terms, leverage)
+        whose = subaccount_option(self._number)
+        found = await self._preview(order, times, units)
+        return in_words(self.grid(terms.market.symbol), found, units or 0, whose)
+
+    async def _preview(self, order: Place, leverage: int | None, units: int | None) -> PreviewView:
+        return await self._nodes.get(
+            f"/v1/accounts/{checksum_address(self.address)}/margin/preview",
+            PreviewView,
+            market=self.symbol_of(order),
+            side=order.side.name.lower(),
+            size=order.size,
+            price=order.price or None,
+            leverage=leverage,
+            isolated=units,
+            reduce_only="true" if isinstance(order, Reduce) else None,
+        )
+
+    async def _explained_by_margin(
+        self, action: Action, code: str, whose: str
+    ) -> tuple[str, str] | None:
+        return await explain_margin(self, self._known, self._preview, action, code, whose)
+
+    async def _isolating(self, terms: Terms, leverage: int | None) -> int:
+        """The leverage of an isolated order."""
+        if leverage is None:
+            symbol, margins = terms.market.symbol, await self.account_margins(self.address)
+            own = next((item for item in margins if item.isolated == symbol), margins[0])
+            leverage = own.leverage.get(symbol, terms.leverage_default)
+        return _allowed(terms, leverage)
+
+    async def _held(self, market: str) -> tuple[Self, PositionView]:
+        """The position that `position` finds, and who has it."""
+        symbol = self.terms(market).market.symbol
+        for margin in await self.account_margins(self.address):
+            for position in margin.positions:
+                if position.market == symbol:
+                    return self._of(margin), position
+        raise NoPosition(f"the account has no position in {symbol}; {NoPosition.advice}")
+
+    def _of(self, margin: MarginView) -> Self:
+        """The trader for this account, or for one of its isolated subaccounts."""
+        if margin.address.lower() == "0x" + self.address.hex():
+            return self
+        if self._is_insisting:
+            raise IsolationRefused(
+                f"the position is in subaccount {margin.subaccount}, and the vault speaks for the "
+                "main account only; send this through a node"
+            )
+        holder = self._submitter.holder
+        address = subaccount_address(self.network, holder, margin.subaccount)
+        return self._beside(address, holder, margin.subaccount)
+
+
+def _allowed(terms: Terms, leverage: int) -> int:
+    """Errors: `AmountOffGrid`, `LeverageTooHigh`."""
+    if type(leverage) is not int or leverage < 1:
+        raise AmountOffGrid(f"the leverage cannot be {leverage!r}; give a whole number from 1 on")
+    if leverage > terms.leverage_max:
+        raise LeverageTooHigh(
+            f"{terms.market.symbol} does not allow a leverage of {leverage}; choose "
+            f"{terms.leverage_max} or less"
+        )
+    return leverage
+
+
+def _closing(grid: Grid, position: PositionView, size: Amount | None, ticks: int) -> Reduce:
+    """The order that closes a position, or `size` of it."""
+    side = Side.SELL if position.size > 0 else Side.BUY
+    lots = _lots(grid, abs(position.size), size)
+    return Reduce(grid.market, side, ticks, lots, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
+
+
+def _lots(grid: Grid, held: int, size: Amount | None) -> int:
+    """`size` in lots. A percentage of those `held` is rounded down. Errors: `AmountOffGrid`."""
+    if size is None or not str(size).strip().endswith("%"):
+        return SIZE_LOTS_MAX if size is None else grid.reduction(size)
+    part = amounts.number(str(size).strip().removesuffix("%"), "percentage") / Decimal(100)
+    if part > 1:
+        raise AmountOffGrid(f"{size} is more than the position; give 100% or less")
+    if held * part < 1:
+        raise AmountOffGrid(
+            f"{size} of {grid.size_text(held)} {grid.base.symbol} is less than the step of "
+            f"{grid.size_text(1)}; give a larger part"
+        )
+    return SIZE_LOTS_MAX if part == 1 else int(held * part)
+
+
+def _check_waits(grid: Grid, waiting: Conditional, position: PositionView) -> None:
+    """Errors: `TriggerReached`, before either of two exits is sent."""
+    rises = waiting.when is Trigger.RISES
+    if waiting.price > position.mark if rises else waiting.price < position.mark:
+        return
+    is_long = position.size > 0
+    raise TriggerReached(
+        f"the {'take-profit' if rises == is_long else 'stop-loss'} of a "
+        f"{'long' if is_long else 'short'} position cannot be at {grid.price_text(waiting.price)}; "
+        f"choose a price {'above' if rises else 'below'} the mark, {grid.price_text(position.mark)}"
+    )

@@ -1,0 +1,356 @@
+"""Perpetual futures as one feature of the exchange. docs/trading/perpetuals.md has the rules.
+
+A *price update* is what the first block of a new second does, before its inbox and transactions:
+
+1. index, guards, mark                               `oracle`, `guards`, `markets`
+2. funding                                           `funding`
+3. stops and take-profits that the mark has reached  `exchange.orders.triggers`
+4. liquidations, and the auctions that end halts     `liquidations`, `reopening`
+5. positions of owners who leave, markets that end   `departures`
+
+Withdrawals come after it, so money never leaves while somebody's loss is unpaid. To read on: what
+an account has is in `margin`, what it needs in `requirements`, and all changes go through `house`.
+`desk` takes the orders. `safeguards` lists what version 6 changes.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from typing import Final
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.custody import Custodian
+from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.orders.triggers import Triggers
+from outcry.exchange.pauses import Pauses
+from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
+from outcry.exchange.types.events import Event, RollupCut
+from outcry.exchange.types.faults import AccountBound, StateCorrupt
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis, Market
+from outcry.features.perpetuals.rules import records
+from outcry.features.perpetuals.rules.alarms import Alarms, slack_of
+from outcry.features.perpetuals.rules.backstops import LOOKS_PER_BLOCK_MAX, Backstops
+from outcry.features.perpetuals.rules.departures import Departures
+from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.funding import Funding
+from outcry.features.perpetuals.rules.funds import Funds
+from outcry.features.perpetuals.rules.guards import (
+    DEVELOPMENT_OPENING_UPDATES,
+    ENDED,
+    ENDING_TICKS_MIN,
+    OPENING_UPDATES,
+    Guard,
+)
+from outcry.features.perpetuals.rules.house import NO_SOURCE, House, in_order
+from outcry.features.perpetuals.rules.isolation import Isolation
+from outcry.features.perpetuals.rules.liquidations import Liquidations
+from outcry.features.perpetuals.rules.margin import Contract, Margin, up
+from outcry.features.perpetuals.rules.markets import PerpetualMarket
+from outcry.features.perpetuals.rules.oracle import Oracle
+from outcry.features.perpetuals.rules.queries import PerpetualQueries, check_leverage
+from outcry.features.perpetuals.rules.records import PerpetualsRecord
+from outcry.features.perpetuals.rules.requirements import exposures, free
+from outcry.features.perpetuals.rules.terms import insurance_address, margin_token, terms_of
+from outcry.features.perpetuals.types.actions import (
+    AddMargin,
+    Backstop,
+    Isolate,
+    RemoveMargin,
+    SetLeverage,
+)
+from outcry.features.perpetuals.types.errors import MarginShort
+from outcry.features.perpetuals.types.events import LeverageSet
+from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.sections import Form
+
+UPDATE_MS: Final = 1_000  # of block time between two price updates
+ROLLUP_MOVE_PPM: Final = 50_000  # a mark so far from that of the last rollup block wants the next:
+#                                  if the network dies, positions end at those marks
+
+
+class Perpetuals(PerpetualQueries, Custodian):
+    """All perpetual markets of an exchange, and all margin."""
+
+    actions = (AddMargin, RemoveMargin, SetLeverage, Isolate, Backstop)
+    form = Form("perpetuals", 1, PerpetualsRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        token, address = margin_token(context.genesis), insurance_address(context.network)
+        assert token is not None, "see `is_in`"
+        accounts, is_development = context.accounts, context.genesis.chain_id in DEVELOPMENT_CHAINS
+        insurance = accounts.open(address) if accounts.can_open(address) else accounts.fees
+        context.the(Rollups).ask(self, insurance)
+        self._terms = {terms.market: terms for terms in terms_of(context.genesis)}
+        self._opening_updates = DEVELOPMENT_OPENING_UPDATES if is_development else OPENING_UPDATES
+        self._is_listed = False
+        self._markets = {}
+        self._desks: dict[Contract, Desk] = {}
+        self.house = house = House(context, token, insurance)
+        self.alarms = Alarms(house)
+        self._funds = Funds(house)
+        self.backstops = Backstops(house)
+        self._isolation = Isolation(house, self._funds)
+        self.departures = Departures(house, self._desks, self._funds)
+        self.liquidations = Liquidations(house, self._desks, self.backstops)
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        return margin_token(genesis) is not None
+
+    def open_market(self, number: int, market: Market) -> None:
+        if not market.is_perpetual:
+            return
+        house, book = self.house, self.context.engine.books[number]
+        contract = house.contracts[number] = Contract(self._terms[market], book)
+        book.desk = self._desks[contract] = desk = Desk(house, contract)
+        book.call()
+        self.alarms.watch(contract)
+        funding = Funding(self.context.genesis.funding_ms)
+        self._markets[number] = PerpetualMarket(house, contract, desk, Guard(), funding)
+
+    def own_markets(self) -> Iterable[int]:
+        return self._markets
+
+    def pause_market(self, number: int) -> None:
+        if number in self._markets:
+            self._markets[number].pause()
+
+    # ---- blocks -------------------------------------------------------------------------------
+
+    def begin_block(self) -> None:
+        """Update the prices if a second has begun; with the first block, open the markets."""
+        context = self.context
+        if not self._is_listed:
+            self._list()
+        self.backstops.looks = LOOKS_PER_BLOCK_MAX
+        self.liquidations.losses.begin_day(context.time_ms)
+        if context.before_ms // UPDATE_MS < context.time_ms // UPDATE_MS:
+            self._update()
+        else:
+            self.liquidations.resume()
+
+    def _list(self) -> None:
+        """They come behind all markets that there are; one whose name is taken is left out."""
+        context, self._is_listed = self.context, True
+        taken = {market.symbol for market in context.markets}
+        for market in self._terms:
+            if market.symbol not in taken and len(context.markets) < MARKETS_EVER_ITEMS_MAX:
+                context.open_market(market)
+
+    def _update(self) -> None:
+        """See the module."""
+        context, oracle, triggers = (
+            self.context,
+            self.context.the(Oracle),
+            self.context.the(Triggers),
+        )
+        paused = context.the(Pauses).markets
+        markets = [
+            market
+            for number, market in self._markets.items()
+            if market.guard.state != ENDED and number not in paused
+        ]
+        self.liquidations.withdraw()
+        self.house.gains.begin(self.house.contracts.values())
+        for market in markets:
+            market.read(oracle.read(market.contract.number), self._opening_updates)
+            market.draw_band()
+        for number in paused.intersection(self._markets):
+            self._markets[number].read_index(oracle.read(number))
+        good = [market.contract for market in markets if market.contract.is_good]
+        for market in markets:
+            market.funding.update(self.house, market.contract, context.before_ms, context.time_ms)
+        triggers.follow_marks([(contract.number, contract.mark) for contract in good])
+        self.liquidations.review_orders()
+        self.liquidations.run(self.alarms.due(), [item for item in good if item.book.is_calling])
+        for market in markets:
+            market.draw_band()
+        self.departures.work()
+        for contract in good:
+            if contract.mark < ENDING_TICKS_MIN:
+                self._end(contract)
+
+    def _end(self, contract: Contract) -> None:
+        """Without a mark its asset is no collateral any more, and goes back to the wallets."""
+        collateral = contract.terms.collateral
+        for margin in in_order(self.house.margins.values()):
+            if collateral is not None and contract in margin.posted:
+                units = margin.posted[contract] * collateral.lot_units
+                self._funds.move(margin, collateral.token, -units, NO_SOURCE)
+        self._markets[contract.number].end()
+
+    def end_block(self) -> None:
+        if self._isolation.accounts:
+            self._isolation.end_block()
+
+    def look_back(self, events: Sequence[Event]) -> None:
+        """Note the marks at which a rollup block has valued the positions."""
+        if events and isinstance(events[-1], RollupCut):
+            for market in self._markets.values():
+                market.published = market.guard.mark
+
+    # ---- actions ------------------------------------------------------------------------------
+
+    def act(self, request: ActionContext) -> None:
+        """Carry out one of the `actions`. Errors: see where it leads; then nothing changed."""
+        margin, action, source = self.house.of(request.account), request.action, request.source
+        if isinstance(action, AddMargin):
+            self._funds.add(margin, action.token, action.units, source)
+            self.departures.leaving.pop(margin, None)
+        elif isinstance(action, RemoveMargin):
+            self._funds.remove(margin, action.token, action.units, source)
+        elif isinstance(action, SetLeverage):
+            self._set_leverage(margin, self._desk(action.market).contract, action.leverage, source)
+        elif isinstance(action, Isolate):
+            desk = self._desk(action.order.market)
+            check_leverage(desk.contract, action.leverage)
+            self.departures.leaving.pop(self._isolation.open(desk, request, action), None)
+        elif isinstance(action, Backstop):
+            self.backstops.place(self._desk(action.order.market), request, action)
+
+    def _desk(self, number: int) -> Desk:
+        """Errors: `UnknownMarket`, `NotPerpetual`."""
+        return self.find(self.context.engine.open_for(number).market).desk
+
+    def _set_leverage(self, margin: Margin, contract: Contract, times: int, source: bytes) -> None:
+        """Choose a leverage.
+
+        From: an envelope of the account with scope TRADE.
+        Checks: the market allows it; if it needs more margin than before, there is so much.
+        Effects: `LeverageSet`.
+        Errors: `LeverageTooHigh`, `MarginShort`; then nothing changed.
+        """
+        check_leverage(contract, times)
+        orders, trial = exposures(margin, self.house.contracts.values()), margin.copy()
+        trial.leverage = margin.leverage | {contract: times}
+        left = free(trial, orders, {})
+        if left < min(0, free(margin, orders, {})):
+            raise MarginShort(f"this needs {-left} units of margin more; add it, or close a part")
+        margin.leverage = trial.leverage
+        self.house.touch(margin)
+        self.context.engine.emit(
+            LeverageSet(source, margin.account.address, contract.number, times)
+        )
+
+    # ---- margin as its owner's money ----------------------------------------------------------
+
+    def holdings(self, account: Account) -> dict[int, int]:
+        """The value of its margin and its collateral. The pots count as the insurance's.
+
+        Errors: `StateCorrupt`.
+        """
+        margin = self.house.margins.get(account)
+        found = {} if margin is None else self._funds.holdings(margin)
+        if account is self.house.insurance:
+            found[self.house.token] = found.get(self.house.token, 0) + self.house.pots()
+        if min(found.values(), default=0) < 0:
+            raise StateCorrupt(f"account {account.index} would have less than nothing in the vault")
+        return found
+
+    def revalued(self) -> Iterable[Account]:
+        yield self.house.insurance
+        for contract in self.house.contracts.values():
+            yield from (margin.account for margin in contract.holders)
+
+    def wants_rollup(self) -> bool:
+        return any(
+            abs(market.guard.mark - market.published) * PPM >= market.published * ROLLUP_MOVE_PPM
+            for market in self._markets.values()
+            if market.published
+        )
+
+    def check_unbound(self, account: Account) -> None:
+        margin = self.house.margins.get(account)
+        if margin is not None and margin.positions:
+            whose = f"subaccount {account.number}" if account.number else "the account"
+            raise AccountBound(f"{whose} has positions; close them with outcry position close")
+
+    def give_back(self, account: Account, token: int, units: int, source: bytes) -> None:
+        """Opening orders give way; then what may leave does."""
+        margin = self.house.margins.get(account)
+        if margin is None or token not in self._funds.holdings(margin):
+            return
+        self.liquidations.drop_orders(margin, every=True)
+        step = self._funds.step(token)
+        units = min(up(units, step) * step or AMOUNT_MAX, self._funds.withdrawable(margin, token))
+        if units:
+            self._funds.move(margin, token, -units, source)
+
+    def forfeitable(self, account: Account, token: int) -> int:
+        """Dollars beyond the maintenance margin: a lost bond causes no liquidation."""
+        margin = self.house.margins.get(account)
+        if margin is None or token != self.house.token:
+            return 0
+        equity, needed = margin.health()
+        return max(0, min(margin.realisable(), equity - needed))
+
+    def surrender(self, account: Account, token: int, units: int, source: bytes) -> None:
+        self._funds.move(self.house.margins[account], token, -units, source)
+
+    def leave(self, account: Account, source: bytes) -> None:
+        for one in (account, *account.subaccounts.values()):
+            if one in self.house.margins:
+                self.departures.leave(self.house.margins[one], source)
+
+    # ---- what must hold, and what is kept -----------------------------------------------------
+
+    def count_held(self, held: list[int]) -> None:
+        self.house.count_held(held)
+
+    def in_care(self) -> Counter[int]:
+        found = Counter({self.house.token: self.house.held})
+        for contract in self.house.contracts.values():
+            if (collateral := contract.terms.collateral) is not None:
+                found[collateral.token] += contract.posted * collateral.lot_units
+        return found
+
+    def audit(self) -> None:
+        """Errors: `StateCorrupt`, also if an account has reached its limit without an alarm."""
+        self.house.audit()
+        for margin in set(self.house.margins.values()) - self.house.changed - self.alarms.near:
+            if slack_of(margin, self.alarms.orders_of(margin)) < 0:
+                raise StateCorrupt(f"account {margin.index} is at its limit, and nobody looks")
+
+    def counters(self) -> tuple[object, ...]:
+        """Positions follow from the events, marks from the reports; these sums tell a difference at
+        once. They count less any multiple of 2^63."""
+        sums = [
+            [item.mark, item.open_lots, item.funding & AMOUNT_MAX, item.pot & AMOUNT_MAX]
+            for item in self.house.contracts.values()
+        ]
+        return self.house.held & AMOUNT_MAX, sums
+
+    def record(self) -> PerpetualsRecord:
+        house, offered, leaving = self.house, self.liquidations.offered, self.departures.leaving
+        margins = [
+            item for item in in_order(house.margins.values()) if not records.is_empty(house, item)
+        ]
+        return PerpetualsRecord(
+            self._is_listed,
+            [records.contract_record(market) for market in self._markets.values()],
+            [records.margin_record(house, margin) for margin in margins],
+            self.backstops.record(),
+            sorted((item.index, where.number, item.forced) for item, where in offered.items()),
+            sorted((margin.index, source) for margin, source in leaving.items()),
+            records.losses_record(self.liquidations.losses),
+        )
+
+    def restore(self, record: PerpetualsRecord) -> None:
+        house, accounts = self.house, self.context.accounts.by_index
+        self._is_listed = record.is_listed
+        for kept in record.contracts:
+            records.restore_contract(self._markets[kept.market], kept)
+            if kept.guard.state == ENDED:
+                self.context.engine.close_book(kept.market)
+        margins = [records.restore_margin(house, kept) for kept in record.margins]
+        house.recount()
+        self._isolation.accounts.update(item.account for item in margins if item.isolated)
+        self.backstops.restore(record.backstops)
+        for index, market, number in record.offered:
+            margin = house.of(accounts[index])
+            margin.forced, self.liquidations.offered[margin] = number, house.contracts[market]
+        for index, source in record.leaving:
+            self.departures.leaving[house.of(accounts[index])] = source
+        records.restore_losses(self.liquidations.losses, record.losses)

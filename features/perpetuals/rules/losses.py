@@ -1,0 +1,178 @@
+"""Who pays when an account has lost more than it has.
+
+    losses.foresee(margin)                # before its positions are closed
+    losses.sell_collateral(margin)
+    losses.pay()                          # once, when all have been closed
+
+1. Its collateral: the insurance buys it, 5% below the mark.
+2. The insurance, but for one market no more in a day than a tenth of what it would have without
+   that day's debts.
+3. Those who have gained, in proportion, and never below their maintenance margin. With the
+   safeguards see `gains`; without them it is the open profit of positions on the other side.
+4. All who hold positions, in proportion to their value; then all margin. Never a free balance.
+
+Debts are cancelled first, and collected together. So nothing depends on who else is bankrupt, and
+the sum of all values, which no price changes, is always enough.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Iterable
+from typing import Final, NamedTuple, TypeAlias
+
+from outcry.exchange.money.conservation import DAY_MS
+from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.rules.house import House, in_order, told
+from outcry.features.perpetuals.rules.margin import Contract, Margin, up
+from outcry.features.perpetuals.rules.shares import spread
+from outcry.features.perpetuals.rules.steps import DISCOUNT_PPM_MAX, next_step
+from outcry.features.perpetuals.types.events import (
+    CollateralSold,
+    DebtCancelled,
+    InsurancePaid,
+    LossShared,
+)
+
+DAILY_PARTS: Final = 10  # the insurance pays one of so many parts in a day, for each market,
+DAILY_DOLLARS_MIN: Final = 1_000  # or so much if that is more
+
+_Side: TypeAlias = tuple[Contract, bool]  # and whether it is the long one
+
+
+class _Cause(NamedTuple):
+    """The `contract` in which an account needed most margin, and the `sides` that it was on."""
+
+    contract: Contract
+    sides: tuple[_Side, ...]
+
+
+class Losses:
+    """Since the `day` began, the insurance has paid so much `today`, by market.
+
+    Of all debts so far, it has paid `insured`, and traders have `shared` the rest.
+    """
+
+    def __init__(self, house: House) -> None:
+        self.day = self.insured = self.shared = 0
+        self.today: Counter[int] = Counter()
+        self._house = house
+        self._emit = house.context.engine.emit
+        self._causes: dict[Margin, _Cause] = {}
+        self._gains: dict[_Side, dict[Margin, int]] = {}  # of those on the other side
+        self._purchases: Counter[Contract] = Counter()
+
+    def begin_day(self, time_ms: int) -> None:
+        """Forget what the insurance has paid, if a day has begun."""
+        if self.day != time_ms // DAY_MS:
+            self.day = time_ms // DAY_MS
+            self.today.clear()
+
+    def sell_collateral(self, margin: Margin) -> None:
+        """Losses are paid in the margin's own token: sell as many lots as it takes.
+
+        Effects: `CollateralSold`.
+        """
+        house = self._house
+        for contract in sorted(margin.posted, key=lambda item: item.number):
+            price = max(1, contract.lot_worth * (PPM - DISCOUNT_PPM_MAX) // PPM)
+            lots = min(margin.posted[contract], up(-margin.value(), price))
+            collateral = contract.terms.collateral
+            if lots <= 0 or collateral is None:
+                return
+            house.post(margin, contract, -lots, house.insurance)
+            house.credit(margin, lots * price)
+            self._purchases[contract] += lots * price
+            sold = collateral.token, lots * collateral.lot_units, told(lots * price)
+            self._emit(CollateralSold(margin.account.address, *sold))
+
+    def foresee(self, margin: Margin) -> None:
+        """If an account has less than nothing, remember who has gained against it."""
+        step = next_step(margin) if margin.health()[0] < 0 else None
+        if step is None:
+            return
+        sides = tuple((contract, margin.size(contract) > 0) for contract in margin.contracts())
+        self._causes[margin] = _Cause(step.contract, sides)
+        for contract, is_long in sides:
+            if (contract, is_long) not in self._gains and not self._house.is_safeguarded:
+                self._gains[contract, is_long] = {
+                    other: max(0, held.size * contract.lot_worth - held.cost)
+                    for other, held in contract.holders.items()
+                    if (held.size > 0) != is_long
+                }
+
+    def pay(self) -> None:
+        """Cancel the debts of all who were foreseen, and have them and the purchases paid.
+
+        Effects: `DebtCancelled`, `InsurancePaid`, `LossShared`.
+        """
+        debts: Counter[_Cause] = Counter()
+        for margin, cause in self._causes.items():
+            if (debt := -margin.value()) > 0:
+                debts[cause] += debt
+                self._house.credit(margin, debt)
+                self._emit(DebtCancelled(margin.account.address, cause.contract.number, told(debt)))
+        for contract, units in self._purchases.items():
+            paid = min(units, self._house.insured)
+            self._house.take_from(self._house.insurance, paid)
+            self._socialise(contract, units - paid)
+        for (contract, sides), debt in debts.items():
+            debt -= self._insure(contract, min(debt, self._allowance(contract)))
+            if debt:
+                debt -= self._share(contract, debt, self._profits(sides), "profit")
+            self._socialise(contract, debt)
+        self._causes, self._gains, self._purchases = {}, {}, Counter()
+        self._house.gains.end()
+
+    def _allowance(self, contract: Contract) -> int:
+        """What the insurance may still pay today."""
+        whole = self._house.insured + self.today.total()
+        daily = max(whole // DAILY_PARTS, DAILY_DOLLARS_MIN * contract.terms.dollar)
+        return max(0, daily - self.today[contract.number])
+
+    def _insure(self, contract: Contract, debt: int) -> int:
+        """Have the insurance pay as much of a debt as it can; that."""
+        house = self._house
+        paid = min(debt, house.insured)
+        if paid:
+            house.take_from(house.insurance, paid)
+            self.today[contract.number] += paid
+            self.insured += paid
+            self._emit(InsurancePaid(house.insurance.address, contract.number, paid))
+        return paid
+
+    def _profits(self, sides: Iterable[_Side]) -> dict[Margin, int]:
+        """What those can pay who have gained, against accounts on these sides."""
+        if self._house.is_safeguarded:
+            gains = self._house.gains.of_all()
+        else:
+            gains = sum((Counter(self._gains[side]) for side in sides), Counter())
+        found = {}
+        for margin in in_order(gains):
+            value, needed = margin.standing()
+            found[margin] = max(0, min(gains[margin], value, value + margin.backing() - needed))
+        return found
+
+    def _socialise(self, contract: Contract, debt: int) -> None:
+        """If all margins are empty, the rest is the insurance's, whatever it has paid today; or it
+        is in the pots, by rounding, and comes out when the positions end."""
+        house = self._house
+        payers: list[Callable[[Margin], bool]] = [lambda margin: bool(margin.positions), bool]
+        for pays in payers:
+            if debt:
+                values = {
+                    one: one.value() for one in in_order(filter(pays, house.margins.values()))
+                }
+                debt -= self._share(contract, debt, values, "socialised")
+        if debt > house.insured:
+            for each in house.contracts.values():
+                house.close_all(each)
+        self._insure(contract, debt)
+
+    def _share(self, contract: Contract, debt: int, weights: dict[Margin, int], reason: str) -> int:
+        """Have margins pay as much of a debt as they can; that."""
+        parts = spread(debt, weights)
+        for margin, part in parts.items():
+            self._house.credit(margin, -part)
+            self._house.gains.count_payment(margin, part)
+            self._emit(LossShared(margin.account.address, contract.number, told(part), reason))
+        self.shared += sum(parts.values())
+        return sum(parts.values())

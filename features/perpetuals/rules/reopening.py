@@ -1,0 +1,93 @@
+"""The auction with which a perpetual market opens, and ends a halt.
+
+The price is that of all auctions, see `exchange.matching.auctions`; both sides pay the maker's fee.
+An order whose account cannot afford its trade ends. If orders still cross after that, they meet at
+the price that is found for them; in the end, at the one that is nearest to the mark. With the
+safeguards, a limit beyond the band counts as its edge, and an order that its account could not
+afford at that limit does not count for the price.
+"""
+
+from collections.abc import Iterator
+from itertools import groupby
+from typing import Final, NamedTuple
+
+from outcry.exchange.loops import steps
+from outcry.exchange.matching.auctions import clear
+from outcry.exchange.matching.book import Book, BookSide, Order
+from outcry.exchange.types.events import Reopened
+from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.funding import tradable_lots
+from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.margin import Contract
+from outcry.features.perpetuals.rules.plan import Party, Plan
+from outcry.features.perpetuals.rules.requirements import direction, within_band
+
+ROUNDS_MAX: Final = 4  # each counts all orders that cross, and one that ends can force another
+
+
+def reopen(house: House, desk: Desk) -> None:
+    """Let all orders meet that have waited; from then on they meet at once.
+
+    Effects: `Reopened`, those of `Desk.meet`, and `Closed` for what is left of IOC orders.
+    """
+    contract, book, engine = desk.contract, desk.contract.book, house.context.engine
+    engine.emit(Reopened(book.market))
+    most = 1 + sum(1 for side in (book.bids, book.asks) for _ in side.orders())
+    for _ in range(ROUNDS_MAX):
+        found = clear(_levels(house, contract, book.bids), _levels(house, contract, book.asks))
+        if not found:
+            break
+        for first in _crossings(book, most):
+            if not first.ask <= found.price <= first.bid:
+                break
+            _meet(house, desk, first.orders, found.price)
+    for first in _crossings(book, most):
+        _meet(house, desk, first.orders, min(max(first.ask, contract.mark), first.bid))
+    engine.end_passing(book)
+    book.trade()
+
+
+class _Crossing(NamedTuple):
+    """The best prices, and the first `orders` there, the older one first."""
+
+    bid: int
+    ask: int
+    orders: tuple[Order, Order]
+
+
+def _crossings(book: Book, most: int) -> Iterator[_Crossing]:
+    """The first orders, as long as the book is crossed. The caller ends one of each pair."""
+    for _ in steps(most, "an auction"):
+        bid, ask = book.bids.best, book.asks.best
+        if bid is None or ask is None or bid.price < ask.price:
+            return
+        older, younger = sorted((bid.head, ask.head), key=lambda order: order.number)
+        yield _Crossing(bid.price, ask.price, (older, younger))
+
+
+def _levels(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[int, int]]:
+    def limit(price: int) -> int:
+        return within_band(contract, direction(side.side), price) if house.is_safeguarded else price
+
+    found = tradable_lots(house, contract, side)
+    offered = ((limit(order.level.price), lots) for order, lots in found if lots)
+    for price, orders in groupby(offered, key=lambda item: item[0]):
+        yield price, sum(lots for _, lots in orders)
+
+
+def _meet(house: House, desk: Desk, orders: tuple[Order, Order], price: int) -> None:
+    """Let the first bid and the first ask trade, or end the one that may not."""
+    contract = desk.contract
+    maker, taker = (Party.resting(house.of(order.account), order) for order in orders)
+    lots = min(
+        min(order.remaining, party.margin.closable(contract, party.direction))
+        if order.number in party.margin.reducing
+        else order.remaining
+        for order, party in zip(orders, (maker, taker), strict=True)
+    )
+    reasons = Plan(house, contract).trade(maker, taker, lots, price)
+    if not any(reasons):
+        desk.meet((maker, orders[0].number), (taker, orders[1].number), lots, price, orders)
+    for order, reason in zip(orders, reasons, strict=True):
+        if reason:
+            desk.remove(order, reason)

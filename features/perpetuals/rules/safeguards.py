@@ -1,0 +1,68 @@
+"""The rules that version 6 of the protocol adds to perpetual futures.
+
+- No trade is beyond the band, and no order rests that could trade only there: `plan`, `desk`.
+- Debts are shared by the gain since the previous marks: `gains`, `losses`.
+- Orders count for a price or a decision only if their accounts can afford the trade: `funding`,
+  `reopening`, `desk`.
+- What costs nothing adds no work to a price update. Open orders set no alarms, and are reviewed in
+  turns; so are accounts that leave; dust does not wait for a taker; a liquidation looks at no
+  backstop offer behind one that refuses its price: `liquidations`, `departures`, `backstops`.
+
+Those modules ask `House.is_safeguarded`.
+"""
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
+from outcry.exchange.types.faults import StateCorrupt
+from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.features.perpetuals.rules.feature import Perpetuals
+from outcry.features.perpetuals.rules.house import in_order
+from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.sections import Form
+
+
+class SafeguardsRecord(Record):
+    """The indexes of accounts, the one whose turn is next first: those whose orders are `reviewed`,
+    and those that are `leaving`."""
+
+    reviewed: list[Unsigned]
+    leaving: list[Unsigned]
+
+
+class PerpetualSafeguards(Feature):
+    """Turns these rules on, also for orders and positions that are open, and stores the turns."""
+
+    form = Form("safeguards", 1, SafeguardsRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        perpetuals = context.the(Perpetuals)
+        self._house = house = perpetuals.house
+        self._leaving = perpetuals.departures.leaving
+        house.is_safeguarded = True
+        perpetuals.backstops.sort()
+        for margin in in_order(house.margins.values()):
+            if house.has_orders(margin):
+                house.reviewed[margin] = None
+            if margin in self._leaving:
+                self._leaving.move_to_end(margin)
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        return Perpetuals.is_in(genesis)
+
+    def audit(self) -> None:
+        """Errors: `StateCorrupt` if an account has orders that no review would come to."""
+        for margin in self._house.margins.values():
+            if self._house.has_orders(margin) and margin not in self._house.reviewed:
+                raise StateCorrupt(f"the orders of account {margin.index} are never reviewed")
+
+    def record(self) -> SafeguardsRecord:
+        reviewed = [margin.index for margin in self._house.reviewed]
+        return SafeguardsRecord(reviewed, [margin.index for margin in self._leaving])
+
+    def restore(self, record: SafeguardsRecord) -> None:
+        house, accounts = self._house, self.context.accounts.by_index
+        house.reviewed.update((house.of(accounts[index]), None) for index in record.reviewed)
+        for index in record.leaving:
+            self._leaving.move_to_end(house.of(accounts[index]))

@@ -1,0 +1,1 @@
+"""A node's part in perpetual futures: routes, channels, history, and the oracle's sources."""

@@ -1,0 +1,239 @@
+"""Routes about an account's margin: its positions, its history, and what an order would need."""
+
+from typing import Annotated, Final, Literal
+
+import msgspec
+
+from outcry.answers.node import Refusal
+from outcry.answers.texts import SideText
+from outcry.exchange import Exchange
+from outcry.exchange.types.actions import (
+    PRICE_TICKS_MAX,
+    SIZE_LOTS_MAX,
+    Lifetime,
+    Place,
+    Reduce,
+    SelfTrade,
+    Side,
+)
+from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
+from outcry.features.perpetuals.rules.terms import margin_token
+from outcry.features.perpetuals.rules.views import MarginView as Margin
+from outcry.features.perpetuals.rules.views import PositionView as Position
+from outcry.features.perpetuals.service.market_routes import ROWS, perpetual_id, perpetuals_of
+from outcry.features.perpetuals.types.actions import Leverage
+from outcry.features.perpetuals.types.errors import PositionTooLarge
+from outcry.features.perpetuals.types.responses import (
+    BackstopView,
+    MarginEntryView,
+    MarginHistory,
+    MarginView,
+    OwnMargins,
+    PositionView,
+    PostedView,
+    PreviewView,
+)
+from outcry.node.api.accounts import AccountQuery
+from outcry.node.api.markets import Limit, side_text
+from outcry.node.api.refusals import action_refusal
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.texts import GivenHex20, GivenNumber, GivenSymbol, hexed, unhexed
+from outcry.primitives.codec import AMOUNT_MAX
+from outcry.storage import MARGIN_TOKEN, MarginEntryRow
+
+_SIDES: Final = {"buy": Side.BUY, "sell": Side.SELL}
+
+
+class MarginHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    address: GivenHex20
+    market: GivenSymbol | None = None
+    limit: Limit = ROWS
+    before: GivenNumber | None = None
+
+
+class PreviewQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """Without a `price` the order is at the market, and without `leverage` at the account's. With
+    `isolated` units it is in a subaccount that has them as its margin."""
+
+    address: GivenHex20
+    market: GivenSymbol
+    side: SideText
+    size: Annotated[int, msgspec.Meta(ge=1, le=SIZE_LOTS_MAX)]
+    price: Annotated[int, msgspec.Meta(ge=0, le=PRICE_TICKS_MAX)] = 0
+    leverage: Leverage | None = None
+    isolated: GivenNumber = 0
+    reduce_only: Literal["true", "false"] = "false"
+
+
+def own_margins(exchange: Exchange, address: bytes) -> OwnMargins:
+    """After the newest block. Errors: `NotPerpetual`, `UnknownAccount`."""
+    found = perpetuals_of(exchange).margins(address)
+    return OwnMargins([_margin(exchange, item, address) for item in found])
+
+
+def _token(exchange: Exchange) -> int:
+    token = margin_token(exchange.genesis)
+    assert token is not None, "nobody has margin in a network without it"
+    return token
+
+
+def _number(exchange: Exchange, address: bytes, asker: bytes) -> int:
+    """That of an account; in a preview also of a subaccount that `asker` would open."""
+    account = exchange.accounts.get(address)
+    if account is not None:
+        return account.number
+    numbers = range(SUBACCOUNTS_PER_OWNER_MAX, 0, -1)
+    return next(
+        one for one in numbers if subaccount_address(exchange.network, asker, one) == address
+    )
+
+
+def _margin(exchange: Exchange, found: Margin, asker: bytes) -> MarginView:
+    markets, tokens = exchange.markets, exchange.genesis.tokens
+    return MarginView(
+        address=hexed(found.address),
+        subaccount=_number(exchange, found.address, asker),
+        height=exchange.height,
+        token=_token(exchange),
+        isolated=None if found.isolated is None else markets[found.isolated].symbol,
+        cash=found.cash,
+        value=found.value,
+        equity=found.equity,
+        initial=found.initial,
+        maintenance=found.maintenance,
+        free=found.free,
+        withdrawable=found.withdrawable,
+        health=found.health,
+        positions=[_position(item, markets[item.market].symbol) for item in found.positions],
+        collateral=[
+            PostedView(
+                item.token, tokens[item.token].symbol, item.units, item.worth, item.withdrawable
+            )
+            for item in found.posted
+        ],
+        backstops=[
+            backstop_view(
+                item.source,
+                item.order,
+                item.request,
+                item.left,
+                markets[item.request.market].symbol,
+            )
+            for item in found.backstops
+        ],
+        leverage={markets[market].symbol: times for market, times in found.leverage.items()},
+    )
+
+
+def _position(found: Position, symbol: str) -> PositionView:
+    return PositionView(
+        market=symbol,
+        size=found.size,
+        cost=found.cost,
+        mark=found.mark,
+        profit=found.profit,
+        realised=found.realised,
+        funding=found.funding,
+        leverage=found.leverage,
+        maintenance=found.maintenance,
+        liquidation_price=found.liquidation_price,
+    )
+
+
+def backstop_view(
+    source: bytes, order: int, request: Place, left: int, symbol: str
+) -> BackstopView:
+    """A backstop offer that has `left` lots; `symbol` is its market's."""
+    return BackstopView(
+        envelope=hexed(source),
+        order=order,
+        market=symbol,
+        side=side_text(request.side),
+        price=request.price,
+        size=request.size,
+        remaining=left,
+        client_id=request.client_id,
+    )
+
+
+def _entry(exchange: Exchange, row: MarginEntryRow) -> MarginEntryView:
+    return MarginEntryView(
+        number=row.position,
+        time_ms=row.time_ms,
+        height=row.height,
+        kind=row.kind,
+        market=None if row.market is None else exchange.markets[row.market].symbol,
+        size=row.size,
+        price=row.price,
+        token=_token(exchange) if row.token == MARGIN_TOKEN else row.token,
+        units=row.units,
+        fee=row.fee,
+    )
+
+
+def _check_figures(after: Margin) -> None:
+    """Errors: `PositionTooLarge` if they are beyond what answers can say."""
+    sums = after.cash, after.value, after.equity, after.initial, after.free
+    if max(map(abs, (*sums, *(item.cost for item in after.positions)))) > AMOUNT_MAX:
+        raise PositionTooLarge(f"the order is worth more than {AMOUNT_MAX} units; make it smaller")
+
+
+async def read_margins(call: Call[AccountQuery, Nothing]) -> OwnMargins:
+    """Errors: `NotPerpetual`, `UnknownAccount`."""
+    return own_margins(call.node.exchange, unhexed(call.parameters.address))
+
+
+async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> MarginHistory:
+    """Errors: `NotPerpetual` and `UnknownMarket`, for a `market`. An account without entries has
+    none; that is no error."""
+    query, node = call.parameters, call.node
+    market = None if query.market is None else perpetual_id(node.exchange, query.market)
+    rows = await call.services.read(
+        node.index.margin_entries, unhexed(query.address), market, query.limit, query.before
+    )
+    return MarginHistory([_entry(node.exchange, row) for row in rows])
+
+
+async def read_preview(call: Call[PreviewQuery, Nothing]) -> PreviewView:
+    """Errors: `NotPerpetual`, `UnknownMarket`, `UnknownAccount`, `PriceUncertain`,
+    `LeverageTooHigh`, `PositionTooLarge`; if isolated `IsolationRefused`, `InsufficientFunds`."""
+    query, exchange = call.parameters, call.node.exchange
+    address = unhexed(query.address)
+    kind = Reduce if query.reduce_only == "true" else Place
+    lifetime = Lifetime.GTC if query.price else Lifetime.IOC
+    request = perpetual_id(exchange, query.market), _SIDES[query.side], query.price, query.size
+    order = kind(*request, lifetime, SelfTrade.CANCEL_RESTING, "")
+    found = perpetuals_of(exchange).preview(address, order, query.leverage or 0, query.isolated)
+    _check_figures(found.after)
+    refusal: Refusal | None = None if found.refusal is None else action_refusal(*found.refusal)
+    after = _margin(exchange, found.after, address)
+    return PreviewView(query.market, found.price, found.fee, found.needed, after, refusal)
+
+
+_MARGIN = "/v1/accounts/{address}/margin"
+MARGIN_ROUTES = [
+    Route(
+        "GET",
+        _MARGIN,
+        "The margin and positions of an account, and of its isolated subaccounts",
+        read_margins,
+        OwnMargins,
+        AccountQuery,
+    ),
+    Route(
+        "GET",
+        _MARGIN + "/history",
+        "All that has changed an account's margin, newest first",
+        list_margin_entries,
+        MarginHistory,
+        MarginHistoryQuery,
+    ),
+    Route(
+        "GET",
+        _MARGIN + "/preview",
+        "The margin and the liquidation price that an account would have after an order",
+        read_preview,
+        PreviewView,
+        PreviewQuery,
+    ),
+]

@@ -1,0 +1,210 @@
+"""Routes about perpetual markets: their terms and prices, funding, liquidations, the insurance."""
+
+from decimal import Decimal
+from functools import partial
+from typing import Final
+
+import msgspec
+
+from outcry.exchange import Exchange
+from outcry.features.perpetuals.rules.feature import Perpetuals as Feature
+from outcry.features.perpetuals.rules.terms import DOLLARS, margin_token
+from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
+from outcry.features.perpetuals.service.price_notes import price_note
+from outcry.features.perpetuals.types.errors import NotPerpetual
+from outcry.features.perpetuals.types.responses import (
+    CollateralView,
+    Instalments,
+    InstalmentView,
+    InsuranceView,
+    Liquidations,
+    LiquidationView,
+    MarginTierView,
+    Perpetuals,
+    PerpetualView,
+)
+from outcry.node.api.markets import Limit, market_id, side_text
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.texts import GivenNumber, GivenSymbol, hexed
+from outcry.storage import LiquidationRow
+
+ROWS: Final = 100
+
+
+class PerpetualQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: GivenSymbol
+
+
+class PerpetualHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: GivenSymbol
+    limit: Limit = ROWS
+    before: GivenNumber | None = None
+
+
+def perpetuals_of(exchange: Exchange) -> Feature:
+    """Errors: `NotPerpetual` if the network has no perpetual markets."""
+    if exchange.perpetuals is not None:
+        return exchange.perpetuals
+    if margin_token(exchange.genesis) is None:
+        raise NotPerpetual(
+            f"this network has no perpetual markets, because it has none of {', '.join(DOLLARS)} "
+            "as their margin; trade in the spot markets of /v1/markets"
+        )
+    raise NotPerpetual(
+        "perpetual markets come with version 3 of the protocol, and the network lives by version "
+        f"{exchange.version}; outcry status says when the next one starts"
+    )
+
+
+def perpetual_id(exchange: Exchange, symbol: str) -> int:
+    """The id of the perpetual market that is called so. Errors: `NotPerpetual`, `UnknownMarket`."""
+    perpetuals_of(exchange)
+    number = market_id(exchange, symbol)
+    if not exchange.markets[number].is_perpetual:
+        raise NotPerpetual(f"{symbol} is a spot market; choose one of /v1/perpetuals")
+    return number
+
+
+def named_perpetual(exchange: Exchange, symbol: str) -> PerpetualView:
+    """The market after the newest block. Errors: `NotPerpetual`, `UnknownMarket`."""
+    return _view(exchange, perpetuals_of(exchange).market(perpetual_id(exchange, symbol)))
+
+
+def _view(exchange: Exchange, found: Perpetual) -> PerpetualView:
+    terms, tokens = found.terms, exchange.genesis.tokens
+    market, collateral = terms.market, None
+    if terms.collateral is not None:
+        token, lot_units, haircut_ppm = terms.collateral
+        symbol = tokens[token].symbol
+        collateral = CollateralView(token, symbol, lot_units, haircut_ppm, found.posted)
+    return PerpetualView(
+        id=found.market,
+        symbol=market.symbol,
+        asset=terms.asset,
+        quote=tokens[market.quote].symbol,
+        quote_token=market.quote,
+        lot=f"{Decimal(terms.lot.numerator) / terms.lot.denominator:f}",
+        tick_units=market.tick_units,
+        maker_ppm=market.maker_ppm,
+        taker_ppm=market.taker_ppm,
+        leverage_max=terms.leverage_max,
+        tiers=[MarginTierView(*tier) for tier in terms.tiers],
+        collateral=collateral,
+        state=found.state,
+        note=price_note(found),
+        mark=found.mark or None,
+        index=found.index or None,
+        reporting_ppm=found.reporting_ppm,
+        rate_ppm=found.rate_ppm,
+        rate_until_ms=found.rate_until_ms,
+        next_rate_ppm=found.next_rate_ppm,
+        open_interest=found.open_lots,
+        waiting_liquidations=found.waiting,
+    )
+
+
+def liquidation_view(row: LiquidationRow) -> LiquidationView:
+    return LiquidationView(
+        number=row.position,
+        time_ms=row.time_ms,
+        height=row.height,
+        account=hexed(row.account),
+        side=side_text(row.side),
+        size=row.size,
+        price=row.price,
+        deleveraged=bool(row.deleveraged),
+    )
+
+
+def _insurance(exchange: Exchange) -> InsuranceView:
+    """Counts all accounts. Errors: `NotPerpetual`."""
+    funds, tokens = perpetuals_of(exchange).funds(), exchange.genesis.tokens
+    return InsuranceView(
+        height=exchange.height,
+        token=funds.token,
+        address=hexed(funds.insurance_address),
+        units=funds.insurance,
+        bought={tokens[token].symbol: units for token, units in funds.bought.items()},
+        paid=funds.insurance_paid,
+        shared=funds.shared,
+        margins=funds.margins,
+        pots=funds.pots,
+        held=funds.held,
+        supply=funds.supply,
+    )
+
+
+async def list_perpetuals(call: Call[Nothing, Nothing]) -> Perpetuals:
+    """A network without any has none; that is no error."""
+    exchange = call.node.exchange
+    found = [] if exchange.perpetuals is None else exchange.perpetuals.markets()
+    return Perpetuals(exchange.height, exchange.time_ms, [_view(exchange, item) for item in found])
+
+
+async def read_perpetual(call: Call[PerpetualQuery, Nothing]) -> PerpetualView:
+    """Errors: `NotPerpetual`, `UnknownMarket`."""
+    return named_perpetual(call.node.exchange, call.parameters.symbol)
+
+
+async def list_instalments(call: Call[PerpetualHistoryQuery, Nothing]) -> Instalments:
+    """Errors: `NotPerpetual`, `UnknownMarket`."""
+    query, node = call.parameters, call.node
+    market = perpetual_id(node.exchange, query.symbol)
+    rows = await call.services.read(node.index.instalments, market, query.limit, query.before)
+    return Instalments(
+        query.symbol,
+        [
+            InstalmentView(row.position, row.time_ms, row.height, row.rate_ppm, row.mark)
+            for row in rows
+        ],
+    )
+
+
+async def list_liquidations(call: Call[PerpetualHistoryQuery, Nothing]) -> Liquidations:
+    """Errors: `NotPerpetual`, `UnknownMarket`."""
+    query, node = call.parameters, call.node
+    market = perpetual_id(node.exchange, query.symbol)
+    rows = await call.services.read(node.index.liquidations, market, query.limit, query.before)
+    return Liquidations(query.symbol, [liquidation_view(row) for row in rows])
+
+
+async def read_insurance(call: Call[Nothing, Nothing]) -> InsuranceView:
+    """As of a recent block, whose height it tells. Errors: `NotPerpetual`."""
+    exchange = call.node.exchange
+    return call.services.insurance.get(exchange.height, partial(_insurance, exchange))
+
+
+_PERPETUAL = "/v1/perpetuals/{symbol}"
+PERPETUAL_ROUTES = [
+    Route(
+        "GET",
+        "/v1/perpetuals",
+        "All perpetual markets with their terms, prices, funding and open interest",
+        list_perpetuals,
+        Perpetuals,
+    ),
+    Route("GET", _PERPETUAL, "A perpetual market", read_perpetual, PerpetualView, PerpetualQuery),
+    Route(
+        "GET",
+        _PERPETUAL + "/funding",
+        "The instalments of a perpetual market's funding, newest first",
+        list_instalments,
+        Instalments,
+        PerpetualHistoryQuery,
+    ),
+    Route(
+        "GET",
+        _PERPETUAL + "/liquidations",
+        "The liquidations in a perpetual market, newest first",
+        list_liquidations,
+        Liquidations,
+        PerpetualHistoryQuery,
+    ),
+    Route(
+        "GET",
+        "/v1/insurance",
+        "The insurance of perpetual markets, and a count of all margin",
+        read_insurance,
+        InsuranceView,
+    ),
+]

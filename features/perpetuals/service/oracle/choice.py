@@ -1,0 +1,126 @@
+"""Which sources a configuration asks for. Nothing is contacted here.
+
+chosen = choose(config, genesis, now_ms)
+chosen.outside, chosen.has_own_book, chosen.warnings
+"""
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Final
+
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.perpetuals.rules.oracle import SOURCES_MIN
+from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
+from outcry.features.perpetuals.service.oracle.replay import read_replay
+from outcry.features.perpetuals.service.oracle.settings import AUTO, OWN_BOOK, REPLAY, WALK
+from outcry.features.perpetuals.service.oracle.simulated import Series, Simulated
+from outcry.features.perpetuals.service.oracle.source import Source
+from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, SteeringFile
+from outcry.features.perpetuals.service.oracle.walk import Walk
+from outcry.node.config import Config
+from outcry.node.faults import ConfigInvalid
+
+REPORT_IDLE_MS_MAX: Final = 1_500  # with rarer links an idle validator's prices grow too old
+_URL = re.compile(r"https?://[^\s/?#]+[^\s#]*", re.ASCII)
+_WHERE: Final = "source under [oracle]"
+
+
+@dataclass(frozen=True)
+class Choice:
+    """The sources `outside` the network, and whether its own book is one more.
+
+    `warnings` say what will keep the validator's prices from counting, and what to do.
+    """
+
+    outside: tuple[Source, ...]
+    has_own_book: bool
+    warnings: tuple[str, ...]
+
+
+def is_development(genesis: NetworkGenesis) -> bool:
+    """Whether prices may be simulated."""
+    return genesis.exchange.chain_id in DEVELOPMENT_CHAINS
+
+
+def choose(config: Config, genesis: NetworkGenesis, now_ms: Callable[[], int]) -> Choice:
+    """The sources of a validator, none of which runs yet. Errors: `ConfigInvalid`."""
+    outside: dict[str, Source] = {}
+    written = _written(config, genesis)
+    for text in written:
+        if text.lower() == OWN_BOOK:
+            continue
+        source = _source(text, config, genesis, now_ms)
+        if source.name in outside:
+            raise ConfigInvalid(
+                f"{_WHERE} names {source.name} twice, and it counts once; leave one out"
+            )
+        outside[source.name] = source
+    sources, has_own_book = tuple(outside.values()), len(outside) < len(written)
+    warnings = _warnings(config, sources) if terms_of(genesis.exchange) else []
+    return Choice(sources, has_own_book, tuple(warnings))
+
+
+def _written(config: Config, genesis: NetworkGenesis) -> list[str]:
+    source = config.oracle.source
+    if source == AUTO:
+        return [WALK] if is_development(genesis) else [*EXCHANGES, OWN_BOOK]
+    return [text.strip() for text in ([source] if isinstance(source, str) else source)]
+
+
+def _source(
+    text: str, config: Config, genesis: NetworkGenesis, now_ms: Callable[[], int]
+) -> Source:
+    """A URL may hold a key, so no message repeats it. Errors: `ConfigInvalid`."""
+    name, _, rest = text.partition(":")
+    name = name.lower()
+    if name in (WALK, REPLAY):
+        return _simulated(name, rest, config, genesis)
+    if name not in EXCHANGES:
+        raise ConfigInvalid(
+            f"{_WHERE} has {name[:40]!r}, which is no source; write {', '.join(EXCHANGES)} or "
+            f"{OWN_BOOK}, each in quotes of its own, or {WALK}:SEED or {REPLAY}:FILE"
+        )
+    if rest and not _URL.fullmatch(rest):
+        raise ConfigInvalid(
+            f'{_WHERE} has no URL behind {name}; write "{name}", or "{name}:https://HOST"'
+        )
+    return EXCHANGES[name]([terms.asset for terms in terms_of(genesis.exchange)], now_ms, rest)
+
+
+def _simulated(kind: str, rest: str, config: Config, genesis: NetworkGenesis) -> Simulated:
+    """Errors: `ConfigInvalid`."""
+    if not is_development(genesis):
+        raise ConfigInvalid(
+            f"{_WHERE} has {kind}, which makes prices up, and chain {genesis.exchange.chain_id} is "
+            "no development chain; name exchanges there, or leave it out to ask all"
+        )
+    series: Series
+    if kind == WALK:
+        rest = rest or genesis.network_id()[:4].hex()
+        series, name = Walk(rest), f"{WALK}:{rest}"
+    elif rest:
+        path = config.path(rest)
+        series, name = read_replay(path, terms_of(genesis.exchange)), f"{REPLAY}:{path.name}"
+    else:
+        raise ConfigInvalid(f'{_WHERE} has {REPLAY} without a file; write "{REPLAY}:prices.csv"')
+    settings, usual = config.oracle, config.path(config.node.genesis).with_name(FILE_NAME)
+    steering = SteeringFile(config.path(settings.steering) if settings.steering else usual)
+    return Simulated(name, series, genesis.time_ms, config.node.name, settings, steering)
+
+
+def _warnings(config: Config, sources: tuple[Source, ...]) -> list[str]:
+    found = []
+    if len(sources) < SOURCES_MIN and all(source.kind != "simulated" for source in sources):
+        found.append(
+            f"a report of prices needs {SOURCES_MIN} exchanges, and {_WHERE} names "
+            f"{len(sources)}; name more, or leave it out to ask all"
+        )
+    if config.timing.report_idle_ms > REPORT_IDLE_MS_MAX:
+        found.append(
+            "this validator's prices are often too old to count; set report_idle_ms under "
+            f"[timing] to {REPORT_IDLE_MS_MAX} or less"
+        )
+    return found

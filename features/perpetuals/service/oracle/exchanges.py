@@ -1,0 +1,189 @@
+"""The exchanges that a validator can ask for prices in US dollars, all without a key.
+
+source = EXCHANGES["kraken"](["BTC", "ETH"], now_ms)
+"""
+
+from collections.abc import Mapping
+from contextlib import suppress
+from datetime import datetime
+
+from outcry.features.perpetuals.service.oracle.tickers import Ticker, Top, Unusable
+
+
+class Bitfinex(Ticker):
+    """The top of the book, where an ask has a negative amount; the tickers allow too few requests.
+
+    The book allows 240 requests a minute, but the general rules say 90 at most, and block an
+    address for a minute: https://docs.bitfinex.com/reference/rest-public-book,
+    https://docs.bitfinex.com/docs/requirements-and-limitations
+    """
+
+    name = "bitfinex"
+    base_url = "https://api-pub.bitfinex.com"
+    requests_per_minute = 90
+    too_often = ("ERR_RATE_LIMIT", "ratelimit")
+    blocked_ms = 60_000
+
+    def path(self, asset: str) -> str:
+        return f"/v2/book/t{asset}USD/P0?len=1"
+
+    def top(self, answer: object, _asset: str) -> Top | None:
+        match answer:
+            case [[bid, _, bought, *_], [ask, _, sold, *_]]:
+                if str(sold).startswith("-") and not str(bought).startswith("-"):
+                    return Top(bid, ask)
+        return None
+
+    def refusal(self, answer: object) -> str:
+        match answer:
+            case ["error", _, str(said)] | {"error": str(said)}:
+                return said
+        return ""
+
+
+class Bitstamp(Ticker):
+    """The ticker, which is stamped with the second in which it was made.
+
+    400 requests a second, and 10,000 in ten minutes: https://www.bitstamp.net/api/
+    """
+
+    name = "bitstamp"
+    base_url = "https://www.bitstamp.net"
+    requests_per_minute = 1_000
+    too_often = ("400.002", "400.067", "400.068")
+
+    def path(self, asset: str) -> str:
+        return f"/api/v2/ticker/{asset.lower()}usd/"
+
+    def top(self, answer: object, _asset: str) -> Top | None:
+        match answer:
+            case {"bid": bid, "ask": ask, "timestamp": str(second)}:
+                with suppress(ValueError):
+                    return Top(bid, ask, int(second) * 1_000 + 999)
+        return None
+
+    def refusal(self, answer: object) -> str:
+        match answer:
+            case {"response_code": str(code), **rest}:
+                return f"{code} {rest.get('response_explanation', '')}".strip()
+            case {"status": "error", "reason": str(said)} | {"message": str(said)}:
+                return said
+        return ""
+
+
+class Coinbase(Ticker):
+    """The top of the book of Coinbase Exchange; its ticker has the time of the last trade.
+
+    10 requests a second: https://docs.cdp.coinbase.com/exchange/rest-api/rate-limits
+    """
+
+    name = "coinbase"
+    base_url = "https://api.exchange.coinbase.com"
+    requests_per_minute = 600
+
+    def path(self, asset: str) -> str:
+        return f"/products/{asset}-USD/book?level=1"
+
+    def top(self, answer: object, asset: str) -> Top | None:
+        match answer:
+            case {"auction_mode": True}:
+                raise Unusable(f"its book of {asset} is in an auction")
+            case {"bids": [[bid, *_], *_], "asks": [[ask, *_], *_], "time": str(time)}:
+                with suppress(ValueError):
+                    return Top(bid, ask, round(datetime.fromisoformat(time).timestamp() * 1_000))
+        return None
+
+    def refusal(self, answer: object) -> str:
+        match answer:
+            case {"message": str(said)}:
+                return said
+        return ""
+
+
+class CryptoCom(Ticker):
+    """The top of the book of Crypto.com Exchange.
+
+    100 requests a second:
+    https://exchange-developer.crypto.com/exchange/v1/docs/api/rest-common-api-reference
+    """
+
+    name = "cryptocom"
+    base_url = "https://api.crypto.com"
+    requests_per_minute = 6_000
+
+    def path(self, asset: str) -> str:
+        return f"/exchange/v1/public/get-book?instrument_name={asset}_USD&depth=1"
+
+    def top(self, answer: object, _asset: str) -> Top | None:
+        match answer:
+            case {"result": {"data": [{"bids": [[bid, *_], *_], "asks": [[ask, *_], *_]}]}}:
+                return Top(bid, ask)
+        return None
+
+    def refusal(self, answer: object) -> str:
+        match answer:
+            case {"code": int(code), **rest} if code != 0:
+                return f"{code} {rest.get('message', '')}".strip()
+        return ""
+
+
+class Gemini(Ticker):
+    """The top of the book.
+
+    120 requests a minute: https://developer.gemini.com/rate-limit. With the 60 that it recommends,
+    the quotes of two assets would often be too old.
+    """
+
+    name = "gemini"
+    base_url = "https://api.gemini.com"
+    requests_per_minute = 120
+
+    def path(self, asset: str) -> str:
+        return f"/v1/book/{asset.lower()}usd?limit_bids=1&limit_asks=1"
+
+    def top(self, answer: object, _asset: str) -> Top | None:
+        match answer:
+            case {"bids": [{"price": bid}, *_], "asks": [{"price": ask}, *_]}:
+                return Top(bid, ask)
+        return None
+
+    def refusal(self, answer: object) -> str:
+        match answer:
+            case {"result": "error", "reason": str(said)}:
+                return said
+        return ""
+
+
+class Kraken(Ticker):
+    """The tickers of all assets in one request. Errors come with status 200.
+
+    1 request a second: https://support.kraken.com/articles/206548367-what-are-the-api-rate-limits-
+    """
+
+    name = "kraken"
+    base_url = "https://api.kraken.com"
+    requests_per_minute = 60
+    too_often = ("Too many requests", "Rate limit exceeded", "Throttled")
+    pairs: Mapping[str, str] = {"BTC": "XXBTZUSD", "ETH": "XETHZUSD"}
+
+    def path(self, _asset: str) -> str:
+        return "/0/public/Ticker?pair=" + ",".join(self.pairs[asset] for asset in self.assets)
+
+    def top(self, answer: object, asset: str) -> Top | None:
+        match answer:
+            case {"result": dict(tickers)}:
+                match tickers.get(self.pairs[asset]):
+                    case {"b": [bid, *_], "a": [ask, *_]}:
+                        return Top(bid, ask)
+        return None
+
+    def refusal(self, answer: object) -> str:
+        match answer:
+            case {"error": [str(said), *_]} if not said.startswith("W"):  # that is a warning
+                return said
+        return ""
+
+
+EXCHANGES: Mapping[str, type[Ticker]] = {
+    kind.name: kind for kind in (Bitfinex, Bitstamp, Coinbase, CryptoCom, Gemini, Kraken)
+}

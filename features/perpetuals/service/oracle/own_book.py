@@ -1,0 +1,62 @@
+"""The network's own spot markets as a source: the middle of the best bid and the best ask."""
+
+from collections.abc import Callable
+from fractions import Fraction
+from typing import Final
+
+from outcry.exchange import Exchange
+from outcry.features.perpetuals.rules.terms import margin_token
+from outcry.features.perpetuals.service.oracle.settings import OWN_BOOK
+from outcry.features.perpetuals.service.oracle.source import Quote, Source
+
+BEHIND_MS_MAX: Final = 5_000  # if the newest executed block is older, its books say nothing
+
+
+class OwnBook(Source):
+    """Of each asset the oldest open market in which it is traded for the margin's token.
+
+    `is_behind` says whether the node knows of blocks that it is far from having executed.
+    """
+
+    name = OWN_BOOK
+    kind = "own book"
+
+    def __init__(self, exchange: Exchange, is_behind: Callable[[], bool]) -> None:
+        self._exchange = exchange
+        self._is_behind = is_behind
+        self._dollar = margin_token(exchange.genesis)
+        self._troubles: dict[str, str] = {}  # by asset
+
+    def quote(self, asset: str, now_ms: int) -> Quote | None:
+        found = self._middle(asset, now_ms)
+        self._troubles[asset] = found if isinstance(found, str) else ""
+        self.trouble = "; ".join(dict.fromkeys(filter(None, self._troubles.values())))
+        return None if isinstance(found, str) else Quote(found, now_ms)
+
+    def _middle(self, asset: str, now_ms: int) -> Fraction | str:
+        """Dollars for a whole asset, or why there is no price."""
+        exchange, tokens = self._exchange, self._exchange.genesis.tokens
+        if self._is_behind() or now_ms - exchange.time_ms > BEHIND_MS_MAX:
+            return "this node is behind"
+        number = self._market_of(asset)
+        if number is None:
+            return f"there is no spot market for {asset}"
+        market, book = exchange.markets[number], exchange.book(number, 1)
+        if book.reopens_ms:
+            return f"{market.symbol} is halted"
+        if not book.bids or not book.asks:
+            return f"{market.symbol} lacks a bid or an ask"
+        (bid, _), (ask, _) = book.bids[0], book.asks[0]
+        if bid >= ask:
+            return f"{market.symbol} waits for an auction"
+        lot = Fraction(market.lot_units, 10 ** tokens[market.base].decimals)
+        tick = Fraction(market.tick_units, 10 ** tokens[market.quote].decimals)
+        return Fraction(bid + ask, 2) * tick / lot
+
+    def _market_of(self, asset: str) -> int | None:
+        exchange = self._exchange
+        for number, market in enumerate(exchange.markets):
+            is_asset = exchange.genesis.tokens[market.base].symbol == asset
+            if is_asset and market.quote == self._dollar and exchange.is_open(number):
+                return number
+        return None

@@ -1,0 +1,290 @@
+"""What all exchanges have in common as sources: the pace, the bounds, and which prices count.
+
+    ticker = Kraken(["BTC", "ETH"], now_ms)     # see `exchanges` for what differs
+    nursery.start_soon(ticker.run)
+
+An answer that is not believed leaves the last quote as it was, so that it grows old.
+"""
+
+import logging
+import re
+import socket
+import ssl
+import zlib
+from abc import abstractmethod
+from collections import deque
+from collections.abc import Callable, Sequence
+from contextlib import aclosing, suppress
+from dataclasses import dataclass
+from email.utils import parsedate_to_datetime
+from fractions import Fraction
+from typing import TYPE_CHECKING, ClassVar, NamedTuple
+
+import msgspec
+import structlog
+import trio
+
+from outcry.features.perpetuals.service.oracle.source import Quote, Source
+from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.endpoints import Discreet, without_secrets
+from outcry.primitives.tls import trust_for
+
+if TYPE_CHECKING:
+    import httpx
+
+log = structlog.get_logger(__name__)
+
+POLL_INTERVAL_MS = 1_000  # for each asset, if the exchange's limit allows it
+REQUEST_MS_MAX = 2_500  # from looking up the name to the last byte
+BACKOFF_MS_MAX = 10_000  # the pause doubles with each failure in a row, up to this
+RETRY_AFTER_MS_MAX = 600_000  # an exchange that wants a longer pause gets this one
+ANSWER_BYTES_MAX = 16_384  # as sent, and unpacked; this also bounds how deep JSON is nested
+UNCHANGED_MS_MAX = 60_000  # the same answer for so long: the ticker is stuck
+LAG_MS_MAX = 3_000  # a quote that arrives older is kept, and is trouble
+PRICE_DIGITS_MAX = 12  # before the point, and behind it; more: no quote
+SPREAD_PPM_MAX = 10_000  # of the middle; wider: no quote
+SAID_CHARACTERS_MAX = 80  # of an exchange's own words; the rest is cut off
+
+_PRICE = re.compile(rf"[0-9]{{1,{PRICE_DIGITS_MAX}}}(\.[0-9]{{1,{PRICE_DIGITS_MAX}}})?")
+_JSON = msgspec.json.Decoder(float_hook=str)  # no price is ever a float
+_TOO_OFTEN = (418, 429)
+
+
+class Top(NamedTuple):
+    """Best bid and ask as an exchange wrote them, and their time if it tells that."""
+
+    bid: object
+    ask: object
+    time_ms: int | None = None
+
+
+class Unusable(Exception):
+    """An answer gives no price; the message says why, and is safe to print."""
+
+
+@dataclass(slots=True)
+class _Request:
+    """One that is sent again and again, with its last answer and since when that is the same."""
+
+    url: str
+    assets: list[str]
+    body: bytes = b""
+    changed_ms: int = 0
+
+
+class Ticker(Source):
+    """An exchange's public prices in US dollars; `url` replaces its `base_url`."""
+
+    kind = "exchange"
+    base_url: ClassVar[str]
+    requests_per_minute: ClassVar[int]  # the exchange's limit for one address
+    listed: ClassVar[tuple[str, ...]] = ("BTC", "ETH")
+    too_often: ClassVar[tuple[str, ...]] = ()  # words of a refusal that mean status 429
+    blocked_ms: ClassVar[int] = 5_000  # the pause after that, if the answer names none
+
+    def __init__(self, assets: Sequence[str], now_ms: Callable[[], int], url: str = "") -> None:
+        self.assets = [asset for asset in self.listed if asset in assets]
+        self.trouble = "it has not answered yet" if self.assets else "it lists none of the assets"
+        self._now_ms = now_ms
+        self._url = url or self.base_url
+        self._discreet = Discreet([self._url])
+        self._http: httpx.AsyncClient | None = None
+        self._quotes: dict[str, Quote] = {}
+        self._troubles: dict[str, str] = {}  # by asset
+        self._backoff_ms = 0
+        self._wanted_ms = 0  # the pause that the last answer asked for
+        requests: dict[str, _Request] = {}
+        for asset in self.assets:
+            address = _joined(self._url, self.path(asset))
+            requests.setdefault(address, _Request(address, [])).assets.append(asset)
+        self._turns = deque(requests.values())
+
+    @abstractmethod
+    def path(self, asset: str, /) -> str:
+        """Where to ask for an asset. Assets with the same path share a request."""
+
+    @abstractmethod
+    def top(self, answer: object, asset: str, /) -> Top | None:
+        """What decoded JSON says of an asset; numbers with a point or an exponent are strings."""
+
+    @abstractmethod
+    def refusal(self, answer: object) -> str:
+        """The exchange's words if this is one of its errors, whatever the status; else empty."""
+
+    def quote(self, asset: str, now_ms: int) -> Quote | None:  # noqa: ARG002
+        return self._quotes.get(asset)
+
+    async def run(self) -> None:
+        async with aclosing(self):
+            while self._turns:
+                await trio.sleep(await self.poll() / 1_000)
+        await trio.lowlevel.checkpoint()
+
+    async def poll(self) -> int:
+        """Send the request whose turn it is; the milliseconds to wait before the next.
+
+        The limit counts from the answer, so that no delay on the way brings two requests closer.
+        """
+        request = self._turns[0]
+        self._turns.rotate(-1)
+        turn_ms = POLL_INTERVAL_MS // len(self._turns)
+        began_ms, self._wanted_ms = self._now_ms(), 0
+        try:
+            troubles = await self._refresh(request)
+            self._backoff_ms = 0
+        except Exception as error:  # guard: httpx lets errors of sockets through  # noqa: BLE001
+            troubles = dict.fromkeys(request.assets, _cause(error))
+            self._backoff_ms = min(2 * self._backoff_ms or turn_ms, BACKOFF_MS_MAX)
+        self._note(troubles)
+        left_ms = turn_ms - max(self._now_ms() - began_ms, 0)
+        limit_ms = -(-60_000 // self.requests_per_minute)
+        return max(left_ms, limit_ms, self._backoff_ms, self._wanted_ms)
+
+    async def aclose(self) -> None:
+        """Give up the connection; `run` does that itself."""
+        logging.getLogger("httpx").removeFilter(self._discreet)
+        http, self._http = self._http, None
+        if http is not None:
+            await http.aclose()
+
+    async def _refresh(self, request: _Request) -> dict[str, str]:
+        """Ask, and keep what can be believed; the trouble with each asset."""
+        if self._http is None:
+            self._http = await trio.to_thread.run_sync(_client, self._url)
+            logging.getLogger("httpx").addFilter(self._discreet)
+        self._http.cookies.clear()  # they would pile up
+        sent_ms = self._now_ms()
+        with trio.fail_after(REQUEST_MS_MAX / 1_000):
+            async with self._http.stream("GET", request.url) as response:
+                self._wanted_ms = _retry_after_ms(response, self._now_ms())
+                body = await _body(response)
+        answer = self._decoded(response.status_code, body)
+        if body != request.body:
+            request.body, request.changed_ms = body, sent_ms
+        if sent_ms - request.changed_ms >= UNCHANGED_MS_MAX:
+            stuck = f"it is stuck: the same answer for {UNCHANGED_MS_MAX // 1_000} s"
+            return dict.fromkeys(request.assets, stuck)
+        tops = {asset: self.top(answer, asset) for asset in request.assets}
+        if not any(tops.values()):
+            raise Unusable(f"its answer has no bid and ask of {' or '.join(tops)}")
+        return {asset: self._keep(asset, top, sent_ms) for asset, top in tops.items()}
+
+    def _decoded(self, status: int, body: bytes) -> object:
+        """The JSON of an answer that is no error. Errors: `Unusable`."""
+        answer = None
+        with suppress(*UNDECODABLE):
+            answer = _JSON.decode(body)
+        said = self.refusal(answer)
+        if status in _TOO_OFTEN or any(words in said for words in self.too_often):
+            self._wanted_ms = self._wanted_ms or self.blocked_ms
+            raise Unusable("it refuses: too many requests from this address")
+        if said:
+            said = without_secrets("".join(filter(str.isprintable, said)), [self._url])
+            raise Unusable(f"it refuses: {said[:SAID_CHARACTERS_MAX]}")
+        if status != 200:
+            raise Unusable(f"it answers with status {status}")
+        if len(body) > ANSWER_BYTES_MAX:
+            raise Unusable(f"its answer is larger than {ANSWER_BYTES_MAX} bytes")
+        if answer is None:
+            raise Unusable("its answer is not readable as JSON")
+        return answer
+
+    def _keep(self, asset: str, top: Top | None, sent_ms: int) -> str:
+        """Make a quote of `top` if it is sound; the trouble with it."""
+        if top is None:
+            return f"its answer has no bid and ask of {asset}"
+        bid, ask = _price(top.bid), _price(top.ask)
+        if not bid or not ask:
+            return f"its bid or ask of {asset} is no price"
+        if bid > ask:
+            return f"its bid of {asset} is above its ask"
+        middle = (bid + ask) / 2
+        if (ask - bid) * 1_000_000 > middle * SPREAD_PPM_MAX:
+            return f"its spread of {asset} is wider than {SPREAD_PPM_MAX / 1_000_000:.0%}"
+        time_ms = sent_ms if top.time_ms is None else min(sent_ms, top.time_ms)
+        self._quotes[asset] = Quote(middle, time_ms)
+        if (lag_ms := sent_ms - time_ms) > LAG_MS_MAX:
+            return f"its quote of {asset} is {lag_ms // 1_000} s behind this machine's clock"
+        return ""
+
+    def _note(self, troubles: dict[str, str]) -> None:
+        had_trouble = any(self._troubles.values())
+        self._troubles |= troubles
+        self.trouble = next(filter(None, self._troubles.values()), "")
+        if self.trouble and not had_trouble:
+            log.warning("price_source_troubled", source=self.name, reason=self.trouble)
+        elif had_trouble and not self.trouble:
+            log.info("price_source_recovered", source=self.name)
+
+
+def _joined(url: str, path: str) -> str:
+    """A mirror may want a key in its query."""
+    base, _, query = url.partition("?")
+    separator = "&" if "?" in path else "?"
+    return base.rstrip("/") + path + (separator + query if query else "")
+
+
+def _client(url: str) -> "httpx.AsyncClient":
+    """For a thread: the import and the certificate authorities would hold up votes."""
+    import httpx
+
+    return httpx.AsyncClient(
+        verify=trust_for([url], httpx.create_ssl_context),
+        headers={"Accept": "application/json", "Accept-Encoding": "gzip", "User-Agent": "outcry"},
+        timeout=None,  # one deadline holds for the whole request
+        follow_redirects=False,
+        trust_env=False,
+    )
+
+
+async def _body(response: "httpx.Response") -> bytes:
+    """It ends soon after `ANSWER_BYTES_MAX`; httpx itself would unpack any amount at once."""
+    body = b""
+    async for chunk in response.aiter_raw():
+        body += chunk
+        if len(body) > ANSWER_BYTES_MAX:
+            return body
+    if response.headers.get("Content-Encoding", "").lower() == "gzip":
+        with suppress(zlib.error):  # what stays packed is no JSON
+            return zlib.decompressobj(zlib.MAX_WBITS | 16).decompress(body, ANSWER_BYTES_MAX + 1)
+    return body
+
+
+def _retry_after_ms(response: "httpx.Response", now_ms: int) -> int:
+    """The pause that an error asks for, in seconds or until a date; 0 if it names none."""
+    text = "" if response.is_success else response.headers.get("Retry-After", "")
+    try:
+        if text.isdecimal():
+            wanted_ms = float(text) * 1_000
+        else:
+            wanted_ms = parsedate_to_datetime(text).timestamp() * 1_000 - now_ms
+    except (ValueError, OverflowError):
+        return 0
+    return int(min(max(wanted_ms, 0), RETRY_AFTER_MS_MAX))
+
+
+def _price(written: object) -> Fraction | None:
+    is_price = isinstance(written, str | int) and _PRICE.fullmatch(str(written))
+    return Fraction(str(written)) if is_price else None
+
+
+def _cause(error: BaseException) -> str:
+    """Why a request failed, never in a library's words: they may repeat a part of the address."""
+    import httpx
+
+    chain = [error]
+    while (earlier := chain[-1].__cause__ or chain[-1].__context__) and earlier not in chain:
+        chain.append(earlier)
+    for kinds, sentence in (
+        (Unusable, str(error)),
+        (trio.TooSlowError, f"no answer within {REQUEST_MS_MAX} ms"),
+        (socket.gaierror, "its host name is not found"),
+        (ssl.SSLCertVerificationError, "its certificate is not trusted"),
+        (ssl.SSLError, "TLS fails"),
+        (httpx.ConnectError, "it accepts no connection"),
+        ((httpx.InvalidURL, httpx.UnsupportedProtocol), "its address is no URL of HTTP"),
+        (httpx.TransportError, "the connection broke"),
+    ):
+        if any(isinstance(link, kinds) for link in chain):
+            return sentence
+    return f"the request failed with {type(error).__name__}"

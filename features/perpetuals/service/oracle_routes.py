@@ -1,0 +1,75 @@
+"""The route about the prices that validators report, and about this node's own sources."""
+
+from collections.abc import Mapping
+
+from outcry.exchange import Exchange
+from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
+from outcry.features.perpetuals.service.market_routes import perpetuals_of
+from outcry.features.perpetuals.service.price_notes import price_note
+from outcry.features.perpetuals.types.responses import OracleMarketView, OracleView, PriceReportView
+from outcry.node.api.face import NodeFace
+from outcry.node.api.route import Call, Nothing, Route
+
+
+async def read_oracle(call: Call[Nothing, Nothing]) -> OracleView:
+    """A network without perpetual markets has no reports; that is no error."""
+    node, exchange = call.node, call.node.exchange
+    markets: list[OracleMarketView] = []
+    if exchange.perpetuals is not None:
+        names = await _names(node)  # from here on nothing waits: all of it is of one block
+        markets = [_market(exchange, item, names) for item in exchange.perpetuals.markets()]
+    return OracleView(exchange.height, exchange.time_ms, markets, node.price_sources())
+
+
+async def _names(node: NodeFace) -> dict[int, str]:
+    """Those of the validators in force, by place."""
+    if node.exchange.staking is None:
+        return {place: item.name for place, item in enumerate(node.genesis.validators)}
+    in_force = (await node.validators.listing()).in_force
+    return {item.place: item.name for item in in_force if item.place is not None}
+
+
+def _market(exchange: Exchange, found: Perpetual, names: Mapping[int, str]) -> OracleMarketView:
+    return OracleMarketView(
+        market=found.terms.market.symbol,
+        state=found.state,
+        note=price_note(found),
+        mark=found.mark or None,
+        index=found.index or None,
+        reporting_ppm=found.reporting_ppm,
+        reports=_reports(exchange, found.market, names),
+    )
+
+
+def _reports(exchange: Exchange, market: int, names: Mapping[int, str]) -> list[PriceReportView]:
+    """One for each validator that has power, also if it has reported nothing."""
+    powers = exchange.inbox.powers
+    total = sum(powers)
+    reported = {report.place: report for report in perpetuals_of(exchange).reports(market)}
+    found = []
+    for place, power in enumerate(powers):
+        if not power:
+            continue
+        who, report = (
+            (names.get(place, f"place {place}"), power * PPM // total),
+            reported.get(place),
+        )
+        if report is None:
+            found.append(PriceReportView(*who, None, None, None, None, "none"))
+            continue
+        age_ms = max(0, exchange.time_ms - report.time_ms)  # its clock may be ahead
+        said = report.ticks, report.spread_ppm, report.sources
+        found.append(PriceReportView(*who, *said, age_ms, report.verdict))
+    return found
+
+
+ORACLE_ROUTES = [
+    Route(
+        "GET",
+        "/v1/oracle",
+        "The prices that each validator has reported, and the sources of this node",
+        read_oracle,
+        OracleView,
+    )
+]

@@ -1,0 +1,53 @@
+"""What traders can ask for about perpetual futures, beside the orders of all markets."""
+
+from typing import Annotated
+
+import msgspec
+
+from outcry.exchange.types.actions import Action, MarketId, Place, TokenId
+from outcry.exchange.types.genesis import Units
+from outcry.exchange.types.scopes import Scope
+from outcry.primitives.codec import Unsigned
+
+LEVERAGE_TIMES_MAX = 100  # more: refused with E101
+
+Leverage = Annotated[int, msgspec.Meta(ge=1, le=LEVERAGE_TIMES_MAX)]
+
+
+class AddMargin(Action, tag=50):
+    """Move free `units` of `token` into the account's margin; of collateral in whole lots."""
+
+    token: TokenId
+    units: Units
+
+
+class RemoveMargin(Action, tag=51):
+    """Move `units` of `token` from the margin to the free balance; with 0 all that may leave."""
+
+    token: TokenId
+    units: Unsigned
+
+
+class SetLeverage(Action, tag=52):
+    """Let new risk in a market need a `leverage`-th of its value as margin, at least."""
+
+    market: MarketId
+    leverage: Leverage
+
+
+class Isolate(Action, tag=53):
+    """Place `order` in a subaccount that risks `units` of the main account's free dollars, and no
+    more. See `features.perpetuals.rules.isolation`."""
+
+    scope = Scope.TRADE | Scope.TRANSFER
+
+    order: Place
+    units: Units
+    leverage: Leverage
+
+
+class Backstop(Action, tag=54):
+    """Offer to take over what the book leaves of liquidations, up to the size of `order` and at its
+    price or better; at any price if that is 0. See `features.perpetuals.rules.backstops`."""
+
+    order: Place

@@ -1,0 +1,1 @@
+"""Validators' stakes, scores and resolutions (docs/operations/validating.md)."""

@@ -1,0 +1,255 @@
+"""Shared by the commands for validators: reading a node's files, tables, and waiting."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import typer
+
+from outcry.cli._connect import finish
+from outcry.cli._options import passphrase
+from outcry.cli._output import print_table, progress
+from outcry.cli._shares import percent
+from outcry.cli.faults import NodeBehind, NodeDown, NotAValidator, WaitedInVain
+
+if TYPE_CHECKING:
+    from outcry.client import Trader, ValidatorsView, ValidatorView, Viewer
+    from outcry.exchange.types.network import NetworkGenesis
+    from outcry.node.config import Config
+    from outcry.node.keys import NodeKeys
+
+FOLLOW_PAUSE_S = 1.0
+EPOCHS_WAITED_MAX = 64  # then waiting ends with a fault that says why
+BEHIND_BLOCKS_MAX = 50  # a validator whose node lacks more blocks is not registered
+STALLED_S_MAX = 180.0  # without a new block; then likewise
+_EVERYWHERE = {"0.0.0.0", "::"}
+
+
+@dataclass(frozen=True)
+class NodeFiles:
+    """A validator's configuration and the files that it names, read and checked."""
+
+    config: "Config"
+    keystore: Path
+    genesis: "NetworkGenesis"
+    keys: "NodeKeys"
+    given: str
+    """The passphrase of the keystore."""
+
+
+def open_files(path: Path) -> NodeFiles:
+    """Read a validator's files; asks for the passphrase if the environment has none.
+
+    Errors: `ConfigInvalid`, `GenesisInvalid`, `NotAValidator`, those of the keystore.
+    """
+    # Half a second of libp2p, and few commands look at a node's files.
+    from outcry.node.config import load_config
+    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.keys import load_keys
+    from outcry.node.signing.opening import paid_by, signer_of
+
+    config = load_config(path)
+    if config.node.role != "validator":
+        raise NotAValidator(
+            f"{path} is the configuration of a {config.node.role}; name that of a validator, or "
+            "make one with: outcry validator init"
+        )
+    genesis = load_genesis(config.path(config.node.genesis))
+    keystore = config.path(config.node.keystore)
+    given = passphrase(of="the node's keys")
+    with progress("opening the node's keys"):
+        keys = paid_by(config, load_keys(keystore, given))
+        signer = signer_of(config, keys)
+        if signer is not None:
+            signer.connect()
+            keys = replace(keys, signer=signer)
+    return NodeFiles(config, keystore, genesis, keys, given)
+
+
+def check_least(path: Path, stake: str) -> None:
+    """Refuse a stake below the network's minimum, before any key is opened.
+
+    Errors: `ConfigInvalid`, `GenesisInvalid`, `AmountOffGrid`, `StakeTooSmall`.
+    """
+    from outcry.client import text, units
+    from outcry.features.staking.types.errors import StakeTooSmall
+    from outcry.node.config import load_config
+    from outcry.node.founding.genesis import load_genesis
+
+    config = load_config(path)
+    exchange = load_genesis(config.path(config.node.genesis)).exchange
+    if exchange.staking is None:
+        return  # the network refuses the request with a better message
+    token, least = exchange.tokens[exchange.staking.token], exchange.staking.stake_min
+    if units(stake, token) < least:
+        wanted = f"{text(least, token)} {token.symbol}"
+        raise StakeTooSmall(
+            f"a stake of {stake} is too small: a validator needs {wanted} at least; "
+            "see how much it needs at present with outcry validator status"
+        )
+
+
+def dialled(files: NodeFiles, peer_id: str, given: str) -> str:
+    """The multiaddr at which others dial the node: the `given` one, or where it listens.
+
+    Empty if it listens on all addresses, or accepts only known peers. Errors: `AddressMalformed`.
+    """
+    from outcry.node.config import split_listen
+    from outcry.p2p.addresses import parse_address
+
+    if not given:
+        host, port = split_listen(files.config.p2p.listen)
+        if host in _EVERYWHERE or port == 0 or not files.config.p2p.strangers:
+            return ""
+        kind = "ip6" if ":" in host else "ip4" if host.replace(".", "").isdigit() else "dns4"
+        given = f"/{kind}/{host}/tcp/{port}"
+    return str(parse_address(f"{given.partition('/p2p/')[0]}/p2p/{peer_id}"))
+
+
+async def allow_staking(trader: "Trader") -> None:
+    """Let the wallet's trading key stake, if it may not yet."""
+    sent = await trader.authorize_staking()
+    if sent is not None:
+        await finish(trader, sent, wait=True)
+        typer.echo("the wallet's trading key may now also stake", err=True)
+
+
+# ---- showing ----------------------------------------------------------------------------------
+
+
+def show_validators(found: "ValidatorsView", decimals: int, only: str | None = None) -> None:
+    """All validators as a table, or one of them in detail."""
+    if only is not None:
+        one = found.find(only)
+        if one is not None:
+            _show_one(one, found, decimals)
+        return
+    left_s = max(0, found.ends_ms - found.time_ms) / 1_000
+    print_table(
+        f"epoch {found.epoch}, {left_s:.0f} s to go, block {found.height}; smallest stake to join: "
+        f"{tokens(found.stake_wanted, decimals)} {found.stake_token}",
+        [
+            "place>",
+            "name",
+            "status",
+            "power>",
+            "next>",
+            f"stake {found.stake_token}>",
+            "score>",
+            "next epoch",
+        ],
+        [_row(item, found, decimals) for item in found.validators],
+    )
+    if found.following is None:
+        typer.echo("the next set is computed when the next epoch begins")
+    else:
+        agreed = (
+            "agreed on" if found.following.agreed else "computed by this node, not agreed on yet"
+        )
+        typer.echo(f"the set of epoch {found.following.epoch} is {agreed}")
+
+
+def _row(item: "ValidatorView", found: "ValidatorsView", decimals: int) -> tuple[object, ...]:
+    return (
+        "-" if item.place is None else item.place,
+        item.name,
+        state(item),
+        _power(item.power, found),
+        "?" if item.power_next is None else _power(item.power_next, found),
+        tokens(item.staked, decimals),
+        percent(item.score),
+        item.reason,
+    )
+
+
+def _show_one(item: "ValidatorView", found: "ValidatorsView", decimals: int) -> None:
+    lines = {
+        "name": item.name,
+        "operator": item.operator,
+        "status": f"{state(item)} in epoch {found.epoch}",
+        "next epoch": item.reason or "-",
+        "place": "none" if item.place is None else f"{item.place}, since epoch {item.since}",
+        "power": _power(item.power, found)
+        + ("" if item.power_next is None else f", next {_power(item.power_next, found)}"),
+        "stake": f"{tokens(item.staked, decimals)} {found.stake_token}",
+        "score": percent(item.score),
+        "address": item.keys.address or "not given",
+        "consensus": item.keys.consensus,
+        "peer": item.keys.peer_id,
+        "sealing": item.keys.sealing,
+        "anchor": item.keys.anchor,
+        "evm": item.keys.evm,
+    }
+    if item.keys_next is not None:
+        lines["next keys"] = f"{item.keys_next.consensus} (consensus), with the next set"
+    for name, value in lines.items():
+        typer.echo(f"{name:<10} {value}")
+
+
+def _power(power: int, found: "ValidatorsView") -> str:
+    return f"{100 * power / found.power_total:.2f}%" if power else "-"
+
+
+def state(item: "ValidatorView") -> str:
+    """The status, with the epoch at which it ends."""
+    if item.status == "jailed":
+        return f"jailed until {item.jailed_until}"
+    if item.unbonding:
+        return f"unbonding until {item.unbonding[0].epoch}"
+    return item.status
+
+
+def tokens(units: int, decimals: int) -> str:
+    """An amount in whole tokens."""
+    whole, part = divmod(units, 10**decimals)
+    digits = f"{part:0{decimals}d}".rstrip("0") if decimals else ""
+    return f"{whole:,}" + (f".{digits}" if digits else "")
+
+
+# ---- waiting ----------------------------------------------------------------------------------
+
+
+def check_node_runs(files: NodeFiles, path: Path, height: int) -> None:
+    """Refuse unless the validator's own node runs here and has nearly reached `height`.
+
+    Errors: `NodeDown`, `NodeBehind`.
+    """
+    from outcry.cli._checks import ask_running, is_of
+
+    told = ask_running(files.config)
+    if told is None or not is_of(told, files.config, files.genesis):
+        raise NodeDown(files.config.api.listen, path)
+    if not told.ready or told.height < height - BEHIND_BLOCKS_MAX:
+        raise NodeBehind(told.height, height)
+
+
+async def follow(
+    viewer: "Viewer", who: str, is_there: "Callable[[ValidatorView | None], bool]", wish: str
+) -> dict[str, Any]:
+    """Wait until a validator is in the wanted state, and print its state in each epoch.
+
+    Errors: `WaitedInVain` after `EPOCHS_WAITED_MAX` epochs, or if no new blocks come.
+    """
+    import trio
+
+    first: int | None = None
+    told, height, moved_at = "", -1, trio.current_time()
+    while True:
+        found = await viewer.validators()
+        one = found.find(who)
+        if is_there(one):
+            return {"epoch": found.epoch, "status": "gone" if one is None else one.status}
+        now = "not registered" if one is None else f"{state(one)} ({one.reason or 'no reason'})"
+        if f"{found.epoch} {now}" != told:
+            told = f"{found.epoch} {now}"
+            left_s = max(0, found.ends_ms - found.time_ms) / 1_000
+            typer.echo(f"epoch {found.epoch}, {left_s:.0f} s to go: {now}", err=True)
+        first = found.epoch if first is None else first
+        if found.height != height:
+            height, moved_at = found.height, trio.current_time()
+        stalled = trio.current_time() - moved_at > STALLED_S_MAX
+        if stalled or found.epoch - first >= EPOCHS_WAITED_MAX:
+            why = "no new blocks come" if stalled else f"{EPOCHS_WAITED_MAX} epochs have passed"
+            raise WaitedInVain(f"{why}, and the validator is not {wish} yet: {now}")
+        await trio.sleep(FOLLOW_PAUSE_S)

@@ -1,0 +1,202 @@
+"""`outcry vote`: what the operators of validators resolve together."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._connect import ask, finish, open_trader, open_viewer, open_wallet
+from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli._output import instant, print_json, print_table
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
+    from outcry.client import Trader
+    from outcry.exchange.types.actions import Action
+    from outcry.exchange.types.network import NetworkGenesis
+    from outcry.features.staking.types.resolution_responses import MotionView, ResolutionsView
+
+app = App(
+    help="Vote as an operator: to open private payments, move to a new vault, or end a pause.",
+    no_args_is_help=True,
+    epilog="Example: outcry vote list",
+)
+
+DAYS_DEFAULT = 90
+
+
+@app.command("list", epilog="Example: outcry vote list --json")
+def list_motions(options: QueryOptions) -> None:
+    """Show what operators are for, and the successor of this network if there is one."""
+    found = ask(options.node, lambda viewer: viewer.resolutions())
+    if options.as_json:
+        print_json(found)
+    else:
+        _show(found)
+
+
+@app.command("pool", epilog="Example: outcry vote pool pool.keys --fee USD=0.05")
+def pool(
+    options: OwnerOptions,
+    keys: Annotated[
+        Path, typer.Argument(metavar="FILE", help="The keys that outcry ceremony finish wrote.")
+    ],
+    fee: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--fee", metavar="TOKEN=AMOUNT", help="The network's fee for each private payment."
+        ),
+    ] = None,
+    daily: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--daily",
+            metavar="TOKEN=AMOUNT",
+            help="So much may leave the pool in a day, even if that exceeds a quarter of it.",
+        ),
+    ] = None,
+) -> None:
+    """Vote to open private payments, with the keys of a ceremony that you have verified.
+
+    Operators with four fifths of the power have to give the same file and amounts, which never
+    change afterwards. Repeat an option for each token; docs/operations/own-network.md has the
+    defaults.
+    """
+    from outcry.features.staking.types.resolutions import OpenPool
+    from outcry.node.founding.pool import pool_terms
+
+    async def motion(trader: "Trader") -> "Action":
+        genesis = trader.genesis
+        fees, days = _units(genesis, fee or []), _units(genesis, daily or [])
+        return OpenPool(pool_terms(keys, genesis.exchange.tokens, fees=fees, daily=days))
+
+    _vote(motion, options)
+
+
+def _units(genesis: "NetworkGenesis", given: list[str]) -> dict[str, int]:
+    """Units by symbol, from words such as USD=0.05. Errors: `UnknownSymbol`, `AmountOffGrid`."""
+    from outcry.client import amounts
+    from outcry.client.genesis import find_token
+
+    found = {}
+    for word in given:
+        symbol, equals, amount = word.partition("=")
+        if not equals:
+            raise typer.BadParameter(f"{word!r} names no token and amount; write USD=0.05")
+        _, token = find_token(genesis, symbol)
+        found[token.symbol] = amounts.units(amount, token)
+    return found
+
+
+@app.command("move", epilog="Example: outcry vote move https://example.org --genesis genesis.json")
+def move(
+    options: OwnerOptions,
+    successor: Annotated[
+        str, typer.Argument(metavar="URL", help="A node of the successor that traders can reach.")
+    ],
+    genesis: Annotated[
+        Path,
+        typer.Option(
+            "--genesis", metavar="FILE", help="The successor's genesis, as you checked it."
+        ),
+    ],
+    days: Annotated[
+        int, typer.Option("--days", min=0, help="Days for which this network goes on at least.")
+    ] = DAYS_DEFAULT,
+) -> None:
+    """Vote for the network that succeeds this one.
+
+    Operators with four fifths of the power have to give the same URL, genesis and days. No money
+    moves: each trader decides that with outcry move.
+    """
+    from outcry.features.staking.types.resolutions import Move
+    from outcry.node.founding.genesis import load_genesis
+
+    founded, url = load_genesis(genesis), successor.strip().rstrip("/")
+
+    async def motion(_trader: "Trader") -> "Action":
+        async with open_viewer(url, founded.network_id()):  # it runs, and is that network's
+            return Move(founded.network_id(), founded.vault, url, days)
+
+    _vote(motion, options)
+
+
+@app.command("resume", epilog="Example: outcry vote resume 48211")
+def resume(
+    options: OwnerOptions,
+    height: Annotated[
+        int, typer.Argument(min=1, help="The block since which outcry status shows the pause.")
+    ],
+) -> None:
+    """Vote to end the pauses that began with a failed block.
+
+    If operators with four fifths of the power agree, they end when the next epoch begins. If their
+    cause is still there, the next block that meets it brings another recovery.
+    """
+    from outcry.features.staking.types.resolutions import Resume
+
+    async def motion(trader: "Trader") -> "Action":
+        status = await trader.status()
+        heights = sorted({pause.height for pause in status.paused if not pause.is_ending})
+        if height not in heights:
+            others = f"give {' or '.join(map(str, heights))}" if heights else "no vote is needed"
+            raise typer.BadParameter(f"no pause of block {height} waits for a vote; {others}")
+        return Resume(height)
+
+    _vote(motion, options)
+
+
+@app.command("abstain", epilog="Example: outcry vote abstain")
+def abstain(options: OwnerOptions) -> None:
+    """Take back your votes for what is not resolved yet."""
+    from outcry.features.staking.types.resolutions import Abstain
+
+    async def motion(_trader: "Trader") -> "Action":
+        return Abstain()
+
+    _vote(motion, options)
+
+
+def _vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
+    """Have the operator's vote executed, and show where things stand then."""
+    from outcry.cli._run import run
+    from outcry.features.staking.cli.shared import allow_staking
+
+    opened = open_wallet(options.wallet)
+
+    async def work() -> "tuple[dict[str, Any], ResolutionsView]":
+        async with open_trader(options.node, opened) as trader:
+            action = await motion(trader)
+            await allow_staking(trader)
+            told = await finish(trader, await trader.batch([action]), wait=True)
+            return told, await trader.resolutions()
+
+    told, found = run(work)
+    if options.as_json:
+        print_json(told | {"resolutions": found})
+    else:
+        typer.echo(f"{told['state']}: your vote, envelope {told['envelope']}")
+        _show(found)
+
+
+def _subject(motion: "MotionView") -> str:
+    return (
+        f"pauses of block {int(motion.subject, 16)}" if motion.kind == "resume" else motion.subject
+    )
+
+
+def _show(found: "ResolutionsView") -> None:
+    from outcry.cli._shares import ppm_percent
+
+    rows = [
+        [item.kind, _subject(item), len(item.operators), f"{ppm_percent(item.support_ppm):.1f}%"]
+        for item in found.motions
+    ]
+    if rows:
+        print_table("motions; 80% resolve one", ["kind", "subject", "operators", "power"], rows)
+    else:
+        typer.echo("no motion is open")
+    if found.moving is not None:
+        typer.echo(f"resolved: network {found.moving.network} succeeds this one")
+        typer.echo(f"this one runs until {instant(found.moving.ends_ms)} at least: outcry move")

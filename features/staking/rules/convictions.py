@@ -1,0 +1,106 @@
+"""Who signs two rollup blocks under one number loses all that he has staked.
+
+    convictions.observe(validator, observation)      # what a validator reports
+
+One of the two can only be meant for the vault, to pay out other people's money: so there is no
+milder punishment. Any validator that sees both signatures reports them.
+
+If a validator reports a wrong accusation, the exchange ignores its accusations for the rest of the
+epoch: to check one takes as long as forty signatures of envelopes.
+
+A joint restart skips epochs, and gives up blocks in which validators may have signed rollup blocks.
+The vault needs these numbers again, so two signatures under them prove nothing.
+"""
+
+from msgspec import field
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
+from outcry.exchange.types.block import EpochInput, Observation
+from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.features.staking.rules.stakes import Staking
+from outcry.primitives import later_fields
+from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.sections import Form, Section
+
+
+class ConvictionsRecord(Record):
+    """`wrong` has by place the last epoch in which a validator accused somebody wrongly. `reused`
+    has for each joint restart the first and last rollup number that may have been signed before.
+    While stakes are paused, their epoch is `behind` by so many; negative if this feature has
+    missed epochs itself."""
+
+    later = 2
+
+    wrong: list[tuple[Unsigned, Unsigned]]
+    reused: list[tuple[Unsigned, Unsigned]] = field(default_factory=list)
+    behind: int = 0
+
+
+class _ConvictionsForm(Form[ConvictionsRecord]):
+    """Writes the bytes of earlier releases as long as there was no joint restart."""
+
+    def pack(self, record: ConvictionsRecord) -> Section:
+        return Section(self.name, self.version, later_fields.encode(record))
+
+
+class Convictions(Feature):
+    """What validators say of others' rollup blocks for the vault."""
+
+    needs = ("epochs",)
+    form = _ConvictionsForm("convictions", 1, ConvictionsRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self._wrong: dict[int, int] = {}
+        self._reused: list[tuple[int, int]] = []
+        self._epoch = context.the(Staking).epoch
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        """Without stakes there is nothing to lose."""
+        return genesis.staking is not None
+
+    def begin_epoch(self, epoch: EpochInput) -> None:
+        """If epochs were skipped, note which rollup numbers the lost blocks may have used.
+
+        The vault has none of them. So those blocks cut at most one for each skipped epoch, and
+        others only up to the limit of those that the vault may lack.
+        """
+        skipped, self._epoch = epoch.epoch - self._epoch - 1, epoch.epoch
+        if skipped > 0:
+            first = self.context.the(Rollups).number + 1
+            self._reused.append((first, first + UNSETTLED_ITEMS_MAX + skipped))
+
+    def is_reused(self, number: int) -> bool:
+        """Whether an honest validator may sign two rollup blocks under this number."""
+        return any(first <= number <= last for first, last in self._reused)
+
+    def observe(self, validator: int, observation: Observation) -> None:
+        """Convict whom a validator accuses, if it is true.
+
+        From: a committed report link of validator number `validator`.
+        Checks: somebody is registered who has, or had, this key and something to lose; the number
+            is not reused; the proof.
+        Effects: `Slashed` and `LeaveAnnounced`; or the validator is not heard until the next epoch.
+        """
+        accusation, staking = observation.accusation, self.context.the(Staking)
+        if accusation is None or self._wrong.get(validator) == staking.epoch:
+            return
+        accused = staking.accountable(accusation.anchor)
+        if not accused or self.is_reused(accusation.number):
+            return
+        if accusation.is_true(self.context.genesis.chain_id, self.context.vault):
+            for operator in accused:
+                staking.convict(operator)
+        else:
+            self._wrong[validator] = staking.epoch
+
+    def record(self) -> ConvictionsRecord:
+        behind = self._epoch - self.context.the(Staking).epoch
+        return ConvictionsRecord(sorted(self._wrong.items()), list(self._reused), behind)
+
+    def restore(self, record: ConvictionsRecord) -> None:
+        self._wrong, self._reused = dict(record.wrong), list(record.reused)
+        self._epoch = self.context.the(Staking).epoch + record.behind

@@ -1,0 +1,351 @@
+"""Who is registered as a validator, under which name and keys.
+
+    registry = Registry(network)
+    registry.check_unused(operator, keys.consensus, keys.node_record())
+    registry.add(Registrant(account, keys.consensus, keys.node_record()))
+
+Room. `REGISTRATIONS_ITEMS_MAX` validators may be registered. When they are, one more takes the
+place of the registration with the smallest stake, the youngest of several, if it brings more: so
+no number of small stakes keeps a large one out. Those of the genesis and those in the set are
+never displaced: nobody is voted out by whoever has the most money for a moment.
+
+Whoever is about to leave counts no more, once an election has seen it. Before that its place is
+taken until the next epoch begins, so one stake cannot displace one registration after the other.
+Registrations that were in no set end with that epoch too; those that were are few.
+
+Names, peer ids and consensus keys are unique. Those that were replaced stay reserved for many
+epochs: a set that is not replaced, for want of a certificate, still holds them.
+"""
+
+from typing import TYPE_CHECKING
+
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.types.network import NodeRecord
+from outcry.exchange.types.registration import Registration, RegistrationView
+from outcry.features.staking.types.errors import KeyTaken, NotRegistered, RegistryFull
+from outcry.primitives import codec
+from outcry.primitives.codec import Bytes20, Record, Unsigned
+from outcry.primitives.hashing import digest
+
+if TYPE_CHECKING:
+    from outcry.exchange.money.accounts import Accounts
+
+REGISTRATIONS_ITEMS_MAX = 256  # one more displaces the smallest, or is refused with E225
+KEYS_RESERVED_EPOCHS = 32  # how long nobody else may have a key that was replaced
+
+_DIGEST = "outcry/registry/1"
+_ANCHOR = "anchor"  # one that was replaced, and who had it: he answers for what it signed
+_UNIQUE = ("name", "peer_id")  # others' keys are of no use to anybody, and must not block them
+
+KeyUse = tuple[str, str | bytes]  # the field, and what it holds
+
+
+class RegistrantRecord(Record):
+    """A `Registrant`, whose `account` is told by its index."""
+
+    account: Unsigned
+    consensus: bytes
+    node: NodeRecord
+    number: Unsigned
+    is_genesis: bool
+    unbacked: Unsigned
+    is_listed: bool
+    leaving: str
+    release_epoch: Unsigned | None
+    successors: Unsigned
+    last_epoch: Unsigned | None
+    rotated_epoch: Unsigned | None
+    jailed: bool
+    unjail: bool
+
+
+class ReservedKey(Record):
+    """Nobody but `operator` may use this key, or name, before `epoch`; names are in UTF-8."""
+
+    field: str
+    value: bytes
+    operator: Bytes20
+    epoch: Unsigned
+
+
+class RegistryRecord(Record):
+    """All registrations in the order in which they were made, of which there were `count` so far,
+    and the replaced keys, in ascending order of their bytes."""
+
+    count: Unsigned
+    registrants: list[RegistrantRecord]
+    reserved: list[ReservedKey]
+
+
+class Registrant:
+    """One registration. What it has staked is in its account: `bonded`, then `unbonding`.
+
+    unbacked       units of a genesis stake that no deposit has brought yet
+    leaving        why it ends ("leave", "displaced", "convicted"), empty while it does not
+    release_epoch  when its unbonding units become free
+    successors     the rollup block that the vault must have before that
+    last_epoch     the last epoch in whose set it was
+    is_listed      whether an election may have seen it
+    rotated_epoch  in which its keys were replaced last
+    """
+
+    __slots__ = (
+        "account",
+        "consensus",
+        "is_genesis",
+        "is_listed",
+        "jailed",
+        "last_epoch",
+        "leaving",
+        "node",
+        "number",
+        "release_epoch",
+        "rotated_epoch",
+        "successors",
+        "unbacked",
+        "unjail",
+    )
+
+    def __init__(self, account: Account, consensus: bytes, node: NodeRecord) -> None:
+        self.account = account
+        self.consensus = consensus
+        self.node = node
+        self.number = 0
+        self.is_genesis = False
+        self.unbacked = 0
+        self.is_listed = False
+        self.leaving = ""
+        self.release_epoch: int | None = None
+        self.successors = 0
+        self.last_epoch: int | None = None
+        self.rotated_epoch: int | None = None
+        self.jailed = False
+        self.unjail = False
+
+    @property
+    def operator(self) -> bytes:
+        """The address of the account that answers for it."""
+        return self.account.address
+
+    def encode(self) -> bytes:
+        """Canonical bytes of everything that later blocks may depend on."""
+        return codec.encode(
+            (
+                self.operator,
+                self.number,
+                self.consensus,
+                self.node,
+                self.account.bonded,
+                self.account.unbonding,
+                self.unbacked,
+                self.is_genesis,
+                self.is_listed,
+                self.leaving,
+                self.release_epoch,
+                self.successors,
+                self.last_epoch,
+                self.rotated_epoch,
+                self.jailed,
+                self.unjail,
+            )
+        )
+
+
+class Registry:
+    """All registrations, by operator and in the order in which they were made."""
+
+    def __init__(self, network: bytes) -> None:
+        self._network = network
+        self._by_operator: dict[bytes, Registrant] = {}
+        self._taken: dict[KeyUse, bytes] = {}
+        self._reserved: dict[KeyUse, tuple[bytes, int]] = {}  # operator, first epoch without
+        self._reserved_wire = b""  # canonical, empty when they have changed: there may be thousands
+        self._count = 0
+
+    def __len__(self) -> int:
+        return len(self._by_operator)
+
+    def all(self) -> list[Registrant]:
+        """In the order in which they were made."""
+        return list(self._by_operator.values())
+
+    def get(self, operator: bytes) -> Registrant | None:
+        """The registration of `operator`, if there is one."""
+        return self._by_operator.get(operator)
+
+    def known(self, operator: bytes) -> Registrant:
+        """Errors: `NotRegistered`."""
+        found = self._by_operator.get(operator)
+        if found is None:
+            raise NotRegistered(
+                f"account 0x{operator.hex()} has no validator; {NotRegistered.advice}"
+            )
+        return found
+
+    def check_unused(self, operator: bytes, consensus: bytes, node: NodeRecord) -> None:
+        """Errors: `KeyTaken` when somebody else has, or lately had, one of these."""
+        for field, value in _uses(consensus, node):
+            reserved = self._reserved.get((field, value))
+            owners = {self._taken.get((field, value)), reserved[0] if reserved else None}
+            if owners - {None, operator}:
+                shown = value.hex()[:16] if isinstance(value, bytes) else value
+                raise KeyTaken(
+                    f"the {field} {shown} belongs to another validator; {KeyTaken.advice}"
+                )
+
+    def accountable(self, anchor: bytes) -> list[Registrant]:
+        """Who has this anchor key, and who had it until lately; only its owner can sign with it."""
+        return [
+            item
+            for item in self.all()
+            if item.node.anchor == anchor or (_ANCHOR, anchor + item.operator) in self._reserved
+        ]
+
+    def displaced_by(self, stake: int, epoch: int) -> Registrant | None:
+        """Whose place a registration with `stake` units would take in `epoch`; None while there is
+        room.
+
+        Errors: `RegistryFull`.
+        """
+        counted = [i for i in self._by_operator.values() if not (i.leaving and i.is_listed)]
+        if len(counted) < REGISTRATIONS_ITEMS_MAX:
+            return None
+        # Never empty: genesis and set together have far fewer places.
+        outside = [i for i in counted if not i.is_genesis and i.last_epoch != epoch]
+        smallest = min(outside, key=lambda item: (item.account.bonded, -item.number))
+        if smallest.account.bonded >= stake:
+            raise RegistryFull(
+                f"{len(counted)} validators are registered, and those outside the set have at "
+                f"least {smallest.account.bonded} units; stake more"
+            )
+        return smallest
+
+    def add(self, registrant: Registrant) -> None:
+        """Enter a registration whose keys and place were checked."""
+        registrant.number = self._count
+        self._count += 1
+        self._by_operator[registrant.operator] = registrant
+        for use in _uses(registrant.consensus, registrant.node):
+            self._taken[use] = registrant.operator
+
+    def rotate(
+        self, registrant: Registrant, consensus: bytes, node: NodeRecord, epoch: int
+    ) -> None:
+        """Replace keys that were checked; the old ones stay reserved for a while."""
+        new = _uses(consensus, node)
+        for use in _uses(registrant.consensus, registrant.node):
+            if use not in new:
+                del self._taken[use]
+                self._reserved[use] = (registrant.operator, epoch + KEYS_RESERVED_EPOCHS)
+        if registrant.node.anchor != node.anchor:
+            had = _ANCHOR, registrant.node.anchor + registrant.operator
+            self._reserved[had] = (registrant.operator, epoch + KEYS_RESERVED_EPOCHS)
+        for use in new:
+            self._taken[use] = registrant.operator
+        registrant.consensus, registrant.node = consensus, node
+        registrant.rotated_epoch = epoch
+        self._reserved_wire = b""
+
+    def remove(self, registrant: Registrant) -> None:
+        """End a registration; its name and keys are free again."""
+        operator = registrant.operator
+        del self._by_operator[operator]
+        for use in _uses(registrant.consensus, registrant.node):
+            del self._taken[use]
+        self._keep_reserved({u: held for u, held in self._reserved.items() if held[0] != operator})
+
+    def forget_keys(self, epoch: int) -> None:
+        """Free the replaced keys that nobody needs from `epoch` on."""
+        self._keep_reserved({u: held for u, held in self._reserved.items() if held[1] > epoch})
+
+    def _keep_reserved(self, kept: dict[KeyUse, tuple[bytes, int]]) -> None:
+        if len(kept) < len(self._reserved):
+            self._reserved, self._reserved_wire = kept, b""
+
+    def roster(self, *, unbacked: bool) -> list[Registration]:
+        """All of them in ascending order of operator; those whose stake is unbonding are leaving,
+        with a stake of 0. `unbacked`: a genesis stake counts before deposits have brought it."""
+        return [
+            Registration(
+                operator,
+                item.consensus,
+                item.account.bonded + (item.unbacked if unbacked else 0),
+                bool(item.leaving),
+                item.unjail,
+                codec.encode(item.node),
+            )
+            for operator, item in sorted(self._by_operator.items())
+        ]
+
+    def record(self) -> RegistryRecord:
+        """The whole registry; what is staked is in the accounts."""
+        names = RegistrantRecord.__struct_fields__[1:]
+        return RegistryRecord(
+            self._count,
+            [
+                RegistrantRecord(item.account.index, *(getattr(item, name) for name in names))
+                for item in self._by_operator.values()
+            ],
+            sorted(
+                (
+                    ReservedKey(name, value.encode() if isinstance(value, str) else value, *held)
+                    for (name, value), held in self._reserved.items()
+                ),
+                key=codec.encode,
+            ),
+        )
+
+    def restore(self, record: RegistryRecord, accounts: "Accounts") -> None:
+        """Register those that a record names, and nobody else."""
+        self._by_operator, self._taken, self._count = {}, {}, record.count
+        for kept in record.registrants:
+            item = Registrant(accounts.by_index[kept.account], kept.consensus, kept.node)
+            for name in RegistrantRecord.__struct_fields__[3:]:
+                setattr(item, name, getattr(kept, name))
+            self._by_operator[item.operator] = item
+            for use in _uses(item.consensus, item.node):
+                self._taken[use] = item.operator
+        self._reserved = {
+            (kept.field, kept.value.decode() if kept.field in _UNIQUE else kept.value): (
+                kept.operator,
+                kept.epoch,
+            )
+            for kept in record.reserved
+        }
+        self._reserved_wire = b""
+
+    def digest(self) -> bytes:
+        """32 bytes that name the registry's whole state."""
+        if not self._reserved_wire:
+            reserved = [(*use, *held) for use, held in self._reserved.items()]
+            self._reserved_wire = codec.encode(sorted(reserved, key=codec.encode))
+        return digest(
+            _DIGEST,
+            self._network,
+            codec.encode(self._count),
+            self._reserved_wire,
+            *(item.encode() for item in self._by_operator.values()),
+        )
+
+
+def view(item: Registrant) -> RegistrationView:
+    """One registration as people see it."""
+    account = item.account
+    unbonding = () if item.release_epoch is None else ((account.unbonding, item.release_epoch),)
+    return RegistrationView(
+        item.operator,
+        item.node.name,
+        account.bonded,
+        unbonding,
+        item.unbacked,
+        bool(item.leaving),
+        item.jailed,
+        item.jailed and item.unjail,
+        item.last_epoch,
+        item.consensus,
+        item.node,
+    )
+
+
+def _uses(consensus: bytes, node: NodeRecord) -> list[KeyUse]:
+    return [("consensus", consensus), *((field, getattr(node, field)) for field in _UNIQUE)]

@@ -1,0 +1,188 @@
+"""What operators with four fifths of the power resolve: to open the pool, move, or end a pause.
+
+    resolutions.act(ActionContext(operator, OpenPool(terms), source, position))
+    resolutions.support()                    # what is voted for, and by whom
+    resolutions.moving                       # the successor, once there is one
+
+All differ from network to network, so no version of the protocol can bring them. Votes are counted
+whenever one is cast, by the powers of that epoch; a vote ends when its validator leaves the set.
+
+A move takes nobody's money anywhere. It names a successor where owners can check that the
+validators have named it, and promises a time until which they can leave in the usual way. A later
+move can name another successor, but never an earlier time.
+"""
+
+from dataclasses import dataclass
+from typing import Final
+
+from msgspec.structs import astuple
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
+from outcry.exchange.money.conservation import DAY_MS
+from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.pauses import Pauses
+from outcry.exchange.types.block import EpochInput
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis
+from outcry.features.notes.rules import Notes
+from outcry.features.staking.types.resolutions import (
+    MOVED,
+    NOTICE_DAYS_MIN,
+    Abstain,
+    Abstained,
+    AnyMotion,
+    MotionRefused,
+    Move,
+    Moving,
+    NoVote,
+    OpenPool,
+    Resume,
+    Voted,
+)
+from outcry.primitives.codec import Bytes20, Record
+from outcry.primitives.sections import Form
+
+MAJORITY_PPM: Final = 800_000  # of the power, as for a version of the protocol
+
+
+class ResolutionsRecord(Record):
+    """Each vote with its operator, as they were cast; and the move that was resolved last."""
+
+    votes: list[tuple[Bytes20, AnyMotion]]
+    moving: Moving | None
+
+
+@dataclass(frozen=True, slots=True)
+class Support:
+    """A motion that is not resolved, the operators who are for it, and their part of the power."""
+
+    motion: AnyMotion
+    operators: tuple[bytes, ...]
+    ppm: int
+
+
+class Resolutions(Feature):
+    """The votes of operators: one of each kind at most."""
+
+    actions = (OpenPool, Move, Abstain)
+    needs = ("epochs",)
+    form = Form("resolutions", 1, ResolutionsRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self._votes: dict[tuple[bytes, str], AnyMotion] = {}  # by operator and kind
+        self.moving: Moving | None = None
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        """Without stakes there are no operators."""
+        return genesis.staking is not None
+
+    @property
+    def ends_ms(self) -> int:
+        """The block time until which owners can leave in the usual way; 0 without a successor."""
+        return 0 if self.moving is None else self.moving.ends_ms
+
+    def begin_epoch(self, epoch: EpochInput) -> None:
+        self._votes = {key: vote for key, vote in self._votes.items() if key[0] in epoch.holders}
+
+    def act(self, request: ActionContext) -> None:
+        """Count a vote, or take votes back.
+
+        From: the operator of a validator in the set, with scope STAKE.
+        Checks: the motion could be carried out now.
+        Effects: `Voted`, and with four fifths of the power what the motion says; or `Abstained`.
+        Errors: `NoVote`, `MotionRefused`, those of `Notes.check_terms`; then nothing changed.
+        """
+        operator, motion = request.account.address, request.action
+        if operator not in self.context.the(Inbox).holders:
+            raise NoVote(f"0x{operator.hex()} operates no validator of this epoch; {NoVote.advice}")
+        if not isinstance(motion, AnyMotion):
+            self._votes = {key: vote for key, vote in self._votes.items() if key[0] != operator}
+            self.context.engine.emit(Abstained(request.source, operator))
+            return
+        self._check(motion)
+        self._votes[operator, motion.kind] = motion
+        ppm = self._support(motion).ppm
+        is_resolved = ppm >= MAJORITY_PPM
+        if is_resolved:
+            self._carry_out(motion)
+        told = motion.kind, motion.name(), ppm, is_resolved
+        self.context.engine.emit(Voted(request.source, operator, *told))
+
+    def _check(self, motion: AnyMotion) -> None:
+        """Errors: `MotionRefused`, those of `Notes.check_terms`."""
+        context = self.context
+        if isinstance(motion, OpenPool):
+            self._notes().check_terms(motion.terms)
+        elif isinstance(motion, Resume):
+            pauses = context.the(Pauses).in_force
+            if not any(one.height == motion.height and not one.is_ending for one in pauses):
+                raise MotionRefused(
+                    f"no pause of height {motion.height} waits for a resolution; outcry status "
+                    "lists the pauses"
+                )
+        elif motion.network == context.network or motion.vault == context.vault:
+            raise MotionRefused("a network cannot move to itself; found its successor first")
+        elif (
+            motion.notice_days < NOTICE_DAYS_MIN
+            and context.genesis.chain_id not in DEVELOPMENT_CHAINS
+        ):
+            raise MotionRefused(f"owners need time to leave; give {NOTICE_DAYS_MIN} days or more")
+
+    def _notes(self) -> Notes:
+        """Errors: `MotionRefused`."""
+        notes = self.context.get(Notes)
+        if notes is None:
+            raise MotionRefused("this network's vault cannot pay notes; move to a new vault first")
+        return notes
+
+    def _carry_out(self, motion: AnyMotion) -> None:
+        self._votes = {key: vote for key, vote in self._votes.items() if key[1] != motion.kind}
+        if isinstance(motion, OpenPool):
+            self._notes().open(motion.terms)
+        elif isinstance(motion, Resume):
+            self.context.the(Pauses).end_with_epoch(motion.height)
+        else:
+            ends_ms = max(self.ends_ms, self.context.time_ms + motion.notice_days * DAY_MS)
+            self.moving = Moving(motion.network, motion.vault, motion.node, ends_ms)
+
+    def support(self) -> list[Support]:
+        """All that somebody is for, the best supported first."""
+        motions: dict[bytes, AnyMotion] = {vote.name(): vote for vote in self._votes.values()}
+        return sorted(map(self._support, motions.values()), key=lambda found: -found.ppm)
+
+    def _support(self, motion: AnyMotion) -> Support:
+        """The part of the power is rounded down."""
+        inbox = self.context.the(Inbox)
+        powers = dict(zip(inbox.holders, inbox.powers, strict=True))
+        operators = tuple(key[0] for key, vote in self._votes.items() if vote == motion)
+        power = sum(powers.get(operator, 0) for operator in operators)
+        return Support(motion, operators, PPM * power // sum(inbox.powers))
+
+    def counters(self) -> tuple[object, ...]:
+        """The move, where an owner finds it under the validators' signatures."""
+        return () if self.moving is None else ((MOVED, *astuple(self.moving)),)
+
+    def record(self) -> ResolutionsRecord:
+        return ResolutionsRecord([(key[0], vote) for key, vote in self._votes.items()], self.moving)
+
+    def restore(self, record: ResolutionsRecord) -> None:
+        self._votes = {(operator, vote.kind): vote for operator, vote in record.votes}
+        self.moving = record.moving
+
+
+class ResumeVotes(Feature):
+    """From this feature on operators can also resolve to end a pause."""
+
+    actions = (Resume,)
+    needs = ("resolutions", "epochs")
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        return Resolutions.is_in(genesis)
+
+    def act(self, request: ActionContext) -> None:
+        """Count a vote. Errors: those of `Resolutions.act`."""
+        self.context.the(Resolutions).act(request)

@@ -1,0 +1,99 @@
+"""What validators earn: a share of the fees, and what an epoch emits.
+
+    emitted, fees = rewards.pay(weights, time_ms, supply)     # when an epoch begins
+
+Two accounts belong to nobody, at addresses whose keys cannot exist. Into the *pool* flows the
+validators' share of the fees, see `exchange.money.fees`. The *reserve* holds what can be emitted;
+anybody fills it by a deposit, and slashed stakes go there. So every unit that is paid was
+deposited.
+
+Both are paid out in proportion to weights, each part rounded down; what is left of the pool or
+the reserve stays there.
+"""
+
+from collections.abc import Sequence
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.types.block import WeightInput
+from outcry.exchange.types.genesis import PPM, StakingGenesis
+from outcry.features.staking.types.events import Rewarded
+from outcry.primitives.hashing import digest
+
+YEAR_MS = 365 * 24 * 3_600_000
+EMISSION, FEES = "emission", "fees"
+
+_RESERVE = "outcry/reserve/1"
+_POOL = "outcry/rewards-pool/1"
+
+
+def reserve_address(network: bytes) -> bytes:
+    """The account that rewards are emitted from; deposits to it fund them."""
+    return digest(_RESERVE, network)[:20]
+
+
+def pool_address(network: bytes) -> bytes:
+    """The account that collects the validators' share of the fees."""
+    return digest(_POOL, network)[:20]
+
+
+class Rewards:
+    """The reserve and the pool.
+
+    `since_ms` is the block time up to which rewards were emitted, that of the first block to begin
+    with.
+    """
+
+    def __init__(self, context: ExchangeContext, genesis: StakingGenesis) -> None:
+        self._genesis = genesis
+        self._context = context
+        self.reserve = context.accounts.open(reserve_address(context.network))
+        self.pool = context.accounts.open(pool_address(context.network))
+        context.touched.update((self.reserve, self.pool))
+        self.since_ms: int | None = None
+
+    def pay(
+        self, weights: Sequence[WeightInput], time_ms: int, supply: int
+    ) -> tuple[int, list[int]]:
+        """Pay an epoch: (stake tokens emitted, fees paid by token).
+
+        `supply` are the units of the stake token in the exchange outside the reserve. Emitted is
+        supply x inflation x elapsed / year, rounded down, or all that the reserve still has. So a
+        unit of the stake token must be far less than what an operator earns in an epoch.
+        """
+        token = self._genesis.token
+        elapsed = 0 if self.since_ms is None else time_ms - self.since_ms
+        self.since_ms = time_ms
+        due = supply * self._genesis.inflation_ppm * elapsed // (YEAR_MS * PPM)
+        units = min(due, self.reserve.wallets[token].free)
+        emitted = self._split(self.reserve, token, units, weights, EMISSION)
+        fees = [
+            self._split(self.pool, number, wallet.free, weights, FEES)
+            for number, wallet in enumerate(self.pool.wallets)
+        ]
+        return emitted, fees
+
+    def _split(
+        self,
+        payer: Account,
+        token: int,
+        units: int,
+        weights: Sequence[WeightInput],
+        source: str,
+    ) -> int:
+        """Pay `units` by weights, each part rounded down: what was paid.
+
+        The part of an operator without an account is not paid.
+        """
+        total, paid = sum(item.weight for item in weights), 0
+        if not units or not total:
+            return 0
+        self._context.touched.add(payer)
+        for item in weights:
+            part = units * item.weight // total
+            account = self._context.accounts.get(item.operator)
+            if part and account is not None:
+                self._context.money.pay(payer, account, token, part)
+                paid += part
+                self._context.engine.emit(Rewarded(item.operator, token, part, source))
+        return paid

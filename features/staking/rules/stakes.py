@@ -1,0 +1,492 @@
+"""Stakes of validators: locked, slashed, released, and rewarded, to the unit.
+
+    staking.act(ActionContext(account, Join(keys, stake), source, position))
+    staking.begin_epoch(EpochInput(...))                 # before all else in that block
+    staking.roster()                                     # who can be in the next set
+
+A stake is *bonded*: units of the stake token that have left the free balance of the operator's
+account. A registration that is to end stays until its validator is in no set any more; then its
+units are *unbonding*, and free `unbonding_epochs` later, once the vault has the rollup block that
+names its successors: before that its signature still counts there. Until then all of them can be
+slashed.
+One whose validator never was in a set cannot have done wrong: its units are free with the next
+epoch.
+
+Operators of the genesis are registered from the start, with nothing staked: what deposits bring
+to their accounts is bonded up to the stake that the genesis names. So those stakes, too, are
+backed by what the vault holds.
+
+Who is in a set, and who deserves what, is decided elsewhere and comes with `EpochInput`.
+"""
+
+from dataclasses import dataclass
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
+from outcry.exchange.types.block import EpochInput, VerdictInput
+from outcry.exchange.types.faults import EpochInvalid, InsufficientFunds, StateCorrupt
+from outcry.exchange.types.genesis import PPM, ExchangeGenesis
+from outcry.exchange.types.network import FIRST_EPOCH, check_founders
+from outcry.exchange.types.registration import Registration, RegistrationView
+from outcry.features.staking.rules.registry import Registrant, Registry, RegistryRecord, view
+from outcry.features.staking.rules.rewards import Rewards
+from outcry.features.staking.types.errors import (
+    AlreadyRegistered,
+    NotJailed,
+    RegistrationLeaving,
+    RotatedAlready,
+    StakeTooSmall,
+)
+from outcry.features.staking.types.events import (
+    EpochClosed,
+    Jailed,
+    Joined,
+    KeysRotated,
+    LeaveAnnounced,
+    Released,
+    Slashed,
+    StakeChanged,
+    Unjailed,
+)
+from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.sections import Form
+
+BACKING_EPOCHS_MAX = 16  # so long a genesis stake counts that deposits have not brought yet
+_LEAVE, _DISPLACED, _CONVICTED = "leave", "displaced", "convicted"
+
+
+class StakesRecord(Record):
+    """Registrations in `epoch`, and the block time up to which rewards were emitted."""
+
+    epoch: Unsigned
+    since_ms: Unsigned | None
+    registry: RegistryRecord
+
+
+@dataclass(frozen=True, slots=True)
+class StakingStatistics:
+    """What is staked after the last block, in units of the stake token.
+
+    `pool` are fees that wait to be paid, by token.
+    """
+
+    epoch: int
+    registrations: int
+    leaving: int
+    jailed: int
+    bonded: int
+    unbonding: int
+    reserve: int
+    pool: tuple[int, ...]
+
+
+class Staking(Feature):
+    """All stakes of an exchange in epoch `epoch`, in units of token `token`; `stake_min` at least.
+
+    Errors: `InvalidGenesis` if there are stakes, but not of these validators.
+    """
+
+    actions = (Join, TopUp, Leave, Unjail, RotateKeys)
+    form = Form("stakes", 1, StakesRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        genesis = context.genesis.staking
+        assert genesis is not None
+        check_founders(context.validators, len(genesis.operators))
+        self.epoch = FIRST_EPOCH
+        self.token = genesis.token
+        self.stake_min = genesis.stake_min
+        self.rewards = Rewards(context, genesis)
+        self._genesis = genesis
+        self._registry = Registry(context.network)
+        self._emit = context.engine.emit
+        self._moved: set[Account] = set()  # whose stake changed since it was counted
+        self._digest = b""  # of the registry, empty when that has changed
+        self._elects = False  # whether the next set is elected after this block
+        for operator, validator in zip(genesis.operators, context.validators, strict=True):
+            account = context.accounts.open(operator.account)
+            registrant = Registrant(account, validator.consensus, validator.node_record())
+            registrant.is_genesis = registrant.is_listed = True
+            registrant.last_epoch = FIRST_EPOCH
+            registrant.unbacked = operator.stake
+            self._registry.add(registrant)
+            context.touched.add(account)
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        """A genesis may do without: then the set of validators never changes."""
+        return genesis.staking is not None
+
+    # ---- what operators ask for ---------------------------------------------------------------
+
+    def act(self, request: ActionContext) -> None:
+        """Carry out what an operator asks for.
+
+        Errors: the `ActionFault` of the action's own handler; then nothing changed.
+        """
+        account, action, source = request.account, request.action, request.source
+        if isinstance(action, Join):
+            self._join(account, action, source)
+        elif isinstance(action, RotateKeys):
+            self._rotate(account, action, source)
+        elif isinstance(action, TopUp):
+            self._top_up(account, action)
+        elif isinstance(action, Leave):
+            self._leave(account)
+        else:
+            self._unjail(account, source)
+        self._digest = b""
+
+    def _join(self, account: Account, action: Join, source: bytes) -> None:
+        """Register a validator.
+
+        From: an envelope of its operator with scope STAKE; its proofs were checked on admission.
+        Checks: no registration yet, stake, funds, unused name and keys, room.
+        Effects: `Joined` and `StakeChanged`; at the limit another registration begins to end. It
+            also asks for release from the jail in which an earlier registration may have ended.
+        Errors: `AlreadyRegistered`, `StakeTooSmall`, `InsufficientFunds`, `KeyTaken`,
+            `RegistryFull`.
+        """
+        operator, keys, stake = account.address, action.keys, action.stake
+        if self._registry.get(operator) is not None:
+            raise AlreadyRegistered(
+                f"account 0x{operator.hex()} has a validator already; {AlreadyRegistered.advice}"
+            )
+        if stake < self.stake_min:
+            raise StakeTooSmall(
+                f"a stake of {stake} units is below the minimum of {self.stake_min}; stake more"
+            )
+        self._check_free(account, stake)
+        node = keys.node_record()
+        self._registry.check_unused(operator, keys.consensus, node)
+        displaced = self._registry.displaced_by(stake, self.epoch)
+        if displaced is not None:
+            self._displace(displaced)
+        registrant = Registrant(account, keys.consensus, node)
+        registrant.unjail = True
+        self._registry.add(registrant)
+        self._emit(Joined(source, operator, keys.consensus, node, stake))
+        self._bond(account, stake, "join")
+
+    def _top_up(self, account: Account, action: TopUp) -> None:
+        """Stake more.
+
+        From: an envelope of a registered operator with scope STAKE.
+        Checks: the registration stays, funds.
+        Effects: `StakeChanged`. What a genesis stake still lacks is less by as much.
+        Errors: `NotRegistered`, `RegistrationLeaving`, `InsufficientFunds`.
+        """
+        registrant = self._staying(account)
+        self._check_free(account, action.units)
+        registrant.unbacked = max(0, registrant.unbacked - action.units)
+        self._bond(account, action.units, "topup")
+
+    def _leave(self, account: Account) -> None:
+        """End a registration; a jailed validator may leave, too.
+
+        From: an envelope of a registered operator with scope STAKE.
+        Checks: it is not leaving already.
+        Effects: `LeaveAnnounced`; the stake follows when the validator is in no set.
+        Errors: `NotRegistered`, `RegistrationLeaving`.
+        """
+        self._end(self._staying(account), _LEAVE)
+
+    def _unjail(self, account: Account, source: bytes) -> None:
+        """Ask to be released from jail.
+
+        From: an envelope of a registered operator with scope STAKE.
+        Checks: it is in jail and has not asked yet.
+        Effects: `Unjailed`; the election that sees it may release the validator.
+        Errors: `NotRegistered`, `RegistrationLeaving`, `NotJailed`.
+        """
+        registrant = self._staying(account)
+        if not registrant.jailed:
+            raise NotJailed("the validator is not in jail; do nothing")
+        if registrant.unjail:
+            raise NotJailed(f"the validator has asked for its release already; {NotJailed.advice}")
+        registrant.unjail = True
+        self._emit(Unjailed(source, registrant.operator))
+
+    def _rotate(self, account: Account, action: RotateKeys, source: bytes) -> None:
+        """Replace a validator's keys, name and address.
+
+        From: an envelope of a registered operator with scope STAKE; the proofs of the new keys
+            were checked on admission.
+        Checks: the registration stays, once an epoch, the keys and the name are unused.
+        Effects: `KeysRotated`; in force with the next set. The old keys stay reserved until then.
+        Errors: `NotRegistered`, `RegistrationLeaving`, `RotatedAlready`, `KeyTaken`.
+        """
+        registrant, keys = self._staying(account), action.keys
+        if registrant.rotated_epoch == self.epoch:
+            raise RotatedAlready(
+                f"the keys were replaced in epoch {self.epoch} already; {RotatedAlready.advice}"
+            )
+        node = keys.node_record()
+        self._registry.check_unused(account.address, keys.consensus, node)
+        self._registry.rotate(registrant, keys.consensus, node, self.epoch)
+        self._emit(KeysRotated(source, account.address, keys.consensus, node))
+
+    def _staying(self, account: Account) -> Registrant:
+        """Errors: `NotRegistered`, `RegistrationLeaving`."""
+        registrant = self._registry.known(account.address)
+        if registrant.leaving:
+            raise RegistrationLeaving(f"the validator is leaving; {RegistrationLeaving.advice}")
+        return registrant
+
+    def check_means(self, account: Account) -> None:
+        """Whether an account has a registration, or what the smallest stake takes, be it in open
+        orders. Errors: `InsufficientFunds`."""
+        wallet = account.wallets[self.token]
+        units = wallet.free + wallet.reserved
+        if units < self.stake_min and self._registry.get(account.address) is None:
+            raise InsufficientFunds(
+                f"the account has {units} units of the stake token, and a validator needs "
+                f"{self.stake_min}; deposit more"
+            )
+
+    def _check_free(self, account: Account, units: int) -> None:
+        """Errors: `InsufficientFunds`."""
+        free = account.wallets[self.token].free
+        if free < units:
+            raise InsufficientFunds(
+                f"{free} units of the stake token are free, and {units} were to be staked; deposit "
+                "more, or cancel orders"
+            )
+
+    # ---- where units go -----------------------------------------------------------------------
+
+    def credited(self, account: Account, token: int, units: int) -> None:
+        """Bond what a deposit brought to an operator of the genesis, up to its genesis stake."""
+        registrant = self._registry.get(account.address)
+        if token != self.token or registrant is None or registrant.leaving:
+            return
+        bonding = min(units, registrant.unbacked)
+        if bonding:
+            registrant.unbacked -= bonding
+            self._bond(account, bonding, "genesis")
+            self._digest = b""
+
+    def _bond(self, account: Account, units: int, reason: str) -> None:
+        self.context.money.take(account, self.token, units)
+        account.bonded += units
+        self._touch(account)
+        self._emit(StakeChanged(account.address, units, "bonded", reason))
+
+    def _end(self, registrant: Registrant, reason: str) -> None:
+        """Begin to end a registration."""
+        registrant.leaving = reason
+        self._emit(LeaveAnnounced(registrant.operator, reason))
+
+    def _displace(self, registrant: Registrant) -> None:
+        """Make room for a larger stake; at once if no election has seen this one."""
+        if not registrant.leaving:
+            self._end(registrant, _DISPLACED)
+        if not registrant.is_listed:
+            self._release(registrant)
+
+    def _release(self, registrant: Registrant) -> None:
+        """Give back what is left of a stake, and forget the registration."""
+        account = registrant.account
+        units = account.bonded + account.unbonding
+        account.bonded = account.unbonding = 0
+        self.context.money.give(account, self.token, units)
+        self._registry.remove(registrant)
+        self._touch(account)
+        self._emit(StakeChanged(account.address, units, "released", registrant.leaving))
+
+    def _touch(self, account: Account) -> None:
+        self.context.touched.add(account)
+        self._moved.add(account)
+
+    # ---- epochs and blocks --------------------------------------------------------------------
+
+    def check(self, given: EpochInput) -> None:
+        """Whether `given` can begin the next epoch; changes nothing. Errors: `EpochInvalid`."""
+        if wrong := given.contradiction(self.epoch):
+            raise EpochInvalid(wrong)
+
+    def begin_epoch(self, given: EpochInput) -> None:
+        """Begin an epoch: releases, verdicts, rewards, then stakes whose time has come.
+
+        From: the first block executed in the epoch, before anything else in it.
+        Checks: `check`, before anything of the block was carried out.
+        Effects: `Released`, `Slashed`, `Jailed`, `Rewarded`, `EpochClosed`, `StakeChanged`.
+        """
+        rollup = self.context.the(Rollups).number + 1  # names this epoch's set; this block cuts it
+        settled = self.context.the(Inbox).settled
+        self.epoch = given.epoch
+        for operator in given.released:  # decided before the verdicts, which may jail it again
+            registrant = self._registry.get(operator)
+            if registrant is not None:
+                registrant.jailed = registrant.unjail = False
+                self._emit(Released(operator, self.epoch))
+        for verdict in given.verdicts:
+            self._punish(verdict)
+        reserve = self.rewards.reserve.wallets[self.token].free
+        outside = self.context.supply[self.token] - reserve
+        emitted, fees = self.rewards.pay(given.weights, self.context.time_ms, outside)
+        self._emit(EpochClosed(self.epoch, emitted, fees))
+        holders = set(given.holders)
+        for registrant in self._registry.all():
+            self._age(registrant, registrant.operator in holders, rollup, settled)
+        self._registry.forget_keys(self.epoch)
+        self._digest = b""
+        self._elects = True
+
+    def _punish(self, verdict: VerdictInput) -> None:
+        """Slash and jail an operator that still has a registration.
+
+        It loses its part of all units, bonded and unbonding, rounded down once.
+        """
+        registrant = self._registry.get(verdict.operator)
+        if registrant is None:
+            return
+        self._slash(registrant.account, verdict.slash_ppm)
+        if verdict.jailed:
+            registrant.jailed, registrant.unjail = True, False
+            self._emit(Jailed(verdict.operator, self.epoch))
+
+    def _slash(self, account: Account, ppm: int) -> None:
+        """Move a part of all that an account has staked to the reserve, rounded down once."""
+        units = (account.bonded + account.unbonding) * ppm // PPM
+        if units:
+            bonded = min(units, account.bonded)
+            account.bonded -= bonded
+            account.unbonding -= units - bonded
+            self.context.money.give(self.rewards.reserve, self.token, units)
+            self._touch(account)
+            self._emit(Slashed(account.address, units, ppm))
+
+    def accountable(self, anchor: bytes) -> list[bytes]:
+        """The operators with something staked who have, or had, an anchor key."""
+        return [
+            item.operator
+            for item in self._registry.accountable(anchor)
+            if item.account.bonded + item.account.unbonding
+        ]
+
+    def convict(self, operator: bytes) -> None:
+        """Take everything that a registered operator has staked, and end its registration.
+
+        Effects: `Slashed`, `LeaveAnnounced`.
+        """
+        registrant = self._registry.known(operator)
+        self._slash(registrant.account, PPM)
+        registrant.unbacked = 0
+        if not registrant.leaving:
+            self._end(registrant, _CONVICTED)
+        self._digest = b""
+
+    def _age(self, registrant: Registrant, is_member: bool, rollup: int, settled: int) -> None:
+        """What the beginning of an epoch means for one registration."""
+        if is_member:
+            registrant.last_epoch = self.epoch
+        elif registrant.leaving and registrant.release_epoch is None:
+            if registrant.last_epoch is None:
+                self._release(registrant)
+                return
+            account, units = registrant.account, registrant.account.bonded
+            registrant.release_epoch = self.epoch + self._genesis.unbonding_epochs
+            registrant.successors = rollup
+            account.bonded, account.unbonding = 0, units
+            self._touch(account)
+            self._emit(StakeChanged(account.address, units, "unbonding", registrant.leaving))
+        release_epoch = registrant.release_epoch
+        is_over = release_epoch is not None and release_epoch <= self.epoch
+        if is_over and registrant.successors <= settled:
+            self._release(registrant)
+
+    def end_block(self) -> None:
+        """Rewards begin with the first block.
+
+        After the block that begins an epoch the next set is elected from `roster`: who is in it
+        then may be in that set, and its stake is not free at once any more.
+        """
+        if self._elects:
+            self._elects = False
+            self._digest = b""
+            for registrant in self._registry.all():
+                registrant.is_listed = True
+        if self.rewards.since_ms is None:
+            self.rewards.since_ms = self.context.time_ms
+
+    # ---- what must hold -----------------------------------------------------------------------
+
+    def count_held(self, held: list[int]) -> None:
+        """Errors: `StateCorrupt` if a stake is negative."""
+        token = self.token
+        for account in self._moved:
+            if account.bonded < 0 or account.unbonding < 0:
+                raise StateCorrupt(
+                    f"account {account.index} has {account.bonded} bonded and "
+                    f"{account.unbonding} unbonding units"
+                )
+            staked = account.bonded + account.unbonding
+            held[token] += staked - account.staked
+            account.staked = staked
+        self._moved.clear()
+
+    def audit(self) -> None:
+        """Errors: `StateCorrupt` when a stake has no registration, or the digest of the registry is
+        out of date."""
+        if self._digest and self._digest != self._registry.digest():
+            raise StateCorrupt("the digest of all registrations is out of date")
+        for account in self.context.accounts.by_index:
+            registrant = self._registry.get(account.address)
+            unbonding = registrant is not None and registrant.release_epoch is not None
+            if min(account.bonded, account.unbonding) < 0:
+                raise StateCorrupt(f"account {account.index} has staked less than nothing")
+            if (account.bonded and (registrant is None or unbonding)) or (
+                account.unbonding and not unbonding
+            ):
+                raise StateCorrupt(f"account {account.index} has a stake without a registration")
+
+    def record(self) -> StakesRecord:
+        return StakesRecord(self.epoch, self.rewards.since_ms, self._registry.record())
+
+    def restore(self, record: StakesRecord) -> None:
+        self.epoch, self.rewards.since_ms = record.epoch, record.since_ms
+        self._registry.restore(record.registry, self.context.accounts)
+        self._digest = b""
+
+    # ---- questions ----------------------------------------------------------------------------
+
+    def counters(self) -> tuple[int | bytes | None, ...]:
+        """What the state root binds of stakes and rewards besides the accounts."""
+        if not self._digest:
+            self._digest = self._registry.digest()
+        return (self.epoch, self.rewards.since_ms, self._digest)
+
+    def roster(self) -> list[Registration]:
+        """All registrations as an election looks at them, in ascending order of operator."""
+        return self._registry.roster(unbacked=self.epoch <= BACKING_EPOCHS_MAX)
+
+    def registrations(self) -> list[RegistrationView]:
+        """All registrations in the order in which they were made."""
+        return [view(item) for item in self._registry.all()]
+
+    def registration(self, operator: bytes) -> RegistrationView | None:
+        """The registration of `operator`, if there is one."""
+        item = self._registry.get(operator)
+        return None if item is None else view(item)
+
+    def statistics(self) -> StakingStatistics:
+        """Sums after the last block."""
+        found = self._registry.all()
+        reserve = self.rewards.reserve.wallets[self.token].free
+        return StakingStatistics(
+            self.epoch,
+            len(found),
+            sum(bool(item.leaving) for item in found),
+            sum(item.jailed for item in found),
+            sum(item.account.bonded for item in found),
+            sum(item.account.unbonding for item in found),
+            reserve,
+            tuple(wallet.free for wallet in self.rewards.pool.wallets),
+        )

@@ -1,0 +1,393 @@
+"""What a node can say of validators: who decides, who comes and goes, and what each of them did.
+
+    validators = Validators(genesis, exchange, participation, index, rollups.awaited)
+    await validators.listing()                    # the set in force, the next one, all others
+    await validators.score("v2", epoch=7)         # each missed duty and its cost
+    validators.proofs()                           # contradictions in committed blocks
+
+Everything follows from blocks that this node executed. Amounts are units of the stake token,
+scores parts of 10**9, powers parts of the total.
+"""
+
+from collections.abc import Callable, Collection, Mapping
+
+import trio
+
+from outcry.answers.node import OwnView
+from outcry.consensus import Member, Slot, ValidatorSet
+from outcry.consensus.participation import Standing, first_standing, keepers
+from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
+from outcry.exchange import Exchange, RegistrationView
+from outcry.exchange.types.network import (
+    FIRST_EPOCH,
+    NetworkGenesis,
+    NodeRecord,
+    decode_node_record,
+)
+from outcry.features.staking.service.participation import Participation, Proof
+from outcry.features.staking.service.scores import Scores, ScoresStatistics
+from outcry.features.staking.types.errors import NoStaking
+from outcry.features.staking.types.responses import (
+    ContradictionView,
+    KeysView,
+    ListingView,
+    NextMemberView,
+    NextSetView,
+    SaidView,
+    ScoreView,
+    SealingView,
+    State,
+    UnbondingView,
+    ValidatorView,
+)
+from outcry.node.api.faults import NoSuchValidator
+from outcry.node.execution.recording import set_mark
+from outcry.primitives import codec
+from outcry.primitives.hashing import digest
+from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertificate
+from outcry.storage import Index
+
+OPERATOR_CHARS = 42  # 0x and 20 bytes: a text like this names an operator, any other a name
+
+
+class Validators:
+    """The answers of one node; without `participation` every question is refused."""
+
+    def __init__(
+        self,
+        genesis: NetworkGenesis,
+        exchange: Exchange,
+        participation: Participation | None,
+        index: Index,
+        awaited: Callable[[], Collection[bytes]],
+    ) -> None:
+        """`awaited` gives the anchor keys that rollup blocks still need."""
+        self._awaited = awaited
+        self._genesis = genesis
+        self._exchange = exchange
+        self._known = participation
+        self._index = index
+        self._network = genesis.network_id()
+        self._scores: Scores | None = None
+        if participation is not None:
+            self._scores = Scores(
+                participation, index, self._network, height=lambda: exchange.height
+            )
+        self._began: tuple[int, int] = (0, 0)  # height above which an epoch begins, time there
+        self._certified: tuple[int, SetCertificate | None] = (FIRST_EPOCH, None)  # told last
+        self._own = b""  # the operator of this node's validator, once it was looked for
+
+    async def listing(self) -> ListingView:
+        """Everybody. Errors: `NoStaking`."""
+        known, epoch = self._participation(), -1
+        while epoch != known.epoch:  # that an epoch ends meanwhile is rare, but it happens
+            epoch = known.epoch
+            began_ms = await self._began_ms(known)
+        # From here on nothing waits: all of it is of one block.
+        staking = self._genesis.exchange.staking
+        assert staking is not None  # `_participation`
+        registered = {item.operator: item for item in self._registrations()}
+        members = known.in_force.members
+        inside = [self._view(item.operator, registered.get(item.operator)) for item in members]
+        held = {item.operator for item in members}
+        return ListingView(
+            epoch=known.epoch,
+            height=self._exchange.height,
+            time_ms=self._exchange.time_ms,
+            began_ms=began_ms,
+            ends_ms=began_ms + self._genesis.epoch_ms,
+            stake_token=self._genesis.exchange.tokens[staking.token].symbol,
+            stake_wanted=self._stake_wanted(known, registered),
+            power_total=sum(known.in_force.powers()),
+            in_force=inside,
+            following=self._following(),
+            others=[
+                self._view(operator, item)
+                for operator, item in registered.items()
+                if operator not in held
+            ],
+        )
+
+    def _stake_wanted(
+        self, known: Participation, registered: Mapping[bytes, RegistrationView]
+    ) -> int:
+        """The smallest stake with which one could enter: in a full set, one member's is smaller."""
+        election, members = known.election, known.in_force.members
+        floor = 0 if election is None else -(-STAKE_FLOOR_PERCENT * election.median // 100)
+        wanted = max(known.rules.stake_min, floor)
+        if len(members) < known.rules.members_max:
+            return wanted
+        stakes = [registered[one.operator].stake for one in members if one.operator in registered]
+        return max(wanted, min(stakes, default=0) + 1)
+
+    async def sealing(self, epoch: int | None = None) -> SealingView:
+        """To whom to seal in `epoch`, unless told in the one that runs. Errors: `NoStaking`."""
+        known = self._participation()
+        began_ms = await self._began_ms(known)
+        since = known.decides_since(known.epoch if epoch is None else min(epoch, known.epoch))
+        if self._certified[0] != since:
+            self._certified = since, await trio.to_thread.run_sync(self._certificate, since)
+        certificate = self._certified[1]
+        return SealingView(
+            epoch=FIRST_EPOCH if certificate is None else certificate.following().epoch,
+            left_ms=max(0, began_ms + self._genesis.epoch_ms - self._exchange.time_ms),
+            certificate="" if certificate is None else "0x" + codec.encode(certificate).hex(),
+        )
+
+    async def ends_ms(self) -> int:
+        """The block time at which the running epoch ends. Errors: `NoStaking`."""
+        return await self._began_ms(self._participation()) + self._genesis.epoch_ms
+
+    def keepers(self, key: bytes) -> list[str]:
+        """The names of those who keep the file whose lease has this key. Errors: `NoStaking`."""
+        members = self._participation().in_force.members
+        found = keepers(key, members, self._genesis.exchange.storage.copies)
+        return [decode_node_record(item.node).name for item in found]
+
+    def validator(self, who: str) -> ValidatorView:
+        """One of them, by name or operator. Errors: `NoStaking`, `NoSuchValidator`."""
+        operator = self._find(who)
+        registered = {item.operator: item for item in self._registrations()}
+        return self._view(operator, registered.get(operator))
+
+    def own(self, evm: bytes) -> OwnView | None:
+        """How the validator stands that has this EVM key, the one that is never replaced.
+
+        None where nobody stakes.
+        """
+        staking, known = self._exchange.staking, self._known
+        if staking is None or known is None:
+            return None
+        found = staking.registration(self._own)
+        if found is None or found.node.evm != evm:
+            found = next((item for item in self._registrations() if item.node.evm == evm), None)
+        if found is None:
+            return OwnView("unregistered")
+        self._own = found.operator
+        shown = self._view(found.operator, found)
+        standing = known.standings.get(found.operator) or first_standing(found.operator)
+        return OwnView(
+            status=shown.status,
+            reason=shown.reason,
+            jailed_until=shown.jailed_until,
+            asked=found.unjail,
+            stake=found.stake,
+            short=standing.below,
+            score=shown.score,
+            needed=not shown.is_outside,
+        )
+
+    async def score(self, who: str, epoch: int | None = None) -> ScoreView:
+        """What one of them did in an epoch.
+
+        Errors: `NoStaking`, `NoSuchValidator`, and those of `Scores.score`.
+        """
+        operator = self._find(who)
+        assert self._scores is not None  # `_find`
+        return await self._scores.score(operator, epoch)
+
+    def proofs(self) -> list[ContradictionView]:
+        """Contradictions that committed blocks prove, the newest first. Errors: `NoStaking`."""
+        return [self._proof(item) for item in reversed(self._participation().proofs)]
+
+    def statistics(self) -> ScoresStatistics:
+        """What answering has cost since start."""
+        return ScoresStatistics(0, 0, 0, 0) if self._scores is None else self._scores.statistics()
+
+    # ---- who is who ---------------------------------------------------------------------------
+
+    def _participation(self) -> Participation:
+        """Errors: `NoStaking`."""
+        if self._known is None:
+            raise NoStaking
+        return self._known
+
+    def _registrations(self) -> list[RegistrationView]:
+        staking = self._exchange.staking
+        return [] if staking is None else staking.registrations()
+
+    def _find(self, who: str) -> bytes:
+        """The operator that `who` means. Errors: `NoStaking`, `NoSuchValidator`."""
+        members = self._participation().in_force.members
+        names = {decode_node_record(item.node).name: item.operator for item in members}
+        names |= {item.name: item.operator for item in self._registrations()}
+        if len(who) != OPERATOR_CHARS:
+            if who in names:
+                return names[who]
+        elif (operator := _operator(who)) in names.values():
+            return operator
+        raise NoSuchValidator(who)
+
+    # ---- views --------------------------------------------------------------------------------
+
+    def _view(self, operator: bytes, registered: RegistrationView | None) -> ValidatorView:
+        """A member of the set in force, or a registration, or both."""
+        known = self._participation()
+        member = known.in_force.member(operator)
+        following = self._computed()
+        later = None if following is None else following.member(operator)
+        standing = known.standings.get(operator) or first_standing(operator)
+        status = _status(member, registered, standing, will_enter=later is not None)
+        keys, keys_next = _keys(member, registered)
+        name = registered.name if registered else _record(member).name
+        power_next = None if following is None else (later.power if later else 0)
+        reasons: Mapping[bytes, str] = known.election.reasons if known.election else {}
+        return ValidatorView(
+            operator="0x" + operator.hex(),
+            name=name,
+            status=status,
+            reason=_reason(registered, later or member, standing, reasons.get(operator, "")),
+            place=member.place if member else None,
+            since=member.since if member else None,
+            power=member.power if member else 0,
+            power_next=power_next,
+            stake=registered.stake if registered else 0,
+            unbonding=[
+                UnbondingView(units, epoch)
+                for units, epoch in (registered.unbonding if registered else ())
+            ],
+            score=standing.score,
+            jailed_until=standing.jailed_until,
+            signs_rollups=bytes.fromhex(keys.anchor[2:]) in self._awaited(),
+            keys=keys,
+            keys_next=keys_next,
+        )
+
+    def _computed(self) -> ValidatorSet | None:
+        """The set of the next epoch as execution computed it, once it has."""
+        known = self._participation()
+        if known.election is None or known.election.set.epoch != known.epoch + 1:
+            return None
+        return known.election.set
+
+    def _following(self) -> NextSetView | None:
+        found = self._computed()
+        if found is None:
+            return None
+        return NextSetView(
+            found.epoch,
+            self._participation().decides_since(found.epoch) == found.epoch,
+            [
+                NextMemberView(
+                    "0x" + item.operator.hex(), _record(item).name, item.place, item.power
+                )
+                for item in found.members
+            ],
+        )
+
+    def _proof(self, found: Proof) -> ContradictionView:
+        evidence, member = found.evidence, found.member
+        wire = codec.encode(evidence)
+        return ContradictionView(
+            id=proof_id(self._network, wire),
+            kind=Slot(evidence.slot).name.lower(),
+            epoch=evidence.epoch,
+            number=evidence.number,
+            signer=evidence.signer,
+            height=found.height,
+            operator="0x" + member.operator.hex(),
+            name=_record(member).name,
+            key="0x" + member.consensus.hex(),
+            first=SaidView(
+                "0x" + evidence.first.content.hex(), "0x" + evidence.first.signature.hex()
+            ),
+            second=SaidView(
+                "0x" + evidence.second.content.hex(), "0x" + evidence.second.signature.hex()
+            ),
+            wire="0x" + wire.hex(),
+        )
+
+    # ---- what only blocks tell ----------------------------------------------------------------
+
+    async def _began_ms(self, known: Participation) -> int:
+        """The block time at which the running epoch began."""
+        opening = known.opening(known.epoch)
+        height = 0 if opening is None else opening.height
+        if height == 0:
+            return self._genesis.time_ms
+        if self._began[0] != height:
+            row = await trio.to_thread.run_sync(self._index.block, height)
+            self._began = (height, self._exchange.time_ms if row is None else row.time_ms)
+        return self._began[1]
+
+    def _certificate(self, since: int) -> SetCertificate | None:
+        """The agreement on the set that decides since then; None for that of the genesis.
+
+        A node that joined lately knows of earlier ones only what it needed as proof: then it is
+        the newest of those before.
+        """
+        wire = self._index.mark_between(set_mark(0), set_mark(since))
+        if wire is None:
+            return None
+        return codec.decode(SetCertificate, wire, bytes_max=SET_CERTIFICATE_BYTES_MAX)
+
+
+def proof_id(network: bytes, wire: bytes) -> str:
+    """A short name for a proof."""
+    return digest("outcry/proof-id/1", network, wire)[:8].hex()
+
+
+def _operator(text: str) -> bytes:
+    try:
+        return bytes.fromhex(text.removeprefix("0x"))
+    except ValueError:
+        return b""
+
+
+def _record(member: Member | None) -> NodeRecord:
+    assert member is not None  # whoever is shown is a member or registered
+    return decode_node_record(member.node)
+
+
+def _status(
+    member: Member | None,
+    registered: RegistrationView | None,
+    standing: Standing,
+    *,
+    will_enter: bool,
+) -> State:
+    if registered is not None and registered.unbonding:
+        return "unbonding"
+    if registered is None or registered.leaving:
+        return "leaving"
+    if will_enter and member is None:
+        return "entering"
+    if standing.jailed_until or registered.jailed:
+        return "jailed"
+    return "candidate" if member is None else "voting"
+
+
+def _reason(
+    registered: RegistrationView | None, member: Member | None, standing: Standing, told: str
+) -> str:
+    """Why a validator is where it is: what the newest election `told`, or what comes next."""
+    if registered and registered.unjail and standing.jailed_until and not registered.leaving:
+        return f"asked for its release: granted from epoch {standing.jailed_until} on"
+    if member is not None or registered is None:
+        return told
+    if registered.leaving and registered.last_epoch is None:
+        return "was in no set: its stake is free when the next epoch begins"
+    return told or "the next election decides"
+
+
+def _keys(
+    member: Member | None, registered: RegistrationView | None
+) -> tuple[KeysView, KeysView | None]:
+    """The keys that are in force, and those that replace them."""
+    theirs = None if member is None else _keys_view(member.consensus, _record(member))
+    if registered is None:
+        assert theirs is not None  # see `_record`
+        return theirs, None
+    given = _keys_view(registered.consensus, registered.node)
+    return (given, None) if theirs in (None, given) else (theirs or given, given)
+
+
+def _keys_view(consensus: bytes, node: NodeRecord) -> KeysView:
+    return KeysView(
+        consensus="0x" + consensus.hex(),
+        peer_id=node.peer_id,
+        address=node.address,
+        sealing="0x" + node.sealing.hex(),
+        anchor="0x" + node.anchor.hex(),
+        evm="0x" + node.evm.hex(),
+    )

@@ -1,0 +1,51 @@
+"""The route about what the operators of validators vote on."""
+
+from outcry.features.staking.rules.resolutions import Resolutions, Support
+from outcry.features.staking.types.resolution_responses import (
+    MotionView,
+    MovingView,
+    ResolutionsView,
+)
+from outcry.features.staking.types.resolutions import AnyMotion, Move, Moving, Resume
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.texts import hexed
+
+
+def _subject(motion: AnyMotion) -> bytes:
+    if isinstance(motion, Resume):
+        return motion.height.to_bytes(32, "big")
+    return motion.network if isinstance(motion, Move) else motion.terms.keys.digest()
+
+
+def _motion_view(support: Support) -> MotionView:
+    motion = support.motion
+    return MotionView(
+        kind=motion.kind,
+        motion=hexed(motion.name()),
+        subject=hexed(_subject(motion)),
+        operators=[hexed(operator) for operator in support.operators],
+        support_ppm=support.ppm,
+    )
+
+
+def _moving_view(moving: Moving) -> MovingView:
+    return MovingView(hexed(moving.network), hexed(moving.vault), moving.node, moving.ends_ms)
+
+
+async def read_resolutions(call: Call[Nothing, Nothing]) -> ResolutionsView:
+    found = call.node.exchange.context.get(Resolutions)
+    if found is None:
+        return ResolutionsView([], None)
+    moving = None if found.moving is None else _moving_view(found.moving)
+    return ResolutionsView([_motion_view(support) for support in found.support()], moving)
+
+
+RESOLUTION_ROUTES = [
+    Route(
+        "GET",
+        "/v1/resolutions",
+        "The votes of operators, and the network that succeeds this one",
+        read_resolutions,
+        ResolutionsView,
+    )
+]

@@ -1,0 +1,1 @@
+"""The actions, events, errors, queries and responses of staking."""
