@@ -28,9 +28,9 @@ from benchmarks import (
     workers,
 )
 from benchmarks.growth import PLOT_PATH
-from benchmarks.logs import quiet_logs
 from benchmarks.rows import Row, show, write
-from benchmarks.workload import FLOWS
+from benchmarks.support.logs import quiet_logs
+from benchmarks.support.workload import FLOWS
 
 MINUTES = {  # that each part takes on two cores
     "engine": 4,

@@ -25,11 +25,11 @@ from libp2p.stream_muxer.yamux.yamux import PROTOCOL_ID as YAMUX
 from libp2p.stream_muxer.yamux.yamux import Yamux
 from multiaddr.multiaddr import Multiaddr
 
-from benchmarks.logs import quiet_logs
 from benchmarks.rows import Row, show
+from benchmarks.support.logs import quiet_logs
 from outcry.p2p import Limits, Network, NetworkConfig, open_network, parse_address
-from outcry.primitives.cid import RAW, cid_of, from_text
-from outcry.storage.dag import links
+from outcry.primitives.ipfs.cid import RAW, cid_of, from_text
+from outcry.storage.ipfs.dag import links
 from tests.kubo import Kubo, open_kubo
 
 BLOCK_BYTES: Final = 262_144

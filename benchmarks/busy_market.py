@@ -15,7 +15,7 @@ from multiprocessing.synchronize import Event
 
 import trio
 
-from benchmarks.logs import quiet_logs
+from benchmarks.support.logs import quiet_logs
 from outcry.client import Trader, Wallet
 from outcry.devnet.live.perpetuals import Index, fill_margin
 from outcry.devnet.oracle import perpetuals_of

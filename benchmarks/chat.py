@@ -1,11 +1,11 @@
 """Chat in fifty rooms during trading, with five validators on this machine.
 
 `python -m benchmarks.chat`. Accounts send messages to four nodes, and a subscriber at the fifth
-receives them; see `benchmarks.talking`. The trading load is at most half of what these validators
-reach on two cores, with and without chat in turns. Nodes limit the messages of an account, so there
-are hundreds of accounts, and each has traded once, because the limit is lower for others. At the
-end a client reads all messages of a room, a validator that was paused fetches the same messages,
-and a hundred new accounts send far more than the limit.
+receives them; see `benchmarks.support.talking`. The trading load is at most half of what these
+validators reach on two cores, with and without chat in turns. Nodes limit the messages of an
+account, so there are hundreds of accounts, and each has traded once, because the limit is lower for
+others. At the end a client reads all messages of a room, a validator that was paused fetches the
+same messages, and a hundred new accounts send far more than the limit.
 """
 
 import tempfile
@@ -18,7 +18,7 @@ import trio
 
 from benchmarks.ceiling import measure_ceiling
 from benchmarks.rows import Row, show, write
-from benchmarks.talking import TalkPlan, TalkReport, talking
+from benchmarks.support.talking import TalkPlan, TalkReport, talking
 from outcry.client import Viewer
 from outcry.devnet import traders
 from outcry.devnet.cluster import Cluster

@@ -16,8 +16,8 @@ from typing import NamedTuple
 import trio
 
 from benchmarks.ceiling import MEMBERS, Ceiling, measure_ceiling
-from benchmarks.messages import count_sent, message_rows
 from benchmarks.rows import Row
+from benchmarks.support.messages import count_sent, message_rows
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan, LoadReport, processor_seconds, run_load
 from outcry.devnet.plan import Plan

@@ -18,7 +18,7 @@ from nacl.bindings import crypto_scalarmult_base
 
 from benchmarks.engine import BLOCK_MESSAGES, SEED, OurExchange
 from benchmarks.rows import Row, show, write
-from benchmarks.workload import CANCEL, Message, generate
+from benchmarks.support.workload import CANCEL, Message, generate
 from outcry.consensus.block import Block, make_block
 from outcry.consensus.certificate import VoteSignature, genesis_certificate
 from outcry.consensus.report import link_hash, sign_link
@@ -28,8 +28,8 @@ from outcry.exchange.types.actions import CancelAll
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.recording import chain_record
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.sealing import KEY_BYTES, Group, allocate
 from outcry.storage import ChainRecord, Index
 

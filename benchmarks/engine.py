@@ -27,9 +27,9 @@ from statistics import median
 from time import perf_counter, process_time
 from typing import Any
 
-from benchmarks._peers import PEERS
 from benchmarks.rows import Row, show, write
-from benchmarks.workload import (
+from benchmarks.support.peers import PEERS
+from benchmarks.support.workload import (
     ACCOUNTS,
     FLOWS,
     FUNDS_UNITS,

@@ -19,7 +19,7 @@ from time import process_time
 
 from benchmarks.engine import OurExchange
 from benchmarks.rows import OUT_PATH, Row, show, write
-from benchmarks.workload import ACCOUNTS, CANCEL, Message
+from benchmarks.support.workload import ACCOUNTS, CANCEL, Message
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.snapshots import restore, take
 from outcry.exchange.types.actions import Cancel, Lifetime, Place, SelfTrade, Side

@@ -22,9 +22,9 @@ import trio
 from msgspec.structs import replace
 
 from benchmarks.engine import SEED, action_of
-from benchmarks.logs import quiet_logs
 from benchmarks.rows import Row, show, write
-from benchmarks.workload import ACCOUNTS, FUNDS_UNITS, MARKET, generate
+from benchmarks.support.logs import quiet_logs
+from benchmarks.support.workload import ACCOUNTS, FUNDS_UNITS, MARKET, generate
 from outcry.consensus import Executed, Finalized
 from outcry.consensus.block import make_block
 from outcry.consensus.certificate import QuorumCertificate, VoteSignature

@@ -15,8 +15,8 @@ from statistics import median
 
 import numpy as np
 
-from benchmarks._provers import Zksnake
 from benchmarks.rows import Row, show, write
+from benchmarks.support.provers import Zksnake
 from outcry.primitives import groth16
 from outcry.primitives.bn254.field import unpack_scalars
 from outcry.primitives.notes.cover import ONE

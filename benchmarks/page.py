@@ -16,9 +16,9 @@ from statistics import median, quantiles
 
 from playwright.sync_api import Browser, Page, Response
 
-from benchmarks.logs import quiet_logs
-from benchmarks.page_scene import MARKET, SIZE, Scene, open_scene
 from benchmarks.rows import Row, show, write
+from benchmarks.support.logs import quiet_logs
+from benchmarks.support.page_scene import MARKET, SIZE, Scene, open_scene
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
 from tests.page.browser import DESKTOP, PHONE, open_browser

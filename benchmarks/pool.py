@@ -24,8 +24,8 @@ import msgspec
 import psutil
 import trio
 
-from benchmarks.logs import quiet_logs
 from benchmarks.rows import Row, show, write
+from benchmarks.support.logs import quiet_logs
 from outcry.client import Viewer
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.creation import DOLLAR_TOKEN

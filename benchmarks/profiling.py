@@ -24,8 +24,8 @@ import trio
 from rich.console import Console
 from rich.table import Table
 
-from benchmarks.flames import draw
-from benchmarks.logs import quiet_logs
+from benchmarks.support.flames import draw
+from benchmarks.support.logs import quiet_logs
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan, run_load
 from outcry.devnet.plan import Plan

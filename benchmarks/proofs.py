@@ -13,8 +13,8 @@ from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
 
-from benchmarks._provers import ARKWORKS, Arkworks, Peer, Zksnake
 from benchmarks.rows import Row, show, write
+from benchmarks.support.provers import ARKWORKS, Arkworks, Peer, Zksnake
 from outcry.primitives import groth16
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.field import unpack_scalars

@@ -21,7 +21,7 @@ import psutil
 import trio
 
 import outcry
-from benchmarks.logs import quiet_logs
+from benchmarks.support.logs import quiet_logs
 from outcry.client import Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan, run_load

@@ -24,15 +24,16 @@ import httpx
 import trio
 
 from benchmarks.engine import OurExchange
-from benchmarks.logs import quiet_logs
 from benchmarks.rows import Row, show, write
-from benchmarks.workload import generate
+from benchmarks.support.logs import quiet_logs
+from benchmarks.support.workload import generate
 from outcry.client import Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
-from outcry.primitives import anchors, bls
-from outcry.primitives.balances import Balances, Leaf, encode_changes
+from outcry.primitives import bls
+from outcry.primitives.evm import anchors
+from outcry.primitives.evm.balances import Balances, Leaf, encode_changes
 from outcry.settlement import (
     Chain,
     Deployer,

@@ -16,7 +16,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.lab.simulation import World, generate
 from outcry.devnet.lab.simulation.crashes import run_crash_points
 from outcry.devnet.lab.simulation.scenario import EAGER, Scenario
-from outcry.devnet.lab.simulation.twins import Plan, sweep
+from outcry.devnet.lab.simulation.twins.search import Plan, sweep
 from outcry.devnet.plan import Plan as ClusterPlan
 
 TWINS_SCENARIOS = 1_000

@@ -18,7 +18,7 @@ from nacl.bindings import crypto_scalarmult_base
 from benchmarks.disk import Chain
 from benchmarks.engine import BLOCK_MESSAGES, SEED, OurExchange
 from benchmarks.rows import Row, show, write
-from benchmarks.workload import generate
+from benchmarks.support.workload import generate
 from outcry.consensus import final_order
 from outcry.consensus.committee import Committee, Validator
 from outcry.consensus.sequencer import Sequencer
@@ -27,7 +27,7 @@ from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.receipt import sign_receipt
 from outcry.primitives import codec, ed25519
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.sealing import (
     Group,
     allocate,

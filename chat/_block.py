@@ -4,8 +4,8 @@
     wire = unwrap("outcry/chat/2", block)
     message = read_wire(Message, wire, WIRE_BYTES_MAX)
 
-Written and read by its layout: `primitives.dagcbor`, with which tests compare it, takes ten times
-as long, and a message is wrapped several times on its way.
+Written and read by its layout: `primitives.ipfs.dagcbor`, with which tests compare it, takes ten
+times as long, and a message is wrapped several times on its way.
 """
 
 from collections.abc import Sequence
@@ -13,8 +13,8 @@ from typing import Final, TypeVar
 
 from outcry.chat.faults import MalformedMessage, MessageTooLong
 from outcry.primitives import codec
-from outcry.primitives.cid import CID_BYTES
 from outcry.primitives.codec import Malformed, Oversized, Record
+from outcry.primitives.ipfs.cid import CID_BYTES
 
 R = TypeVar("R", bound=Record)
 

@@ -15,7 +15,7 @@ from outcry.chat.faults import MalformedMessage
 from outcry.chat.message import Message, admit_message, block_of, decode_message, message_of
 from outcry.chat.sealed import Sealed, admit_sealed, block_of_sealed, lane_of, sealed_of
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 _SEALED_TAG: Final = b"\x02"  # behind the length of the array; messages have another
 

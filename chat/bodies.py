@@ -16,9 +16,9 @@ from typing import Annotated, Any, Final, TypeVar
 import msgspec
 
 from outcry.chat.faults import MalformedMessage, MessageTooLong, TextRefused
-from outcry.primitives.cid import CID_BYTES, DAG_CBOR, is_cid, to_text
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.human_text import pasted
+from outcry.primitives.ipfs.cid import CID_BYTES, DAG_CBOR, is_cid, to_text
+from outcry.primitives.text.human_text import pasted
 
 TEXT_BYTES_MAX: Final = 2_048  # longer texts in UTF-8: MessageTooLong
 REASON_BYTES_MAX: Final = 200  # longer reasons of moderators: MessageTooLong

@@ -27,8 +27,8 @@ LocalFault
   DeviceDamaged        E840  the keys of private rooms, or their backup, cannot be used
 """
 
-from outcry.primitives.cid import to_text
 from outcry.primitives.faults import LocalFault, RemoteFault
+from outcry.primitives.ipfs.cid import to_text
 
 
 class ChatFault(RemoteFault, code="E800"):

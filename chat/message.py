@@ -23,9 +23,9 @@ from outcry.chat._block import read_wire, unwrap, wrap
 from outcry.chat.bodies import Body, Cid, check_body
 from outcry.chat.faults import BadSignature, MalformedMessage, WrongNetwork
 from outcry.primitives import codec, ed25519
-from outcry.primitives.cid import DAG_CBOR, cid_of, is_cid
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Record, Unsigned
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import DAG_CBOR, cid_of, is_cid
 
 HEADS_ITEMS_MAX: Final = 8  # more heads: MalformedMessage
 ROOM_CHARS_MAX: Final = 25  # longer room names: MalformedMessage

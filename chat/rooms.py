@@ -53,8 +53,8 @@ from outcry.chat.synchronisation import (
     wanted,
 )
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import Index
 
 CLOCK_SKEW_MS_MAX: Final = 60_000  # a post further from this node's clock: ClockSkew

@@ -23,9 +23,9 @@ from outcry.chat.faults import (
 )
 from outcry.chat.stamps import find_stamp, go_on, is_stamped
 from outcry.primitives import codec, ed25519
-from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import Bytes32, Bytes64, Record, Unsigned
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import cid_of
 
 PAYLOAD_SIZES: Final = (512, 1_024, 2_048, 3_072)  # bytes; others: MalformedMessage
 SEALED_BYTES_MAX: Final = 4_096  # longer records: MessageTooLong; the largest has 3,238

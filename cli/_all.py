@@ -33,7 +33,7 @@ async def free_amount(trader: "Trader", token: str, amount: str) -> str:
 async def owned_amount(trader: "Trader", token: str, amount: str) -> str:
     """Likewise, with what the wallet owns on the chain. Errors: also those of `Chain`."""
     from outcry.client import text
-    from outcry.client.chain import COIN
+    from outcry.client.evm.chain import COIN
     from outcry.client.genesis import find_token
 
     if not is_all(amount):

@@ -248,7 +248,7 @@ async def finish(trader: "Trader", sent: "Submission", *, wait: bool) -> dict[st
 
     Errors: `RefusedByNode` if it was refused at its turn; `OrderRejected` for an action.
     """
-    from outcry.primitives import document
+    from outcry.primitives.text import document
 
     told: dict[str, Any] = {"envelope": "0x" + sent.id.hex(), "last_valid": sent.last_valid}
     if sent.receipt is not None:

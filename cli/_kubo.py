@@ -1,7 +1,7 @@
 """Pinning a file in the user's own Kubo, over its RPC API.
 
 The client is synchronous, which suits a command that does one thing. A node uses
-`storage.ipfs_daemon` instead, whose requests can be cancelled.
+`storage.ipfs.daemon` instead, whose requests can be cancelled.
 """
 
 import os
@@ -20,9 +20,9 @@ from ipfshttpclient.client import Client
 
 from outcry.cli.faults import KuboRefused, KuboUnreachable
 from outcry.client.files import PIECE_BYTES, Progress, identify, profile_of
-from outcry.primitives.cid import from_text, to_text
-from outcry.primitives.human_text import harmless
-from outcry.primitives.unixfs import UNIXFS_V1
+from outcry.primitives.ipfs.cid import from_text, to_text
+from outcry.primitives.ipfs.unixfs import UNIXFS_V1
+from outcry.primitives.text.human_text import harmless
 
 CONNECT_S_MAX: Final = 3
 SILENCE_S_MAX: Final = 120  # longer without a byte from Kubo: E488

@@ -10,9 +10,9 @@ from typing import Annotated
 import typer
 
 from outcry.cli._who import is_name
-from outcry.client.words import market_symbol
+from outcry.client.markets.words import market_symbol
 from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
-from outcry.primitives.times import read_time
+from outcry.primitives.text.times import read_time
 
 ENDPOINTS_ITEMS_MAX = 32  # more in --node: wrong use
 CHAIN_ENDPOINTS_ITEMS_MAX = 16  # more in --evm: wrong use; as in the SDK and in settlement

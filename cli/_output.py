@@ -13,7 +13,7 @@ from typing import Any
 import typer
 
 from outcry.primitives.faults import Fault
-from outcry.primitives.human_text import escaped, harmless
+from outcry.primitives.text.human_text import escaped, harmless
 
 LINE_S = 10.0  # between two progress lines if there is no terminal
 INSTANT_MS_MAX = 253_402_300_799_000  # the end of the year 9999; a key may expire later
@@ -93,7 +93,7 @@ def write_json(path: Path | None, value: Any) -> None:
         return
     import msgspec
 
-    from outcry.primitives.durable import replace_file
+    from outcry.primitives.runtime.durable import replace_file
 
     data = msgspec.json.format(msgspec.json.encode(value), indent=2)
     replace_file(path.absolute(), data + b"\n")

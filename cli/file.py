@@ -23,7 +23,7 @@ from outcry.cli._output import (
     transferred,
 )
 from outcry.cli._who import shown_account
-from outcry.primitives.human_text import harmless
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import FilesView, FileView, LeasesView, LeaseView, Viewer
@@ -181,7 +181,7 @@ def pin(
 
     from outcry.cli._kubo import FileChangedError, Kubo
     from outcry.cli._run import sigterm_interrupts
-    from outcry.primitives.cid import to_text
+    from outcry.primitives.ipfs.cid import to_text
 
     cid = _cid_unless_file(source)
     try:
@@ -211,7 +211,7 @@ def pin(
 
 def _cid_unless_file(source: str) -> bytes | None:
     """None for the name of a file, else the CID in `source`. Errors: BadParameter, exit code 2."""
-    from outcry.primitives.cid import from_text
+    from outcry.primitives.ipfs.cid import from_text
 
     if os.path.isfile(source):  # Path.is_file raises for a name that is too long
         return None
@@ -327,7 +327,7 @@ def remove(options: OwnerOptions, cid: CidArgument) -> None:
 
 def _check(cid: str) -> None:
     """Errors: BadParameter, exit code 2."""
-    from outcry.primitives.cid import from_text
+    from outcry.primitives.ipfs.cid import from_text
 
     try:
         from_text(cid)

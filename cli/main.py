@@ -13,8 +13,8 @@ import typer
 from outcry.cli._commands import Commands
 from outcry.cli._connect import speak_through_vault
 from outcry.cli._output import explain as explain
-from outcry.primitives.collector import collect_rarely
 from outcry.primitives.faults import Fault
+from outcry.primitives.runtime.collector import collect_rarely
 
 EXIT_REFUSED = 1
 EXIT_WRONG_USE = 2

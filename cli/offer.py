@@ -9,7 +9,9 @@ from outcry.cli._option_groups import App, OwnerSendOptions, SendOptions, Trader
 from outcry.cli._options import (
     LimitOption,
 )
-from outcry.cli._order_options import (
+from outcry.cli._output import print_json, print_table
+from outcry.cli._who import check_who, receiver_of
+from outcry.cli.order.options import (
     ClientIdOption,
     GoodForOption,
     LimitPriceArgument,
@@ -17,8 +19,6 @@ from outcry.cli._order_options import (
     SideArgument,
     SizeArgument,
 )
-from outcry.cli._output import print_json, print_table
-from outcry.cli._who import check_who, receiver_of
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._connect import ask
-from outcry.cli._diagnosis import (
+from outcry.cli._option_groups import App, QueryOptions
+from outcry.cli._output import print_json
+from outcry.cli._shares import ppm_percent
+from outcry.cli.doctor.diagnosis import (
     CLOCK_AHEAD_MS_WARN,
     clock_text,
     diagnose,
 )
-from outcry.cli._findings import COLOURS
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._output import print_json
-from outcry.cli._shares import ppm_percent
+from outcry.cli.doctor.findings import COLOURS
 
 if TYPE_CHECKING:
     from outcry.answers.node import GasView, PauseView, PoolStatus, ProtocolView

@@ -275,9 +275,9 @@ def _load_receipt(path: Path) -> "Receipt":
     Errors: BadParameter, exit code 2.
     """
     from outcry.exchange.types.receipt import Receipt
-    from outcry.primitives import document
     from outcry.primitives.codec import Malformed
-    from outcry.primitives.text_files import parse_json, to_text
+    from outcry.primitives.text import document
+    from outcry.primitives.text.text_files import parse_json, to_text
 
     try:
         with path.open("rb") as file:

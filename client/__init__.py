@@ -36,16 +36,16 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.orders import PrivateTradeView as PrivateTradeView
     from outcry.answers.orders import WaitingOrderView as WaitingOrderView
     from outcry.answers.settlement import ClaimView as ClaimView
-    from outcry.client._submission import Submission as Submission
     from outcry.client.aliases import as_written as as_written
     from outcry.client.amounts import Amount as Amount
     from outcry.client.amounts import Grid as Grid
     from outcry.client.amounts import plain as plain
     from outcry.client.amounts import text as text
     from outcry.client.amounts import units as units
-    from outcry.client.chain import Chain as Chain
-    from outcry.client.chain import ChainStatistics as ChainStatistics
-    from outcry.client.chain import Mined as Mined
+    from outcry.client.envelopes.submission import Submission as Submission
+    from outcry.client.evm.chain import Chain as Chain
+    from outcry.client.evm.chain import ChainStatistics as ChainStatistics
+    from outcry.client.evm.chain import Mined as Mined
     from outcry.client.faults import AccountUnproven as AccountUnproven
     from outcry.client.faults import AmountOffGrid as AmountOffGrid
     from outcry.client.faults import BookDiverged as BookDiverged
@@ -79,9 +79,9 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import WalletExists as WalletExists
     from outcry.client.faults import WalletInvalid as WalletInvalid
     from outcry.client.faults import WrongChain as WrongChain
+    from outcry.client.markets.rates import RateView as RateView
     from outcry.client.phrase import phrase_of as phrase_of
     from outcry.client.phrase import wallet_of as wallet_of
-    from outcry.client.rates import RateView as RateView
     from outcry.client.stream import Stream as Stream
     from outcry.client.stream import StreamStatistics as StreamStatistics
     from outcry.client.stream import Update as Update

@@ -12,9 +12,9 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from contextlib import AbstractAsyncContextManager
 
-    from outcry.client._http import Nodes
     from outcry.client.stream import Stream
     from outcry.client.talk import ChatView, SignedList
+    from outcry.client.transport.http import Nodes
 
 MESSAGES_DEFAULT = 50
 PAGE_MESSAGES_MAX = 1_000  # of a page: more is refused
@@ -58,7 +58,7 @@ class Listener:
 
     async def search(self, room: str, words: str) -> list[ChatView]:
         """All messages that contain `words`, in any case, oldest first."""
-        from outcry.primitives.human_text import same_words
+        from outcry.primitives.text.human_text import same_words
 
         found: list[ChatView] = []
         before = None

@@ -7,11 +7,10 @@ from contextlib import asynccontextmanager
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client._logs import get_logger
-from outcry.client._polling import poll
-from outcry.client._submission import Submission
 from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
-from outcry.client.chain import Chain, Mined
+from outcry.client.envelopes.submission import Submission
+from outcry.client.evm.chain import Chain, Mined
 from outcry.client.faults import (
     ChainRefused,
     ChainUnreachable,
@@ -20,13 +19,14 @@ from outcry.client.faults import (
     Unmined,
 )
 from outcry.client.genesis import check_receiver, check_receivers, find_token
+from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions
 from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
 from outcry.exchange.types.actions import Action, Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, OversizedEnvelope, UnknownRecipient
 from outcry.primitives import codec
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 
 log = get_logger(__name__)
 

@@ -5,8 +5,8 @@ from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
 
 from outcry.client import amounts
-from outcry.client._submission import LIFETIME_BLOCKS, Submission
 from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.genesis import find_token
 from outcry.client.viewer import Viewer
 from outcry.client.views import AccountView

@@ -19,12 +19,13 @@ this module. If asyncio cancels a call, it ends in the SDK first.
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from outcry.client.chain import Chain as Chain
+    from outcry.client.evm.chain import Chain as Chain
     from outcry.client.trader import Trader as Trader
     from outcry.client.viewer import Viewer as Viewer
 else:
-    from outcry.client import chain, trader, viewer
-    from outcry.client._faces import Awaited, face_of
+    from outcry.client import trader, viewer
+    from outcry.client.evm import chain
+    from outcry.client.styles.wrappers import Awaited, face_of
 
     Chain = face_of(chain.Chain, Awaited)
     Viewer = face_of(viewer.Viewer, Awaited)

@@ -3,8 +3,8 @@
 import warnings
 
 from outcry.client._owner import Owner
-from outcry.client._submission import Submission
 from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
 from outcry.features.perpetuals.client.trader import Positions
 from outcry.primitives import lazy_exports
 

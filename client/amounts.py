@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from decimal import ROUND_CEILING, ROUND_FLOOR, Context, Decimal, InvalidOperation
 
 from outcry.client.faults import AmountOffGrid
-from outcry.client.known_markets import KnownMarkets
+from outcry.client.markets.known_markets import KnownMarkets
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, RATE_PPM_MAX, SIZE_LOTS_MAX
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import NetworkGenesis

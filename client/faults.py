@@ -41,7 +41,7 @@ LocalFault
 
 from collections.abc import Sequence
 
-from outcry.primitives.endpoints import shown
+from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.faults import LocalFault, RemoteFault
 
 

@@ -12,7 +12,6 @@ from typing import BinaryIO, Final, TypeVar
 import trio
 
 from outcry.answers.files import FileView
-from outcry.client._http import Nodes, bounded
 from outcry.client._logs import get_logger
 from outcry.client.faults import (
     ClientFault,
@@ -21,10 +20,11 @@ from outcry.client.faults import (
     NodeUnreachable,
     RefusedByNode,
 )
-from outcry.primitives.cid import RAW, cid_of, codec_of, from_text
-from outcry.primitives.durable import replacing
-from outcry.primitives.pieces import PieceTree
-from outcry.primitives.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
+from outcry.client.transport.http import Nodes, bounded
+from outcry.primitives.ipfs.cid import RAW, cid_of, codec_of, from_text
+from outcry.primitives.ipfs.pieces import PieceTree
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
+from outcry.primitives.runtime.durable import replacing
 
 log = get_logger(__name__)
 

@@ -15,12 +15,12 @@ from outcry.client.views import Status
 from outcry.exchange.types.actions import Action, Pay, Withdraw
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives import document
 from outcry.primitives.codec import Malformed
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, checksum_address
+from outcry.primitives.text import document
 
 if TYPE_CHECKING:  # it may be another that asks: see `client.glance`
-    from outcry.client._http import Nodes
+    from outcry.client.transport.http import Nodes
 
 _NOBODY = bytes(ADDRESS_BYTES)
 

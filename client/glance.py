@@ -23,7 +23,7 @@ from outcry.client.viewer import Viewer
 from outcry.primitives.codec import UNDECODABLE
 
 if TYPE_CHECKING:
-    from outcry.client._http import Nodes
+    from outcry.client.transport.http import Nodes
 
 GLANCE_TIMEOUT_S = 2.0  # without a byte from the node: takes longer
 GLANCE_BYTES_MAX = 4 << 20  # a larger answer: likewise
@@ -61,7 +61,7 @@ async def _look(nodes: "Nodes", work: Callable[[Viewer], Awaitable[T]], network:
 
 
 class _Answer(msgspec.Struct):
-    """As `client._http.Answer`."""
+    """As `client.transport.http.Answer`."""
 
     body: bytes
     endpoint: str
@@ -74,8 +74,8 @@ class _Answer(msgspec.Struct):
 
 
 class _OneNode:
-    """The methods of `client._http.Nodes` that reading needs; each returns when the answer is
-    there.
+    """The methods of `client.transport.http.Nodes` that reading needs; each returns when the answer
+    is there.
     """
 
     def __init__(self, url: str) -> None:

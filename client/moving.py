@@ -26,16 +26,16 @@ import trio
 
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
-from outcry.client._polling import poll
-from outcry.client.chain import COIN
+from outcry.client.evm.chain import COIN
 from outcry.client.faults import ClientFault
 from outcry.client.trader import Trader
+from outcry.client.transport.polling import poll
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
 from outcry.features.staking.types.resolutions import MOVED, Moving
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.durable import replace_file
 from outcry.primitives.faults import Fault, LocalFault
+from outcry.primitives.runtime.durable import replace_file
 
 PAID_DEADLINE_S: Final = 900.0  # then E198, and the same call goes on later
 

@@ -18,8 +18,8 @@ from eth_account.hdaccount.mnemonic import VALID_WORD_COUNTS, Mnemonic
 
 from outcry.client.faults import InvalidPhrase
 from outcry.client.wallet import Wallet
-from outcry.primitives.human_text import harmless
 from outcry.primitives.secp256k1 import SECRET_BYTES
+from outcry.primitives.text.human_text import harmless
 
 MARK: Final = "outcry"
 WORDS: Final = 24  # after the mark

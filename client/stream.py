@@ -20,14 +20,14 @@ import trio
 from outcry.answers.account_events import EVENT_KINDS, EventView
 from outcry.answers.markets import BookData, BookView
 from outcry.client._beside import beside
-from outcry.client._http import Nodes
 from outcry.client._logs import get_logger
-from outcry.client.book import LocalBook
 from outcry.client.faults import BookDiverged, ClientFault, RefusedByNode, StreamBroken
+from outcry.client.markets.book import LocalBook
+from outcry.client.transport.http import Nodes
 from outcry.primitives.codec import UNDECODABLE
 
 if TYPE_CHECKING:
-    from outcry.client._socket import Socket
+    from outcry.client.transport.websocket import Socket
 
 log = get_logger(__name__)
 
@@ -120,7 +120,7 @@ class Stream:
     async def pump(self) -> None:
         """Keep the subscription alive; ends when it cannot be, with the reason for listeners."""
         # Most of a second to import, and most programs open no stream.
-        from outcry.client._socket import SocketEnded, open_socket
+        from outcry.client.transport.websocket import SocketEnded, open_socket
 
         pause = PAUSE_S_MIN
         # Without a checkpoint: a listener that left meanwhile would cancel what is raised here.

@@ -13,8 +13,9 @@ module. Several threads may use one of them. Functions that you pass, such as `p
 in the SDK's own thread. The types are in `synchronous.pyi`, which `python scripts/sdk.py` writes.
 """
 
-from outcry.client import chain, trader, viewer
-from outcry.client._faces import Blocking, face_of
+from outcry.client import trader, viewer
+from outcry.client.evm import chain
+from outcry.client.styles.wrappers import Blocking, face_of
 
 Chain = face_of(chain.Chain, Blocking)
 Viewer = face_of(viewer.Viewer, Blocking)

@@ -15,19 +15,19 @@ from outcry.answers.orders import OfferView, ParentOrderView, PrivateTradeView, 
 from outcry.answers.settlement import ClaimView
 from outcry.chat import Body
 from outcry.chat.bodies import Attach, PrivateBody
-from outcry.client._http import HttpStatistics
-from outcry.client._submission import Submission
 from outcry.client.amounts import Amount, Grid
-from outcry.client.chain import ChainStatistics, Mined
+from outcry.client.envelopes.submission import Submission
+from outcry.client.evm.chain import ChainStatistics, Mined
 from outcry.client.faults import RefusedByNode
 from outcry.client.files import Progress
+from outcry.client.markets.rates import RateView
 from outcry.client.private_chat._keeper import Happened
 from outcry.client.private_chat._listener import T
 from outcry.client.private_chat.private import GroupView, InvitationView
-from outcry.client.rates import RateView
 from outcry.client.stream import StreamStatistics, Update
 from outcry.client.talk import ChatView
 from outcry.client.trader import TraderStatistics
+from outcry.client.transport.http import HttpStatistics
 from outcry.client.views import (
     AccountView,
     EnvelopeView,
@@ -86,7 +86,7 @@ from outcry.features.perpetuals.types.responses import (
 from outcry.features.staking.types.resolution_responses import ResolutionsView
 from outcry.features.staking.types.responses import ContradictionView, ScoreView, ValidatorView
 from outcry.primitives.sealing import Group
-from outcry.primitives.times import Time
+from outcry.primitives.text.times import Time
 from outcry.primitives.validator_set import ValidatorSet
 from outcry.privacy.habits import Assessment
 from outcry.privacy.wallet.association import AssociationSet

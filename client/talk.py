@@ -13,11 +13,11 @@ from urllib.parse import quote
 import msgspec
 
 from outcry.client.faults import ForgedMessage, RefusedByNode
+from outcry.client.markets.words import market_symbol
 from outcry.client.stream import Stream
-from outcry.client.words import market_symbol
-from outcry.primitives.cid import from_text, to_text
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs.cid import from_text, to_text
 from outcry.primitives.seen import SeenKeys
 
 if TYPE_CHECKING:

@@ -24,20 +24,20 @@ from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
 from outcry.client._beside import beside
-from outcry.client._hiding import check_order, commit_to, hide, send_reveal, wait_closed
-from outcry.client._http import BUSY_S, HttpStatistics, Nodes
 from outcry.client._money import Money
-from outcry.client._offers import Offers
-from outcry.client._outcomes import Outcomes
-from outcry.client._renewal import Renewal
-from outcry.client._submission import LIFETIME_BLOCKS, Submission, Submitter
-from outcry.client._switch import keep_alive
 from outcry.client.aliases import TraderAliases
-from outcry.client.chain import Chain
+from outcry.client.envelopes.outcomes import Outcomes
+from outcry.client.envelopes.renewal import Renewal
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
+from outcry.client.evm.chain import Chain
 from outcry.client.faults import NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
+from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
+from outcry.client.orders.offers import Offers
+from outcry.client.orders.switch import keep_alive
 from outcry.client.talk import AllSaid, room_name, sign_talk
+from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes
 from outcry.client.views import FilesView, FillView, OrderView
 from outcry.client.wallet import Wallet
@@ -57,8 +57,8 @@ from outcry.features.leases.client import Leases
 from outcry.features.listings.client import Listings
 from outcry.features.loans.client.trader import Bids
 from outcry.features.staking.client import AUTHORIZED_S, SCOPE_DEFAULT, Operator
-from outcry.primitives.cid import from_text
-from outcry.primitives.human_text import composed, harmless
+from outcry.primitives.ipfs.cid import from_text
+from outcry.primitives.text.human_text import composed, harmless
 
 if TYPE_CHECKING:
     from outcry.chat import Body

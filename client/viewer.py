@@ -39,12 +39,12 @@ from outcry.answers.orders import (
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client._listening import Listener
-from outcry.client._pages import all_claims, all_offers
 from outcry.client.amounts import Amount, Grid
 from outcry.client.faults import NodeUnreachable, Unanswered
 from outcry.client.genesis import find_token, verified_genesis
-from outcry.client.known_markets import PERPETUALS_VERSION, KnownMarkets
-from outcry.client.rates import RateView, market_rates
+from outcry.client.markets.known_markets import PERPETUALS_VERSION, KnownMarkets
+from outcry.client.markets.rates import RateView, market_rates
+from outcry.client.transport.pages import all_claims, all_offers
 from outcry.client.views import (
     AccountView,
     EnvelopeView,
@@ -73,16 +73,16 @@ from outcry.features.staking.types.responses import (
     ValidatorView,
 )
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.primitives.times import Time, read_time
+from outcry.primitives.text.times import Time, read_time
 
 if TYPE_CHECKING:  # methods that need more than answers import it: see `client.glance`
     from collections.abc import AsyncIterator, Iterable, Sequence
     from contextlib import AbstractAsyncContextManager
 
-    from outcry.client._http import HttpStatistics, Nodes
-    from outcry.client._sealing import Seals
+    from outcry.client.envelopes.sealing import Seals
     from outcry.client.files import Progress
     from outcry.client.stream import Stream
+    from outcry.client.transport.http import HttpStatistics, Nodes
     from outcry.exchange.types.genesis import StakingGenesis, Token
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.primitives.sealing import Group
@@ -112,7 +112,7 @@ class Viewer(Listener, Futures, Pool, Loans):
     @cached_property
     def _seals(self) -> Seals | None:
         """To whom orders are sealed; None where the set of validators never changes."""
-        from outcry.client._sealing import Seals
+        from outcry.client.envelopes.sealing import Seals
 
         first = self.genesis.first_set()
         if first is None:
@@ -192,7 +192,7 @@ class Viewer(Listener, Futures, Pool, Loans):
 
     async def validators_proven(self) -> ValidatorSet:
         """The present validators, proven from the genesis. Errors: `KeysUnproven`."""
-        from outcry.client._proofs import founders
+        from outcry.client.envelopes.proofs import founders
 
         return founders(self.genesis) if self._seals is None else await self._seals.validators()
 
@@ -200,7 +200,7 @@ class Viewer(Listener, Futures, Pool, Loans):
         """What the validators have signed under a tag in the counters of a recent state root; None
         if there is no such item. Errors: ValueError if the node does not prove it.
         """
-        from outcry.client._proofs import proven_counter
+        from outcry.client.envelopes.proofs import proven_counter
 
         return await proven_counter(self._nodes, self.genesis, self.validators_proven, tag)
 
@@ -279,7 +279,7 @@ class Viewer(Listener, Futures, Pool, Loans):
         self, market: str, *, after: int | None = None
     ) -> AsyncIterator[AsyncIterator[TradeView]]:
         """Every trade of a market, once and in order, from now on or after number `after`."""
-        from outcry.client.tape import whole_tape
+        from outcry.client.markets.tape import whole_tape
 
         symbol = self.grid(market).symbol
 
@@ -469,7 +469,7 @@ async def open_nodes(url: str | Sequence[str]) -> AsyncIterator[Nodes]:
     """HTTP to one or several endpoints, closed at the end."""
     import trio
 
-    from outcry.client._http import Nodes
+    from outcry.client.transport.http import Nodes
 
     nodes = Nodes([url] if isinstance(url, str) else list(url))
     try:

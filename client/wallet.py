@@ -12,13 +12,13 @@ import secrets
 from pathlib import Path
 from typing import Any, Self
 
-from outcry.client._under_way import LockedNotes, Notes
+from outcry.client.evm.pending import LockedNotes, Notes
 from outcry.client.faults import InvalidKey, WalletExists, WalletInvalid
 from outcry.primitives import keystore
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
-from outcry.primitives.human_text import harmless
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, SECRET_BYTES, EvmKey, checksum_address
+from outcry.primitives.text.human_text import harmless
 
 _EVM, _TRADING = "evm", "trading"
 _DERIVED = "outcry/trading-key/1"

@@ -11,10 +11,6 @@ after it leaves. Everything that can go wrong with what others send is one of `S
 see `consensus.faults` for the tree. Transactions are opaque: 32-byte envelope ids.
 """
 
-from outcry.consensus._meter import ReplicaStatistics as ReplicaStatistics
-from outcry.consensus._replica import SENDERS_FAULTS as SENDERS_FAULTS
-from outcry.consensus._replica import Replica as Replica
-from outcry.consensus._state import Genesis as Genesis
 from outcry.consensus.block import BLOCK_BYTES_MAX as BLOCK_BYTES_MAX
 from outcry.consensus.block import Block as Block
 from outcry.consensus.block import decode_block as decode_block
@@ -64,6 +60,10 @@ from outcry.consensus.evidence import check_evidence as check_evidence
 from outcry.consensus.light import LightChain as LightChain
 from outcry.consensus.marks import MARKS_BYTES_MAX as MARKS_BYTES_MAX
 from outcry.consensus.marks import Marks as Marks
+from outcry.consensus.replica.meter import ReplicaStatistics as ReplicaStatistics
+from outcry.consensus.replica.replica import SENDERS_FAULTS as SENDERS_FAULTS
+from outcry.consensus.replica.replica import Replica as Replica
+from outcry.consensus.replica.state import Genesis as Genesis
 from outcry.consensus.report import LinksWanted as LinksWanted
 from outcry.consensus.restart import RESTART_DOMAIN as RESTART_DOMAIN
 from outcry.consensus.restart import Restart as Restart

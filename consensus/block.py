@@ -29,10 +29,11 @@ from outcry.consensus.evidence import EVIDENCE_BYTES_MAX, Evidence, Said, Slot, 
 from outcry.consensus.faults import BadBlock
 from outcry.consensus.late import LATE_BYTES_MAX, LATE_VOTES_ITEMS_MAX, LateVote
 from outcry.consensus.report import ReportLink, decode_link
-from outcry.primitives import codec, dagcbor
-from outcry.primitives.cid import cid_of
-from outcry.primitives.dagcbor import Link
+from outcry.primitives import codec
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.ipfs.dagcbor import Link
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertificate
 
 BLOCK_BYTES_MAX = 1 << 20  # larger blocks are refused with E002

@@ -15,8 +15,8 @@ import msgspec
 from outcry.consensus.committee import VALIDATORS_ITEMS_MAX, Committee, Signer
 from outcry.consensus.evidence import Index, Said, Slot, sign_whole, statement
 from outcry.consensus.faults import BadCertificate, WrongEpoch
-from outcry.primitives.cid import CID_BYTES
 from outcry.primitives.codec import Bytes64, Record, Unsigned
+from outcry.primitives.ipfs.cid import CID_BYTES
 
 CERTIFICATE_BYTES_MAX = 8_192  # 32 signatures and a nested certificate fit: refused with E002
 VOTE_DOMAIN = Slot.VOTE.domain

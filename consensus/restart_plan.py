@@ -19,9 +19,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from outcry.consensus._replica import Replica
-from outcry.consensus._safety import SAFETY_BYTES_MAX, SAFETY_KEY, SAFETY_KIND, Safety, SafetyState
-from outcry.consensus._state import BLOCK_KIND, Journal
 from outcry.consensus.block import Block, decode_block
 from outcry.consensus.certificate import QuorumCertificate, genesis_certificate
 from outcry.consensus.committee import Committee, Signer
@@ -35,6 +32,15 @@ from outcry.consensus.faults import (
     RestartEpochUnsafe,
     RestartKeyUnknown,
 )
+from outcry.consensus.replica.replica import Replica
+from outcry.consensus.replica.safety import (
+    SAFETY_BYTES_MAX,
+    SAFETY_KEY,
+    SAFETY_KIND,
+    Safety,
+    SafetyState,
+)
+from outcry.consensus.replica.state import BLOCK_KIND, Journal
 from outcry.consensus.restart import (
     EPOCHS_AHEAD_MIN,
     RESTART_DOMAIN,
@@ -44,7 +50,7 @@ from outcry.consensus.restart import (
     signed_power,
 )
 from outcry.primitives import codec
-from outcry.primitives.cid import to_text
+from outcry.primitives.ipfs.cid import to_text
 
 SKIPPED_AHEAD_MS_MAX: Final = 48 * 3_600_000  # an epoch that is due later is refused with E359
 

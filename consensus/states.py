@@ -1,7 +1,7 @@
 """States as tables: what this validator may sign next, and when it may sign at all.
 
-The rules in `consensus._safety` and `consensus._state` walk these tables; the diagrams in
-docs/internals/consensus.md are made from them.
+The rules in `consensus.replica.safety` and `consensus.replica.state` walk these tables; the
+diagrams in docs/internals/consensus.md are made from them.
 """
 
 from collections.abc import Mapping

@@ -16,7 +16,7 @@ from outcry.devnet.layout import ClusterState
 from outcry.devnet.replay import Replayed, replay
 from outcry.devnet.report import DemoReport
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives.anchors import keccak, word
+from outcry.primitives.evm.anchors import keccak, word
 from outcry.primitives.faults import Fault
 
 REQUEST_TIMEOUT_S = 20.0

@@ -27,8 +27,8 @@ from outcry.features.staking.rules.rewards import reserve_address
 from outcry.node.founding.founders import Founder, Founding, found
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
-from outcry.primitives.durable import replace_file
 from outcry.primitives.notes.development import development_keys
+from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 

@@ -30,7 +30,7 @@ from outcry.devnet.report import (
     percentile,
 )
 from outcry.devnet.traders import spot_tokens
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 
 MARKET = "XOM-USD"
 BASE, QUOTE = "XOM", "USD"

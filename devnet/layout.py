@@ -17,8 +17,8 @@ import msgspec
 
 from outcry.devnet.faults import NoCluster
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.durable import replace_file
 from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
+from outcry.primitives.runtime.durable import replace_file
 
 FORMAT = "outcry/cluster/1"
 STATE_FILE_BYTES_MAX = 1 << 20  # a larger cluster.json is refused with E901

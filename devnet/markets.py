@@ -12,8 +12,8 @@ import msgspec
 
 from outcry.devnet.faults import MarketUnreadable
 from outcry.exchange.types.genesis import MARKETS_ITEMS_MAX, FeeRules, FeeTier, Market
-from outcry.primitives.mismatch import mismatch
 from outcry.primitives.secp256k1 import EvmKey
+from outcry.primitives.text.mismatch import mismatch
 
 STANDARD = Market("XOM-USD", 0, 1, 10**6, 1, 1_000, 2_000)
 FEE_SECRET = b"outcry devnet fee account secret"

@@ -9,8 +9,8 @@ from collections.abc import Sequence
 import trio
 
 from outcry.client import ClientFault, UnknownSymbol, Viewer
-from outcry.client.known_markets import PERPETUALS_VERSION
-from outcry.client.words import market_symbol
+from outcry.client.markets.known_markets import PERPETUALS_VERSION
+from outcry.client.markets.words import market_symbol
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import NoPerpetuals, PricesNotSimulated
 from outcry.features.perpetuals.types.responses import PerpetualView

@@ -27,8 +27,8 @@ from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
 from outcry.node.founding.genesis import agreement
-from outcry.primitives.cid import to_text
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs.cid import to_text
 from outcry.primitives.sealing import BadOpening
 from outcry.storage import ArchiveReader
 

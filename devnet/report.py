@@ -6,7 +6,7 @@ import msgspec
 
 from outcry.devnet.faults import ReportUnreadable
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.text_files import TextUnreadable, to_text
+from outcry.primitives.text.text_files import TextUnreadable, to_text
 
 REPORT_BYTES_MAX = 64 << 20  # larger files are refused with E908
 

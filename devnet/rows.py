@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from outcry.devnet.faults import LineUnreadable
-from outcry.primitives.tables import LineRefused, read_table
-from outcry.primitives.text_files import TextUnreadable, read_text
-from outcry.primitives.times import MS_OF_DIGITS, read_time
+from outcry.primitives.text.tables import LineRefused, read_table
+from outcry.primitives.text.text_files import TextUnreadable, read_text
+from outcry.primitives.text.times import MS_OF_DIGITS, read_time
 
 FILE_BYTES_MAX: Final = 1 << 28  # a longer file is refused with E933
 TIME: Final = "time_ms"

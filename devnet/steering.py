@@ -26,8 +26,8 @@ from outcry.features.perpetuals.service.oracle.steering import (
     read_steering,
 )
 from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
-from outcry.primitives.durable import replace_file
-from outcry.primitives.text_files import TextUnreadable
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.text.text_files import TextUnreadable
 
 FAULTS: Final[tuple[str, ...]] = get_args(SourceFault)
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.node.directory import DIRECTORY_NAME
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 
 LOOPBACK = "127.0.0.1"
 

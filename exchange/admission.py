@@ -48,7 +48,7 @@ from outcry.exchange.types.faults import (
 )
 from outcry.primitives import codec, ed25519, secp256k1
 from outcry.primitives.codec import Malformed, Oversized
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 
 REGISTRATIONS_PER_ENVELOPE_MAX: Final = 1  # their proofs cost milliseconds; more: E101
 WIDE_MARKETS_VERSION: Final = 2  # before it no action can name a market beyond the first 64

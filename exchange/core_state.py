@@ -11,8 +11,8 @@ from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.icebergs import Hidden
 from outcry.exchange.money.accounts import Account, Accounts, TradingKey, Wallet
 from outcry.exchange.types.genesis import Market
-from outcry.primitives.balances import Leaf
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.evm.balances import Leaf
 from outcry.primitives.sections import Form
 
 

@@ -22,7 +22,7 @@ from outcry.exchange.types.scopes import Scope as Scope
 from outcry.exchange.types.subaccounts import AccountNumber, subaccount_address
 from outcry.primitives import codec, ed25519, secp256k1
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Bytes65, Record, Unsigned
-from outcry.primitives.eip712 import Domain, TypedMessage
+from outcry.primitives.evm.eip712 import Domain, TypedMessage
 from outcry.primitives.hashing import digest
 from outcry.primitives.sealing import Group, Sealed, seal
 

@@ -4,8 +4,8 @@ import sys
 from pathlib import Path
 
 from outcry.node.exits import Exit, run_to_end
-from outcry.primitives.collector import collect_rarely
 from outcry.primitives.faults import Fault
+from outcry.primitives.runtime.collector import collect_rarely
 
 _ARGUMENTS = 2
 

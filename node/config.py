@@ -50,8 +50,8 @@ from outcry.consensus import Timing
 from outcry.features.notes.service.settings import PoolSection
 from outcry.features.perpetuals.service.oracle.settings import OracleSection
 from outcry.node.faults import ConfigInvalid
-from outcry.primitives.mismatch import mismatch
-from outcry.primitives.text_files import TextUnreadable, parse_toml, read_text
+from outcry.primitives.text.mismatch import mismatch
+from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
 
 CONFIG_BYTES_MAX = 65_536  # larger files are refused with E430
 _PORT_MAX = 65_535

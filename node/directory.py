@@ -20,8 +20,8 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry.node.faults import DirectoryInvalid
-from outcry.primitives.mismatch import mismatch
-from outcry.primitives.text_files import TextUnreadable, parse_toml, read_text
+from outcry.primitives.text.mismatch import mismatch
+from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
 
 DIRECTORY_NAME: Final = "directory.toml"
 DIRECTORY_BYTES_MAX: Final = 65_536  # a larger file is refused

@@ -22,9 +22,9 @@ from outcry.exchange.types.registration import ValidatorKeys, prove_keys
 from outcry.node.faults import KeysMismatch
 from outcry.primitives import keystore
 from outcry.primitives.bls import AnchorKey
-from outcry.primitives.durable import replace_file, sync_directory
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.peer_id import peer_id_of
+from outcry.primitives.ipfs.peer_id import peer_id_of
+from outcry.primitives.runtime.durable import replace_file, sync_directory
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.signer import Signer, SignerAway
 

@@ -66,8 +66,8 @@ from outcry.node.orders.status import envelope_status
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.claims import Page, claims_of
+from outcry.node.settlement.gas_account import Purse
 from outcry.node.settlement.observer import Observer
-from outcry.node.settlement.purse import Purse
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.snapshots.service import Snapshots
@@ -397,7 +397,7 @@ class Node:
     # What the API asks for
 
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
-        """See `node.api.face`."""
+        """See `node.api.node_interface`."""
         return self.replica.checkpoint(height)
 
     def closed(self) -> RemoteFault | None:
@@ -425,7 +425,7 @@ class Node:
 
     @property
     def stalled_s(self) -> int:
-        """See `node.api.face`."""
+        """See `node.api.node_interface`."""
         return 0 if self._pulse is None else self._pulse.stalled_s
 
     async def submit(self, wires: list[bytes]) -> list[Receipt | RemoteFault]:

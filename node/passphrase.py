@@ -17,7 +17,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from outcry.primitives.faults import LocalFault
-from outcry.primitives.text_files import TextUnreadable, decoded
+from outcry.primitives.text.text_files import TextUnreadable, decoded
 
 PASSPHRASE_VARIABLE = "OUTCRY_PASSPHRASE"
 CREDENTIALS_VARIABLE = "CREDENTIALS_DIRECTORY"  # set by systemd

@@ -34,8 +34,8 @@ from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
 from outcry.node.signing.opening import signed_by
 from outcry.node.telemetry.logs import configure_logs
 from outcry.node.telemetry.memory import give_memory_back
-from outcry.primitives.collector import collect_rarely
 from outcry.primitives.keystore import WrongPassphrase
+from outcry.primitives.runtime.collector import collect_rarely
 
 log = structlog.get_logger(__name__)
 

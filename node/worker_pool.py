@@ -6,7 +6,7 @@
 
 Items that come while all workers are busy leave together, whoever sent them. Workers only save
 time: the node does by itself whatever they leave unanswered, and everything while none runs. A
-worker that ends or hangs is replaced. `primitives.worker` is their side.
+worker that ends or hangs is replaced. `primitives.runtime.worker` is their side.
 """
 
 import os
@@ -22,7 +22,7 @@ import msgspec
 import structlog
 import trio
 
-from outcry.primitives.worker import LENGTH, Findings, framed
+from outcry.primitives.runtime.worker import LENGTH, Findings, framed
 
 log = structlog.get_logger(__name__)
 

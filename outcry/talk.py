@@ -21,5 +21,5 @@ from outcry.chat import Typing as Typing
 from outcry.chat.timeline import Heard as Heard
 from outcry.chat.timeline import Line as Line
 from outcry.chat.timeline import Timeline as Timeline
-from outcry.primitives.cid import from_text as from_text
-from outcry.primitives.cid import to_text as to_text
+from outcry.primitives.ipfs.cid import from_text as from_text
+from outcry.primitives.ipfs.cid import to_text as to_text

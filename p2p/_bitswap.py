@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from outcry.p2p.faults import BitswapMalformed
-from outcry.primitives import protobuf, varint
+from outcry.primitives.ipfs import protobuf, varint
 
 BITSWAP: Final = "/ipfs/bitswap/1.2.0"
 MESSAGE_FIELDS_MAX: Final = 16_384  # of one message, nested ones included; more: refused

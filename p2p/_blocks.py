@@ -26,18 +26,8 @@ from libp2p.host.basic_host import BasicHost
 
 from outcry.p2p._bitswap import BITSWAP, Message, Want, decode, encode, prefix_of
 from outcry.p2p._budget import Budget
-from outcry.p2p._dialler import Dialler
 from outcry.p2p._ledger import ANSWERED_BYTES_MAX, BlockRequest, Ledger
 from outcry.p2p._pace import Pace
-from outcry.p2p._streams import (
-    PACKET_BYTES_MAX,
-    STREAM_ERRORS,
-    CreditReader,
-    finish,
-    open_stream,
-    reset,
-    send_all,
-)
 from outcry.p2p.faults import (
     BitswapMalformed,
     BlocksUnwanted,
@@ -52,8 +42,18 @@ from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.statistics import BlockStatistics
-from outcry.primitives.cid import read_cid
+from outcry.p2p.transport.dialler import Dialler
+from outcry.p2p.transport.streams import (
+    PACKET_BYTES_MAX,
+    STREAM_ERRORS,
+    CreditReader,
+    finish,
+    open_stream,
+    reset,
+    send_all,
+)
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs.cid import read_cid
 
 FOREIGN_BLOCK_BYTES_MAX: Final = 2_097_152  # other software takes no larger ones: absent to it
 OWN_BLOCK_BYTES_MAX: Final = 8_388_608  # larger: absent

@@ -6,10 +6,10 @@ import trio
 from libp2p.abc import INetStream
 
 from outcry.p2p._arrivals import Arrivals
-from outcry.p2p._streams import STREAM_WINDOW_BYTES, CreditReader, close_connection
 from outcry.p2p.faults import PeerSilent, StreamBroken
 from outcry.p2p.frames import FrameDecoder, Message
 from outcry.p2p.peers import Peer
+from outcry.p2p.transport.streams import STREAM_WINDOW_BYTES, CreditReader, close_connection
 from outcry.primitives.faults import RemoteFault
 
 READ_IDLE_MS_MAX: Final = 10_000  # longer without a byte: the connection is closed (E507)

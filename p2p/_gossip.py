@@ -27,7 +27,6 @@ from libp2p.pubsub.validators import signature_validator
 
 from outcry.p2p._budget import MESSAGE_BYTES_PER_MS, MESSAGE_MS, Budget
 from outcry.p2p._mesh import RPC_BYTES_MAX, Mesh, WideQueues
-from outcry.p2p._streams import STREAM_ERRORS, CreditReader, reset
 from outcry.p2p.faults import (
     GossipMalformed,
     GossipRateExceeded,
@@ -41,6 +40,7 @@ from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.statistics import GossipStatistics
+from outcry.p2p.transport.streams import STREAM_ERRORS, CreditReader, reset
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.rates import RateTable
 from outcry.primitives.seen import SeenKeys

@@ -15,14 +15,14 @@ from libp2p.peer.id import ID
 
 from outcry.p2p._budget import READ_MS, STREAM_MS, Budget
 from outcry.p2p._conduct import Conduct
-from outcry.p2p._credit import unread_bytes
-from outcry.p2p._host import swarm_of
-from outcry.p2p._incoming import Incoming
-from outcry.p2p._streams import STREAM_ERRORS, close_connection, reset
 from outcry.p2p.faults import FlowViolated, PeerSilent, StreamBroken, StreamsExceeded
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
+from outcry.p2p.transport.credit import unread_bytes
+from outcry.p2p.transport.host import swarm_of
+from outcry.p2p.transport.incoming import Incoming
+from outcry.p2p.transport.streams import STREAM_ERRORS, close_connection, reset
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.rates import RateTable
 

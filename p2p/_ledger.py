@@ -8,10 +8,10 @@ import trio
 
 from outcry.p2p._bitswap import Want
 from outcry.p2p._pace import Pace
-from outcry.p2p._streams import CreditReader
 from outcry.p2p.faults import FrameTooLarge
 from outcry.p2p.limits import Limits
 from outcry.p2p.peers import Peer
+from outcry.p2p.transport.streams import CreditReader
 
 WANTS_WAITING_MAX: Final = 1_024  # of one peer; more stay unread
 FIELDS_PER_SECOND: Final = 32_768.0  # of one peer's messages, a want has six; more stay unread

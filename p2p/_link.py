@@ -7,8 +7,13 @@ import structlog
 import trio
 from libp2p.abc import INetStream
 
-from outcry.p2p._dialler import RECONNECT_DELAY_MS_MIN, STABLE_MS, BackOff
-from outcry.p2p._streams import (
+from outcry.p2p.faults import OutboxFull
+from outcry.p2p.frames import Message, encode_frame
+from outcry.p2p.limits import Limits
+from outcry.p2p.outbox import Outbox
+from outcry.p2p.peers import Peer
+from outcry.p2p.transport.dialler import RECONNECT_DELAY_MS_MIN, STABLE_MS, BackOff
+from outcry.p2p.transport.streams import (
     STREAM_ERRORS,
     CreditReader,
     can_write,
@@ -16,11 +21,6 @@ from outcry.p2p._streams import (
     send_all,
     write_now,
 )
-from outcry.p2p.faults import OutboxFull
-from outcry.p2p.frames import Message, encode_frame
-from outcry.p2p.limits import Limits
-from outcry.p2p.outbox import Outbox
-from outcry.p2p.peers import Peer
 from outcry.primitives.faults import RemoteFault
 
 HEARTBEAT_MS: Final = 2_000  # an idle stream carries an empty frame this often

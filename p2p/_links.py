@@ -12,11 +12,11 @@ from outcry.p2p._arrivals import Arrivals
 from outcry.p2p._frame_reader import FrameReader
 from outcry.p2p._link import Link
 from outcry.p2p._post import Post
-from outcry.p2p._streams import open_stream, reset
 from outcry.p2p.faults import MessageTooLarge, StrangerStream, StreamBroken
 from outcry.p2p.frames import KINDS_MAX, MESSAGE_BYTES_MAX, Message
 from outcry.p2p.limits import Limits
 from outcry.p2p.peers import Peer, PeerTable
+from outcry.p2p.transport.streams import open_stream, reset
 
 PROTOCOL: Final = "validator/1"
 FRAMES_QUEUE_MAX: Final = 256  # frames for the upper layer; full: reading waits

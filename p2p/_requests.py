@@ -18,8 +18,6 @@ from libp2p.custom_types import TProtocol
 from libp2p.host.basic_host import BasicHost
 
 from outcry.p2p._budget import ANSWER_BYTES_PER_MS, Budget
-from outcry.p2p._dialler import Dialler
-from outcry.p2p._streams import STREAM_ERRORS, CreditReader, finish, open_stream, reset, send_all
 from outcry.p2p.faults import (
     SENTENCE_BYTES_MAX,
     NameTaken,
@@ -38,6 +36,15 @@ from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.statistics import RequestStatistics
+from outcry.p2p.transport.dialler import Dialler
+from outcry.p2p.transport.streams import (
+    STREAM_ERRORS,
+    CreditReader,
+    finish,
+    open_stream,
+    reset,
+    send_all,
+)
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.rates import RateTable
 

@@ -13,20 +13,9 @@ from multiaddr.multiaddr import Multiaddr
 from outcry.p2p._blocks import Blocks
 from outcry.p2p._budget import Budget
 from outcry.p2p._conduct import Conduct
-from outcry.p2p._dialler import Dialler
 from outcry.p2p._gossip import Gossip, Take
 from outcry.p2p._guard import Guard
-from outcry.p2p._handshakes import HandshakeLimiter
-from outcry.p2p._host import (
-    ConnectionNotice,
-    check_port_is_free,
-    listening_address,
-    make_host,
-    remote_host,
-    swarm_of,
-)
 from outcry.p2p._links import PROTOCOL, Links, LinkUp, PeerFrame
-from outcry.p2p._ping import Pings
 from outcry.p2p._post import Post
 from outcry.p2p._requests import Requests
 from outcry.p2p.addresses import parse_address
@@ -34,6 +23,17 @@ from outcry.p2p.configuration import NetworkConfig
 from outcry.p2p.faults import AddressFault, HostFailed, StrangersExceeded
 from outcry.p2p.peers import Peer, PeerTable
 from outcry.p2p.statistics import NetworkStatistics, PeerStatus
+from outcry.p2p.transport.dialler import Dialler
+from outcry.p2p.transport.handshakes import HandshakeLimiter
+from outcry.p2p.transport.host import (
+    ConnectionNotice,
+    check_port_is_free,
+    listening_address,
+    make_host,
+    remote_host,
+    swarm_of,
+)
+from outcry.p2p.transport.ping import Pings
 from outcry.p2p.validators import checked_validators
 from outcry.primitives.faults import LocalFault
 

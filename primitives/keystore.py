@@ -27,11 +27,11 @@ import msgspec
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from outcry.primitives.durable import replace_file
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
-from outcry.primitives.human_text import composed, decomposed
-from outcry.primitives.text_files import TextUnreadable, parse_json, to_text
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.text.human_text import composed, decomposed
+from outcry.primitives.text.text_files import TextUnreadable, parse_json, to_text
 
 FILE_BYTES_MAX = 65_536  # larger: refused with E010
 SCRYPT_ROUNDS = 1 << 17
@@ -131,7 +131,7 @@ def _parse(data: bytes, name: str) -> _File:
     except TextUnreadable as error:
         raise KeystoreUnreadable(f"{name} is not a keystore: {error}") from None
     except msgspec.ValidationError as error:
-        from outcry.primitives.mismatch import mismatch  # only a refusal needs it
+        from outcry.primitives.text.mismatch import mismatch  # only a refusal needs it
 
         why = mismatch(error, _File).sentence
         raise KeystoreUnreadable(f"{name} is damaged: {why}; restore it from your backup") from None

@@ -6,7 +6,7 @@ otherwise anybody could turn a signature into a second valid one.
 
 from typing import TYPE_CHECKING
 
-from outcry.primitives.anchors import keccak
+from outcry.primitives.evm.anchors import keccak
 
 if TYPE_CHECKING:  # whoever only shows addresses does without
     import coincurve

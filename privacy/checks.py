@@ -3,7 +3,8 @@
     question = question_of(key, proof, inputs)
     is_right = answer(question) == RIGHT
 
-`python -m outcry.privacy.checks` is a worker that answers them for a node (`primitives.worker`).
+`python -m outcry.privacy.checks` is a worker that answers them for a node
+(`primitives.runtime.worker`).
 """
 
 from collections.abc import Sequence
@@ -14,7 +15,7 @@ import msgspec
 from outcry.primitives import groth16
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.field import from_word, to_word
-from outcry.primitives.worker import Finder, work
+from outcry.primitives.runtime.worker import Finder, work
 
 SETUP: Final = "outcry/checks/1"
 RIGHT: Final = b"\1"

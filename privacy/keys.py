@@ -16,9 +16,9 @@ from typing import Final, Self
 
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Record
-from outcry.primitives.durable import replace_file
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKeys
+from outcry.primitives.runtime.durable import replace_file
 from outcry.privacy.cache import cache_folder
 from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
 from outcry.privacy.groth16.faults import KeysDiffer as KeysDiffer

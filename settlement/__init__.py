@@ -24,7 +24,13 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement.chain import Chain as Chain
     from outcry.settlement.chain import ChainStatistics as ChainStatistics
     from outcry.settlement.chain import Payouts as Payouts
-    from outcry.settlement.deployer import Deployer as Deployer
+    from outcry.settlement.deploying.deployer import Deployer as Deployer
+    from outcry.settlement.deploying.inspection import Inspection as Inspection
+    from outcry.settlement.deploying.inspection import inspect as inspect
+    from outcry.settlement.deploying.preparation import Gift as Gift
+    from outcry.settlement.deploying.preparation import Order as Order
+    from outcry.settlement.deploying.preparation import Prepared as Prepared
+    from outcry.settlement.deploying.preparation import Quote as Quote
     from outcry.settlement.deployment import Deployment as Deployment
     from outcry.settlement.deployment import TokenDeployment as TokenDeployment
     from outcry.settlement.deployment import TokenPlan as TokenPlan
@@ -38,12 +44,6 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement.exits import read_payment as read_payment
     from outcry.settlement.faults import ChainFault as ChainFault
     from outcry.settlement.faults import TransactionReverted as TransactionReverted
-    from outcry.settlement.inspection import Inspection as Inspection
-    from outcry.settlement.inspection import inspect as inspect
-    from outcry.settlement.preparation import Gift as Gift
-    from outcry.settlement.preparation import Order as Order
-    from outcry.settlement.preparation import Prepared as Prepared
-    from outcry.settlement.preparation import Quote as Quote
     from outcry.settlement.publication import PublishedWithdrawal as PublishedWithdrawal
     from outcry.settlement.rollups import RollupStatement as RollupStatement
     from outcry.settlement.rollups import Signer as Signer

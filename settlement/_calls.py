@@ -5,8 +5,8 @@ from typing import Any
 from eth_abi.abi import decode
 from eth_abi.exceptions import DecodingError
 
-from outcry.primitives.anchors import keccak
-from outcry.primitives.calldata import SELECTOR_BYTES, selector, types_in
+from outcry.primitives.evm.anchors import keccak
+from outcry.primitives.evm.calldata import SELECTOR_BYTES, selector, types_in
 from outcry.primitives.secp256k1 import checksum_address
 
 

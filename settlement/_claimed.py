@@ -4,8 +4,8 @@ from collections.abc import Collection
 
 from web3 import Web3
 
-from outcry.primitives.anchors import WORD_BYTES
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.anchors import WORD_BYTES
+from outcry.primitives.evm.calldata import calldata
 from outcry.settlement import artifacts
 from outcry.settlement._reading import RpcRefused, ask, decoded, view
 

@@ -6,8 +6,8 @@ id, and for the vault's code, before its first real call and again after each fa
 another chain behind a familiar address is found out before it can say anything that matters. Every
 write is one signed transaction, so repeating it elsewhere is harmless.
 
-Addresses hold the keys of their owners: nothing here tells more of them than `primitives.endpoints`
-shows.
+Addresses hold the keys of their owners: nothing here tells more of them than
+`primitives.evm.endpoints` shows.
 """
 
 import logging
@@ -24,9 +24,9 @@ from web3 import Web3
 from web3.providers import JSONBaseProvider
 from web3.types import RPCEndpoint, RPCResponse
 
-from outcry.primitives.endpoints import Discreet, shown, without_secrets
-from outcry.primitives.evm_refusals import TOO_MANY_REQUESTS, is_busy, is_revert
-from outcry.primitives.tls import trust_for
+from outcry.primitives.evm.endpoints import Discreet, shown, without_secrets
+from outcry.primitives.evm.refusals import TOO_MANY_REQUESTS, is_busy, is_revert
+from outcry.primitives.runtime.tls import trust_for
 from outcry.settlement._json_nesting import is_shallow
 from outcry.settlement.faults import ChainMismatch, ChainUnreachable
 

@@ -19,8 +19,8 @@ import msgspec
 import structlog
 from web3 import Web3
 
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX, EMPTY_ACCUMULATOR, entry_accumulator
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, EMPTY_ACCUMULATOR, entry_accumulator
 from outcry.settlement._pace import Pace
 from outcry.settlement._posted import COMMITTED, read_posted
 from outcry.settlement._reading import BlockId, Event, Log, LogReader, read_block, view

@@ -2,7 +2,7 @@
 
 import msgspec
 
-from outcry.primitives.anchors import data_hash, rollup_content
+from outcry.primitives.evm.anchors import data_hash, rollup_content
 from outcry.settlement._reading import Event, Log
 
 COMMITTED = Event(

@@ -16,8 +16,8 @@ import structlog
 from web3.exceptions import ContractLogicError, Web3RPCError
 from web3.types import TxParams
 
-from outcry.primitives.anchors import keccak
-from outcry.primitives.evm_refusals import is_known, is_nonce_taken
+from outcry.primitives.evm.anchors import keccak
+from outcry.primitives.evm.refusals import is_known, is_nonce_taken
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import RpcRefused, ask, integer

@@ -7,7 +7,7 @@ from typing import Any, Protocol
 
 import rlp  # type: ignore[import-untyped]
 
-from outcry.primitives.anchors import keccak
+from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.secp256k1 import EvmKey
 
 _TYPE = b"\x02"  # EIP-1559

@@ -11,7 +11,7 @@ from typing import Any, cast
 
 import msgspec
 
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.calldata import calldata
 from outcry.settlement.faults import ArtifactUnreadable
 
 CONTRACTS = ("Claimed", "Pool", "TestToken", "Trial", "Vault")

@@ -21,8 +21,9 @@ from web3 import Web3
 from web3.exceptions import ContractLogicError, Web3Exception, Web3RPCError
 from web3.types import TxParams
 
-from outcry.primitives import anchors, bls
-from outcry.primitives.calldata import calldata
+from outcry.primitives import bls
+from outcry.primitives.evm import anchors
+from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
 from outcry.settlement._claimed import CLAIMED, CLAIMED_THREADS_MAX, read_claimed

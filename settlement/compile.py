@@ -9,7 +9,7 @@ from typing import Any
 
 import structlog
 
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement import artifacts
 from outcry.settlement.artifacts import Artifact
 from outcry.settlement.faults import CompilerMissing

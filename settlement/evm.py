@@ -25,12 +25,12 @@ from pathlib import Path
 import msgspec
 import structlog
 
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._evm_chain import EmbeddedChain
-from outcry.settlement._evm_faucet import Faucet
-from outcry.settlement._evm_rpc import Rpc
-from outcry.settlement._evm_server import HOST, EvmServer
+from outcry.settlement.embedded.chain import EmbeddedChain
+from outcry.settlement.embedded.faucet import Faucet
+from outcry.settlement.embedded.rpc import Rpc
+from outcry.settlement.embedded.server import HOST, EvmServer
 from outcry.settlement.faults import EvmStateUnusable
 
 log = structlog.get_logger(__name__)

@@ -16,16 +16,16 @@ from typing import Any, Literal
 
 import msgspec
 
-from outcry.primitives.balances import Balances
-from outcry.primitives.calldata import calldata
-from outcry.primitives.closing import Closing
-from outcry.primitives.eip712 import TypedMessage, vault_separator
+from outcry.primitives.evm.balances import Balances
+from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
+from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement._calls import arguments
 from outcry.settlement._claimed import read_claimed
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import read_balance, read_block, view
-from outcry.settlement.discovery import discover
+from outcry.settlement.deploying.discovery import discover
 from outcry.settlement.faults import PaymentUnknown
 from outcry.settlement.pool import OPEN, TAKE, Pool, pool_address
 from outcry.settlement.rebuild import Rebuild

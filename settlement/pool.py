@@ -16,11 +16,11 @@ from msgspec import structs
 from web3 import Web3
 
 from outcry.primitives import groth16
-from outcry.primitives.anchors import WORD_BYTES, keccak, word
-from outcry.primitives.annex import Annex, LaterToken, Loans
-from outcry.primitives.balances import Balances
 from outcry.primitives.bn254.field import from_word
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.anchors import WORD_BYTES, keccak, word
+from outcry.primitives.evm.annex import Annex, LaterToken, Loans
+from outcry.primitives.evm.balances import Balances
+from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.notes.claims import OpeningClaim, TransactionClaim
 from outcry.primitives.notes.deeds import NO_PLEDGES
 from outcry.primitives.notes.keys import VerifyingKeys

@@ -4,8 +4,8 @@
     found = publication.read(parts)                                   # what anybody reads
 
 The chain keeps only the roots of both. Without these bytes nobody could prove a withdrawal, or a
-balance, once the nodes are gone. `changes` are those of `primitives.balances`; before them stand
-the withdrawals in the order of their tree:
+balance, once the nodes are gone. `changes` are those of `primitives.evm.balances`; before them
+stand the withdrawals in the order of their tree:
 
     varint(count) || each: 20 bytes account || varint(token) || varint(units) || varint(fee)
 """
@@ -15,8 +15,8 @@ from typing import Final, Protocol
 
 import msgspec
 
-from outcry.primitives import varint
-from outcry.primitives.anchors import PART_BYTES_MAX, WITHDRAWAL_TREE_DEPTH_MAX
+from outcry.primitives.evm.anchors import PART_BYTES_MAX, WITHDRAWAL_TREE_DEPTH_MAX
+from outcry.primitives.ipfs import varint
 from outcry.settlement.faults import PublicationInvalid
 
 _WITHDRAWALS_ITEMS_MAX: Final = 2**WITHDRAWAL_TREE_DEPTH_MAX

@@ -17,9 +17,9 @@ from typing import Any
 import msgspec
 from web3 import Web3
 
-from outcry.primitives import keccak_tree
-from outcry.primitives.anchors import EMPTY_ACCUMULATOR, data_hash, withdrawal_leaf
-from outcry.primitives.balances import Balances
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, data_hash, withdrawal_leaf
+from outcry.primitives.evm.balances import Balances
 from outcry.settlement import publication
 from outcry.settlement._inbox import ENTRY, VAULT_HEAD, ChainEntry, check_follows, read_entry
 from outcry.settlement._posted import COMMITTED, PostedRollup, read_posted

@@ -7,8 +7,8 @@ Its digest binds the chain and the vault, so a signature is of no use anywhere e
 what the rollup block before said: `signers_hash` names those of the next one.
 """
 
-from outcry.primitives import anchors
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.evm import anchors
 
 LAST_ROLLUP = "last_rollup()(uint256,uint256,bytes32,bytes32,uint256,bytes32,uint256)"
 """The vault answers this with a `VaultRollup`."""
@@ -22,7 +22,7 @@ class RollupStatement(Record):
 
     `entries` counts those of the vault's inbox that the exchange has consumed so far;
     `accumulator` is the running hash of exactly those. `number` counts from 1 without gaps.
-    `data_hash` and `signers_hash` are those of `primitives.anchors`.
+    `data_hash` and `signers_hash` are those of `primitives.evm.anchors`.
     """
 
     chain_id: Unsigned

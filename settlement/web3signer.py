@@ -15,8 +15,8 @@ import threading
 import httpx
 import msgspec
 
-from outcry.primitives.anchors import keccak
 from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, checksum_address, recover
 from outcry.settlement.faults import TransactionRefused
 

@@ -34,7 +34,6 @@ from outcry.storage.candles import INTERVALS_MS as INTERVALS_MS
 from outcry.storage.candles import day_start as day_start
 from outcry.storage.changes import Change as Change
 from outcry.storage.changes import Changes as Changes
-from outcry.storage.dag import walk as walk
 from outcry.storage.faults import BlockDamaged as BlockDamaged
 from outcry.storage.faults import BlockMismatch as BlockMismatch
 from outcry.storage.faults import BlocksUnavailable as BlocksUnavailable
@@ -47,6 +46,11 @@ from outcry.storage.faults import SlotTaken as SlotTaken
 from outcry.storage.faults import SnapshotMalformed as SnapshotMalformed
 from outcry.storage.faults import StorageFault as StorageFault
 from outcry.storage.index import Index as Index
+from outcry.storage.ipfs.dag import walk as walk
+from outcry.storage.ipfs.retrieval import retrieve as retrieve
+from outcry.storage.ipfs.unixfs import FileReader as FileReader
+from outcry.storage.ipfs.unixfs import import_file as import_file
+from outcry.storage.ipfs.unixfs import read_file as read_file
 from outcry.storage.journal import Journal as Journal
 from outcry.storage.journal import JournalStatistics as JournalStatistics
 from outcry.storage.pins import Draft as Draft
@@ -54,7 +58,6 @@ from outcry.storage.pins import Pin as Pin
 from outcry.storage.pins import Pins as Pins
 from outcry.storage.pins import PinStatistics as PinStatistics
 from outcry.storage.queries import QUERY_ROWS_MAX as QUERY_ROWS_MAX
-from outcry.storage.retrieval import retrieve as retrieve
 from outcry.storage.rows import MARGIN_TOKEN as MARGIN_TOKEN
 from outcry.storage.rows import BlockRow as BlockRow
 from outcry.storage.rows import CandleRow as CandleRow
@@ -86,9 +89,6 @@ from outcry.storage.succession import Succession as Succession
 from outcry.storage.succession import following_journal as following_journal
 from outcry.storage.succession import retired_journal as retired_journal
 from outcry.storage.succession import succession as succession
-from outcry.storage.unixfs import FileReader as FileReader
-from outcry.storage.unixfs import import_file as import_file
-from outcry.storage.unixfs import read_file as read_file
 from outcry.storage.verification import Finding as Finding
 from outcry.storage.view import IndexStatistics as IndexStatistics
 from outcry.storage.view import IndexView as IndexView

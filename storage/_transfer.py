@@ -25,7 +25,7 @@ import apsw
 
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Record
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 from outcry.storage._database import Writer
 from outcry.storage._versions import check_readable, version_of
 from outcry.storage.faults import (

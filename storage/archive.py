@@ -18,15 +18,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import BinaryIO, Final, Self
 
-from outcry.primitives import dagcbor, varint
-from outcry.primitives.cid import CID_BYTES, is_cid, matches, split_cid
-from outcry.primitives.closing import Closing
 from outcry.primitives.codec import Oversized
-from outcry.primitives.dagcbor import Link, NotDagCbor
-from outcry.primitives.durable import replacing
+from outcry.primitives.ipfs import dagcbor, varint
+from outcry.primitives.ipfs.cid import CID_BYTES, is_cid, matches, split_cid
+from outcry.primitives.ipfs.dagcbor import Link, NotDagCbor
+from outcry.primitives.runtime.closing import Closing
+from outcry.primitives.runtime.durable import replacing
 from outcry.storage.blockstore import BLOCK_BYTES_MAX, Blockstore
-from outcry.storage.dag import WALK_BLOCKS_MAX, put_all, walk
 from outcry.storage.faults import ArchiveInvalid, BlockMissing, QueryInvalid
+from outcry.storage.ipfs.dag import WALK_BLOCKS_MAX, put_all, walk
 from outcry.storage.queries import QUERY_ROWS_MAX
 from outcry.storage.view import IndexView
 

@@ -14,7 +14,7 @@ from typing import Any, Final, Protocol
 
 import apsw
 
-from outcry.primitives.cid import matches
+from outcry.primitives.ipfs.cid import matches
 from outcry.storage import _holds
 from outcry.storage._database import Writer
 from outcry.storage._steps import Freed

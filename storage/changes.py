@@ -15,7 +15,7 @@ from typing import Any, Final, NamedTuple
 
 import apsw
 
-from outcry.primitives.cid import CID_BYTES
+from outcry.primitives.ipfs.cid import CID_BYTES
 from outcry.storage._database import Writer
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage.blockstore import Reading

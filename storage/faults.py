@@ -8,8 +8,8 @@ made from these classes.
 import errno
 from pathlib import Path
 
-from outcry.primitives.cid import is_cid, to_text
 from outcry.primitives.faults import LocalFault, RemoteFault
+from outcry.primitives.ipfs.cid import is_cid, to_text
 
 _RELEASE_CHARACTERS_MAX = 32  # of what a file says of its release; the rest is not shown
 

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Final, Self
 
-from outcry.primitives.locking import Lock
+from outcry.primitives.runtime.locking import Lock
 from outcry.storage._database import CommitTimes, Readers, Writer, WriterReads
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT

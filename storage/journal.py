@@ -29,7 +29,7 @@ from typing import Any, Final, Self
 import apsw
 
 from outcry.primitives import codec
-from outcry.primitives.locking import Lock
+from outcry.primitives.runtime.locking import Lock
 from outcry.storage._database import Writer
 from outcry.storage._versions import (
     RELEASE_TABLE,

@@ -10,9 +10,9 @@ from typing import Protocol
 
 import apsw
 
-from outcry.primitives.durable import sync_directory
 from outcry.primitives.faults import LocalFault
-from outcry.primitives.locking import FileLock, Lock
+from outcry.primitives.runtime.durable import sync_directory
+from outcry.primitives.runtime.locking import FileLock, Lock
 
 InUse = Callable[[Path, str], LocalFault]
 

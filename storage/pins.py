@@ -22,16 +22,16 @@ from typing import Any, Final
 
 import apsw
 
-from outcry.primitives.cid import matches
-from outcry.primitives.closing import Closing
-from outcry.primitives.human_text import is_harmless
+from outcry.primitives.ipfs.cid import matches
+from outcry.primitives.runtime.closing import Closing
+from outcry.primitives.text.human_text import is_harmless
 from outcry.storage import _holds
 from outcry.storage._database import Writer
 from outcry.storage._holds import FOUND, LOOSE, REACHED, WRITTEN
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage.blockstore import Reading, SqliteBlockstore, release_block
-from outcry.storage.dag import links
 from outcry.storage.faults import BlockDamaged, BlockMissing, PinUnknown, QueryInvalid
+from outcry.storage.ipfs.dag import links
 
 PIN_NAME_CHARACTERS_MAX: Final = 200  # a longer name, or none: QueryInvalid
 PINS_ITEMS_MAX: Final = 100_000  # more names: QueryInvalid

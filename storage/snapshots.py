@@ -22,11 +22,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from outcry.primitives import dagcbor, varint
-from outcry.primitives.cid import CID_BYTES, RAW, cid_of, matches
 from outcry.primitives.codec import Oversized
-from outcry.primitives.dagcbor import Link, NotDagCbor
-from outcry.primitives.durable import sync_directory
+from outcry.primitives.ipfs import dagcbor, varint
+from outcry.primitives.ipfs.cid import CID_BYTES, RAW, cid_of, matches
+from outcry.primitives.ipfs.dagcbor import Link, NotDagCbor
+from outcry.primitives.runtime.durable import sync_directory
 from outcry.storage.archive import ArchiveReader, write_archive
 from outcry.storage.blockstore import BLOCK_BYTES_MAX
 from outcry.storage.faults import ArchiveInvalid, SnapshotMalformed

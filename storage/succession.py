@@ -24,7 +24,7 @@ from typing import Any, Final
 
 import apsw
 
-from outcry.primitives.durable import sync_directory
+from outcry.primitives.runtime.durable import sync_directory
 from outcry.storage._database import Writer
 from outcry.storage.faults import (
     JournalDamaged,

@@ -9,10 +9,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, Final, Literal
 
-from outcry.primitives.cid import matches
+from outcry.primitives.ipfs.cid import matches
 from outcry.storage._database import Readers
-from outcry.storage.dag import links
 from outcry.storage.faults import DagInvalid
+from outcry.storage.ipfs.dag import links
 
 _PAGE_BLOCKS: Final = 32  # read at once
 _PAGE_ROWS: Final = 1_000  # likewise

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, Self
 
-from outcry.primitives.closing import Closing
+from outcry.primitives.runtime.closing import Closing
 from outcry.storage._database import CommitTimes, ReaderPool, Readers
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT

@@ -18,7 +18,7 @@ from outcry.node.node import Node
 from outcry.node.opening import open_node
 from outcry.p2p import quiet_libp2p
 from outcry.primitives import codec
-from outcry.primitives.anchors import entry_accumulator
+from outcry.primitives.evm.anchors import entry_accumulator
 from outcry.testing._clock import OnDemand, VirtualClock
 
 FOLLOW_MS = 200  # a clock that follows the machine's moves this often

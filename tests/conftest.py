@@ -28,7 +28,7 @@ import tests.pure  # noqa: F401
 # isort: split
 from outcry.chat import stamps
 from outcry.primitives import keystore
-from outcry.primitives.collector import collect_rarely
+from outcry.primitives.runtime.collector import collect_rarely
 from tests.sizes import sized
 
 pytest_plugins = ["outcry.testing", "tests.node_logs"]

@@ -21,7 +21,7 @@ import httpx
 import pytest
 
 from outcry.devnet.processes import reserve_port
-from outcry.primitives.cid import from_text, to_text
+from outcry.primitives.ipfs.cid import from_text, to_text
 from outcry.storage import ArchiveReader
 
 ROOT = Path(__file__).resolve().parent.parent

@@ -17,7 +17,7 @@ import msgspec
 from outcry.client import Status
 from outcry.client.views import EvmView
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives import document
+from outcry.primitives.text import document
 from tests.client.conftest import make_genesis
 
 Answers = Mapping[str, Any | Callable[[str], Any]]

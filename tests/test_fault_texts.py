@@ -26,8 +26,8 @@ from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.types.resolutions import NOTICE_DAYS_MIN
-from outcry.primitives.dagpb import LINKS_MAX
 from outcry.primitives.faults import Fault
+from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.test_faults import ERRORS
 

@@ -25,7 +25,7 @@ FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 WHOLE = {  # state machines, which read best in one piece
     Path("exchange/matching/engine.py"),
-    Path("consensus/_replica.py"),
+    Path("consensus/replica/replica.py"),
 }
 TEXT_SUFFIXES = {
     "", ".py", ".toml", ".md", ".txt", ".lock", ".json", ".yml", ".yaml", ".vy", ".sh",

@@ -14,9 +14,9 @@ import msgspec
 
 from outcry.chat.bodies import Attach, Cid, PrivateBody, Say, check_body
 from outcry.chat.faults import MalformedMessage, MessageTooLong, TextRefused
-from outcry.primitives.cid import cid_of, is_cid
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Record, Unsigned
-from outcry.primitives.dagcbor import encode as encode_block
+from outcry.primitives.ipfs.cid import cid_of, is_cid
+from outcry.primitives.ipfs.dagcbor import encode as encode_block
 
 ACCOUNTS_ITEMS_MAX: Final = 96  # that ever belonged to a group; more: GroupFull
 CHANGES_ITEMS_MAX: Final = 254  # times that an account came or went; more: GroupFull

@@ -28,11 +28,11 @@ from outcry.client.faults import ClientFault, DeviceInUse, RefusedByNode
 from outcry.client.private_chat._keys import Ask, Keys, Known
 from outcry.client.private_chat._listener import Listener
 from outcry.client.private_chat._traffic import Traffic, now_ms
-from outcry.primitives.durable import replace_file
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.human_text import composed, harmless
-from outcry.primitives.locking import FileLock
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.locking import FileLock
 from outcry.primitives.seen import SeenKeys
+from outcry.primitives.text.human_text import composed, harmless
 
 log = get_logger(__name__)
 

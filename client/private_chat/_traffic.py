@@ -9,14 +9,14 @@ import trio
 
 from outcry.answers.chat import SealedMessages, SealedView
 from outcry.chat.private import Outgoing
-from outcry.client._http import Nodes
 from outcry.client._logs import get_logger
 from outcry.client.faults import ClientFault, StreamBroken
 from outcry.client.stream import PAUSE_S_MAX, PAUSE_S_MIN, Lost, read_frame, refuse
 from outcry.client.talk import AllSaid
+from outcry.client.transport.http import Nodes
 
 if TYPE_CHECKING:
-    from outcry.client._socket import Socket
+    from outcry.client.transport.websocket import Socket
 
 log = get_logger(__name__)
 
@@ -62,7 +62,7 @@ class Traffic:
 
     async def follow(self, rooms: Iterable[bytes]) -> None:
         """Hear of new messages in these rooms, too, while there is a connection."""
-        from outcry.client._socket import SocketEnded
+        from outcry.client.transport.websocket import SocketEnded
 
         for room in rooms:
             if self._socket is None or len(self._followed) >= FOLLOWED_ITEMS_MAX:
@@ -90,7 +90,7 @@ class Traffic:
         Each connection starts with `begin`, which follows them and reads what was missed. That
         reading can overtake a subscription, so `catch_up` gets each room once the node has it.
         """
-        from outcry.client._socket import SocketEnded, open_socket
+        from outcry.client.transport.websocket import SocketEnded, open_socket
 
         pause, idle = PAUSE_S_MIN, 0
         while True:

@@ -14,18 +14,18 @@ import trio
 from outcry.chat.bodies import Attach, PrivateBody, Say, as_sent
 from outcry.chat.faults import KeyNotAuthorized, NotPermitted
 from outcry.chat.private import PrivateGroup, Said, seal_file
-from outcry.client._http import Nodes
 from outcry.client._listening import MESSAGES_DEFAULT
-from outcry.client._proofs import Validators, proven_keys
+from outcry.client.envelopes.proofs import Validators, proven_keys
 from outcry.client.faults import NoSuchGroup
 from outcry.client.files import Progress, no_progress
 from outcry.client.private_chat._keeper import Happened, Identity, Keeper, open_keeper, room_called
 from outcry.client.private_chat._listener import Listener
 from outcry.client.private_chat._traffic import Traffic
 from outcry.client.talk import ChatView
-from outcry.primitives.cid import from_text, to_text
+from outcry.client.transport.http import Nodes
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.human_text import composed, harmless, same_words
+from outcry.primitives.ipfs.cid import from_text, to_text
+from outcry.primitives.text.human_text import composed, harmless, same_words
 
 if TYPE_CHECKING:
     from outcry.client.trader import Trader

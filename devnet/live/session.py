@@ -8,7 +8,7 @@ import msgspec
 import trio
 
 from outcry.client import ClientFault, Grid, Trader, Viewer, text
-from outcry.client.words import market_symbol
+from outcry.client.markets.words import market_symbol
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import NoPerpetuals
 from outcry.devnet.live.bots import Maker, Price, Taker

@@ -29,8 +29,8 @@ from outcry.exchange.types.faults import (
 )
 from outcry.exchange.types.scopes import NOBODY, Scope, scope_text
 from outcry.primitives import codec
-from outcry.primitives.balances import Leaf
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.evm.balances import Leaf
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import LEAVES_ITEMS_MAX
 

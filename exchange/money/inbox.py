@@ -18,8 +18,8 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.block import Entry, EntryKind, EpochInput, Observation
 from outcry.exchange.types.faults import EntryMismatch
-from outcry.primitives.anchors import EMPTY_ACCUMULATOR, entry_accumulator
 from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, entry_accumulator
 from outcry.primitives.sections import Form
 
 ENTRIES_AHEAD_MAX = 1_024  # a validator's reports further ahead are left for its next report

@@ -5,8 +5,8 @@
 
 Each one brings withdrawals to the chain, and the balances of all accounts: the root of their tree,
 and the bytes that say what has changed since the one before. Whoever has read all of them can prove
-what is his, and take it out of the vault when the validators are gone; `primitives.balances` says
-how.
+what is his, and take it out of the vault when the validators are gone; `primitives.evm.balances`
+says how.
 
 One is cut where an epoch begins, because it names those who sign the next one. Else when somebody
 waits for money or many accounts have changed, but not too often, as each costs gas and accounts
@@ -19,7 +19,7 @@ with a later rollup block. So all of them add up to what the vault owes besides.
 subaccount is its owner's to take, that of accounts that belong to nobody the company's.
 
 What is in private notes is no account's. From the first of them on, each rollup block has an annex
-(`primitives.annex`), whose `hidden` counts among what the vault owes.
+(`primitives.evm.annex`), whose `hidden` counts among what the vault owes.
 
 The tree of balances is brought up to date only here: most changes between two rollup blocks are
 overwritten before anybody asks. It is not the tree of the state root, whose proofs would cost the
@@ -40,12 +40,12 @@ from outcry.exchange.types.block import Rollup
 from outcry.exchange.types.events import RollupCut
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
-from outcry.primitives import keccak_tree
-from outcry.primitives.anchors import withdrawal_leaf
-from outcry.primitives.annex import Annex, encode_annex
-from outcry.primitives.balances import Leaf, balance_leaf, balance_root, encode_changes
 from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.keccak_tree import KeccakTree
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import withdrawal_leaf
+from outcry.primitives.evm.annex import Annex, encode_annex
+from outcry.primitives.evm.balances import Leaf, balance_leaf, balance_root, encode_changes
+from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.primitives.sections import Form
 
 CHANGED_ITEMS_MAX = 10_000  # more wait no longer than withdrawals do

@@ -26,8 +26,8 @@ from outcry.exchange.types.faults import (
     UnknownRecipient,
     UnknownToken,
 )
-from outcry.primitives.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.sections import Form
 
 ROLLUP_WITHDRAWALS_MAX = 2**WITHDRAWAL_TREE_DEPTH_MAX  # the rest waits for the next rollup block

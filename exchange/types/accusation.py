@@ -11,8 +11,8 @@ import msgspec
 
 from outcry.exchange.types.network import AnchorPublic
 from outcry.primitives import bls
-from outcry.primitives.anchors import rollup_digest
 from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.evm.anchors import rollup_digest
 
 AnchorSignature = Annotated[
     bytes, msgspec.Meta(min_length=bls.SIGNATURE_BYTES, max_length=bls.SIGNATURE_BYTES)
@@ -20,7 +20,8 @@ AnchorSignature = Annotated[
 
 
 class SignedRollup(Record):
-    """What a rollup block says beside its number (see `primitives.anchors`), and a signature."""
+    """What a rollup block says beside its number (see `primitives.evm.anchors`), and a
+    signature."""
 
     content: Bytes32
     signature: AnchorSignature

@@ -12,8 +12,8 @@ from outcry.exchange.types.genesis import MARKETS_ITEMS_MAX, Units
 from outcry.exchange.types.registration import ValidatorKeys, check_keys
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.subaccounts import AccountNumber
-from outcry.primitives.cid import CID_BYTES
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.ipfs.cid import CID_BYTES
 
 ACTIONS_ITEMS_MAX = 64  # more in one envelope: refused with E101
 CLIENT_ID_CHARS_MAX = 36  # longer client order ids: refused with E101

@@ -12,8 +12,8 @@ from outcry.exchange.types.accusation import Accusation
 from outcry.exchange.types.events import Event
 from outcry.exchange.types.genesis import PPM, VALIDATORS_ITEMS_MAX, SharePpm
 from outcry.exchange.types.pauses import Pause
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX, entry_accumulator
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, entry_accumulator
 from outcry.primitives.prices import Price
 
 ENTRIES_PER_OBSERVATION_ITEMS_MAX = 64  # more: reported with the next link
@@ -182,8 +182,8 @@ class Rollup(Record):
     """What the chain learns at once: withdrawals, and who has what without them.
 
     `entries` counts those of the inbox that are consumed so far, `accumulator` is their running
-    hash. `balance_root` and `changes` are as in `primitives.balances`. The state root is that of
-    the checkpoint at `height`.
+    hash. `balance_root` and `changes` are as in `primitives.evm.balances`. The state root is that
+    of the checkpoint at `height`.
     """
 
     number: Unsigned

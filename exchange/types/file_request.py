@@ -18,10 +18,10 @@ from msgspec.structs import replace
 
 from outcry.exchange.types.faults import BadSignature
 from outcry.primitives import codec, ed25519
-from outcry.primitives.cid import CID_BYTES, is_cid
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest
-from outcry.primitives.human_text import is_harmless
+from outcry.primitives.ipfs.cid import CID_BYTES, is_cid
+from outcry.primitives.text.human_text import is_harmless
 
 FILE_NAME_CHARS_MAX: Final = 120  # a longer name: Malformed
 REQUEST_BYTES_MAX: Final = 1_024  # a longer request: Oversized

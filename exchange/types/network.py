@@ -20,7 +20,7 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.validator_set import Member, ValidatorSet
 
 if TYPE_CHECKING:  # whoever only reads a genesis neither seals nor signs
-    from outcry.primitives.eip712 import Domain
+    from outcry.primitives.evm.eip712 import Domain
     from outcry.primitives.sealing import Group
 
 EPOCH_MS_MIN = 10_000  # shorter epochs: the genesis is refused
@@ -150,7 +150,7 @@ class NetworkGenesis(Record):
 
     def block(self) -> bytes:
         """The genesis as a DAG-CBOR block: the first block's parent."""
-        from outcry.primitives import dagcbor
+        from outcry.primitives.ipfs import dagcbor
 
         return dagcbor.encode([_DOMAIN, later_fields.encode(self)])
 
@@ -179,6 +179,6 @@ class NetworkGenesis(Record):
 
     def domain(self) -> "Domain":
         """The EIP-712 domain of the owners' authorizations."""
-        from outcry.primitives.eip712 import Domain
+        from outcry.primitives.evm.eip712 import Domain
 
         return Domain(self.exchange.chain_id, self.network_id())

@@ -23,7 +23,7 @@ from outcry.exchange.types.network import (
 from outcry.primitives import bls, codec, ed25519
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Record
 from outcry.primitives.hashing import digest
-from outcry.primitives.peer_id import public_key_in
+from outcry.primitives.ipfs.peer_id import public_key_in
 from outcry.primitives.signer import Signer
 
 REGISTRATION_DOMAIN = "outcry/registration/1"

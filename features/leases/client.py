@@ -5,12 +5,12 @@ from pathlib import Path
 import trio
 
 from outcry.client._owner import Owner
-from outcry.client._submission import Submission
+from outcry.client.envelopes.submission import Submission
 from outcry.client.files import measure
 from outcry.client.views import LeasesView
 from outcry.exchange.types.actions import LEASE_BYTES_MAX, EndLease, Lease
 from outcry.features.leases.types import LeasesFull
-from outcry.primitives.cid import from_text
+from outcry.primitives.ipfs.cid import from_text
 
 
 class Leases(Owner):

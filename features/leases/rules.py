@@ -6,7 +6,7 @@
     leases.at(number % len(leases))           # one of them, by its place
 
 The exchange never sees a file. It knows its name, its size and the root of the tree over its pieces
-(`primitives.pieces`), so that anybody can check who still has it. Which validators keep a file
+(`primitives.ipfs.pieces`), so that anybody can check who still has it. Which validators keep a file
 follows from the `key` of its lease. That is made of the beacon, which nobody knew when the lease
 was asked for, so nobody chooses his keepers.
 

@@ -4,11 +4,11 @@ from string import digits
 
 from outcry.client import amounts
 from outcry.client._owner import Owner
-from outcry.client._submission import Submission
 from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.genesis import find_token
-from outcry.client.words import market_symbol
+from outcry.client.markets.words import market_symbol
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.listings.types import CloseMarket, MarketRefused, OpenMarket, check_terms
 

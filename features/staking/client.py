@@ -4,8 +4,8 @@ from abc import abstractmethod
 from collections.abc import Sequence
 
 from outcry.client import amounts
-from outcry.client._submission import LIFETIME_BLOCKS, Submission
 from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
 from outcry.exchange.envelope import Scope

@@ -39,7 +39,7 @@ from outcry.node.settlement.anchor import open_chain
 from outcry.node.signing.remote import RemoteSigner
 from outcry.node.sync.snapshots.contents import read_head
 from outcry.primitives import codec
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement import VaultRollup
 from outcry.settlement.faults import ChainContradiction
 from outcry.storage import Index, Journal, SnapshotFolder

@@ -25,27 +25,30 @@ from outcry.features.perpetuals.service.oracle_routes import ORACLE_ROUTES
 from outcry.features.rooms.service import ROOM_ROUTES
 from outcry.features.staking.service.resolution_routes import RESOLUTION_ROUTES
 from outcry.features.staking.service.routes import VALIDATOR_ROUTES
-from outcry.node.api.accounts import ACCOUNT_ROUTES
 from outcry.node.api.allowance import Allowance
-from outcry.node.api.blocks import BLOCK_ROUTES
 from outcry.node.api.channels import make_channels
-from outcry.node.api.chat import CHAT_ROUTES
 from outcry.node.api.connection import UNREAD_BYTES_MAX
-from outcry.node.api.directory import DIRECTORY_ROUTES
-from outcry.node.api.envelopes import ENVELOPE_ROUTES
-from outcry.node.api.face import NodeFace
-from outcry.node.api.fees import FEE_ROUTES
-from outcry.node.api.files import FILE_ROUTES
 from outcry.node.api.hub import Hub
-from outcry.node.api.markets import MARKET_ROUTES
-from outcry.node.api.meta import META_ROUTES
 from outcry.node.api.middleware import BODIES_BYTES_MAX, Middleware
+from outcry.node.api.node_interface import NodeFace
 from outcry.node.api.openapi import openapi_document
 from outcry.node.api.page import Start, installed_page
 from outcry.node.api.posts import Posts
 from outcry.node.api.proxies import Proxies
-from outcry.node.api.risk import RISK_ROUTES
 from outcry.node.api.route import QUERY_THREADS_MAX, Call, Nothing, Route, Services
+from outcry.node.api.routes.accounts import ACCOUNT_ROUTES
+from outcry.node.api.routes.blocks import BLOCK_ROUTES
+from outcry.node.api.routes.chat import CHAT_ROUTES
+from outcry.node.api.routes.directory import DIRECTORY_ROUTES
+from outcry.node.api.routes.envelopes import ENVELOPE_ROUTES
+from outcry.node.api.routes.fees import FEE_ROUTES
+from outcry.node.api.routes.files import FILE_ROUTES
+from outcry.node.api.routes.markets import MARKET_ROUTES
+from outcry.node.api.routes.meta import META_ROUTES
+from outcry.node.api.routes.risk import RISK_ROUTES
+from outcry.node.api.routes.settlement import SETTLEMENT_ROUTES
+from outcry.node.api.routes.statistics import STATISTICS_ROUTES
+from outcry.node.api.routes.worth import WORTH_ROUTES
 from outcry.node.api.sending import (
     EXPORTS_MAX,
     EXPORTS_PER_CLIENT_MAX,
@@ -53,11 +56,8 @@ from outcry.node.api.sending import (
     LONG_ANSWERS_PER_CLIENT_MAX,
     Places,
 )
-from outcry.node.api.settlement import SETTLEMENT_ROUTES
 from outcry.node.api.shares import Shares
-from outcry.node.api.statistics import STATISTICS_ROUTES
 from outcry.node.api.stream import Streams
-from outcry.node.api.worth import WORTH_ROUTES
 from outcry.node.directory import EMPTY, Directory
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.node.telemetry.repetition import tell_repeated

@@ -16,9 +16,9 @@ import structlog
 import trio
 from msgspec.structs import replace
 
-from outcry.node.api.face import NodeFace
 from outcry.node.api.faults import FeedLost, TooSlow
 from outcry.node.api.integers import Integers, written
+from outcry.node.api.node_interface import NodeFace
 from outcry.node.api.outbox import LargeUpdate
 from outcry.node.api.topics import RequestId, SnapshotMessage, Topic, UpdateMessage
 from outcry.node.execution.feed import Update

@@ -19,8 +19,8 @@ from starlette.responses import Response
 
 from outcry.features.perpetuals.types.responses import InsuranceView
 from outcry.node.api.allowance import Allowance
-from outcry.node.api.face import NodeFace
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
+from outcry.node.api.node_interface import NodeFace
 from outcry.node.api.recent import Recent
 from outcry.node.api.sending import Places
 from outcry.node.api.shares import Shares

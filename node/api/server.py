@@ -32,8 +32,8 @@ from outcry.answers.node import Refused
 from outcry.node.api.allowance import client_key
 from outcry.node.api.application import build_application
 from outcry.node.api.connection import CONNECTION_KEY, UNREAD_BYTES_MAX, Connection
-from outcry.node.api.face import NodeFace
 from outcry.node.api.listening import EXHAUSTED, Arrival, Listener, open_listeners
+from outcry.node.api.node_interface import NodeFace
 from outcry.node.api.origins import SHARING
 from outcry.node.api.posts import Posts, Shortcut
 from outcry.node.api.proxies import Proxies

@@ -20,7 +20,6 @@ from starlette.websockets import WebSocket, WebSocketDisconnect
 
 from outcry.node.api.allowance import refused
 from outcry.node.api.connection import connection_of
-from outcry.node.api.envelopes import submit_many
 from outcry.node.api.faults import (
     DeadlinePassed,
     NotSubscribed,
@@ -37,6 +36,7 @@ from outcry.node.api.middleware import Middleware, client_of
 from outcry.node.api.outbox import LargeUpdates, Outbox
 from outcry.node.api.refusals import refusal_of
 from outcry.node.api.route import JSON, Services, read_body
+from outcry.node.api.routes.envelopes import submit_many
 from outcry.node.api.shares import Shares
 from outcry.node.api.texts import unhexed
 from outcry.node.api.topics import (

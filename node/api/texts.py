@@ -9,9 +9,9 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry.node.faults import BadRequest
-from outcry.primitives import cid
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.times import read_time
+from outcry.primitives.ipfs import cid
+from outcry.primitives.text.times import read_time
 
 CID_CHARS_MAX: Final = 128  # longer texts of a CID: refused with E401
 TIME_CHARS_MAX: Final = 64  # likewise longer texts of a time

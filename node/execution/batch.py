@@ -18,11 +18,12 @@ from itertools import chain
 
 from outcry.exchange import envelope_id
 from outcry.exchange.types.pauses import Pause
-from outcry.primitives import codec, dagcbor
-from outcry.primitives.cid import cid_of
+from outcry.primitives import codec
 from outcry.primitives.codec import Malformed
-from outcry.primitives.dagcbor import Link
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.ipfs.dagcbor import Link
 from outcry.primitives.sealing import KEY_BYTES
 
 BATCH_BYTES_MAX = 8 << 20  # 500 envelopes of the largest size fit; larger: refused with E002

@@ -47,7 +47,7 @@ from outcry.node.faults import BlockFailed, StorageMismatch
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.mempool import Mempool
 from outcry.primitives import codec
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.prices import decode_prices, is_price_report
 from outcry.primitives.sealing import BadOpening, BadSeal, Opening, verify_opening

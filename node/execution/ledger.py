@@ -36,7 +36,7 @@ from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of
 from outcry.node.orders.groups import Groups
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.unsealing import Unsealing
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.storage import ChainRecord, Index, RollupRow
 
 log = structlog.get_logger(__name__)

@@ -33,9 +33,9 @@ from outcry.node.execution.flows import FLOWS, flow_rows
 from outcry.node.execution.history import offer_fills, order_ends, order_rows
 from outcry.node.settlement.signers import encode_signers, signers_in
 from outcry.primitives import codec
-from outcry.primitives.anchors import data_hash
-from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.anchors import data_hash
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import ValidatorSet
 from outcry.settlement import publication
 from outcry.storage import (

@@ -24,7 +24,7 @@ from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.founding.genesis import agreement
 from outcry.primitives import first_release, sections
-from outcry.primitives.collector import quiet_collector
+from outcry.primitives.runtime.collector import quiet_collector
 from outcry.primitives.sections import Section, Unreadable
 
 

@@ -16,7 +16,7 @@ import structlog
 import trio
 
 from outcry.node.config import EMBEDDED
-from outcry.primitives.cid import to_text
+from outcry.primitives.ipfs.cid import to_text
 from outcry.storage import Change, Index, SnapshotFolder
 from outcry.storage.faults import (
     BlockDamaged,
@@ -25,7 +25,7 @@ from outcry.storage.faults import (
     QueriesBusy,
     QueryTooSlow,
 )
-from outcry.storage.ipfs_daemon import PINS_ITEMS_MAX, IpfsDaemon
+from outcry.storage.ipfs.daemon import PINS_ITEMS_MAX, IpfsDaemon
 
 BATCH_BYTES: Final = 4_194_304  # read at once, and the rest of one block
 IDLE_MS: Final = 1_000  # between two looks for changes

@@ -35,8 +35,8 @@ from outcry.node.faults import (
     RequestStale,
     TooManyRequests,
 )
-from outcry.primitives.cid import RAW, codec_of, to_text
-from outcry.primitives.unixfs import Cutter
+from outcry.primitives.ipfs.cid import RAW, codec_of, to_text
+from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Draft, FileReader, Index, Pin
 from outcry.storage.faults import PinsFull, PinUnknown, QueryInvalid
 from outcry.storage.pins import PINS_ITEMS_MAX

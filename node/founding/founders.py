@@ -22,8 +22,8 @@ from outcry.exchange.types.network import (
 )
 from outcry.node.faults import GenesisInvalid
 from outcry.node.founding.genesis import check_genesis
-from outcry.primitives import document
 from outcry.primitives.codec import Malformed
+from outcry.primitives.text import document
 from outcry.settlement import Deployment, Signer
 
 

@@ -12,13 +12,14 @@ from outcry.consensus import Committee, Genesis, Validator
 from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.node.faults import GenesisInvalid
-from outcry.primitives import bls, document
-from outcry.primitives.cid import cid_of
+from outcry.primitives import bls
 from outcry.primitives.codec import Malformed
-from outcry.primitives.durable import replace_file
-from outcry.primitives.peer_id import public_key_in
+from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.ipfs.peer_id import public_key_in
+from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.primitives.text_files import TextUnreadable, parse_json, read_text
+from outcry.primitives.text import document
+from outcry.primitives.text.text_files import TextUnreadable, parse_json, read_text
 from outcry.settlement import Deployment, TokenDeployment
 
 GENESIS_BYTES_MAX = 1 << 20  # larger files are refused with E431

@@ -37,12 +37,12 @@ from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
 from outcry.node.founding.founders import Founder, Founding, found
 from outcry.node.founding.pool import pool_terms
-from outcry.primitives import document
 from outcry.primitives.codec import Malformed, Record
-from outcry.primitives.mismatch import mismatch
-from outcry.primitives.text_files import TextUnreadable, parse_json, parse_toml, read_text
+from outcry.primitives.text import document
+from outcry.primitives.text.mismatch import mismatch
+from outcry.primitives.text.text_files import TextUnreadable, parse_json, parse_toml, read_text
 from outcry.settlement import Deployer, Gift, Order, TokenDeployment, TokenPlan
-from outcry.settlement.preparation import VAULT_VERSION
+from outcry.settlement.deploying.preparation import VAULT_VERSION
 
 FILE_BYTES_MAX = 65_536  # a larger file, of the network or of a founder: refused with E431
 DAY_S = 86_400

@@ -56,7 +56,7 @@ from outcry.node.sync.wire import (
 from outcry.p2p import GossipMessage, Network
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import BadSeal
 from outcry.primitives.signer import Signer, SignerAway

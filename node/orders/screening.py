@@ -7,7 +7,7 @@ from outcry.exchange import Admitted, Unproved, claimed, screen
 from outcry.node.orders.lane import AT_ONCE_ITEMS_MAX, Lane
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.orders.workers import Workers
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import BadBox, BadSeal
 

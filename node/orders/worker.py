@@ -11,10 +11,10 @@ import msgspec
 
 from outcry.exchange import Admitted, SealedEnvelope, screen
 from outcry.exchange.protocol import NEWEST
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.runtime.worker import Finder, work
 from outcry.primitives.sealing import agree
-from outcry.primitives.worker import Finder, work
 
 
 class Setup(msgspec.Struct, frozen=True):

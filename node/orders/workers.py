@@ -15,7 +15,7 @@ import trio
 from outcry.exchange.protocol import NEWEST
 from outcry.node.orders.worker import Setup
 from outcry.node.worker_pool import Job, WorkerPool
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 
 TURN_ITEMS_MAX = 64  # envelopes for one worker at a time; more are shared with the others, or wait
 ADMISSION = Job("outcry.node.orders.worker", "envelopes", TURN_ITEMS_MAX)

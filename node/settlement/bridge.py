@@ -17,8 +17,8 @@ import trio
 from outcry.exchange import Accusation
 from outcry.features.staking.rules.convictions import Convictions
 from outcry.node.keys import NodeKeys
+from outcry.node.settlement.gas_account import Purse
 from outcry.node.settlement.observer import Observer
-from outcry.node.settlement.purse import Purse
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.node.node import Node

@@ -16,8 +16,8 @@ from outcry.answers.settlement import Claims, ClaimView, WithdrawalState
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
 from outcry.exchange.types.genesis import Token
 from outcry.node.reading import read
-from outcry.primitives.anchors import withdrawal_leaf
-from outcry.primitives.keccak_tree import KeccakTree
+from outcry.primitives.evm.anchors import withdrawal_leaf
+from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.storage import Index, WithdrawalRow
 
 WITHDRAWALS_ITEMS_MAX = 200  # of a page, or of each list of an overview

@@ -39,7 +39,8 @@ from outcry.node.sync.wire import (
 )
 from outcry.node.telemetry.repetition import Repeated
 from outcry.p2p import Network
-from outcry.primitives import anchors, bls, codec
+from outcry.primitives import bls, codec
+from outcry.primitives.evm import anchors
 from outcry.primitives.faults import RemoteFault
 from outcry.settlement import RollupStatement
 from outcry.storage import Index, Journal, RollupRow

@@ -33,8 +33,8 @@ from nacl.exceptions import CryptoError
 
 from outcry.node.signing.faults import SignerUnusable
 from outcry.node.signing.messages import MESSAGE_BYTES_MAX
-from outcry.primitives.durable import replace_file
-from outcry.primitives.text_files import TextUnreadable, read_text
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.text.text_files import TextUnreadable, read_text
 
 SECRET_BYTES = 32
 SECRET_FILE_BYTES_MAX = 4_096  # a larger file is another one

@@ -73,7 +73,7 @@ Packed = Annotated[list[bytes], msgspec.Meta(max_length=PACKED_ITEMS_MAX)]
 
 
 class RollupSignature(Record):
-    """A signature of rollup block `number`, which says `content` (see `primitives.anchors`).
+    """A signature of rollup block `number`, which says `content` (see `primitives.evm.anchors`).
 
     `signer` is the position of the anchor key that made it among those who sign this block.
     """

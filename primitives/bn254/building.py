@@ -57,7 +57,7 @@ def flavours() -> tuple[Flavour, ...]:
 def path_of(flavour: Flavour, folder: Path = FOLDER) -> Path:
     """Where the library is that the present sources give, if it was built."""
     state = hashlib.sha256(repr((platform.machine(), _FLAGS, flavour.flags)).encode())
-    for source in sorted(SOURCES.glob("[!.]*")):
+    for source in sorted(SOURCES.rglob("[!.]*.*")):
         content = source.read_bytes()
         state.update(f"{source.name} {len(content)}\n".encode() + content)
     return folder / f"{flavour.name}-{state.hexdigest()[:32]}.so"

@@ -13,8 +13,8 @@ from typing import Annotated, Final, NamedTuple
 import msgspec
 
 from outcry.primitives import codec
-from outcry.primitives.anchors import keccak, word
 from outcry.primitives.bn254.field import from_word, to_word
+from outcry.primitives.evm.anchors import keccak, word
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes.deeds import Deed
 from outcry.primitives.notes.keys import VerifyingKeys

@@ -15,8 +15,8 @@ from typing import Final, NamedTuple
 
 from sortedcontainers import SortedDict
 
-from outcry.primitives.anchors import WORD_BYTES, keccak
-from outcry.primitives.keccak_tree import KeccakTree
+from outcry.primitives.evm.anchors import WORD_BYTES, keccak
+from outcry.primitives.evm.keccak_tree import KeccakTree
 
 _LEAF: Final = b"\x03"
 _LOWEST: Final = bytes(WORD_BYTES)

@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Final
 
 from outcry.primitives import codec
-from outcry.primitives.durable import replace_file
 from outcry.primitives.formats import WRITTEN_LATER, is_later
-from outcry.primitives.locking import FileLock
 from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.locking import FileLock
 from outcry.privacy.ceremony.arithmetic import Meter
 from outcry.privacy.ceremony.ceremony import Ceremony, Circuits
 from outcry.privacy.ceremony.faults import (

@@ -25,8 +25,8 @@ from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.staking.types import resolutions
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Conversion, Opening, Quote, by_slot
 from outcry.primitives.notes.entries import BOX_BYTES, NO_RECIPIENT, SHIELD_BOX_BYTES

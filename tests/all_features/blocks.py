@@ -22,9 +22,9 @@ from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.pauses import Pause
 from outcry.features.perpetuals.rules.guards import ENDING_TICKS_MIN
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
-from outcry.primitives.anchors import rollup_digest
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within

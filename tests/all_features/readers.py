@@ -21,8 +21,8 @@ from outcry.node.execution.fee_shares import fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate
 from outcry.node.execution.recording import chain_record, refused_whole
 from outcry.primitives import codec
-from outcry.primitives.balances import Balances
-from outcry.primitives.cid import cid_of
+from outcry.primitives.evm.balances import Balances
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import ChainRecord, Index
 from tests.all_features.findings import require
 from tests.all_features.ledger import Ledger

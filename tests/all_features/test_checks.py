@@ -23,7 +23,7 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.genesis import Market
 from outcry.features.perpetuals.rules.house import House
 from outcry.features.staking.rules.stakes import Staking
-from outcry.node.api.channels import telling
+from outcry.node.api.channels import account_events
 from outcry.node.execution import recording
 from tests.all_features.findings import Violation
 from tests.all_features.history import run_history
@@ -115,7 +115,7 @@ MISTAKES = [  # the topic of the histories, the mistake, and the beginning of it
     ("money", changed(Rollups, "_leaf", publishes_for_nobody), "rollup"),
     ("orders", changed(Expiries, "restore", lambda *_: None), "twin"),
     ("orders", changed(recording, "_trade", fails), "recorder"),
-    ("orders", changed(telling, "tell", fails), "streams"),
+    ("orders", changed(account_events, "tell", fails), "streams"),
 ]
 
 

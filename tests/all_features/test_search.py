@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from outcry.node.api.channels import telling
+from outcry.node.api.channels import account_events
 from tests.all_features.__main__ import main
 from tests.all_features.search import run_seed, search
 from tests.devnet.lab.simulation.test_dask import DaskCluster
@@ -21,7 +21,7 @@ def test_the_command_stops_after_its_blocks_and_writes_its_report(tmp_path, caps
 
 
 def test_a_finding_is_one_line_with_the_command_that_replays_it(monkeypatch, capsys):
-    monkeypatch.setattr(telling, "tell", lambda *_: 1 / 0)
+    monkeypatch.setattr(account_events, "tell", lambda *_: 1 / 0)
     assert main(["--seeds", "3:5"]) == 1
     _, line, _ = capsys.readouterr().out.splitlines()
     assert main(line.partition("#")[0].split()[3:]) == 1

@@ -26,8 +26,8 @@ from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin, SetLeverage
 from outcry.features.staking.rules.rewards import reserve_address
 from outcry.primitives import codec
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.sealing import BadSeal, Sealed
 from tests.all_features.actions import ACTIONS, Row
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM

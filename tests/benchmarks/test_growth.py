@@ -5,7 +5,7 @@ import pytest
 from benchmarks.__main__ import COMPILED, PURE, gains
 from benchmarks.growth import OWN, SHARED, draw, measure
 from benchmarks.rows import Row
-from benchmarks.workload import FLOWS
+from benchmarks.support.workload import FLOWS
 
 pytestmark = pytest.mark.long
 

@@ -1,6 +1,6 @@
 """Messages are counted from the metrics that a node writes."""
 
-from benchmarks.messages import FRAMES, OTHER, message_rows, read_sent
+from benchmarks.support.messages import FRAMES, OTHER, message_rows, read_sent
 
 METRICS = """\
 # TYPE outcry_p2p_sent_total counter

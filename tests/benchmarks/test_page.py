@@ -6,7 +6,7 @@ import struct
 import pytest
 
 from benchmarks.page import measure, take_screenshots
-from benchmarks.page_scene import open_scene
+from benchmarks.support.page_scene import open_scene
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
 from tests.page.browser import NO_CHROMIUM, chromium, open_browser

@@ -3,8 +3,8 @@
 from collections import Counter
 from xml.etree import ElementTree
 
-from benchmarks.flames import draw
 from benchmarks.profiling import OTHER, read_stacks, stage_of
+from benchmarks.support.flames import draw
 
 RUN = "run (trio/_core/_run.py:2532)"
 VERIFY = "verify (outcry/primitives/ed25519.py:68)"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from benchmarks._provers import Zksnake
+from benchmarks.support.provers import Zksnake
 from outcry.primitives.bn254.field import unpack_scalars
 from tests.privacy.proving import CUBE, tiny_key
 

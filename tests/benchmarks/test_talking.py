@@ -4,7 +4,7 @@ from itertools import pairwise
 
 import pytest
 
-from benchmarks.talking import BEAT_MS, READ_AFTER_MS, REQUEST_ITEMS_MAX, TalkPlan, _beats
+from benchmarks.support.talking import BEAT_MS, READ_AFTER_MS, REQUEST_ITEMS_MAX, TalkPlan, _beats
 from outcry.chat import admit_message
 from tests.genesis import make_genesis
 

@@ -4,8 +4,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.chat._block import unwrap, wrap
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
 
 DOMAIN = "outcry/chat/2"
 HEADS = [cid_of(bytes([number])) for number in range(8)]

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.chat.bodies import Edit, Hide, React, Say, Typing, as_sent, check_body
-from outcry.primitives.cid import DAG_CBOR, cid_of
+from outcry.primitives.ipfs.cid import DAG_CBOR, cid_of
 
 TARGET = cid_of(b"a", DAG_CBOR)
 TABLE = "BTC\t1\r\nstETH\t2"

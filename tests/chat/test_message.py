@@ -32,9 +32,10 @@ from outcry.chat.faults import (
     WrongNetwork,
 )
 from outcry.chat.message import message_of
-from outcry.primitives import codec, dagcbor
-from outcry.primitives.cid import DAG_PB, RAW, cid_of
+from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import DAG_PB, RAW, cid_of
 
 NETWORK = b"n" * 32
 KEY = SigningKey(b"k" * 32)

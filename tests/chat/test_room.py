@@ -13,7 +13,7 @@ from outcry.chat._retention import DECISIONS, TALK, Bounds
 from outcry.chat.entry import Kind
 from outcry.chat.faults import PageInvalid, UnknownCursor
 from outcry.chat.room import PARENT_WAIT_MS_MAX
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 NOW_MS = 10_000_000
 LATE_MS = NOW_MS + PARENT_WAIT_MS_MAX

@@ -34,7 +34,7 @@ from outcry.chat.faults import (
 )
 from outcry.chat.room import PARENT_WAIT_MS_MAX
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import ChatRow, DiskFull, Index, _database
 from outcry.storage.faults import QueriesBusy
 from outcry.storage.view import BLOCK_READERS

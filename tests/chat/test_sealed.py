@@ -25,9 +25,10 @@ from outcry.chat.sealed import (
     lane_of,
     sign_sealed,
 )
-from outcry.primitives import codec, dagcbor
-from outcry.primitives.cid import cid_of
+from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
 
 NETWORK = b"n" * 32
 ROOM = SigningKey(b"r" * 32)

@@ -25,7 +25,7 @@ from outcry.chat.synchronisation import (
     SyncResponse,
 )
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from tests.chat.conftest import talk
 
 NETWORK = b"n" * 32

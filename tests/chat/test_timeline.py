@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say, Seen, Share, Typing
 from outcry.chat.timeline import BANNED, Heard, Timeline
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 ANN, BOB, EVE = (bytes([number]) * 20 for number in range(3))
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from outcry.cli import ceremony as commands
+from outcry.cli.operating import ceremony as commands
 from outcry.client import Wallet
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.ceremony import files

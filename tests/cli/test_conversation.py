@@ -8,14 +8,14 @@ import pytest
 import trio
 
 from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say, Share, Typing
-from outcry.cli.terminal import session as session_module
-from outcry.cli.terminal.commands import Commands
-from outcry.cli.terminal.conversation import Conversation, plain
-from outcry.cli.terminal.desk import Desk
-from outcry.cli.terminal.rooms import PublicRoom
-from outcry.cli.terminal.session import Session
+from outcry.cli.chat.terminal import session as session_module
+from outcry.cli.chat.terminal.commands import Commands
+from outcry.cli.chat.terminal.conversation import Conversation, plain
+from outcry.cli.chat.terminal.desk import Desk
+from outcry.cli.chat.terminal.rooms import PublicRoom
+from outcry.cli.chat.terminal.session import Session
 from outcry.client import ChatView, NodeUnreachable, RefusedByNode, StreamBroken
-from outcry.primitives.cid import cid_of, from_text, to_text
+from outcry.primitives.ipfs.cid import cid_of, from_text, to_text
 
 ANN, EVE = ("0x" + digit * 40 for digit in "ae")
 

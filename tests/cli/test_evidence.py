@@ -10,13 +10,19 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.cli._evidence import FILE_BYTES_MAX, EvidenceFile, _rendered, check, read_file
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
+from outcry.cli.operating.evidence_file import (
+    FILE_BYTES_MAX,
+    EvidenceFile,
+    _rendered,
+    check,
+    read_file,
+)
 from outcry.consensus import Evidence, Slot
 from outcry.consensus.evidence import Said, statement
-from outcry.primitives import document
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
+from outcry.primitives.text import document
 from tests.genesis import make_genesis
 
 NETWORK = b"\x05" * 32

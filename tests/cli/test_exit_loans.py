@@ -15,8 +15,8 @@ from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.features.loans.service import keeping
 from outcry.features.loans.types.actions import Expose
 from outcry.node.keys import create_keys, save_keys
-from outcry.primitives.annex import encode_annex
 from outcry.primitives.bn254.field import to_word
+from outcry.primitives.evm.annex import encode_annex
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.loans.keeper import Keeper
 from outcry.privacy.loans.watcher import Watcher

@@ -11,8 +11,8 @@ from msgspec.structs import replace
 
 from outcry.client import Wallet
 from outcry.features.notes.cli import exits
-from outcry.primitives.annex import Annex, encode_annex
 from outcry.primitives.bn254.field import to_word
+from outcry.primitives.evm.annex import Annex, encode_annex
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import nullifiers_of

@@ -12,7 +12,7 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.cli._ledger import PAGE_ROWS, Entry, forgotten_until, newest_first
+from outcry.cli.export.ledger import PAGE_ROWS, Entry, forgotten_until, newest_first
 from outcry.client import Viewer
 from tests.client.conftest import make_genesis
 from tests.still_node import still_node

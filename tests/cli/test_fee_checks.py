@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from outcry.cli._fee_checks import check_fees
+from outcry.cli.doctor.fee_checks import check_fees
 from outcry.exchange.types.genesis import Market, Token
 from outcry.exchange.types.network import TokenContract
 from tests.client.conftest import make_genesis

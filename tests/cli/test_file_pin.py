@@ -12,8 +12,8 @@ from outcry.cli import _kubo
 from outcry.cli.faults import KuboRefused
 from outcry.client.files import identify, no_progress
 from outcry.devnet.processes import reserve_port
-from outcry.primitives.cid import from_text
-from outcry.primitives.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025
+from outcry.primitives.ipfs.cid import from_text
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025
 from tests.ipfs import RecordedDaemon, ask, is_pinned, running_ipfs
 
 needs_kubo = pytest.mark.extras("kubo")

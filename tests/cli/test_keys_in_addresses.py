@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from outcry.cli._checks import check_chain
+from outcry.cli.doctor.checks import check_chain
 
 KEY = "s3cretKeyOfMine"
 NOBODY = "0x" + 40 * "2"

@@ -6,9 +6,9 @@ import pytest
 from typer.main import get_command
 
 from outcry.chat._retention import TALK
-from outcry.cli.exit_offer import PAYMENT_GAS_MAX
+from outcry.cli.exits.exit_offer import PAYMENT_GAS_MAX
 from outcry.cli.main import app
-from outcry.client._orders import SLICE_S_DEFAULT
+from outcry.client.orders.placing import SLICE_S_DEFAULT
 from outcry.exchange.orders.commitments import BOND_RATIO
 from outcry.exchange.orders.parents import SLICE_MS_MIN
 from outcry.exchange.orders.switches import SWITCH_MS_MIN

@@ -24,7 +24,8 @@ from outcry.node.execution.upgrading import STARTS_MARK
 from outcry.node.exits import Exit
 from outcry.node.founding.genesis import load_genesis, save_genesis
 from outcry.node.keys import load_keys
-from outcry.primitives import codec, document
+from outcry.primitives import codec
+from outcry.primitives.text import document
 from outcry.storage import Index, Journal
 from tests.client.single_node import SingleNode
 from tests.ipfs import RecordedDaemon

@@ -4,9 +4,9 @@ import pytest
 import trio
 from PIL import Image
 
-from outcry.cli.terminal import pictures
-from outcry.cli.terminal.conversation import plain
-from outcry.cli.terminal.pictures import PictureRefused, sketch, sketched
+from outcry.cli.chat.terminal import pictures
+from outcry.cli.chat.terminal.conversation import plain
+from outcry.cli.chat.terminal.pictures import PictureRefused, sketch, sketched
 
 RED, BLUE = (255, 0, 0), (0, 0, 255)
 

@@ -3,9 +3,9 @@
 import pytest
 
 from outcry.chat import Say, Seen, Typing
-from outcry.cli.terminal.presence import PRESENT_S, SIGN_PAUSE_S, WRITING_S, Presence
+from outcry.cli.chat.terminal.presence import PRESENT_S, SIGN_PAUSE_S, WRITING_S, Presence
 from outcry.client import ChatView
-from outcry.primitives.cid import cid_of, to_text
+from outcry.primitives.ipfs.cid import cid_of, to_text
 
 ANN, BOB, EVE, IAN, UMA = ("0x" + digit * 40 for digit in "abeid")
 

@@ -7,7 +7,7 @@ import pytest
 import trio
 import typer
 
-from outcry.cli._price_check import check_price
+from outcry.cli.order.price_check import check_price
 from outcry.client import Viewer
 from tests.still_node import still_node
 

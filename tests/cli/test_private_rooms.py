@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 import trio
 
-from outcry.cli.terminal.conversation import Text, plain
-from outcry.cli.terminal.rooms import open_room
-from outcry.cli.terminal.session import Session
+from outcry.cli.chat.terminal.conversation import Text, plain
+from outcry.cli.chat.terminal.rooms import open_room
+from outcry.cli.chat.terminal.session import Session
 from outcry.client import Wallet
 from tests.client.single_node import SingleNode
 

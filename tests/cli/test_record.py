@@ -2,8 +2,8 @@
 
 from types import SimpleNamespace
 
-from outcry.cli.terminal import record
-from outcry.cli.terminal.record import Records, record_text
+from outcry.cli.chat.terminal import record
+from outcry.cli.chat.terminal.record import Records, record_text
 from outcry.client import RefusedByNode
 
 

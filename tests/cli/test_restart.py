@@ -8,7 +8,7 @@ import pytest
 
 from outcry.consensus import Restart
 from outcry.node.agreement.restarting import FILE_BYTES_MAX, read_signatures, write_signatures
-from outcry.primitives.cid import cid_of, to_text
+from outcry.primitives.ipfs.cid import cid_of, to_text
 
 BLOCK = cid_of(b"block")
 RESTART = Restart(3, BLOCK, None, 80, 9, [])

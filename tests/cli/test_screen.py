@@ -11,7 +11,7 @@ import pytest
 SESSION = """
 import trio
 import pytest
-from outcry.cli.terminal.screen import Screen
+from outcry.cli.chat.terminal.screen import Screen
 
 async def work():
     screen = Screen(lambda: "", [])

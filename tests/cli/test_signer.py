@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from outcry.cli import _checks
+from outcry.cli.doctor import checks
 from outcry.node.config import load_config
 from outcry.node.faults import KeysMismatch
 from outcry.node.keys import create_keys, following_keys, load_consensus_key, load_keys
@@ -138,12 +138,12 @@ def test_the_doctor_looks_for_both_signers(outcry, validator, keys, tmp_path):
         validator.config.write_text(validator.config.read_text().replace("[evm]", lines))
         config = load_config(validator.config)
         left = load_keys(validator.config.with_name("keys.json"), "secret")
-        (away,) = _checks.check_signer(config, left)
+        (away,) = checks.check_signer(config, left)
         with vault.service(port):
-            (there,) = _checks.check_signer(config, left)
-        (pays,) = _checks.check_web3signer(config)
+            (there,) = checks.check_signer(config, left)
+        (pays,) = checks.check_web3signer(config)
         house.keys.clear()
-        (without,) = _checks.check_web3signer(config)
+        (without,) = checks.check_web3signer(config)
     assert (away.state, there.state, pays.state, without.state) == ("fail", "ok", "ok", "fail")
     assert "E321" in away.what
     assert away.advice == "start it with outcry signer run, or read its log if it runs"

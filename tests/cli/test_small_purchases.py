@@ -4,7 +4,7 @@ import pytest
 import typer
 from msgspec.structs import replace
 
-from outcry.cli._small_purchases import check_purchase
+from outcry.cli.order.small_purchases import check_purchase
 from outcry.client import Side
 from outcry.exchange.types.genesis import Market, Token
 from tests.node import api_world

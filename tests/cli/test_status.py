@@ -6,7 +6,7 @@ import pytest
 from msgspec import structs
 
 from outcry.answers.node import EvmView, GasView, OwnView, PauseView, PeerView, ProtocolView, Status
-from outcry.cli._diagnosis import diagnose
+from outcry.cli.doctor.diagnosis import diagnose
 from outcry.cli.status import paused_line, protocol_line
 
 WELL = Status(

@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from outcry.node.keys import create_keys
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import RAW, cid_of, to_text
-from outcry.primitives.dagcbor import Link
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
+from outcry.primitives.ipfs.dagcbor import Link
 from outcry.storage import Freed, Index, SnapshotFolder, write_archive
 from tests.cli.test_journal import Validator, genesis_of
 from tests.client.single_node import SingleNode

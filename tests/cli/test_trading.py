@@ -15,8 +15,9 @@ import pytest
 from outcry.client import Wallet
 from outcry.exchange.types.receipt import sign_receipt
 from outcry.node.keys import load_keys
-from outcry.primitives import dagcbor, document
-from outcry.primitives.cid import from_text
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import from_text
+from outcry.primitives.text import document
 from outcry.storage import ArchiveReader
 from tests.client.single_node import SingleNode
 

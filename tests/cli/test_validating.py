@@ -16,8 +16,8 @@ import httpx
 import pytest
 import trio
 
-from outcry.cli._evidence import read_file
 from outcry.cli.main import EXIT_INTERRUPTED
+from outcry.cli.operating.evidence_file import read_file
 from outcry.client import Wallet
 from outcry.features.staking.cli import shared
 from outcry.node.config import load_config

@@ -19,7 +19,7 @@ from outcry.cli.verify_order import (
 )
 from outcry.client import RefusedByNode
 from outcry.devnet.faults import CheckFailed
-from outcry.devnet.lab.simulation.full_fleet import FullFleet
+from outcry.devnet.lab.simulation.full.fleet import FullFleet
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, sign_receipt
 from outcry.primitives.ed25519 import SigningKey

@@ -9,11 +9,11 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client import OrderRejected, RefusedByNode, Viewer, Wallet, _withdrawing
-from outcry.client._http import Nodes
-from outcry.client._submission import Submitter
-from outcry.client._under_way import SIGNATURES_KEPT_ITEMS_MAX
+from outcry.client.envelopes.submission import Submitter
+from outcry.client.evm.pending import SIGNATURES_KEPT_ITEMS_MAX
 from outcry.client.faults import OutcomeUnknown
 from outcry.client.synchronous import Trader
+from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.client.single_node import local_network

@@ -87,7 +87,8 @@ Lie = Callable[[SealingView], SealingView]
 
 
 class Teller:
-    """A node (`client._http.Nodes`) that answers from a chain; `lie` changes what it says."""
+    """A node (`client.transport.http.Nodes`) that answers from a chain; `lie` changes what it
+    says."""
 
     def __init__(self, chain: ChainOfSets, lie: Lie = lambda told: told) -> None:
         self.endpoints = ["http://teller"]

@@ -25,11 +25,12 @@ from outcry.exchange.admission import admit
 from outcry.exchange.envelope import Admitted, Envelope
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
 from outcry.exchange.types.receipt import sign_receipt
-from outcry.primitives import anchors, document
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.evm import anchors
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.secp256k1 import EvmKey
+from outcry.primitives.text import document
 from outcry.settlement import Deployer, Deployment, dev_key
 from outcry.settlement.evm import local_chain
 from tests.client.single_node import (

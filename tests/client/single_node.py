@@ -35,7 +35,7 @@ from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, read_s
 from outcry.node.config import load_config
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 from outcry.settlement.evm import local_chain
 from outcry.testing import LocalNode

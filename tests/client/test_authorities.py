@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from cryptography.x509.oid import NameOID
 
 from outcry.client import NodeUnreachable, Viewer
-from outcry.client._rpc import Rpc
+from outcry.client.evm.rpc import Rpc
 from outcry.client.faults import AuthoritiesUnreadable
 from tests.client.nobody import NOBODY
 from tests.client.test_stream import collect, frame

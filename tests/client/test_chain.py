@@ -19,12 +19,12 @@ from outcry.client import (
     Wallet,
     WrongChain,
 )
-from outcry.client.chain import ALLOWANCE, APPROVE, BALANCE_OF, CLAIM, DEPOSIT, IS_CLAIMED
+from outcry.client.evm.chain import ALLOWANCE, APPROVE, BALANCE_OF, CLAIM, DEPOSIT, IS_CLAIMED
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives import keccak_tree
-from outcry.primitives.anchors import data_hash, signers_hash, withdrawal_leaf
 from outcry.primitives.bls import AnchorKey
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import data_hash, signers_hash, withdrawal_leaf
+from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain as SettlementChain
 from outcry.settlement import Deployer, RollupStatement, TokenDeployment, artifacts, dev_key
@@ -69,7 +69,7 @@ async def test_a_deposit_moves_tokens_into_the_vault(bank: Any, funded: Any) -> 
 async def test_a_token_without_permits_takes_an_approval(
     bank: Any, funded: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("outcry.client.chain.NONCES", "no_such_function(address)")
+    monkeypatch.setattr("outcry.client.evm.chain.NONCES", "no_such_function(address)")
     async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
         await chain.deposit(0, 5_000)
         assert chain.statistics().transactions == 2
@@ -230,7 +230,7 @@ async def test_an_account_without_gas_money_is_refused_by_the_chain(bank: Any) -
 async def test_a_transaction_that_is_never_mined_ends_the_waiting(
     bank: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("outcry.client.chain.RECEIPT_DEADLINE_S", 0.2)
+    monkeypatch.setattr("outcry.client.evm.chain.RECEIPT_DEADLINE_S", 0.2)
     async with Chain.connect([bank.url], Wallet.create(), bank.genesis) as chain:
         with pytest.raises(Unmined, match="under way") as caught:
             await chain.wait_mined(b"\x01" * 32)

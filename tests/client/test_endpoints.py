@@ -7,8 +7,8 @@ import pytest
 import trio
 
 from outcry.client import Chain, ChainRefused, ChainUnreachable, Wallet, WrongChain
-from outcry.client._chain_logs import newest_log
-from outcry.client._rpc import Rpc
+from outcry.client.evm.logs import newest_log
+from outcry.client.evm.rpc import Rpc
 from outcry.primitives.secp256k1 import checksum_address
 from tests.client.nobody import NOBODY
 from tests.providers import Busy, FewLogs, provider

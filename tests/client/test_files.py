@@ -18,10 +18,10 @@ from outcry.client import (
     Wallet,
     files,
 )
-from outcry.client._http import Nodes
 from outcry.client.files import no_progress
-from outcry.primitives.cid import RAW, cid_of, to_text
-from outcry.primitives.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
+from outcry.client.transport.http import Nodes
+from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
 from tests.client.single_node import SingleNode, running_gateway
 
 DEADLINE_S = 60.0

@@ -6,7 +6,9 @@ from functools import partial
 import pytest
 import trio
 
-from outcry.client import Trader, Viewer, Wallet, _http, _outcomes, _socket
+from outcry.client import Trader, Viewer, Wallet
+from outcry.client.envelopes import outcomes
+from outcry.client.transport import http, websocket
 from tests.client.test_stream import frame
 
 SOON_S = 0.2
@@ -15,10 +17,10 @@ DEADLINE_S = 8.0  # a tenth of what follows if nobody notices
 
 @pytest.fixture(autouse=True)
 def impatient(monkeypatch):
-    monkeypatch.setattr(_http, "PATIENCE_S", (SOON_S, 1.0, 1.0))
-    monkeypatch.setattr(_http, "ATTEMPT_TIMEOUT_S", 10 * DEADLINE_S)
-    monkeypatch.setattr(_socket, "HEARTBEAT_S", SOON_S)
-    monkeypatch.setattr(_socket, "HEARTBEAT_ALONE_S", 10 * DEADLINE_S)
+    monkeypatch.setattr(http, "PATIENCE_S", (SOON_S, 1.0, 1.0))
+    monkeypatch.setattr(http, "ATTEMPT_TIMEOUT_S", 10 * DEADLINE_S)
+    monkeypatch.setattr(websocket, "HEARTBEAT_S", SOON_S)
+    monkeypatch.setattr(websocket, "HEARTBEAT_ALONE_S", 10 * DEADLINE_S)
 
 
 class Relay:
@@ -99,7 +101,7 @@ async def test_an_order_is_placed_once_though_the_node_goes_on_later(serve_node)
 async def test_an_order_that_only_the_hanging_node_has_is_given_to_the_other(
     serve_node, monkeypatch
 ):
-    monkeypatch.setattr(_outcomes, "SPREAD_AFTER_S", SOON_S)
+    monkeypatch.setattr(outcomes, "SPREAD_AFTER_S", SOON_S)
     first, second = await serve_node(), await serve_node()
     async with (
         relayed(first) as relay,

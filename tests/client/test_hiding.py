@@ -18,10 +18,10 @@ from outcry.client import (
     ReceiptInvalid,
     Trader,
 )
-from outcry.client._hiding import CLOSING_PAUSE_S, hide
-from outcry.client._sent import SentLately
-from outcry.client._submission import LIFETIME_BLOCKS
-from outcry.client.known_markets import KnownMarkets
+from outcry.client.envelopes.sent import SentLately
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
+from outcry.client.markets.known_markets import KnownMarkets
+from outcry.client.orders.hiding import CLOSING_PAUSE_S, hide
 from outcry.exchange.orders.commitments import BLOCK_MS_MAX, BOND_RATIO, commitment
 from outcry.exchange.types.actions import Action, Commit, Lifetime, Place, Reveal
 from outcry.exchange.types.events import Placed

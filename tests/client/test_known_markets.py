@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client.faults import UnknownSymbol
-from outcry.client.known_markets import KnownMarkets
+from outcry.client.markets.known_markets import KnownMarkets
 from outcry.client.views import MarketView
 from tests.genesis import make_genesis
 

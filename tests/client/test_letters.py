@@ -11,8 +11,8 @@ from outcry.client.private_chat._traffic import Traffic
 from outcry.client.private_chat.private import Private
 from outcry.exchange.envelope import NOBODY, Scope
 from outcry.exchange.money.accounts import KeyRecord
-from outcry.primitives.cid import to_text
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.cid import to_text
 
 NETWORK = b"n" * 32
 FOR_EVER_MS = 2**50

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.client import Chain
-from outcry.client.moves import chain_moves
+from outcry.client.evm.moves import chain_moves
 
 
 @pytest.mark.long

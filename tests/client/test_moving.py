@@ -6,7 +6,7 @@ import pytest
 
 from outcry.answers.settlement import ClaimView
 from outcry.client import moving
-from outcry.client.chain import COIN
+from outcry.client.evm.chain import COIN
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import TokenContract
 

@@ -21,7 +21,7 @@ from outcry.client import (
     Viewer,
     Wallet,
 )
-from outcry.client.book import book_checksum
+from outcry.client.markets.book import book_checksum
 from outcry.exchange.types.actions import CancelAll, Place, SelfTrade
 from outcry.exchange.types.network import EPOCH_MS_MIN
 from tests.client.single_node import PAYOUT_FEE, SingleNode, local_network

@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from outcry.client.nonces import BRIEF_EVERY, BRIEF_ITEMS_MAX, FENCE_NONCES, LANES, Nonces
+from outcry.client.envelopes.nonces import BRIEF_EVERY, BRIEF_ITEMS_MAX, FENCE_NONCES, LANES, Nonces
 from outcry.exchange.money.nonces import NonceWindow
 
 
@@ -47,7 +47,7 @@ def test_a_command_takes_no_number_that_a_bot_beside_it_takes():
 
 def test_twenty_commands_in_a_row_leave_the_bots_envelopes_in_the_window(monkeypatch):
     """Nearly always: about one row in 1,200 does not, and the bot signs that envelope again."""
-    monkeypatch.setattr("outcry.client.nonces.secrets.randbelow", Random(7).randrange)
+    monkeypatch.setattr("outcry.client.envelopes.nonces.secrets.randbelow", Random(7).randrange)
     for _ in range(50):
         window, bot = NonceWindow(), taking(skip=BRIEF_ITEMS_MAX)
         for _ in range(20):

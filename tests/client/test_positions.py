@@ -19,7 +19,7 @@ from outcry.client import (
     Trigger,
     Wallet,
 )
-from outcry.client._http import Nodes
+from outcry.client.transport.http import Nodes
 from outcry.exchange.types.actions import SIZE_LOTS_MAX
 from outcry.exchange.types.faults import TriggerReached
 from outcry.exchange.types.network import NetworkGenesis

@@ -8,8 +8,8 @@ import msgspec
 import pytest
 
 from outcry.client import AccountUnproven, Viewer
-from outcry.client._http import Nodes
-from outcry.client._proofs import proven_keys
+from outcry.client.envelopes.proofs import proven_keys
+from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope
 from outcry.exchange.money.accounts import KeyRecord
 from tests.node.api_served import Furnished, served

@@ -12,8 +12,8 @@ from outcry.client import (
     Side,
     Trader,
     Wallet,
-    _outcomes,
 )
+from outcry.client.envelopes import outcomes
 
 
 @pytest.fixture
@@ -110,7 +110,7 @@ async def test_a_refused_action_comes_out_even_if_no_node_explains_it(
 
     node = await serve_node()
     node.outcome = {"state": "executed", "code": "", "rejections": [(1, "E105")]}
-    monkeypatch.setattr(_outcomes, "EXPLAINED_DEADLINE_S", 0.1, raising=False)
+    monkeypatch.setattr(outcomes, "EXPLAINED_DEADLINE_S", 0.1, raising=False)
     async with Trader.connect(node.url, wallet) as trader:
         sent = await trader.batch([trader.order("BTC-USD", Side.BUY, "1", "9")] * 2)
         monkeypatch.setattr(trader, "account", away)

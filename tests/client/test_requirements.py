@@ -40,7 +40,7 @@ from outcry.features.notes.client import checks, purse
 wallet = outcry.Wallet.create()
 fields = {"type": 2, "chainId": 1, "nonce": 0, "to": bytes(20), "data": b"", "value": 0, "gas": 1}
 assert wallet.sign_transaction(fields | {"maxFeePerGas": 1, "maxPriorityFeePerGas": 1})
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.calldata import calldata
 assert calldata("mint(uint256)", 1)
 """
 COMMAND = "from outcry.cli.main import main; main()"

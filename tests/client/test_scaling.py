@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.client import AmountOffGrid, Grid
-from outcry.client._scaling import scale
+from outcry.client.orders.scaling import scale
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, Side
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.exchange.types.network import NetworkGenesis

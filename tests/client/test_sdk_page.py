@@ -5,10 +5,10 @@ import re
 import pytest
 
 from outcry.client import Chain, Trader
-from outcry.client._http import ANSWER_BYTES_MAX
-from outcry.client._orders import SLICE_S_DEFAULT
-from outcry.client._outcomes import EXECUTED_DEADLINE_S, HEARD_DEADLINE_S
+from outcry.client.envelopes.outcomes import EXECUTED_DEADLINE_S, HEARD_DEADLINE_S
+from outcry.client.orders.placing import SLICE_S_DEFAULT
 from outcry.client.private_chat import Private
+from outcry.client.transport.http import ANSWER_BYTES_MAX
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
@@ -17,7 +17,7 @@ from outcry.exchange.types.actions import (
     SWITCH_MS_MAX,
 )
 from outcry.features.notes.client.shielded_wallet import Purse
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT
 
 PAGE = (ROOT / "docs" / "programming" / "sdk.md").read_text()

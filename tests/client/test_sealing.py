@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from trio.testing import MockClock
 
 from outcry.client import KeysUnproven
-from outcry.client._http import Nodes
-from outcry.client._sealing import Seals
+from outcry.client.envelopes.sealing import Seals
+from outcry.client.transport.http import Nodes
 from outcry.exchange.types.network import group_of
 from outcry.features.staking.types.responses import SealingView
 from outcry.primitives.validator_set import ValidatorSet

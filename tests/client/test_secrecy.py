@@ -9,8 +9,8 @@ import pytest
 from msgspec import structs
 
 from outcry.client import RefusedByNode, Trader, Wallet
-from outcry.client._http import Nodes
-from outcry.client._sealing import Seals
+from outcry.client.envelopes.sealing import Seals
+from outcry.client.transport.http import Nodes
 from outcry.exchange.admission import admit
 from outcry.exchange.envelope import Envelope, SealedEnvelope
 from outcry.exchange.types.actions import (

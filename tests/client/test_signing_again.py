@@ -4,7 +4,7 @@ import pytest
 import trio
 
 from outcry.client import CancelAll, RefusedByNode, Trader, Wallet
-from outcry.client.nonces import FENCE_NONCES
+from outcry.client.envelopes.nonces import FENCE_NONCES
 
 TAKEN = {"state": "rejected", "code": "E104"}
 

@@ -8,7 +8,7 @@ import trio
 
 from outcry.answers.markets import BookData
 from outcry.client import AuctionView, BookDiverged, RefusedByNode, StreamBroken, Viewer
-from outcry.client.book import LocalBook, book_checksum
+from outcry.client.markets.book import LocalBook, book_checksum
 from outcry.features.staking.types.event_views import RewardedView
 
 Serve = Callable[[], Awaitable[Any]]
@@ -130,7 +130,7 @@ async def test_what_ends_a_connection_unforeseen_is_not_lost(
 ) -> None:
     """Such as Ctrl-C in the middle of it; which task runs first must not matter."""
     node = await serve_node()
-    monkeypatch.setattr("outcry.client._socket.open_socket", lambda *_: 1 // 0)
+    monkeypatch.setattr("outcry.client.transport.websocket.open_socket", lambda *_: 1 // 0)
     for _ in range(10):
         with pytest.raises(ZeroDivisionError):
             await collect(node.url, 1)

@@ -16,8 +16,8 @@ import trio
 
 from outcry import client
 from outcry.client import NodeUnreachable, UnknownSymbol, Wallet, aio, synchronous
-from outcry.client._faces import Awaited, Blocking
-from outcry.client._portal import PORTALS
+from outcry.client.styles.portal import PORTALS
+from outcry.client.styles.wrappers import Awaited, Blocking
 from tests.client.nobody import NOBODY
 from tests.client.single_node import ROOT
 

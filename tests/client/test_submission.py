@@ -26,7 +26,7 @@ from outcry.client import (
     Viewer,
     Wallet,
 )
-from outcry.client.nonces import FENCE_NONCES
+from outcry.client.envelopes.nonces import FENCE_NONCES
 from outcry.exchange.envelope import Authorization, Envelope, Scope, envelope_id
 from outcry.exchange.types.actions import CancelAll, Place, Withdraw
 from tests.client.nobody import NOBODY

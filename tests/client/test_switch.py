@@ -4,7 +4,7 @@ import pytest
 import trio
 
 from outcry.client import NodeUnreachable
-from outcry.client._switch import keep_alive
+from outcry.client.orders.switch import keep_alive
 
 
 async def refuse() -> None:

@@ -8,8 +8,8 @@ from outcry import talk
 from outcry.chat import Body, Say, admit_message
 from outcry.client import ForgedMessage
 from outcry.client.talk import Signed, read_talk, room_name, room_path, sign_talk
-from outcry.primitives.cid import cid_of, to_text
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.cid import cid_of, to_text
 
 NETWORK = b"n" * 32
 ROOM = "BTC-USD"

@@ -11,10 +11,10 @@ import pytest
 import trio
 
 from outcry.client import CancelAll, Chain, ChainRefused, Replaced, Trader, Unmined, Wallet
-from outcry.client._http import Nodes
-from outcry.client._rpc import SEND, Rpc
-from outcry.client.chain import ACCUMULATOR_AT
-from outcry.primitives.calldata import calldata
+from outcry.client.evm.chain import ACCUMULATOR_AT
+from outcry.client.evm.rpc import SEND, Rpc
+from outcry.client.transport.http import Nodes
+from outcry.primitives.evm.calldata import calldata
 from tests.providers import (
     Busy,
     Hangs,
@@ -128,8 +128,8 @@ def deposited(bank):
 @pytest.fixture
 def impatient(monkeypatch):
     """Waits of a client that would take minutes."""
-    monkeypatch.setattr("outcry.client._sending.RECEIPT_DEADLINE_S", 1.0)
-    monkeypatch.setattr("outcry.client._sending.RECEIPT_POLL_S_MAX", 0.1)
+    monkeypatch.setattr("outcry.client.evm.sending.RECEIPT_DEADLINE_S", 1.0)
+    monkeypatch.setattr("outcry.client.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
 
 
 @pytest.mark.parametrize(
@@ -162,7 +162,7 @@ async def test_an_error_is_not_the_last_word_on_a_deposit(bank, funded, deposite
 async def test_an_endpoint_of_another_chain_does_not_hide_that_a_deposit_was_sent(
     bank, funded, deposited, monkeypatch
 ):
-    monkeypatch.setattr("outcry.client._rpc.ATTEMPT_S_MAX", 2.0)
+    monkeypatch.setattr("outcry.client.evm.rpc.ATTEMPT_S_MAX", 2.0)
     manners = TakesAndDenies(Silence(), ALWAYS)
     with provider(bank.url, manners) as url, provider(bank.url, Elsewhere()) as wrong:
         async with Chain.connect([url, wrong], funded(), bank.genesis) as chain:
@@ -197,7 +197,7 @@ async def test_a_transaction_that_was_really_refused_is_said_to_be(bank):
 async def test_a_transaction_that_an_endpoint_lost_is_sent_again(
     bank, funded, deposited, monkeypatch
 ):
-    monkeypatch.setattr("outcry.client._sending.OFFER_AGAIN_S", 0.2)
+    monkeypatch.setattr("outcry.client.evm.sending.OFFER_AGAIN_S", 0.2)
     with provider(bank.url, Loses()) as url:
         async with Chain.connect([url], funded(), bank.genesis) as chain:
             await chain.deposit(0, UNITS)
@@ -205,7 +205,7 @@ async def test_a_transaction_that_an_endpoint_lost_is_sent_again(
 
 
 async def test_a_lost_transaction_is_sent_again_with_the_fees_of_today(bank, funded, monkeypatch):
-    monkeypatch.setattr("outcry.client._sending.OFFER_AGAIN_S", 0.2)
+    monkeypatch.setattr("outcry.client.evm.sending.OFFER_AGAIN_S", 0.2)
     with provider(bank.url, GetsDearer()) as url:
         async with Chain.connect([url], funded(), bank.genesis) as chain:
             mined = await chain.deposit(0, UNITS)
@@ -244,7 +244,7 @@ async def test_a_repeated_deposit_finds_the_one_under_way(bank, funded, deposite
 async def test_an_endpoint_that_tells_nothing_of_a_deposit_does_not_say_that_it_was_replaced(
     bank, funded, deposited, monkeypatch
 ):
-    monkeypatch.setattr("outcry.client._sending.REPLACED_S", 0.2)
+    monkeypatch.setattr("outcry.client.evm.sending.REPLACED_S", 0.2)
     with provider(bank.url, KnowsNoTransactions()) as url:
         async with Chain.connect([url], funded(), bank.genesis) as chain:
             for _ in range(2):
@@ -328,8 +328,8 @@ async def test_a_deposit_is_found_until_it_is_credited_if_that_is_wanted(bank, f
 async def test_another_transaction_in_its_place_ends_the_waiting(
     bank, funded, deposited, monkeypatch
 ):
-    monkeypatch.setattr("outcry.client._sending.REPLACED_S", 0.3)
-    monkeypatch.setattr("outcry.client._sending.RECEIPT_POLL_S_MAX", 0.1)
+    monkeypatch.setattr("outcry.client.evm.sending.REPLACED_S", 0.3)
+    monkeypatch.setattr("outcry.client.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
     wallet, manners = funded(), Loses(ALWAYS)
     elsewhere = Wallet(wallet.evm.secret, wallet.trading_seed)
     with provider(bank.url, manners) as url:
@@ -355,7 +355,7 @@ async def test_another_transaction_in_its_place_ends_the_waiting(
 async def test_a_deposit_whose_place_was_taken_is_not_made_anew_unasked(
     bank, funded, deposited, monkeypatch
 ):
-    monkeypatch.setattr("outcry.client._sending.REPLACED_S", 0.3)
+    monkeypatch.setattr("outcry.client.evm.sending.REPLACED_S", 0.3)
     wallet = funded()
     elsewhere = Wallet(wallet.evm.secret, wallet.trading_seed)
     with provider(bank.url, Loses(ALWAYS)) as url:

@@ -3,9 +3,9 @@
 import pytest
 
 from outcry.client import AmountOffGrid, Side, UnknownSymbol
-from outcry.client.known_markets import KnownMarkets
+from outcry.client.markets.known_markets import KnownMarkets
+from outcry.client.markets.words import side_of
 from outcry.client.talk import room_name
-from outcry.client.words import side_of
 from tests.client.conftest import make_genesis
 
 

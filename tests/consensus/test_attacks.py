@@ -24,7 +24,6 @@ from outcry.consensus import (
     Tick,
     Timing,
     Voice,
-    _tree,
     decode_block,
 )
 from outcry.consensus.block import make_block
@@ -37,6 +36,7 @@ from outcry.consensus.faults import (
     DoppelgangerSeen,
     WrongEpoch,
 )
+from outcry.consensus.replica import tree
 from outcry.consensus.report import LINK_DOMAIN, ReportLink, sign_link
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import verify
@@ -138,7 +138,7 @@ def flood_with_signatures(world):
 
 
 def flooded(monkeypatch):
-    monkeypatch.setattr(_tree, "BLOCKS_ITEMS_MAX", TREE_ITEMS_MAX)
+    monkeypatch.setattr(tree, "BLOCKS_ITEMS_MAX", TREE_ITEMS_MAX)
     world = World(4, seed=11, timing=BRISK, delay_ms=(3, 4))
     world.run_for(500)
     flood_with_signatures(world)

@@ -16,7 +16,6 @@ from outcry.consensus import (
     Slot,
     Tick,
 )
-from outcry.consensus._collectors import ROUNDS_AHEAD_MAX
 from outcry.consensus.block import decode_block, make_block
 from outcry.consensus.certificate import (
     QuorumCertificate,
@@ -45,11 +44,12 @@ from outcry.consensus.faults import (
     UnknownValidator,
     WrongEpoch,
 )
+from outcry.consensus.replica.collectors import ROUNDS_AHEAD_MAX
 from outcry.consensus.report import sign_link
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.primitives import codec
-from outcry.primitives.cid import DAG_PB
 from outcry.primitives.codec import Malformed, Oversized
+from outcry.primitives.ipfs.cid import DAG_PB
 from tests.consensus.world import GENESIS_CID, NETWORK, World
 
 

@@ -12,11 +12,11 @@ from outcry.consensus import (
     Send,
     Timing,
     Voice,
-    _links,
     decode_block,
 )
 from outcry.consensus.certificate import sign_timeout
 from outcry.consensus.faults import BadReport
+from outcry.consensus.replica import links
 from outcry.primitives import codec
 from tests.consensus.test_agreement import contradictions, votes_after_timeouts
 from tests.consensus.world import NETWORK, World
@@ -78,7 +78,7 @@ def assert_whole(world):
 
 def halted(monkeypatch):
     """Without a quorum, for as long as own links are made at all."""
-    monkeypatch.setattr(_links, "LINKS_AHEAD_ITEMS_MAX", LINKS_MAX)
+    monkeypatch.setattr(links, "LINKS_AHEAD_ITEMS_MAX", LINKS_MAX)
     timing = Timing(idle_interval_ms=25, report_idle_ms=20)
     world = CarefulWorld(4, seed=6, timing=timing, delay_ms=(3, 4))
     world.run_for(1_500)

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.consensus import ChainArrived, Replica
-from outcry.consensus._clocks import SPAN_MS, Clocks
+from outcry.consensus.replica.clocks import SPAN_MS, Clocks
 from tests.consensus.world import World
 
 HOUR_MS = 3_600_000

@@ -6,7 +6,6 @@ import pytest
 from msgspec import structs
 
 from outcry.consensus import Kind
-from outcry.consensus._collectors import EVIDENCE_ITEMS_MAX, ROUNDS_BEHIND_MAX, EvidencePool
 from outcry.consensus.block import decode_block
 from outcry.consensus.certificate import (
     TimeoutCertificate,
@@ -23,6 +22,7 @@ from outcry.consensus.faults import (
     Equivocation,
     UnknownValidator,
 )
+from outcry.consensus.replica.collectors import EVIDENCE_ITEMS_MAX, ROUNDS_BEHIND_MAX, EvidencePool
 from outcry.consensus.report import sign_link
 from outcry.primitives import codec
 from tests.consensus.test_bad_messages import give, newest, proposal, quorum

@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.consensus._meter import Meter
 from outcry.consensus.certificate import QuorumCertificate, VoteSignature
 from outcry.consensus.committee import Committee
+from outcry.consensus.replica.meter import Meter
 from outcry.primitives.validator_set import Member, ValidatorSet
 from tests.consensus.world import NETWORK
 

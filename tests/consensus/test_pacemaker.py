@@ -1,8 +1,8 @@
 """When a round is given up, when a leader proposes, and how often others are asked."""
 
 from outcry.consensus import Timing
-from outcry.consensus._pacemaker import Pacemaker
-from outcry.consensus._pauses import Pauses
+from outcry.consensus.replica.pacemaker import Pacemaker
+from outcry.consensus.replica.pauses import Pauses
 
 TIMING = Timing(block_interval_ms=25, idle_interval_ms=500, round_timeout_ms=1_000, resend_ms=300)
 

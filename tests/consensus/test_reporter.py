@@ -2,8 +2,8 @@
 
 import pytest
 
-from outcry.consensus._reporter import Reporter
 from outcry.consensus.announcement import Announcement
+from outcry.consensus.replica.reporter import Reporter
 from outcry.consensus.report import ANSWER_BYTES_MAX, decode_link
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey

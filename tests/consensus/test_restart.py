@@ -36,8 +36,8 @@ from outcry.consensus.faults import (
 from outcry.consensus.participation import Witness
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.cid import cid_of
 from tests.consensus.restarts import (
     ALL,
     EPOCH_MS,

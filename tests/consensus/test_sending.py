@@ -5,8 +5,8 @@ import random
 import pytest
 
 from outcry.consensus import Broadcast, Kind, LinkUp, Send, Timing, decode_block
-from outcry.consensus._pacemaker import GATHER_MS_MAX
 from outcry.consensus.checkpoint import CheckpointVote
+from outcry.consensus.replica.pacemaker import GATHER_MS_MAX
 from outcry.consensus.report import decode_link
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.consensus.timing import RIDE_MS_MAX

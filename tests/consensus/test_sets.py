@@ -25,7 +25,7 @@ from outcry.consensus.set_agreement import (
     sign_set,
 )
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import BadValidatorSet, SetCertificate, SetSignature
 from tests.consensus.sets import SetWorld, member_of
 from tests.consensus.world import NETWORK, World, committee_of

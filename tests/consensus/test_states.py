@@ -7,9 +7,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.consensus._safety import Safety, SafetyState
 from outcry.consensus.certificate import Timeout, Vote, genesis_certificate
 from outcry.consensus.faults import ForbiddenStep
+from outcry.consensus.replica.safety import Safety, SafetyState
 from outcry.consensus.states import BALLOTS, VOICES, Ballot, Learned, Signed, Voice, signs
 from tests.consensus.world import GENESIS_CID
 

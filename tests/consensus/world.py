@@ -32,9 +32,9 @@ from outcry.consensus import (
     WatchEnded,
     decode_epoch_start,
 )
-from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import cid_of
 
 NETWORK = b"\x07" * 32
 GENESIS_CID = cid_of(b"genesis")

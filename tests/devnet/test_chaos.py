@@ -12,7 +12,7 @@ import trio
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.cli.chaos import judge
+from outcry.cli.devnet.chaos import judge
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import (

@@ -24,7 +24,7 @@ from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.devnet.replay import replay
 from outcry.devnet.report import load_report, percentile
 from outcry.node.faults import NotFound, RequestFault
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import write_archive
 from tests.genesis import make_genesis
 

@@ -7,7 +7,7 @@ from decimal import Decimal
 import pytest
 from typer.testing import CliRunner
 
-from outcry.cli.devnet import app
+from outcry.cli.devnet.commands import app
 from outcry.client import Viewer
 from outcry.devnet.crash.audit import agreed, covered
 from outcry.devnet.crash.crowd import crowd_names, holders

@@ -23,7 +23,7 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import Closed, Filled
 from outcry.exchange.types.genesis import Market
-from outcry.primitives.tables import CELL_CHARS_MAX
+from outcry.primitives.text.tables import CELL_CHARS_MAX
 from tests.exchange.world import BASE, QUOTE, Trader, World
 from tests.genesis import make_market_genesis
 from tests.released.examples import each_edition

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.client import Grid, NodeUnreachable, Trader, Wallet
-from outcry.client._http import Nodes
+from outcry.client.transport.http import Nodes
 from outcry.devnet.faults import LineUnreadable
 from outcry.devnet.live.bots import Taker
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated

@@ -4,7 +4,7 @@ import pytest
 import trio
 
 from benchmarks.chat import bring
-from benchmarks.talking import TalkPlan, talking
+from benchmarks.support.talking import TalkPlan, talking
 from outcry.node.founding.genesis import load_genesis
 
 pytestmark = pytest.mark.cluster

@@ -15,8 +15,8 @@ from outcry.exchange.types.events.leases import Leased, LeaseEnded
 from outcry.exchange.types.genesis import StorageRules
 from outcry.features.leases.rules import Leases
 from outcry.features.staking.rules.rewards import pool_address
-from outcry.primitives.cid import RAW, cid_of
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from tests.exchange.staking_world import VALIDATORS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, Trader, make_genesis
 

@@ -36,7 +36,7 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.network import NodeRecord, group_of
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.sealing import Sealed, allocate, seal
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.validator_set import (

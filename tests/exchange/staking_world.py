@@ -23,7 +23,7 @@ from outcry.features.staking.rules.rewards import reserve_address
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
-from outcry.primitives.peer_id import peer_id_of
+from outcry.primitives.ipfs.peer_id import peer_id_of
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE, Trader, World, make_genesis
 
 STAKER = Scope.TRADE | Scope.WITHDRAW | Scope.STAKE

@@ -3,7 +3,7 @@
 import pytest
 
 from benchmarks.engine import OURS, measure
-from benchmarks.workload import CANCEL, FLOWS, generate
+from benchmarks.support.workload import CANCEL, FLOWS, generate
 
 
 @pytest.mark.parametrize("flow", FLOWS)

@@ -12,8 +12,9 @@ from outcry.exchange.types.actions import AtMarket, Cancel, CancelAll, Transfer,
 from outcry.exchange.types.events import Event, RollupCut, Withdrawn
 from outcry.exchange.types.faults import BlockOutOfOrder, InvalidGenesis, StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules, Token
-from outcry.primitives import keccak_tree, merkle
-from outcry.primitives.anchors import withdrawal_leaf
+from outcry.primitives import merkle
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import withdrawal_leaf
 from outcry.primitives.hashing import digest
 from tests.exchange.world import (
     ALL,

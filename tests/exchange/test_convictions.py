@@ -8,7 +8,7 @@ from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Join, Leave, RotateKeys
 from outcry.primitives import bls, codec, sections
-from outcry.primitives.anchors import rollup_digest
+from outcry.primitives.evm.anchors import rollup_digest
 from tests.exchange.staking_world import (
     FUNDS,
     VAULT,

@@ -33,7 +33,7 @@ from outcry.exchange.types.faults import (
 )
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from tests.exchange.world import ALL, DOMAIN, NETWORK, QUOTE, Trader, World, buy, codes, sell
 
 OTHER_KEY = SigningKey(b"k" * 32)

@@ -11,8 +11,8 @@ from outcry.exchange.exchange import Exchange
 from outcry.exchange.money.inbox import ENTRIES_AHEAD_MAX, Inbox, check_chained
 from outcry.exchange.types.events import Deposited
 from outcry.exchange.types.faults import EntryMismatch
-from outcry.primitives.anchors import EMPTY_ACCUMULATOR
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR
 from tests.exchange.world import BASE, FEES, NETWORK, InboxChain, World, make_genesis, observed
 
 ANN = b"\x0a" * 20

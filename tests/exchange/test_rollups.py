@@ -9,8 +9,8 @@ from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.primitives import keccak_tree
-from outcry.primitives.balances import balance_leaf
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.balances import balance_leaf
 from tests.exchange.staking_world import FUNDS, StakingWorld
 from tests.exchange.world import ALL, BASE, FEES, NETWORK, QUOTE, Trader, World, buy, restored
 

@@ -13,7 +13,7 @@ from outcry.exchange.types.block import Withdrawal
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.primitives import codec
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from tests.exchange.world import DOMAIN, NETWORK, QUOTE, Trader, World, codes, restored
 
 RECEIVER = b"\x77" * 20

@@ -9,7 +9,7 @@ from nacl.signing import SigningKey
 
 from outcry.exchange import Admitted, admit
 from outcry.exchange.envelope import sign_withdrawal
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.secp256k1 import EvmKey
 from tests.exchange import signing_vectors
 

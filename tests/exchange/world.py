@@ -20,10 +20,10 @@ from outcry.exchange.types.actions import Action, Lifetime, Place, SelfTrade, Si
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.primitives import codec
-from outcry.primitives.anchors import EMPTY_ACCUMULATOR, entry_accumulator
-from outcry.primitives.balances import Balances
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, entry_accumulator
+from outcry.primitives.evm.balances import Balances
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.secp256k1 import EvmKey
 
 NETWORK = b"n" * 32

@@ -22,7 +22,7 @@ from rich.console import Console
 from rich.table import Table
 
 import tests.pure  # noqa: F401  # before anything that a mutant changes
-from outcry.primitives.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file
 from tests.mutants.registry import (
     NOT_PLANTED,
     PLACES,

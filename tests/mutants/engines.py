@@ -22,11 +22,11 @@ from outcry.devnet.lab.simulation import (
 )
 from outcry.devnet.lab.simulation.agreement_node import START_MS, AgreementFleet
 from outcry.devnet.lab.simulation.crashes import run_crash_points
-from outcry.devnet.lab.simulation.full_fleet import FullFleet
+from outcry.devnet.lab.simulation.full.fleet import FullFleet
 from outcry.devnet.lab.simulation.scenario import EAGER
-from outcry.devnet.lab.simulation.twins import guarded
-from outcry.devnet.lab.simulation.twins_space import Space
-from outcry.devnet.lab.simulation.twins_world import Case
+from outcry.devnet.lab.simulation.twins.search import guarded
+from outcry.devnet.lab.simulation.twins.twins_space import Space
+from outcry.devnet.lab.simulation.twins.twins_world import Case
 
 HEAL_MS = 2_000
 ENVELOPE_PAUSE_MS = 100  # one at a time: reports agree on the order, whatever delays there are

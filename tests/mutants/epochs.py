@@ -2,11 +2,12 @@
 
 from contextlib import AbstractContextManager
 
-from outcry.consensus import Persist, Replica, _replica, _validity
-from outcry.consensus._reporter import Reporter
-from outcry.consensus._state import HANDOVER_KIND
-from outcry.consensus._tree import BlockTree
+from outcry.consensus import Persist, Replica
 from outcry.consensus.certificate import check_quorum
+from outcry.consensus.replica import replica, validity
+from outcry.consensus.replica.reporter import Reporter
+from outcry.consensus.replica.state import HANDOVER_KIND
+from outcry.consensus.replica.tree import BlockTree
 from outcry.consensus.report import FIRST_PREVIOUS
 from outcry.devnet.lab.simulation import Disturbance, Weather
 from tests.mutants.engines import Directed, scenario
@@ -26,8 +27,8 @@ def end_without_consecutive_rounds() -> AbstractContextManager[None]:
 
     return patched(
         (BlockTree, "committable", any_two),
-        (_replica, "check_handover", check),
-        (_validity, "check_handover", check),
+        (replica, "check_handover", check),
+        (validity, "check_handover", check),
     )
 
 

@@ -16,7 +16,7 @@ from outcry.exchange.types.actions import Lease
 from outcry.features.leases.rules import GIB, Leases
 from outcry.features.staking.service.challenges import Answer, Challenges
 from outcry.primitives import codec
-from outcry.primitives.pieces import PIECE_BYTES
+from outcry.primitives.ipfs.pieces import PIECE_BYTES
 from tests.consensus.participation.registry import founded
 from tests.exchange.lease_world import LeaseWorld, file, live
 from tests.exchange.world import NETWORK

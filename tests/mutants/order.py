@@ -3,12 +3,14 @@
 from contextlib import AbstractContextManager
 from dataclasses import replace
 
-from outcry.consensus import Broadcast, Kind, Replica, _proposer, _validity
-from outcry.consensus._proposer import Proposer
-from outcry.consensus._state import ReplicaState
-from outcry.consensus._validity import Validity
+from outcry.consensus import Broadcast, Kind, Replica
 from outcry.consensus.checkpoint import CHECKPOINT_BYTES_MAX, CheckpointVote, sign_checkpoint
-from outcry.devnet.lab.simulation import Disturbance, Liar, Weather, full_node
+from outcry.consensus.replica import proposer, validity
+from outcry.consensus.replica.proposer import Proposer
+from outcry.consensus.replica.state import ReplicaState
+from outcry.consensus.replica.validity import Validity
+from outcry.devnet.lab.simulation import Disturbance, Liar, Weather
+from outcry.devnet.lab.simulation.full import node as full_node
 from outcry.exchange import Refused
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.primitives import codec
@@ -37,7 +39,7 @@ def take_the_newest_time() -> AbstractContextManager[None]:
     def block_time(frontier, parent_time_ms, _committee):
         return max(parent_time_ms, *(tip.time_ms for tip in frontier))
 
-    return patched((_proposer, "block_time", block_time), (_validity, "block_time", block_time))
+    return patched((proposer, "block_time", block_time), (validity, "block_time", block_time))
 
 
 def accuse_in_every_block() -> AbstractContextManager[None]:

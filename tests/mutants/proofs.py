@@ -7,9 +7,10 @@ from typing import cast
 
 import trio
 
-from outcry.client import KeysUnproven, _sealing
-from outcry.client._http import Nodes
-from outcry.client._sealing import Seals
+from outcry.client import KeysUnproven
+from outcry.client.envelopes import sealing
+from outcry.client.envelopes.sealing import Seals
+from outcry.client.transport.http import Nodes
 from outcry.exchange.types.network import group_of
 from outcry.primitives import codec, ed25519, skipping
 from outcry.primitives.hashing import digest
@@ -97,7 +98,7 @@ def take_a_certificate_for_any_epoch() -> AbstractContextManager[None]:
         wire = bytes.fromhex(told.certificate.removeprefix("0x"))
         return codec.decode(SetCertificate, wire, bytes_max=len(wire))
 
-    return patched((_sealing, "_certificate", certificate))
+    return patched((sealing, "_certificate", certificate))
 
 
 def go_back_to_old_sets() -> AbstractContextManager[None]:

@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from contextlib import AbstractContextManager
 
 from outcry.consensus import Replica
-from outcry.consensus._state import ReplicaState
+from outcry.consensus.replica.state import ReplicaState
 from outcry.devnet.lab.simulation import Disturbance, Liar, Weather, World
-from outcry.devnet.lab.simulation.full_files import JOURNAL_PATH
-from outcry.devnet.lab.simulation.full_node import FullNode
+from outcry.devnet.lab.simulation.full.files import JOURNAL_PATH
+from outcry.devnet.lab.simulation.full.node import FullNode
 from outcry.exchange import Observation
 from outcry.node.execution.executor import OBSERVATION_BYTES_MAX, Execution
 from outcry.node.sync.requests import Sync

@@ -5,24 +5,17 @@ from dataclasses import replace
 from functools import reduce
 from operator import or_
 
-from outcry.consensus import (
-    Replica,
-    _replica,
-    _state,
-    _validity,
-    decode_validator_set,
-    late,
-    set_agreement,
-)
-from outcry.consensus._epochs import Epochs
-from outcry.consensus._reporter import Reporter
-from outcry.consensus._state import Identity, ReplicaState
-from outcry.consensus._validity import Validity
+from outcry.consensus import Replica, decode_validator_set, late, set_agreement
 from outcry.consensus.committee import Committee
 from outcry.consensus.leaders import NO_FAILURES, Failures
 from outcry.consensus.participation import duties, witness
 from outcry.consensus.participation.duties import ProposeDuty, ReportDuty, VoteDuty
 from outcry.consensus.participation.witness import Witness
+from outcry.consensus.replica import replica, state, validity
+from outcry.consensus.replica.epochs import Epochs
+from outcry.consensus.replica.reporter import Reporter
+from outcry.consensus.replica.state import Identity, ReplicaState
+from outcry.consensus.replica.validity import Validity
 from outcry.consensus.sequencer import NOWHERE, Sequencer
 from outcry.consensus.set_agreement import SetCollector
 from outcry.primitives.statement import statement
@@ -93,7 +86,7 @@ def keep_old_keys() -> AbstractContextManager[None]:
 def _checking(check):
     return patched(
         (set_agreement, "check_set_certificate", check),
-        (_validity, "check_set_certificate", check),
+        (validity, "check_set_certificate", check),
     )
 
 
@@ -195,7 +188,7 @@ def carry_failures_by_place() -> AbstractContextManager[None]:
         failed = [Failures(item.count, max(0, item.until - last_round)) for item in standing]
         return tuple((failed + [NO_FAILURES] * len(now))[: len(now)])
 
-    return patched((_state, "carried_over", by_place), (witness, "carried_over", by_place))
+    return patched((state, "carried_over", by_place), (witness, "carried_over", by_place))
 
 
 def forget_late_votes() -> AbstractContextManager[None]:
@@ -228,7 +221,7 @@ def count_votes_for_longer() -> AbstractContextManager[None]:
     return patched(
         (late, "LATE_ROUNDS_MAX", LATER_ROUNDS),
         (duties, "LATE_ROUNDS_MAX", LATER_ROUNDS),
-        (_replica, "LATE_ROUNDS_MAX", LATER_ROUNDS),
+        (replica, "LATE_ROUNDS_MAX", LATER_ROUNDS),
     )
 
 
@@ -236,7 +229,7 @@ def carry_a_late_vote_again() -> AbstractContextManager[None]:
     def window(found, qc, height, round_, _late):
         return late.next_window(found, qc, height, round_, ())
 
-    return patched((_state, "next_window", window))
+    return patched((state, "next_window", window))
 
 
 def check_no_late_vote() -> AbstractContextManager[None]:

@@ -12,8 +12,8 @@ from outcry.consensus.certificate import genesis_certificate
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.wire import ChainAnswer
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs.cid import cid_of
 from tests.mutants.engines import BySeed, Finding
 
 PEERS = 3

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from outcry.devnet.lab.simulation import NAMES, twins_checks
+from outcry.devnet.lab.simulation import NAMES
 from outcry.devnet.lab.simulation.byzantine import DIRECTED_HABITS, HABITS
+from outcry.devnet.lab.simulation.twins import twins_checks
 from tests.mutants import (
     bounds,
     brackets,

@@ -4,19 +4,7 @@ from contextlib import AbstractContextManager
 
 import msgspec
 
-from outcry.consensus import (
-    Broadcast,
-    Kind,
-    QuorumCertificate,
-    Replica,
-    Send,
-    Timing,
-    _replica,
-    _validity,
-)
-from outcry.consensus._collectors import TimeoutCollector
-from outcry.consensus._safety import Safety, SafetyState
-from outcry.consensus._state import ReplicaState
+from outcry.consensus import Broadcast, Kind, QuorumCertificate, Replica, Send, Timing
 from outcry.consensus.certificate import (
     TimeoutCertificate,
     TimeoutSignature,
@@ -24,6 +12,10 @@ from outcry.consensus.certificate import (
     sign_timeout,
 )
 from outcry.consensus.effects import Entry
+from outcry.consensus.replica import replica, validity
+from outcry.consensus.replica.collectors import TimeoutCollector
+from outcry.consensus.replica.safety import Safety, SafetyState
+from outcry.consensus.replica.state import ReplicaState
 from outcry.devnet.lab.simulation import Disturbance, Submission, Weather, World
 from outcry.primitives import codec
 from tests.mutants.engines import Directed, Twins, scenario
@@ -45,9 +37,7 @@ def keep_timeout_certificates() -> AbstractContextManager[None]:
     def sign_bare(key, network, round_, high_qc, _high_tc, voter):
         return sign_timeout(key, network, round_, high_qc, None, voter)
 
-    return patched(
-        (Replica, "_count_timeout", count_quietly), (_replica, "sign_timeout", sign_bare)
-    )
+    return patched((Replica, "_count_timeout", count_quietly), (replica, "sign_timeout", sign_bare))
 
 
 def say_everything_once() -> AbstractContextManager[None]:
@@ -84,7 +74,7 @@ def name_the_first_certificate() -> AbstractContextManager[None]:
     def sign_first(key, network, round_, _high_qc, high_tc, voter):
         return sign_timeout(key, network, round_, first[0], high_tc, voter)
 
-    return patched((Replica, "_give_up", give_up_as_new), (_replica, "sign_timeout", sign_first))
+    return patched((Replica, "_give_up", give_up_as_new), (replica, "sign_timeout", sign_first))
 
 
 def write_no_timeout_certificate() -> AbstractContextManager[None]:
@@ -135,8 +125,8 @@ def hear_no_certificate_in_timeouts() -> AbstractContextManager[None]:
 
     return patched(
         (TimeoutCollector, "certificate", certificate),
-        (_replica, "check_timeout_certificate", check),
-        (_validity, "check_timeout_certificate", check),
+        (replica, "check_timeout_certificate", check),
+        (validity, "check_timeout_certificate", check),
         (Replica, "_on_timeout", on_timeout_deaf),
         (Replica, "_adopt", adopt_unless_deaf),
     )

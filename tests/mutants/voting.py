@@ -4,15 +4,15 @@ from contextlib import AbstractContextManager
 from dataclasses import replace
 
 from outcry.consensus import Kind, certificate
-from outcry.consensus._collectors import ProposalCollector
-from outcry.consensus._safety import Safety
-from outcry.consensus._state import ReplicaState
-from outcry.consensus._tree import BlockTree
-from outcry.consensus._validity import Validity
 from outcry.consensus.certificate import Vote
 from outcry.consensus.committee import Committee
 from outcry.consensus.evidence import statement
 from outcry.consensus.faults import BadBlock
+from outcry.consensus.replica.collectors import ProposalCollector
+from outcry.consensus.replica.safety import Safety
+from outcry.consensus.replica.state import ReplicaState
+from outcry.consensus.replica.tree import BlockTree
+from outcry.consensus.replica.validity import Validity
 from outcry.consensus.states import BALLOTS, Ballot, Signed
 from outcry.devnet.lab.simulation import Disturbance, Liar, Weather, World
 from outcry.primitives import codec

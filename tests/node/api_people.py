@@ -22,8 +22,8 @@ from outcry.exchange.types.genesis import (
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.node.keys import NodeKeys
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.primitives.secp256k1 import EvmKey
-from outcry.primitives.unixfs import Cutter
 
 START_MS = 1_700_000_000_000
 MARKET = "BTC-USD"

@@ -55,12 +55,12 @@ from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.telemetry.metrics import Metric, from_statistics
 from outcry.node.telemetry.status import Settled
 from outcry.primitives import codec
-from outcry.primitives.anchors import entry_accumulator
-from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.evm.anchors import entry_accumulator
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import SetCertificate, SetSignature
 from outcry.storage import ChainRecord, Index
 from tests.node.api_people import ALL_SCOPES as ALL_SCOPES
@@ -107,7 +107,7 @@ class Vault:
 
 
 class LocalNode:
-    """What the API sees of a node (`node.api.face.NodeFace`), without peers and chain."""
+    """What the API sees of a node (`node.api.node_interface.NodeFace`), without peers and chain."""
 
     def __init__(
         self,

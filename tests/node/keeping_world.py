@@ -21,8 +21,8 @@ from outcry.features.leases.rules import LeasedFile
 from outcry.features.leases.service.keeping import KEPT_PINS, Keeping
 from outcry.features.staking.service.challenges import Challenges
 from outcry.node.files.downloads import Downloads
-from outcry.primitives.pieces import PieceTree
-from outcry.primitives.unixfs import Cutter
+from outcry.primitives.ipfs.pieces import PieceTree
+from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Index
 from tests.consensus.participation.registry import founded, operator
 from tests.exchange.lease_world import LeaseWorld

@@ -29,7 +29,7 @@ from outcry.features.staking.service.challenges import Answer
 from outcry.features.staking.service.participation import Participation
 from outcry.features.staking.service.remembered import ParticipationRecord
 from outcry.primitives import codec
-from outcry.primitives.pieces import PIECE_BYTES
+from outcry.primitives.ipfs.pieces import PIECE_BYTES
 from outcry.primitives.prices import Price, PriceReport
 from outcry.primitives.sealing import KEY_BYTES, Opening, Sealed
 from tests.exchange.lease_world import LeaseWorld, file

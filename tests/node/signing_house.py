@@ -8,8 +8,8 @@ from outcry.node.settlement.rollups import Rollups
 from outcry.node.settlement.signers import encode_signers
 from outcry.node.sync.wire import NodeKind, RollupSignature
 from outcry.primitives import bls, codec
-from outcry.primitives.anchors import data_hash
-from outcry.primitives.cid import cid_of
+from outcry.primitives.evm.anchors import data_hash
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.settlement import publication
 from outcry.storage import BlockRow, ChainRecord, Index, Journal, RollupRow
 from tests.genesis import make_genesis

@@ -22,7 +22,7 @@ from outcry.node.sync.snapshots.service import Snapshots
 from outcry.node.sync.snapshots.signing import Signatures
 from outcry.p2p.faults import PeerUnreachable
 from outcry.primitives import codec
-from outcry.primitives.cid import matches
+from outcry.primitives.ipfs.cid import matches
 from outcry.storage import Index, Snapshot, SnapshotFolder
 from tests.node.api_world import World
 

@@ -20,7 +20,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
-from outcry.primitives import document
+from outcry.primitives.text import document
 
 FOLDER = Path(__file__).with_name("stored")
 

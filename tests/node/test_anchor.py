@@ -14,10 +14,10 @@ from outcry.node.faults import OtherHistory
 from outcry.node.settlement import anchor as module
 from outcry.node.settlement.anchor import Anchor, open_chain
 from outcry.node.settlement.observer import Observer
-from outcry.primitives.anchors import data_hash, keccak, withdrawal_leaf, word
-from outcry.primitives.anchors import signers_hash as anchors_hash
 from outcry.primitives.bls import AnchorKey, aggregate
-from outcry.primitives.log_spans import LogSpans
+from outcry.primitives.evm.anchors import data_hash, keccak, withdrawal_leaf, word
+from outcry.primitives.evm.anchors import signers_hash as anchors_hash
+from outcry.primitives.evm.log_spans import LogSpans
 from outcry.settlement import (
     Deployer,
     PublishedWithdrawal,

@@ -9,7 +9,7 @@ from outcry.client import Wallet
 from outcry.exchange.orders.commitments import commitment
 from outcry.exchange.types.actions import Commit, Reveal, Side
 from outcry.exchange.types.genesis import MarketRules
-from outcry.node.api.markets import rule_text
+from outcry.node.api.routes.markets import rule_text
 from tests.node.api_client import connected
 from tests.node.api_people import CALL_RULES
 from tests.node.api_world import CALL, FUNDS, Trader, buy, sell

@@ -18,8 +18,8 @@ from outcry.chat import (
     Share,
     Typing,
 )
-from outcry.node.api.chat import message_view
-from outcry.primitives.cid import cid_of, to_text
+from outcry.node.api.routes.chat import message_view
+from outcry.primitives.ipfs.cid import cid_of, to_text
 from tests.node.api_world import MARKET
 
 

@@ -13,9 +13,9 @@ from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.node.api.sending import LONG_ANSWERS_PER_CLIENT_MAX
 from outcry.node.api.server import serve_api
 from outcry.node.files import uploads as files
-from outcry.primitives.cid import to_text
 from outcry.primitives.codec import Malformed
-from outcry.primitives.unixfs import Cutter
+from outcry.primitives.ipfs.cid import to_text
+from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Index, IndexView
 from tests.node.api_world import Trader, open_world
 from tests.waiting import until

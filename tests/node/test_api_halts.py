@@ -2,10 +2,10 @@
 
 import pytest
 
-from outcry.cli._parents import parent_row
+from outcry.cli.order.parents import parent_row
 from outcry.exchange.types.actions import Conditional, Lifetime, Trigger
 from outcry.exchange.types.genesis import MarketRules
-from outcry.node.api.markets import rule_text
+from outcry.node.api.routes.markets import rule_text
 from tests.node.api_client import connected
 from tests.node.api_people import BAND_RULES
 from tests.node.api_world import buy, sell

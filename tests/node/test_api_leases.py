@@ -6,7 +6,7 @@ import pytest
 from outcry.exchange.types.actions import EndLease, Lease
 from outcry.features.leases.types import LeasesFull
 from outcry.node.api.server import serve_api
-from outcry.primitives.cid import to_text
+from outcry.primitives.ipfs.cid import to_text
 from tests.exchange.lease_world import file
 from tests.node.api_client import connected
 from tests.node.api_people import EPOCH_MS, START_MS

@@ -12,8 +12,9 @@ from outcry.answers.orders import OfferList
 from outcry.chat._retention import DECISIONS
 from outcry.chat.message import HEADS_ITEMS_MAX
 from outcry.chat.rooms import ROOMS_ITEMS_MAX
-from outcry.client import Viewer, _pages
+from outcry.client import Viewer
 from outcry.client.faults import NodeMisbehaved
+from outcry.client.transport import pages
 from outcry.exchange import queries
 from outcry.exchange.admission import SINCE
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
@@ -34,15 +35,15 @@ from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
 from outcry.node.api.application import ROUTES
-from outcry.node.api.chat import POSTS_ITEMS_MAX
-from outcry.node.api.envelopes import ENVELOPES_ITEMS_MAX
-from outcry.node.api.markets import BOOK_LEVELS_MAX
 from outcry.node.api.openapi import answers
-from outcry.node.api.worth import POINTS_MAX
+from outcry.node.api.routes.chat import POSTS_ITEMS_MAX
+from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
+from outcry.node.api.routes.markets import BOOK_LEVELS_MAX
+from outcry.node.api.routes.worth import POINTS_MAX
 from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
 from outcry.p2p.peers import PEERS_MAX
-from outcry.primitives.anchors import WITHDRAWAL_TREE_DEPTH_MAX
-from outcry.primitives.cid import to_text
+from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
+from outcry.primitives.ipfs.cid import to_text
 from tests.exchange.lease_world import file
 from tests.node.api_world import Trader, sell
 from tests.node.test_api_stream import serving
@@ -172,4 +173,4 @@ async def test_the_sdk_gives_up_a_list_that_does_not_end(step):
         return OfferList([], before - step)
 
     with pytest.raises(NodeMisbehaved, match="does not end"):
-        await _pages.all_offers(SimpleNamespace(get=get, endpoints=["http://node"]), bytes(20))
+        await pages.all_offers(SimpleNamespace(get=get, endpoints=["http://node"]), bytes(20))

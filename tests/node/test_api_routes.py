@@ -19,12 +19,12 @@ from outcry.node.api.openapi import answers
 from outcry.node.api.route import JSON, Media
 from outcry.node.faults import NotReady, VaultStopped
 from outcry.node.founding.genesis import NetworkGenesis
-from outcry.primitives import document
-from outcry.primitives.anchors import withdrawal_leaf
-from outcry.primitives.cid import from_text, matches, to_text
+from outcry.primitives.evm.anchors import withdrawal_leaf
+from outcry.primitives.evm.keccak_tree import verify as verify_keccak
 from outcry.primitives.hashing import digest
-from outcry.primitives.keccak_tree import verify as verify_keccak
+from outcry.primitives.ipfs.cid import from_text, matches, to_text
 from outcry.primitives.merkle import verify as verify_merkle
+from outcry.primitives.text import document
 from outcry.storage import ArchiveReader
 from tests.node.api_perpetual_world import PATHS
 from tests.node.api_promise import LOAN_PATHS, breaches

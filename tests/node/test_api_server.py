@@ -18,7 +18,7 @@ from outcry.node.api.server import serve_api
 from outcry.node.api.shares import Shares
 from outcry.node.api.turns import Turns
 from outcry.node.faults import PortTaken
-from outcry.primitives.cid import cid_of, to_text
+from outcry.primitives.ipfs.cid import cid_of, to_text
 from tests.node.api_world import open_world
 
 WAIT_S = 60

@@ -11,9 +11,9 @@ from outcry.node.files.blocks import reader_of
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.node.opening import open_node
-from outcry.primitives.cid import cid_of, to_text
+from outcry.primitives.ipfs.cid import cid_of, to_text
 from outcry.storage import Index, SnapshotFolder
-from outcry.storage.dag import walk
+from outcry.storage.ipfs.dag import walk
 from tests.kubo import open_kubo
 from tests.node.alone import CONFIG, genesis_of
 

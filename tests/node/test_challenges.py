@@ -10,7 +10,7 @@ from outcry.consensus import ValidatorSet
 from outcry.exchange.types.actions import Lease
 from outcry.features.staking.service.challenges import Answer, Challenges, Shown
 from outcry.primitives import codec
-from outcry.primitives.pieces import PIECE_BYTES
+from outcry.primitives.ipfs.pieces import PIECE_BYTES
 from tests.consensus.participation.registry import founded
 from tests.exchange.lease_world import LeaseWorld, file
 from tests.exchange.world import NETWORK

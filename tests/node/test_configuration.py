@@ -11,7 +11,8 @@ from outcry.node.faults import ConfigInvalid, GenesisInvalid, KeysMismatch
 from outcry.node.founding.genesis import agreement, check_genesis, load_genesis, save_genesis
 from outcry.node.keys import create_keys, load_keys, save_keys
 from outcry.p2p import Limits
-from outcry.primitives import document, keystore
+from outcry.primitives import keystore
+from outcry.primitives.text import document
 from tests.genesis import make_genesis
 from tests.saved_files import SAVED
 

@@ -12,10 +12,10 @@ from outcry.node.faults import NotFound
 from outcry.node.files import downloads
 from outcry.node.files import uploads as files
 from outcry.node.files.downloads import FETCHED_BLOCKS, FETCHED_BYTES_MAX, Downloads
-from outcry.primitives import dagpb, protobuf
-from outcry.primitives.cid import DAG_PB, RAW, cid_of, to_text
-from outcry.primitives.dagpb import Node, NodeLink
-from outcry.primitives.unixfs import UNIXFS_V1, Cutter
+from outcry.primitives.ipfs import dagpb, protobuf
+from outcry.primitives.ipfs.cid import DAG_PB, RAW, cid_of, to_text
+from outcry.primitives.ipfs.dagpb import Node, NodeLink
+from outcry.primitives.ipfs.unixfs import UNIXFS_V1, Cutter
 from outcry.storage import FileInvalid
 from tests.node.api_world import open_world
 

@@ -10,7 +10,7 @@ from outcry.consensus.report import decode_link
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.flush import ENVELOPE_KIND
 from outcry.primitives import ed25519
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import Journal
 from tests.node.test_refusals import ignore
 from tests.waiting import until

@@ -24,10 +24,10 @@ from outcry.node.execution.batch import decode_batch
 from outcry.node.founding.genesis import agreement
 from outcry.node.sync.snapshots.history import History
 from outcry.node.sync.snapshots.signing import SnapshotSignature
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import RAW, cid_of
 from outcry.primitives.codec import Record
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import export_heights
 from outcry.storage.snapshots import Manifest
 from tests.node.api_world import Trader, World, buy, open_world, sell

@@ -12,9 +12,9 @@ from outcry.features.leases.service import keeping
 from outcry.features.staking.service.challenges import Shown
 from outcry.node.files import downloads
 from outcry.node.files import uploads as files
-from outcry.primitives import dagpb, protobuf
-from outcry.primitives.cid import DAG_CBOR, DAG_PB, RAW, cid_of
-from outcry.primitives.dagpb import Node, NodeLink
+from outcry.primitives.ipfs import dagpb, protobuf
+from outcry.primitives.ipfs.cid import DAG_CBOR, DAG_PB, RAW, cid_of
+from outcry.primitives.ipfs.dagpb import Node, NodeLink
 from outcry.storage.faults import QueriesBusy
 from tests.node.keeping_world import WAIT_S, Validator, cut, root_of
 from tests.node.keeping_world import keeping as kept_by_validators

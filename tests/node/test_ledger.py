@@ -31,8 +31,9 @@ from outcry.node.faults import BlockFailed, StorageMismatch, VersionUnknown
 from outcry.node.founding.genesis import agreement
 from outcry.node.keys import create_keys
 from outcry.node.orders.mempool import Mempool
-from outcry.primitives import codec, dagcbor
-from outcry.primitives.cid import cid_of
+from outcry.primitives import codec
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.sealing import Group, allocate
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.storage import Index

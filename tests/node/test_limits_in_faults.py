@@ -23,31 +23,22 @@ from outcry.node.files.uploads import (
     START_S,
 )
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX, SecretUnreadable
-from outcry.p2p import (
-    _blocks,
-    _budget,
-    _conduct,
-    _frame_reader,
-    _gossip,
-    _guard,
-    _handshakes,
-    _ping,
-    _streams,
-)
+from outcry.p2p import _blocks, _budget, _conduct, _frame_reader, _gossip, _guard
 from outcry.p2p import faults as p2p
 from outcry.p2p.addresses import ADDRESS_CHARACTERS_MAX
 from outcry.p2p.frames import FRAME_BYTES_MAX, FRAME_MESSAGES_MAX
 from outcry.p2p.limits import Limits
 from outcry.p2p.peers import ADDRESSES_PER_PEER_MAX, DIALLED_PEERS_MAX
+from outcry.p2p.transport import handshakes, ping, streams
 from outcry.primitives.faults import Fault
 from outcry.storage import faults as storage
 from outcry.storage._database import READER_WAIT_MS_MAX
 from outcry.storage._transfer import EXPORT_BYTES_MAX
 from outcry.storage.blockstore import BLOCK_BYTES_MAX
-from outcry.storage.dag import WALK_BLOCKS_MAX
 from outcry.storage.index import INDEX_BYTES_MAX
+from outcry.storage.ipfs.dag import WALK_BLOCKS_MAX
+from outcry.storage.ipfs.unixfs import FILE_BYTES_MAX
 from outcry.storage.queries import QUERY_MS_MAX
-from outcry.storage.unixfs import FILE_BYTES_MAX
 from outcry.storage.view import BLOCK_READ_MS_MAX
 
 LIMITS = Limits()
@@ -72,17 +63,17 @@ KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
         (p2p.FrameCrowded, f"more than {FRAME_MESSAGES_MAX:,} messages"),
         (p2p.StreamsExceeded, f"more than {LIMITS.streams_per_peer_max} open streams"),
         (p2p.StreamsExceeded, f"{_blocks.STREAMS_MAX} may be for blocks"),
-        (p2p.StreamsExceeded, f"{_ping.STREAMS_MAX} for pings"),
+        (p2p.StreamsExceeded, f"{ping.STREAMS_MAX} for pings"),
         (p2p.StreamsExceeded, f"opens more than {LIMITS.streams_per_second:g} a second"),
         (p2p.FlowViolated, f"exceed {_guard.UNREAD_BYTES_MAX // MIB} MiB"),
         (p2p.PeerSilent, f"for {_frame_reader.READ_IDLE_MS_MAX // 1_000} seconds"),
         (p2p.PeerSilent, f"within {_guard.PING_MS_MAX // 1_000} seconds"),
-        (p2p.WriteStalled, f"for {_streams.WRITE_MS_MAX // 1_000} seconds"),
+        (p2p.WriteStalled, f"for {streams.WRITE_MS_MAX // 1_000} seconds"),
         (p2p.OutboxFull, f"more than {LIMITS.outbox_messages_max:,} messages"),
         (p2p.OutboxFull, f"or {LIMITS.outbox_bytes_max // MIB} MiB"),
         (p2p.PeerRefused, f"is refused for {_conduct.REFUSED_S_MIN:g} seconds"),
-        (p2p.HandshakesExceeded, f"more than {_handshakes.HANDSHAKES_MAX} new connections"),
-        (p2p.HandshakesExceeded, f"more than {_handshakes.ARRIVALS_PER_SECOND:g} a second"),
+        (p2p.HandshakesExceeded, f"more than {handshakes.HANDSHAKES_MAX} new connections"),
+        (p2p.HandshakesExceeded, f"more than {handshakes.ARRIVALS_PER_SECOND:g} a second"),
         (p2p.StrangersBusy, f"more than {_budget.DEBT_S_MAX:g} seconds behind"),
         (p2p.GossipRateExceeded, f"more than {LIMITS.gossip_per_second:g} gossip messages"),
         (p2p.RequestRateExceeded, f"more than {LIMITS.requests_per_peer_max} requests at a time"),

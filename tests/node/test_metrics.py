@@ -8,8 +8,8 @@ import pytest
 
 from outcry.answers.node import OwnView
 from outcry.consensus import ReplicaStatistics
-from outcry.consensus._meter import RoundStatistics
 from outcry.consensus.participation import SCORE_ONE
+from outcry.consensus.replica.meter import RoundStatistics
 from outcry.features.leases.service.keeping import KeepingStatistics
 from outcry.features.loans.service.service import WatchStatistics
 from outcry.features.notes.service.proofs import ProofStatistics
@@ -29,8 +29,8 @@ from outcry.node.orders.intake import IntakeStatistics
 from outcry.node.orders.mempool import MempoolStatistics
 from outcry.node.orders.unsealing import UnsealingStatistics
 from outcry.node.settlement.anchor import AnchorStatistics
+from outcry.node.settlement.gas_account import PurseStatistics
 from outcry.node.settlement.observer import ObserverStatistics
-from outcry.node.settlement.purse import PurseStatistics
 from outcry.node.settlement.rollups import RollupsStatistics
 from outcry.node.signing.remote import RemoteStatistics
 from outcry.node.sync.requests import SyncStatistics

@@ -8,7 +8,7 @@ import trio
 from outcry.node.config import EMBEDDED
 from outcry.node.files import mirror
 from outcry.node.files.mirror import mirror_of
-from outcry.primitives.cid import RAW, cid_of
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import Index, SnapshotFolder, _database
 from outcry.storage.view import BLOCK_READERS
 from tests.ipfs import RecordedDaemon

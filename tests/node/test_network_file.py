@@ -11,9 +11,9 @@ from outcry.node.amounts import units
 from outcry.node.faults import GenesisInvalid
 from outcry.node.founding.network_file import FILE_BYTES_MAX, load_network_file
 from outcry.node.keys import create_keys
-from outcry.primitives import document
 from outcry.primitives.codec import Malformed
 from outcry.primitives.notes.development import development_keys
+from outcry.primitives.text import document
 from outcry.privacy.keys import KeysUnusable, ProvingKeys
 from outcry.settlement import Deployment, TokenDeployment
 from tests.saved_files import SAVED

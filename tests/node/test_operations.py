@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from outcry.consensus._watch import WATCH_MARGIN_MS
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.leaders import PENALTY_ROUNDS_MAX
+from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.timing import Timing
 from outcry.node.agreement.driver import UNEXECUTED_BLOCKS_MAX
 from outcry.node.opening import JOURNAL_BYTES_MAX

@@ -2,7 +2,7 @@
 
 from outcry.answers.account_events import ForfeitedView
 from outcry.features.notes.types.event_views import ProofCarriedView, ShieldedView, UnshieldedView
-from outcry.node.api.channels.telling import Names, tell_block
+from outcry.node.api.channels.account_events import Names, tell_block
 from outcry.node.api.texts import hexed
 from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
 from outcry.node.execution.flows import flow_rows

@@ -26,7 +26,7 @@ from outcry.node.sync.wire import (
 )
 from outcry.p2p import RequestRefused
 from outcry.primitives import codec
-from outcry.primitives.cid import RAW, cid_of
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import DAY_MS, BlockRow, ChainRecord, Freed, Index
 from tests.node.test_ledger import House
 

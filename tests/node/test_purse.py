@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.node.settlement.purse import ROLLUP_GAS, ROLLUPS_MIN, Purse, rollups_paid
+from outcry.node.settlement.gas_account import ROLLUP_GAS, ROLLUPS_MIN, Purse, rollups_paid
 from outcry.primitives.bls import AnchorKey
 from outcry.settlement import Chain, Deployer, dev_key
 from outcry.settlement.evm import local_chain

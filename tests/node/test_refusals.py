@@ -6,7 +6,7 @@ import trio
 from outcry.consensus import Committee, Genesis, Received, Replica, Timing, Validator
 from outcry.node.agreement.driver import Driver
 from outcry.primitives import ed25519
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 FLOOD = 300
 PATIENCE_S = 60

@@ -9,7 +9,7 @@ from outcry.node.keys import create_keys
 from outcry.node.settlement import rollups as module
 from outcry.node.sync.wire import SIGNED_ROLLUPS_ITEMS_MAX, RollupSignature
 from outcry.primitives import bls, codec
-from outcry.primitives.anchors import rollup_digest
+from outcry.primitives.evm.anchors import rollup_digest
 from outcry.storage import SlotTaken
 from tests.genesis import make_genesis
 from tests.node.signing_house import GENESIS, KEYS, House, rollup, signers_of

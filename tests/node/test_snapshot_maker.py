@@ -20,7 +20,7 @@ from outcry.node.sync.snapshots.contents import load, read_head
 from outcry.node.sync.snapshots.maker import SnapshotMaker, write_in_child
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, is_due
 from outcry.node.sync.snapshots.signing import Signatures, is_signed
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import SnapshotFolder
 from outcry.storage.view import QUERY_READERS
 from tests.node.api_world import open_world

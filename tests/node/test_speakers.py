@@ -9,7 +9,7 @@ from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX as COMMUNITIES_MAX
 from outcry.node.chat.speakers import Speakers
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import BlockRow, ChainRecord, Index, KeyRow
 from tests.genesis import make_genesis
 

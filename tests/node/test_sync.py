@@ -9,7 +9,7 @@ from outcry.node.execution.batch import Batch
 from outcry.node.sync.requests import BATCHES_AHEAD_ITEMS_MAX, Sync
 from outcry.node.sync.wire import PROTOCOL_BATCHES, BatchesAnswer, BatchesWanted
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 NETWORK = bytes(32)
 BLOCK = cid_of(b"\xa0")

@@ -19,8 +19,8 @@ from outcry.node.keys import create_keys
 from outcry.node.sync.wire import PROTOCOL_CHAT, TOPIC_CHAT
 from outcry.p2p import GossipMessage, NetworkConfig, open_network
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import BlockRow, ChainRecord, Index, KeyRow
 from tests.genesis import make_genesis
 from tests.p2p.hearing import hear

@@ -17,8 +17,8 @@ from outcry.node.keys import create_keys
 from outcry.node.sync.wire import TOPIC_CHAT, NodeKind
 from outcry.p2p import NetworkConfig, open_network
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import BlockRow, ChainRecord, Index, KeyRow
 from tests.genesis import make_genesis
 from tests.waiting import until

@@ -17,7 +17,7 @@ from outcry.node.orders.worker import Setup
 from outcry.node.orders.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives import codec
-from outcry.primitives.worker import framed
+from outcry.primitives.runtime.worker import framed
 from tests.node.api_world import Trader, open_world
 from tests.waiting import until
 

@@ -5,8 +5,8 @@ from hypothesis import strategies as st
 from libp2p.bitswap.pb.bitswap_pb2 import Message as Generated
 
 from outcry.p2p._bitswap import Message, Want, decode, encode, prefix_of
-from outcry.primitives import varint
-from outcry.primitives.cid import DAG_PB, cid_of
+from outcry.primitives.ipfs import varint
+from outcry.primitives.ipfs.cid import DAG_PB, cid_of
 
 CIDS = st.binary(min_size=1, max_size=128)
 WANTS = st.builds(Want, CIDS, st.booleans(), st.booleans(), st.booleans())

@@ -10,12 +10,12 @@ import trio
 
 from outcry.p2p import Limits, PeerUnreachable, open_network
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX, OWN_BLOCK_BYTES_MAX
-from outcry.primitives.cid import DAG_CBOR, RAW, cid_of, from_text, to_text
-from outcry.primitives.dagcbor import Link
-from outcry.primitives.dagcbor import encode as dag_cbor
+from outcry.primitives.ipfs.cid import DAG_CBOR, RAW, cid_of, from_text, to_text
+from outcry.primitives.ipfs.dagcbor import Link
+from outcry.primitives.ipfs.dagcbor import encode as dag_cbor
 from outcry.storage import Index, retrieve
-from outcry.storage.dag import links
-from outcry.storage.unixfs import import_file, read_file
+from outcry.storage.ipfs.dag import links
+from outcry.storage.ipfs.unixfs import import_file, read_file
 from tests.kubo import open_kubo
 
 SMALL = {cid_of(data, RAW): data for data in (b"%d" % n * 9 for n in range(100))}

@@ -11,7 +11,7 @@ from outcry.p2p import (
     open_network,
     peer_id_of_seed,
 )
-from outcry.p2p._dialler import BackOff
+from outcry.p2p.transport.dialler import BackOff
 from outcry.p2p.validators import VALIDATORS_MAX
 from tests.waiting import until
 

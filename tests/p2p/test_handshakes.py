@@ -8,11 +8,12 @@ import trio
 from libp2p.exceptions import BaseLibp2pError
 from libp2p.io.exceptions import ConnectionClosedError
 
-from outcry.p2p import Limits, _budget, _handshakes, open_network
-from outcry.p2p._handshakes import Shares
+from outcry.p2p import Limits, _budget, open_network
 from outcry.p2p._places import Places
-from outcry.p2p._tcp import ReadAheadStream
 from outcry.p2p.faults import HandshakesExceeded
+from outcry.p2p.transport import handshakes
+from outcry.p2p.transport.handshakes import Shares
+from outcry.p2p.transport.tcp import ReadAheadStream
 from tests.waiting import until
 
 PING = "/ipfs/ping/1.0.0"
@@ -83,7 +84,7 @@ async def test_a_connection_that_is_over_is_read_once_more_and_not_a_hundred_tim
 
 @pytest.mark.parametrize("source", ["127.0.0.1", "127.0.0.2"])
 async def test_newcomers_find_their_way_past_silent_connections(make_config, monkeypatch, source):
-    monkeypatch.setattr(_handshakes, "HANDSHAKES_MAX", 8)
+    monkeypatch.setattr(handshakes, "HANDSHAKES_MAX", 8)
     async with (
         open_network(make_config(0, validators=1)) as network,
         silent(network, 20, source),
@@ -95,7 +96,7 @@ async def test_newcomers_find_their_way_past_silent_connections(make_config, mon
 
 
 async def test_a_silent_connection_ends_with_the_handshakes_deadline(make_config, monkeypatch):
-    monkeypatch.setattr("outcry.p2p._host.ARRIVAL_S_MAX", 0.2)
+    monkeypatch.setattr("outcry.p2p.transport.host.ARRIVAL_S_MAX", 0.2)
     async with open_network(make_config(0, validators=1)) as network, silent(network, 1) as streams:
         with trio.fail_after(60):
             while await streams[0].receive_some(1_000):
@@ -103,7 +104,7 @@ async def test_a_silent_connection_ends_with_the_handshakes_deadline(make_config
 
 
 async def test_an_address_that_wants_too_many_handshakes_is_turned_away(make_config, monkeypatch):
-    monkeypatch.setattr(_handshakes, "ARRIVALS_PER_SECOND", 1)
+    monkeypatch.setattr(handshakes, "ARRIVALS_PER_SECOND", 1)
     async with open_network(make_config(0, validators=1)) as network, silent(network, 30):
         await until(lambda: refused(network) > 10)
 
@@ -128,8 +129,8 @@ async def test_pings_are_answered_on_two_streams_of_a_peer(make_config, stock_ho
 async def test_whoever_takes_no_answer_to_its_pings_is_disconnected(
     make_config, stock_host, make_seed, monkeypatch
 ):
-    monkeypatch.setattr("outcry.p2p._streams.WRITE_MS_MAX", 200)
-    monkeypatch.setattr("outcry.p2p._ping.PINGS_PER_SECOND", 1e6)
+    monkeypatch.setattr("outcry.p2p.transport.streams.WRITE_MS_MAX", 200)
+    monkeypatch.setattr("outcry.p2p.transport.ping.PINGS_PER_SECOND", 1e6)
     async with (
         open_network(make_config(0, validators=1)) as network,
         stock_host(make_seed(9), [network.address]) as peer,

@@ -10,8 +10,8 @@ from libp2p.exceptions import BaseLibp2pError
 
 from outcry.p2p import Limits, _blocks, _ledger, open_network, parse_address
 from outcry.p2p._bitswap import BITSWAP, MESSAGE_FIELDS_MAX, Message, Want, encode
-from outcry.primitives import protobuf, varint
-from outcry.primitives.cid import RAW, cid_of
+from outcry.primitives.ipfs import protobuf, varint
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from tests.waiting import until
 
 PROTOCOL = TProtocol(BITSWAP)

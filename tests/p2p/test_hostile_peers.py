@@ -12,10 +12,10 @@ from libp2p.exceptions import BaseLibp2pError
 from libp2p.security.insecure.transport import PLAINTEXT_PROTOCOL_ID, InsecureTransport
 
 from outcry.p2p import Limits, PeerUnreachable, _guard, open_network, parse_address
-from outcry.p2p._dialler import DIAL_MS_MAX
 from outcry.p2p.faults import AddressMalformed, HostFailed, ListenFailed
 from outcry.p2p.frames import encode_frame
 from outcry.p2p.peers import FAULTS_MAX
+from outcry.p2p.transport.dialler import DIAL_MS_MAX
 from tests.waiting import until
 
 VALIDATOR = "/outcry/6e657421/validator/1"
@@ -204,7 +204,7 @@ async def test_the_slot_of_an_inbound_connection_is_free_after_its_end(
 
 @pytest.mark.long
 async def test_a_silent_address_costs_a_deadline_and_no_more(make_config, monkeypatch):
-    monkeypatch.setattr("outcry.p2p._dialler.DIAL_MS_MAX", 200)
+    monkeypatch.setattr("outcry.p2p.transport.dialler.DIAL_MS_MAX", 200)
     assert DIAL_MS_MAX == 5_000
     silent = socket.create_server(("127.0.0.1", 0))
     with silent:
@@ -217,7 +217,7 @@ async def test_a_silent_address_costs_a_deadline_and_no_more(make_config, monkey
             with pytest.raises(PeerUnreachable):
                 await network.connect(dead)
             assert network.statistics().dials_failed >= 1
-            monkeypatch.setattr("outcry.p2p._dialler.DIAL_MS_MAX", DIAL_MS_MAX)
+            monkeypatch.setattr("outcry.p2p.transport.dialler.DIAL_MS_MAX", DIAL_MS_MAX)
             await network.connect(other.address)
             assert network.statistics().peers_connected == 1
 

@@ -8,10 +8,10 @@ import trio
 from libp2p.custom_types import TProtocol
 
 from outcry.p2p import open_network, parse_address
-from outcry.p2p._incoming import READS_AT_ONCE, Incoming
 from outcry.p2p._links import PROTOCOL
-from outcry.p2p._tcp import ReadAheadStream
 from outcry.p2p.frames import encode_frame
+from outcry.p2p.transport.incoming import READS_AT_ONCE, Incoming
+from outcry.p2p.transport.tcp import ReadAheadStream
 
 MESSAGES = [(1, bytes([number]) * (number * 37 % 900)) for number in range(100)]
 

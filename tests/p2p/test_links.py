@@ -4,9 +4,10 @@ import pytest
 import trio
 from libp2p.exceptions import BaseLibp2pError
 
-from outcry.p2p import Limits, _frame_reader, _link, _links, _streams, open_network, parse_address
+from outcry.p2p import Limits, _frame_reader, _link, _links, open_network, parse_address
 from outcry.p2p.faults import MessageTooLarge
 from outcry.p2p.frames import FRAME_BYTES_MAX, MESSAGE_BYTES_MAX, encode_frame
+from outcry.p2p.transport import streams
 from tests.waiting import until
 
 PROTOCOL = "/outcry/6e657421/validator/1"
@@ -177,7 +178,7 @@ async def test_heartbeats_keep_an_idle_link_up(open_mesh, monkeypatch):
 async def test_a_peer_that_stops_reading_stalls_one_write_only(
     make_config, stock_host, make_seed, monkeypatch
 ):
-    monkeypatch.setattr(_streams, "WRITE_MS_MAX", 300)
+    monkeypatch.setattr(streams, "WRITE_MS_MAX", 300)
 
     async def never_read(_stream):
         await trio.sleep_forever()

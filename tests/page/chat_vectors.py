@@ -29,10 +29,10 @@ from outcry.chat.message import decode_message
 from outcry.chat.timeline import Heard, Timeline
 from outcry.exchange.types.file_request import KeepFile, sign_file_request
 from outcry.primitives import codec
-from outcry.primitives.cid import RAW, cid_of, to_text
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.human_text import pasted
-from outcry.primitives.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
+from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
+from outcry.primitives.text.human_text import pasted
 
 FILE = Path(__file__).resolve().parents[2] / "web/protocol/test/chat/vectors.json"
 NETWORK, ACCOUNT, SEED = b"n" * 32, b"a" * 20, b"s" * 32

@@ -16,9 +16,9 @@ from outcry.chat.sealed import sign_sealed
 from outcry.exchange.envelope import NOBODY, Scope
 from outcry.exchange.money.accounts import KeyRecord, leaf_of
 from outcry.primitives import codec
-from outcry.primitives.cid import to_text
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import to_text
 from outcry.primitives.merkle import MerkleTree
 from outcry.primitives.statement import statement
 from outcry.primitives.validator_set import CHECKPOINT_DOMAIN

@@ -12,7 +12,7 @@ from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say, Share
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
-from outcry.primitives.cid import from_text
+from outcry.primitives.ipfs.cid import from_text
 from tests.page import chat_vectors
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded, funded_many

@@ -8,10 +8,10 @@ import httpx
 from playwright.sync_api import expect
 
 from outcry import Wallet
-from outcry.client.chain import BALANCE_OF
+from outcry.client.evm.chain import BALANCE_OF
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.calldata import calldata
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import MAINNET, NAME, BrowserWallet, connect, funded, install
 

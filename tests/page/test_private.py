@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 from outcry import Wallet
 from outcry.chat.bodies import Attach, Retract
 from outcry.client.synchronous import Trader
-from outcry.primitives.cid import from_text, to_text
+from outcry.primitives.ipfs.cid import from_text, to_text
 from tests.page import private_vectors
 from tests.page.browser import WAIT_MS, serious_faults
 from tests.page.wallet import connect, funded_many, install

@@ -33,11 +33,12 @@ from outcry.features.loans.types import actions
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.node.keys import NodeKeys
-from outcry.primitives import codec, document
+from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.sealing import allocate, seal
 from outcry.primitives.secp256k1 import EvmKey
+from outcry.primitives.text import document
 from outcry.primitives.validator_set import SET_DOMAIN, SetCertificate, SetSignature, ValidatorSet
 from tests.node.api_people import make_genesis
 

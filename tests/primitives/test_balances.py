@@ -4,9 +4,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import keccak_tree, varint
-from outcry.primitives.anchors import keccak, word
-from outcry.primitives.balances import Balances, ChangesInvalid, balance_leaf, encode_changes
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import keccak, word
+from outcry.primitives.evm.balances import Balances, ChangesInvalid, balance_leaf, encode_changes
+from outcry.primitives.ipfs import varint
 
 TOKENS = 3
 NOTHING = (b"", (0,) * TOKENS)

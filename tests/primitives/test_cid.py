@@ -5,7 +5,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.cid import DAG_PB, cid_of, from_text, is_cid, matches, read_cid, to_text
+from outcry.primitives.ipfs.cid import DAG_PB, cid_of, from_text, is_cid, matches, read_cid, to_text
 
 # The empty directory, as every IPFS tool names it.
 EMPTY_DIRECTORY = b"\x0a\x02\x08\x01"

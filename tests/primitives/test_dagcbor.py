@@ -7,10 +7,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import cid_of, from_text, is_cid, matches, to_text
 from outcry.primitives.codec import Oversized
-from outcry.primitives.dagcbor import Link, NotDagCbor
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of, from_text, is_cid, matches, to_text
+from outcry.primitives.ipfs.dagcbor import Link, NotDagCbor
 
 BIG = 1_000_000
 scalars = (

@@ -7,9 +7,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import dagpb
-from outcry.primitives.cid import DAG_PB, cid_of, to_text
-from outcry.primitives.dagpb import Node, NodeLink, NotDagPb
+from outcry.primitives.ipfs import dagpb
+from outcry.primitives.ipfs.cid import DAG_PB, cid_of, to_text
+from outcry.primitives.ipfs.dagpb import Node, NodeLink, NotDagPb
 
 FIXTURES = json.loads(Path(__file__).parents[1].joinpath("ipld_fixtures.json").read_text())
 VALID = FIXTURES["valid"]["dag-pb"]

@@ -5,7 +5,7 @@ import logging
 import httpx
 import pytest
 
-from outcry.primitives.endpoints import Discreet, shown, without_secrets
+from outcry.primitives.evm.endpoints import Discreet, shown, without_secrets
 
 KEY = "s3cretKeyOfMine"
 

@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import cid_of, read_cid, to_text
-from outcry.primitives.dagcbor import ForeignLink, Link, NotDagCbor
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of, read_cid, to_text
+from outcry.primitives.ipfs.dagcbor import ForeignLink, Link, NotDagCbor
 
 FIXTURES = json.loads(Path(__file__).parents[1].joinpath("ipld_fixtures.json").read_text())
 VALID = FIXTURES["valid"]["dag-cbor"]

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.human_text import composed, harmless, is_harmless, pasted
+from outcry.primitives.text.human_text import composed, harmless, is_harmless, pasted
 
 SCREENSHOT = "Screenshot 2026-01-05 at 10.00.00\u202fAM.png"
 PERSIAN = "\u0645\u06cc\u200c\u062e\u0648\u0627\u0647\u0645"

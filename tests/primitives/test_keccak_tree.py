@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import keccak_tree
-from outcry.primitives.keccak_tree import KeccakTree
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.keccak_tree import KeccakTree
 
 words = st.binary(min_size=32, max_size=32)
 

@@ -9,11 +9,12 @@ from eth_account.messages import encode_typed_data
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import ed25519, hashing, keccak_tree, keystore, secp256k1
-from outcry.primitives.anchors import entry_accumulator, withdrawal_leaf
-from outcry.primitives.durable import replace_file, replacing
-from outcry.primitives.eip712 import Domain, TypedMessage
+from outcry.primitives import ed25519, hashing, keystore, secp256k1
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import entry_accumulator, withdrawal_leaf
+from outcry.primitives.evm.eip712 import Domain, TypedMessage
 from outcry.primitives.keystore import KeystoreUnreadable, WrongPassphrase
+from outcry.primitives.runtime.durable import replace_file, replacing
 from tests.saved_files import SAVED
 
 NETWORK = bytes(range(32))

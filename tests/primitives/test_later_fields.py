@@ -5,8 +5,9 @@ import pytest
 
 from outcry.exchange.types.genesis import MarketRules
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives import codec, document, later_fields
+from outcry.primitives import codec, later_fields
 from outcry.primitives.codec import Malformed, Record
+from outcry.primitives.text import document
 from tests.genesis import make_genesis
 
 

@@ -6,7 +6,7 @@ from typing import Annotated, Literal
 import msgspec
 import pytest
 
-from outcry.primitives.mismatch import mismatch
+from outcry.primitives.text.mismatch import mismatch
 
 TOML = """\
 name = "x"

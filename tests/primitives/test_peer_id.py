@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from outcry.p2p import peer_id_of_seed
 from outcry.p2p.addresses import parse_peer_id
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.peer_id import peer_id_of, public_key_in
+from outcry.primitives.ipfs.peer_id import peer_id_of, public_key_in
 
 
 @given(st.binary(min_size=32, max_size=32))

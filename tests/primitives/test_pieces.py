@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.pieces import PIECE_BYTES, PieceTree, count_pieces, is_piece
+from outcry.primitives.ipfs.pieces import PIECE_BYTES, PieceTree, count_pieces, is_piece
 
 sizes = st.integers(0, 40 * PIECE_BYTES)
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from outcry.primitives import tables
-from outcry.primitives.tables import LineRefused, read_table
+from outcry.primitives.text import tables
+from outcry.primitives.text.tables import LineRefused, read_table
 
 
 def read(text):

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.text_files import (
+from outcry.primitives.text.text_files import (
     TextUnreadable,
     parse_json,
     parse_toml,

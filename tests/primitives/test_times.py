@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.times import read_time
+from outcry.primitives.text.times import read_time
 
 MOMENT_MS = 1_767_607_200_000  # 2026-01-05, 10:00 in UTC
 

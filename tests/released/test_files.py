@@ -13,13 +13,13 @@ import pytest
 
 from outcry.chat.faults import DeviceDamaged
 from outcry.chat.private import Device
-from outcry.cli._evidence import check, read_file
-from outcry.cli.deploy import _begun
 from outcry.cli.faults import EvidenceInvalid
+from outcry.cli.operating.deploy import _begun
+from outcry.cli.operating.evidence_file import check, read_file
 from outcry.client.private_chat._keeper import Notes
 from outcry.devnet.faults import FailureUnreadable, NoCluster, TwinsFileUnreadable
 from outcry.devnet.lab.simulation.failure import read_failure
-from outcry.devnet.lab.simulation.twins import load_failure
+from outcry.devnet.lab.simulation.twins.search import load_failure
 from outcry.devnet.layout import Layout
 from outcry.node.config import load_config
 from outcry.node.faults import ConfigInvalid, GenesisInvalid
@@ -28,7 +28,7 @@ from outcry.node.keys import load_keys
 from outcry.primitives import keystore
 from outcry.primitives.faults import Fault
 from outcry.primitives.keystore import KeystoreUnreadable
-from outcry.settlement._evm_store import FILE_NAME, EvmStore
+from outcry.settlement.embedded.store import FILE_NAME, EvmStore
 from outcry.settlement.faults import EvmStateUnusable, PreparedUnusable
 from outcry.storage import Journal, SlotTaken, import_journal
 from outcry.storage.faults import ExportNewer

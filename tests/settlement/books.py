@@ -2,9 +2,9 @@
 
 from collections.abc import Mapping, Sequence
 
-from outcry.primitives import keccak_tree
-from outcry.primitives.anchors import PART_BYTES_MAX, data_hash, withdrawal_leaf
-from outcry.primitives.balances import Balances, Leaf, encode_changes
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import PART_BYTES_MAX, data_hash, withdrawal_leaf
+from outcry.primitives.evm.balances import Balances, Leaf, encode_changes
 from outcry.settlement import RollupStatement, publication
 from outcry.settlement.publication import PublishedWithdrawal
 from tests.settlement.conftest import Bench

@@ -22,7 +22,8 @@ from web3.exceptions import ContractLogicError
 from web3.types import RPCEndpoint
 
 from outcry.devnet.processes import reserve_port
-from outcry.primitives import anchors, bls
+from outcry.primitives import bls
+from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import (
     Deployer,

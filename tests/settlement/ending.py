@@ -6,10 +6,10 @@ import pytest
 from msgspec import structs
 from web3.exceptions import ContractLogicError
 
-from outcry.primitives.annex import Annex, encode_annex
-from outcry.primitives.balances import Balances, encode_changes
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.annex import Annex, encode_annex
+from outcry.primitives.evm.balances import Balances, encode_changes
+from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.notes.claims import (
     OpeningClaim,
     TransactionClaim,

@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import coincurve
 
-from outcry.primitives.anchors import keccak
+from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.secp256k1 import EvmKey
 
 SIGN = "/api/v1/eth1/sign/"

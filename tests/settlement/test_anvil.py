@@ -5,8 +5,9 @@ import subprocess
 import httpx
 import pytest
 
-from outcry.primitives import anchors, bls
-from outcry.primitives.balances import balance_leaf
+from outcry.primitives import bls
+from outcry.primitives.evm import anchors
+from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.settlement import Chain, Deployer, RollupStatement, TokenPlan, dev_key, wait_ready
 from outcry.settlement.anvil import anvil_command

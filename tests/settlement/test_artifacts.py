@@ -9,8 +9,8 @@ import pytest
 
 from outcry.settlement import artifacts
 from outcry.settlement.compile import COMPILER_VERSION, ROOM, compile_contract
+from outcry.settlement.deploying.preparation import vault_creation
 from outcry.settlement.faults import ArtifactUnreadable, CompilerMissing
-from outcry.settlement.preparation import vault_creation
 
 
 @pytest.mark.parametrize("name", artifacts.CONTRACTS)

@@ -9,7 +9,7 @@ from eth.vm.forks.prague.computation import PRAGUE_PRECOMPILES
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER, PRIME, to_word
-from outcry.settlement._bn254_precompiles import BN254_PRECOMPILES
+from outcry.settlement.embedded.bn254_precompiles import BN254_PRECOMPILES
 from tests.primitives.bn254.twist import strangers
 
 ADD, MULTIPLY, PAIRING = (bytes(19) + bytes([place]) for place in (6, 7, 8))

@@ -8,7 +8,7 @@ import threading
 import pytest
 import trio
 
-from outcry.primitives import anchors, log_spans
+from outcry.primitives.evm import anchors, log_spans
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import (
     Chain,

@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from outcry.primitives.anchors import signers_hash, word
+from outcry.primitives.evm.anchors import signers_hash, word
 from outcry.settlement import (
     Deployer,
     Gift,

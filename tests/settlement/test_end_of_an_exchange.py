@@ -4,7 +4,7 @@ import pytest
 
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.primitives.anchors import data_hash
+from outcry.primitives.evm.anchors import data_hash
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits, publication
 from tests.exchange.staking_world import StakingWorld

@@ -12,8 +12,8 @@ import trio
 from structlog.testing import capture_logs
 from web3.exceptions import ContractLogicError
 
-from outcry.primitives import anchors
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm import anchors
+from outcry.primitives.evm.calldata import calldata
 from outcry.settlement import Chain, Deployment, Exits, _outcome, dev_key, inspect
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement.faults import (

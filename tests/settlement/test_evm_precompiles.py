@@ -8,8 +8,8 @@ from eth.vm.forks.prague.computation import PRAGUE_PRECOMPILES, PragueComputatio
 from py_arkworks_bls12381 import G1Point, G2Point
 
 from outcry.primitives import bls
-from outcry.settlement._evm_chain import EmbeddedChain
-from outcry.settlement._evm_precompiles import PRECOMPILES
+from outcry.settlement.embedded.bls_precompiles import PRECOMPILES
+from outcry.settlement.embedded.chain import EmbeddedChain
 
 MODULUS = (
     0x1A0111EA397FE69A_4B1BA7B6434BACD7_64774B84F38512BF << 192

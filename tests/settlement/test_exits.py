@@ -9,8 +9,8 @@ from contextlib import ExitStack
 
 import pytest
 
-from outcry.cli.exit_chain import ENTRY, keccak
-from outcry.cli.exits import program
+from outcry.cli.exits.commands import program
+from outcry.cli.exits.exit_chain import ENTRY, keccak
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Exits
 from outcry.settlement.faults import TransactionReverted

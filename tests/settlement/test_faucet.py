@@ -4,9 +4,10 @@ import httpx
 import pytest
 from web3 import Web3
 
-from outcry.primitives import anchors, bls
+from outcry.primitives import bls
+from outcry.primitives.evm import anchors
 from outcry.settlement import Deployer, artifacts, dev_key
-from outcry.settlement._evm_faucet import GAS_WEI, SERVINGS_PER_MINUTE_MAX, TOKENS_GIVEN
+from outcry.settlement.embedded.faucet import GAS_WEI, SERVINGS_PER_MINUTE_MAX, TOKENS_GIVEN
 from tests.settlement.conftest import BTC, USD, evm_here
 
 NEWCOMER = Web3.to_checksum_address("0x" + "5a" * 20)

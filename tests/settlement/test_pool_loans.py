@@ -5,9 +5,9 @@ from random import Random
 import pytest
 from msgspec import structs
 
-from outcry.primitives.annex import Loans
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.annex import Loans
+from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import OpeningClaim, exit_context
 from outcry.primitives.notes.development import development_keys

@@ -3,9 +3,9 @@
 import pytest
 from msgspec import structs
 
-from outcry.primitives.anchors import keccak
 from outcry.primitives.bn254.field import ORDER, to_word
-from outcry.primitives.calldata import calldata
+from outcry.primitives.evm.anchors import keccak
+from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.notes.claims import TransactionClaim, exit_context, payment_context
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.pool import notes_call, open_call

@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.anchors import PART_BYTES_MAX
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.anchors import PART_BYTES_MAX
 from outcry.settlement import publication
 from outcry.settlement.faults import PublicationInvalid
 from outcry.settlement.publication import PublishedWithdrawal

@@ -2,11 +2,11 @@
 
 import pytest
 
-from outcry.primitives import anchors
+from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, TokenDeployment, dev_key, inspect
+from outcry.settlement.deploying.trial import try_token
 from outcry.settlement.faults import TokenUnsound
-from outcry.settlement.trial import try_token
 
 NOBODY = b"\x42" * 20
 FEE, REFUSES, _, _, LIES, TAKES_MORE = range(1, 7)

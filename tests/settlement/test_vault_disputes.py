@@ -2,7 +2,8 @@
 
 import pytest
 
-from outcry.primitives import anchors, bls
+from outcry.primitives import bls
+from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits
 from outcry.settlement.publication import PublishedWithdrawal

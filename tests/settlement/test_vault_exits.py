@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.primitives import anchors, keccak_tree
-from outcry.primitives.balances import Balances, encode_changes
-from outcry.primitives.eip712 import vault_separator
+from outcry.primitives.evm import anchors, keccak_tree
+from outcry.primitives.evm.balances import Balances, encode_changes
+from outcry.primitives.evm.eip712 import vault_separator
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import dev_key
 from outcry.settlement.exits import EXIT_OFFER

@@ -10,9 +10,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from outcry.primitives import anchors, keccak_tree
-from outcry.primitives.balances import balance_leaf
 from outcry.primitives.bn254.field import ORDER, to_word
+from outcry.primitives.evm import anchors, keccak_tree
+from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.notes.claims import TransactionClaim
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.compile import ROOM, compile_contract

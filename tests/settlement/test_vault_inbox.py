@@ -4,7 +4,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from outcry.primitives import anchors
+from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import dev_key
 

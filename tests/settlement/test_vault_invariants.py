@@ -16,8 +16,8 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from outcry.primitives import anchors, keccak_tree
-from outcry.primitives.balances import Balances, encode_changes
+from outcry.primitives.evm import anchors, keccak_tree
+from outcry.primitives.evm.balances import Balances, encode_changes
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import dev_key, wait_ready
 from outcry.settlement.anvil import anvil_command

@@ -6,11 +6,13 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from outcry.primitives import anchors, bls
+from outcry.primitives import bls
+from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import RollupStatement, _evm_chain, artifacts
-from outcry.settlement._evm_rpc import Rpc
-from outcry.settlement._evm_server import EvmServer
+from outcry.settlement import RollupStatement, artifacts
+from outcry.settlement.embedded import chain as _evm_chain
+from outcry.settlement.embedded.rpc import Rpc
+from outcry.settlement.embedded.server import EvmServer
 
 ACCOUNT = checksum_address(b"\x11" * 20)
 IDENTITY_KEY, IDENTITY_SIGNATURE = bytes(128), bytes(256)

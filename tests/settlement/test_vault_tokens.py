@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.primitives import anchors
+from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
 
 ACCOUNT = b"\x11" * 20

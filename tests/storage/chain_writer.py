@@ -3,8 +3,8 @@
 import sys
 from pathlib import Path
 
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import (
     BlockRow,
     ChainRecord,

@@ -10,9 +10,9 @@ from unittest.mock import patch
 
 import pytest
 
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import cid_of
-from outcry.primitives.dagcbor import Link
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.ipfs.dagcbor import Link
 from outcry.storage import BlockRow, ChainRecord, ChatRow, Draft, Freed, Index, Pin, _steps
 from outcry.storage.faults import BlockMissing
 

@@ -6,17 +6,18 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import dagcbor, dagpb
-from outcry.primitives.cid import DAG_PB, RAW, cid_of
-from outcry.primitives.dagcbor import Link
-from outcry.primitives.dagpb import Node
-from outcry.primitives.unixfs import Profile
-from outcry.storage import ArchiveReader, Index, QueryInvalid, dag, export_heights, write_archive
+from outcry.primitives.ipfs import dagcbor, dagpb
+from outcry.primitives.ipfs.cid import DAG_PB, RAW, cid_of
+from outcry.primitives.ipfs.dagcbor import Link
+from outcry.primitives.ipfs.dagpb import Node
+from outcry.primitives.ipfs.unixfs import Profile
+from outcry.storage import ArchiveReader, Index, QueryInvalid, export_heights, write_archive
 from outcry.storage.archive import export_dag, import_archive
 from outcry.storage.blockstore import BLOCK_BYTES_MAX
-from outcry.storage.dag import walk
 from outcry.storage.faults import ArchiveInvalid, BlockMissing
-from outcry.storage.unixfs import import_file, read_file
+from outcry.storage.ipfs import dag
+from outcry.storage.ipfs.dag import walk
+from outcry.storage.ipfs.unixfs import import_file, read_file
 from tests.storage.file_contents import numbers
 
 DATA = b"hello"

@@ -3,7 +3,7 @@
 import apsw
 import pytest
 
-from outcry.primitives.cid import RAW, cid_of
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import BLOCK_BYTES_MAX, BlockDamaged, BlockMismatch, Index
 from outcry.storage.faults import BlockOversized
 

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import BlockRow, ChainRecord, Index, TradeRow
 from outcry.storage.candles import INTERVALS_MS, STORED_MS, last_day
 

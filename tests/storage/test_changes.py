@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from outcry.primitives.cid import RAW, cid_of
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import Index, _steps
 from tests.storage.crashes import every_crash
 

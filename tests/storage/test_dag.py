@@ -2,13 +2,13 @@
 
 import pytest
 
-from outcry.primitives import dagcbor, dagpb
-from outcry.primitives.cid import DAG_CBOR, DAG_PB, RAW, cid_of
-from outcry.primitives.dagcbor import Link
-from outcry.primitives.dagpb import Node, NodeLink
-from outcry.storage import dag
-from outcry.storage.dag import links, walk
+from outcry.primitives.ipfs import dagcbor, dagpb
+from outcry.primitives.ipfs.cid import DAG_CBOR, DAG_PB, RAW, cid_of
+from outcry.primitives.ipfs.dagcbor import Link
+from outcry.primitives.ipfs.dagpb import Node, NodeLink
 from outcry.storage.faults import BlockMissing, DagInvalid
+from outcry.storage.ipfs import dag
+from outcry.storage.ipfs.dag import links, walk
 
 
 class Blocks(dict):

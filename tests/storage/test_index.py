@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import (
     QUERY_ROWS_MAX,
     BlockMismatch,

@@ -6,12 +6,12 @@ it in other tests.
 
 import pytest
 
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import RAW, cid_of, to_text
-from outcry.primitives.dagcbor import Link
-from outcry.storage import ipfs_daemon
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
+from outcry.primitives.ipfs.dagcbor import Link
 from outcry.storage.faults import DaemonRefused, DaemonUnusable
-from outcry.storage.ipfs_daemon import PINS_ITEMS_MAX, IpfsDaemon
+from outcry.storage.ipfs import daemon as ipfs_daemon
+from outcry.storage.ipfs.daemon import PINS_ITEMS_MAX, IpfsDaemon
 from tests.ipfs import KINDS, RecordedDaemon, ask, is_pinned, running_ipfs
 
 

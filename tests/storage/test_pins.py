@@ -6,9 +6,9 @@ import time
 import apsw
 import pytest
 
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import RAW, cid_of
-from outcry.primitives.dagcbor import Link
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import RAW, cid_of
+from outcry.primitives.ipfs.dagcbor import Link
 from outcry.storage import Freed, Index, Pin, QueryInvalid, _steps
 from outcry.storage.faults import BlockDamaged, BlockMissing, DagInvalid, PinsFull, PinUnknown
 from tests.storage.crashes import every_crash

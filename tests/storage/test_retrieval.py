@@ -4,10 +4,10 @@
 import pytest
 import trio
 
-from outcry.primitives.cid import RAW, cid_of
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import BlocksUnavailable, retrieve
-from outcry.storage.retrieval import BATCH_BLOCKS, PEERS_ASKED_MAX
+from outcry.storage.ipfs.retrieval import BATCH_BLOCKS, PEERS_ASKED_MAX
 
 BLOCKS = {cid_of(data, RAW): data for data in (bytes([n % 256, n // 256]) * 50 for n in range(900))}
 

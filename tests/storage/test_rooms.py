@@ -1,6 +1,6 @@
 """The index knows how community rooms were at any time, and who looked after them."""
 
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import BlockRow, ChainRecord, KeyRow, RoomRow
 
 

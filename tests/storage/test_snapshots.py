@@ -4,7 +4,7 @@ import resource
 
 import pytest
 
-from outcry.primitives.cid import RAW, cid_of
+from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import SnapshotFolder, SnapshotMalformed
 from outcry.storage.archive import ArchiveReader
 from outcry.storage.snapshots import CHUNK_BYTES, SNAPSHOTS_KEPT_ITEMS

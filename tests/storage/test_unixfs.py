@@ -9,14 +9,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives import dagcbor, dagpb, protobuf
-from outcry.primitives.cid import DAG_PB, RAW, cid_of, from_text
-from outcry.primitives.dagpb import Node, NodeLink
-from outcry.primitives.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Profile
-from outcry.storage import Index, dag, unixfs
-from outcry.storage.dag import walk
+from outcry.primitives.ipfs import dagcbor, dagpb, protobuf
+from outcry.primitives.ipfs.cid import DAG_PB, RAW, cid_of, from_text
+from outcry.primitives.ipfs.dagpb import Node, NodeLink
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Profile
+from outcry.storage import Index
 from outcry.storage.faults import BlockMissing, FileInvalid
-from outcry.storage.unixfs import import_file, read_file
+from outcry.storage.ipfs import dag, unixfs
+from outcry.storage.ipfs.dag import walk
+from outcry.storage.ipfs.unixfs import import_file, read_file
 from tests.storage.crashes import every_crash
 from tests.storage.file_contents import numbers
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.primitives.cid import from_text
-from outcry.primitives.unixfs import UNIXFS_V0
-from outcry.storage.unixfs import import_file
+from outcry.primitives.ipfs.cid import from_text
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0
+from outcry.storage.ipfs.unixfs import import_file
 from tests.kubo import open_kubo
 from tests.storage.file_contents import numbers
 

@@ -5,9 +5,9 @@ from dataclasses import replace
 import apsw
 import pytest
 
-from outcry.primitives import dagcbor
-from outcry.primitives.cid import RAW, cid_of
-from outcry.primitives.dagcbor import Link
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import RAW, cid_of
+from outcry.primitives.ipfs.dagcbor import Link
 from outcry.storage import BlockRow, ChainRecord, ChatRow, Finding, IndexView
 from outcry.storage.faults import IndexDamaged, IndexMismatch, IndexMissing, SchemaMismatch
 

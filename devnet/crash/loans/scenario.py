@@ -14,7 +14,7 @@ from typing import Final
 import trio
 
 from outcry.client import ClientFault, Viewer, text
-from outcry.client._polling import poll
+from outcry.client.transport.polling import poll
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.crash.loans import checks

@@ -18,8 +18,8 @@ from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.replay import replay
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives.durable import replace_file
 from outcry.primitives.faults import Fault
+from outcry.primitives.runtime.durable import replace_file
 
 AGREE_S_MAX: Final = 90.0  # how long all nodes may take to reach one height
 DRAIN_S_MAX: Final = 60.0  # how long the last orders may take

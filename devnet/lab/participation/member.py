@@ -50,7 +50,7 @@ from outcry.features.staking.service.participation import Participation
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, first_upgrades
 from outcry.primitives import codec
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 
 CHAIN_BLOCKS_ITEMS_MAX = (
     128  # blocks in one answer, as in `node.sync.wire`; the rest is asked again

@@ -18,9 +18,9 @@ from outcry.exchange.types.network import NodeRecord, ValidatorGenesis
 from outcry.exchange.types.registration import prove_keys
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.hashing import digest
-from outcry.primitives.peer_id import peer_id_of
+from outcry.primitives.ipfs.peer_id import peer_id_of
 from outcry.primitives.secp256k1 import EvmKey
 
 XOM = 10**8  # units of the stake token

@@ -18,7 +18,7 @@ from outcry.devnet.lab.participation.operators import Operator
 from outcry.exchange.types.actions import Action, Leave, TopUp, Unjail
 from outcry.exchange.types.registration import RegistrationView
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 VOTE_BYTES_MAX = 512
 LATE_ROUNDS = 20  # idle rounds by which the late come too late: twice what is accepted

@@ -26,7 +26,7 @@ from outcry.consensus.participation import (
 )
 from outcry.consensus.report import ReportLink
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
 
 EPOCH_BLOCKS = 10_000

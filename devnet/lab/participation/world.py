@@ -54,9 +54,9 @@ from outcry.exchange.types.genesis import (
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.features.staking.rules.rewards import reserve_address
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import cid_of
 
 EPOCH_MS = 60_000  # as in a devnet; virtual, so it costs nothing
 log = structlog.get_logger(__name__)

@@ -42,8 +42,8 @@ from outcry.devnet.lab.simulation.set_plan import SetPlan
 from outcry.devnet.lab.simulation.standin import StandInKey
 from outcry.devnet.lab.simulation.standin import verify as stand_in_verify
 from outcry.primitives import codec, ed25519
-from outcry.primitives.cid import cid_of
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import cid_of
 
 EVENTS_PER_FLUSH_MAX = 512  # more wait for the next flush, as in `node.agreement.driver`
 CHAIN_BLOCKS_ITEMS_MAX = (

@@ -28,12 +28,13 @@ from outcry.consensus.certificate import Timeout, Vote, VoteSignature, sign_time
 from outcry.consensus.checkpoint import CheckpointVote, sign_checkpoint
 from outcry.consensus.report import REPORT_ITEMS_MAX, ReportLink, decode_link, link_hash, sign_link
 from outcry.devnet.lab.simulation.set_lies import SetLies, with_change
-from outcry.primitives import codec, dagcbor
-from outcry.primitives.cid import cid_of
+from outcry.primitives import codec
 from outcry.primitives.codec import Record
-from outcry.primitives.dagcbor import Link, NotDagCbor
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.ipfs.dagcbor import Link, NotDagCbor
 
 HABITS = (
     "equivocate",

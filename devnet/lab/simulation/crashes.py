@@ -30,9 +30,9 @@ from outcry.consensus import (
 )
 from outcry.consensus.certificate import Timeout, Vote
 from outcry.devnet.lab.simulation.checks import MESSAGE_BYTES_MAX, OneSignaturePerSlot
-from outcry.devnet.lab.simulation.full_files import OpenJournal, open_journal
-from outcry.devnet.lab.simulation.full_fleet import START_MS, FullFleet
-from outcry.devnet.lab.simulation.full_node import FullNode
+from outcry.devnet.lab.simulation.full.files import OpenJournal, open_journal
+from outcry.devnet.lab.simulation.full.fleet import START_MS, FullFleet
+from outcry.devnet.lab.simulation.full.node import FullNode
 from outcry.devnet.lab.simulation.node import Outgoing, ProcessEnded
 from outcry.primitives import codec
 

@@ -18,9 +18,9 @@ from outcry.devnet.faults import FailureUnreadable, ReplayDiffers
 from outcry.devnet.lab.simulation.scenario import Scenario
 from outcry.devnet.lab.simulation.world import World
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.durable import replace_file
 from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
-from outcry.primitives.text_files import TextUnreadable, to_text
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.text.text_files import TextUnreadable, to_text
 
 FORMAT = "outcry/simulation-failure/1"
 FILE_BYTES_MAX = 1 << 30  # a larger file is refused with E911

@@ -19,7 +19,7 @@ def fleet_for(scenario: Scenario) -> Fleet:
         )
     if scenario.nodes == "full":
         # Imported here: the agreement alone needs neither SQLite nor the exchange.
-        from outcry.devnet.lab.simulation.full_fleet import FullFleet
+        from outcry.devnet.lab.simulation.full.fleet import FullFleet
 
         return FullFleet(
             scenario.powers,

@@ -15,9 +15,10 @@ import msgspec
 from outcry.consensus import BLOCK_BYTES_MAX, Block, Committee, Kind, Signer, ValidatorSet
 from outcry.consensus.certificate import sign_timeout, sign_vote
 from outcry.consensus.set_agreement import SetVote, sign_set
-from outcry.primitives import codec, dagcbor
+from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.validator_set import SetCertificate
 
 SET_HABITS = ("intrude", "split-sets", "stale-changes", "stale-sets")

@@ -34,8 +34,8 @@ from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import disk_room
 from outcry.node.reading import read
 from outcry.primitives import codec
-from outcry.primitives.cid import is_cid, to_text
-from outcry.primitives.pieces import PIECE_BYTES, PieceTree
+from outcry.primitives.ipfs.cid import is_cid, to_text
+from outcry.primitives.ipfs.pieces import PIECE_BYTES, PieceTree
 from outcry.storage import BlocksUnavailable, FileInvalid, FileReader, Index
 from outcry.storage.faults import (
     BlockDamaged,

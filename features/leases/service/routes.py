@@ -7,10 +7,10 @@ import msgspec
 from outcry.answers.files import LeasesOfAccount, LeasesOfFile, LeaseView
 from outcry.features.leases.rules import LeasedFile, Leases
 from outcry.features.staking.types.errors import NoStaking
-from outcry.node.api.face import NodeFace
+from outcry.node.api.node_interface import NodeFace
 from outcry.node.api.route import Call, Nothing, Route
 from outcry.node.api.texts import GivenCid, GivenHex20, cid_bytes, hexed, unhexed
-from outcry.primitives.cid import to_text
+from outcry.primitives.ipfs.cid import to_text
 
 LEASES_OF_FILE_ITEMS_MAX: Final = 100  # more are on the next page
 

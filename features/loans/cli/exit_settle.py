@@ -9,7 +9,7 @@ from outcry.cli._connect import open_wallet
 from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, passphrase
 from outcry.cli._output import instant, print_json, print_table, progress
-from outcry.cli._vault import (
+from outcry.cli.exits.vault import (
     KIT_DEFAULT,
     KeysOption,
     RpcOption,

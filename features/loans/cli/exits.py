@@ -9,7 +9,7 @@ from typing import Any, Final
 import typer
 
 from outcry.cli._output import progress
-from outcry.cli._vault import UNSENT, amount_text, money_text, open_pool, pay
+from outcry.cli.exits.vault import UNSENT, amount_text, money_text, open_pool, pay
 from outcry.features.notes.cli.exits import PROOFS_MAX, Leaving
 from outcry.features.notes.client.faults import NoSuchPosition
 from outcry.primitives.secp256k1 import checksum_address

@@ -4,9 +4,9 @@ import os
 from dataclasses import dataclass, replace
 from typing import Final
 
-from outcry.client._polling import poll
 from outcry.client.amounts import Amount
 from outcry.client.genesis import find_token
+from outcry.client.transport.polling import poll
 from outcry.features.loans.client.trader import find_pledge
 from outcry.features.loans.client.viewer import quote_in, terms_or_refusal
 from outcry.features.loans.rules.watch import VOUCHING_MS_MAX

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 import trio
 
-from outcry.client._http import Nodes
+from outcry.client.transport.http import Nodes
 from outcry.features.loans.client.viewer import round_quote_in
 from outcry.features.notes.client.keys import Prover
 from outcry.features.notes.client.log import ProvenLog

@@ -4,10 +4,10 @@ import re
 from pathlib import Path
 
 from outcry.client import amounts
-from outcry.client._outcomes import Outcomes
 from outcry.client._owner import Owner
-from outcry.client._submission import Submission
 from outcry.client.amounts import Amount
+from outcry.client.envelopes.outcomes import Outcomes
+from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import UnknownSymbol
 from outcry.client.genesis import find_token
 from outcry.exchange.types.network import NetworkGenesis

@@ -21,7 +21,7 @@ from outcry.primitives.notes.deeds import Quote, by_slot
 if TYPE_CHECKING:
     from msgspec import Struct
 
-    from outcry.client._http import Nodes
+    from outcry.client.transport.http import Nodes
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.features.loans.rules.terms import LoanTerms
 

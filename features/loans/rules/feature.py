@@ -28,8 +28,8 @@ from outcry.features.loans.rules.watch import Watch, WatchRecord
 from outcry.features.loans.types.actions import Bid, Deal, Enlist, Expose, HandKey, Liquidate, Vouch
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.rules.limits import Rate
-from outcry.primitives import annex
 from outcry.primitives.codec import Bytes20, Record, Unsigned
+from outcry.primitives.evm import annex
 from outcry.primitives.notes.deeds import Change, Quote, by_slot
 from outcry.primitives.notes.entries import Dealing, Round, decode_entry, hidden_by
 from outcry.primitives.sections import Form

@@ -21,9 +21,9 @@ from outcry.node.config import Config
 from outcry.node.keys import NodeKeys
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Record
-from outcry.primitives.durable import replace_file
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes.deeds import Sealed
+from outcry.primitives.runtime.durable import replace_file
 from outcry.privacy.loans.keeper import Keeper
 from outcry.settlement.faults import WatchKeysUnusable
 

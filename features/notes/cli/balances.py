@@ -23,7 +23,7 @@ from outcry.features.notes.cli.shielded_wallet import (
     with_purse,
     with_viewer,
 )
-from outcry.primitives.human_text import harmless
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from outcry.cli._findings import Finding, blamed, ok
+from outcry.cli.doctor.findings import Finding, blamed, ok
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.notes.service.key_file import KeyFile
 from outcry.features.notes.service.service import carrier_fees, check_kernel

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Final
 
 from outcry.cli._output import counted, progress
-from outcry.cli._vault import KEYS_FILE, KIT_DEFAULT
+from outcry.cli.exits.vault import KEYS_FILE, KIT_DEFAULT
 from outcry.client import Wallet
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.formulas import NO_ORIGIN

@@ -122,7 +122,7 @@ def text_of(given: str) -> str:
 
 def read_file(path: Path, bytes_max: int) -> str:
     """Errors: BadParameter, exit code 2."""
-    from outcry.primitives.text_files import TextUnreadable, read_text
+    from outcry.primitives.text.text_files import TextUnreadable, read_text
 
     try:
         return read_text(path, bytes_max=bytes_max)

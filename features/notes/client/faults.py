@@ -19,7 +19,7 @@ ClientFault
 """
 
 from outcry.client.faults import ClientFault
-from outcry.primitives.endpoints import shown
+from outcry.primitives.evm.endpoints import shown
 
 
 class NoPool(ClientFault, code="E181"):

@@ -15,8 +15,8 @@ from typing import Final
 
 import trio
 
-from outcry.client._http import Nodes
 from outcry.client.faults import ClientFault, NodeMisbehaved
+from outcry.client.transport.http import Nodes
 from outcry.features.notes.client.cache import put_file
 from outcry.features.notes.client.faults import NoProvingKeys
 from outcry.features.notes.client.log import ProvenLog

@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Final
 import msgspec
 import trio
 
-from outcry.client._http import Nodes
 from outcry.client.faults import (
     ClientFault,
     NodeMisbehaved,
@@ -22,6 +21,7 @@ from outcry.client.faults import (
     RefusedByNode,
     Unanswered,
 )
+from outcry.client.transport.http import Nodes
 from outcry.features.notes.client.cache import Shelf
 from outcry.features.notes.client.faults import LogUnproven, NoPool, NoSuchEntry
 from outcry.features.notes.client.progress import FETCHING, SIGNING, Stages

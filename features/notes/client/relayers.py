@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Final, Protocol
 
 import trio
 
-from outcry.client._http import Nodes
-from outcry.client._outcomes import EXECUTED_DEADLINE_S
-from outcry.client._polling import poll
-from outcry.client._submission import EXECUTED, LIFETIME_BLOCKS
+from outcry.client.envelopes.meanings import meaning
+from outcry.client.envelopes.outcomes import EXECUTED_DEADLINE_S
+from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS
 from outcry.client.faults import NodeUnreachable, RefusedByNode, Unanswered
-from outcry.client.meanings import meaning
+from outcry.client.transport.http import Nodes
+from outcry.client.transport.polling import poll
 from outcry.client.viewer import open_nodes
 from outcry.client.views import EnvelopeView
 from outcry.features.notes.client.unproven import makes_sense

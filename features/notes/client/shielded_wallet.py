@@ -11,11 +11,11 @@ from typing import Final, Self
 import trio
 
 from outcry.client import amounts
-from outcry.client._polling import poll
 from outcry.client.amounts import Amount
 from outcry.client.faults import InvalidKey
 from outcry.client.genesis import check_receiver, find_token
 from outcry.client.trader import Trader
+from outcry.client.transport.polling import poll
 from outcry.features.loans.client.borrower import Borrower
 from outcry.features.loans.client.lender import Lender
 from outcry.features.loans.rules.terms import note_tokens

@@ -10,11 +10,11 @@ from typing import Final
 import trio
 
 from outcry.client import amounts
-from outcry.client._http import Nodes
 from outcry.client._logs import get_logger
-from outcry.client._under_way import Notes
 from outcry.client.amounts import Amount
+from outcry.client.evm.pending import Notes
 from outcry.client.trader import Trader
+from outcry.client.transport.http import Nodes
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
 from outcry.features.notes.client.faults import (

@@ -12,8 +12,8 @@ from typing import Final, Generic
 import msgspec
 import trio
 
-from outcry.client._polling import poll
 from outcry.client.faults import ClientFault, NodeUnreachable, RefusedByNode
+from outcry.client.transport.polling import poll
 from outcry.features.notes.client.faults import Unsettled
 from outcry.features.notes.client.holdings import Holdings
 from outcry.features.notes.client.keys import Prover

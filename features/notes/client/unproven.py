@@ -3,8 +3,8 @@
 import re
 from typing import Final
 
-from outcry.client._http import Nodes
 from outcry.client.faults import NodeMisbehaved
+from outcry.client.transport.http import Nodes
 from outcry.features.notes.types.responses import PoolView
 
 _NUMBERS: Final = range(1 << 62)

@@ -10,7 +10,7 @@ from outcry.features.notes.client.progress import Stages, silent
 from outcry.features.notes.types.responses import PoolView
 
 if TYPE_CHECKING:
-    from outcry.client._http import Nodes
+    from outcry.client.transport.http import Nodes
     from outcry.client.viewer import Viewer
     from outcry.client.wallet import Wallet
     from outcry.exchange.types.network import NetworkGenesis

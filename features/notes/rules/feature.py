@@ -46,9 +46,9 @@ from outcry.features.notes.types.errors import (
     TreeFull,
 )
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
-from outcry.primitives.annex import Annex
 from outcry.primitives.bn254.field import is_scalar
 from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.evm.annex import Annex
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Shielding
 from outcry.primitives.sections import Form, Unreadable

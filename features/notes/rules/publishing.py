@@ -13,7 +13,7 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.features.notes.rules.log import Log
 from outcry.features.notes.types.errors import PoolBusy
-from outcry.primitives.annex import Annex, Loans
+from outcry.primitives.evm.annex import Annex, Loans
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.keys import VerifyingKeys
 

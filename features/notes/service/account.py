@@ -28,7 +28,7 @@ from outcry.node.faults import ReceiptMissing
 from outcry.node.orders.groups import Groups
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.eip712 import Domain
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX

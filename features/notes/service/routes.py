@@ -13,8 +13,8 @@ from starlette.responses import Response
 from outcry.features.loans.types.actions import Deal
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.responses import CarriedView, PoolView
-from outcry.node.api.files import BYTES_MEDIA
 from outcry.node.api.route import JSON, MSGPACK, Call, Media, Nothing, Route
+from outcry.node.api.routes.files import BYTES_MEDIA
 from outcry.node.api.sending import LongAnswer
 from outcry.node.api.texts import GivenHex, GivenNumber, unhexed
 from outcry.node.faults import BadRequest

@@ -8,10 +8,10 @@ import typer
 from outcry.cli._connect import open_trader, open_wallet
 from outcry.cli._option_groups import TraderOptions
 from outcry.cli._output import print_json, say
-from outcry.cli._placing import Placing, placed_rows
+from outcry.cli.order.placing import Placing, placed_rows
 from outcry.features.perpetuals.cli.tables import position_row
 from outcry.primitives.faults import Fault
-from outcry.primitives.human_text import harmless
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from collections.abc import Callable

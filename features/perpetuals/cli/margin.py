@@ -13,9 +13,9 @@ from outcry.cli._options import (
     ShownArgument,
     TokenArgument,
 )
-from outcry.cli._order_options import MarketOption
 from outcry.cli._output import instant, print_json, print_rows
 from outcry.cli._shares import ppm_percent
+from outcry.cli.order.options import MarketOption
 from outcry.features.perpetuals.cli.markets import BeforeOption
 from outcry.features.perpetuals.cli.tables import (
     ask_about,

@@ -10,8 +10,8 @@ from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import LimitOption
 from outcry.cli._output import instant, print_json, print_rows, print_table
 from outcry.cli._shares import ppm_percent
-from outcry.client.words import market_symbol
-from outcry.primitives.human_text import harmless
+from outcry.client.markets.words import market_symbol
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import Grid, PerpetualView, Viewer

@@ -9,7 +9,7 @@ from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._output import print_json, print_rows, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.features.perpetuals.cli.markets import NONE_YET, price_or_none
-from outcry.primitives.human_text import harmless
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import Grid, OracleMarketView, PriceReportView, Viewer

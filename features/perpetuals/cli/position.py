@@ -9,12 +9,12 @@ from outcry.cli._option_groups import App, SendOptions, TraderOptions
 from outcry.cli._options import (
     ShownArgument,
 )
-from outcry.cli._order_options import SideArgument
 from outcry.cli._output import print_json, print_rows
-from outcry.cli._placing import Placing, send_placing, waiting_row
+from outcry.cli.order.options import SideArgument
+from outcry.cli.order.placing import Placing, send_placing, waiting_row
 from outcry.features.perpetuals.cli.markets import PerpetualArgument
 from outcry.features.perpetuals.cli.tables import ask_about, margin_row, position_row, warning
-from outcry.primitives.human_text import harmless
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import BackstopView, MarginView, Trader, Viewer

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from outcry.answers.node import Refusal
-from outcry.client._refusals import order_of
 from outcry.client.amounts import Grid, text
-from outcry.client.known_markets import KnownMarkets
+from outcry.client.envelopes.refusals import order_of
+from outcry.client.markets.known_markets import KnownMarkets
 from outcry.exchange.types.actions import Action, Place, Reduce
 from outcry.exchange.types.faults import InsufficientFunds, MarketHalted, NoLiquidity
 from outcry.features.perpetuals.types.actions import AddMargin, Isolate, RemoveMargin, SetLeverage

@@ -6,12 +6,12 @@ from secrets import token_hex
 from typing import Self
 
 from outcry.client import amounts
-from outcry.client._orders import Orders, exits_by_mark
-from outcry.client._refusals import subaccount_option
-from outcry.client._submission import Submission, Submitter
 from outcry.client.amounts import Amount, Grid
+from outcry.client.envelopes.refusals import subaccount_option
+from outcry.client.envelopes.submission import Submission, Submitter
 from outcry.client.faults import AmountOffGrid
 from outcry.client.genesis import find_token
+from outcry.client.orders.placing import Orders, exits_by_mark
 from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.types.actions import (
     SIZE_LOTS_MAX,

@@ -22,8 +22,8 @@ from outcry.features.perpetuals.types.responses import (
 from outcry.primitives.secp256k1 import checksum_address
 
 if TYPE_CHECKING:
-    from outcry.client._http import Nodes
-    from outcry.client.known_markets import KnownMarkets
+    from outcry.client.markets.known_markets import KnownMarkets
+    from outcry.client.transport.http import Nodes
     from outcry.features.perpetuals.rules.terms import Terms
 
 ROWS_DEFAULT = 100

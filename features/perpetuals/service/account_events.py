@@ -31,7 +31,7 @@ from outcry.features.perpetuals.types.events import (
     MarginMoved,
     PositionChanged,
 )
-from outcry.node.api.markets import side_text
+from outcry.node.api.routes.markets import side_text
 from outcry.node.api.texts import hexed
 
 OwnEvent = (

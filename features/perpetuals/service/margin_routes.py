@@ -33,10 +33,10 @@ from outcry.features.perpetuals.types.responses import (
     PostedView,
     PreviewView,
 )
-from outcry.node.api.accounts import AccountQuery
-from outcry.node.api.markets import Limit, side_text
 from outcry.node.api.refusals import action_refusal
 from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.routes.accounts import AccountQuery
+from outcry.node.api.routes.markets import Limit, side_text
 from outcry.node.api.texts import GivenHex20, GivenNumber, GivenSymbol, hexed, unhexed
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import MARGIN_TOKEN, MarginEntryRow

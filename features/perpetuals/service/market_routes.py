@@ -23,8 +23,8 @@ from outcry.features.perpetuals.types.responses import (
     Perpetuals,
     PerpetualView,
 )
-from outcry.node.api.markets import Limit, market_id, side_text
 from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.routes.markets import Limit, market_id, side_text
 from outcry.node.api.texts import GivenNumber, GivenSymbol, hexed
 from outcry.storage import LiquidationRow
 

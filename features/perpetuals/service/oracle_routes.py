@@ -8,7 +8,7 @@ from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.market_routes import perpetuals_of
 from outcry.features.perpetuals.service.price_notes import price_note
 from outcry.features.perpetuals.types.responses import OracleMarketView, OracleView, PriceReportView
-from outcry.node.api.face import NodeFace
+from outcry.node.api.node_interface import NodeFace
 from outcry.node.api.route import Call, Nothing, Route
 
 

@@ -215,7 +215,7 @@ def check_node_runs(files: NodeFiles, path: Path, height: int) -> None:
 
     Errors: `NodeDown`, `NodeBehind`.
     """
-    from outcry.cli._checks import ask_running, is_of
+    from outcry.cli.doctor.checks import ask_running, is_of
 
     told = ask_running(files.config)
     if told is None or not is_of(told, files.config, files.genesis):

@@ -22,7 +22,7 @@ from outcry.cli._output import (
     waiting_may_end,
 )
 from outcry.cli.faults import NextKeysInUse
-from outcry.cli.init import (
+from outcry.cli.operating.init import (
     API_DEFAULT,
     EVM_DEFAULT,
     LIGHT_SCRYPT_N,

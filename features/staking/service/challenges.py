@@ -27,7 +27,7 @@ from outcry.features.staking.service.remembered import ChallengesRecord, Questio
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest
-from outcry.primitives.pieces import PIECE_BYTES, count_pieces, is_piece
+from outcry.primitives.ipfs.pieces import PIECE_BYTES, count_pieces, is_piece
 
 _PICK: Final = "outcry/storage-challenge/1"
 

@@ -51,9 +51,9 @@ from outcry.node.keys import (
     retired_keystore,
     take_unused_note,
 )
-from outcry.primitives.durable import sync_directory
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.keystore import KeystoreUnreadable, WrongPassphrase
+from outcry.primitives.runtime.durable import sync_directory
 from outcry.storage import Succession, following_journal, retired_journal, succession
 
 log = structlog.get_logger(__name__)

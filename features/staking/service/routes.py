@@ -11,8 +11,8 @@ from outcry.features.staking.types.responses import (
     SealingView,
     ValidatorView,
 )
-from outcry.node.api.markets import Limit
 from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.routes.markets import Limit
 from outcry.node.api.texts import GivenNumber
 
 PROOFS: Final = 100

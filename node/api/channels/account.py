@@ -8,18 +8,18 @@ from outcry.answers.account_events import (
     AccountUpdate,
     EventView,
 )
-from outcry.node.api.account_state import (
+from outcry.node.api.channels.account_events import Names, tell_block, tell_fees
+from outcry.node.api.channels.quiet import Quiet
+from outcry.node.api.hub import Change, Publish, Snapshot
+from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.routes.account_state import (
     account_view,
     balances,
     open_orders,
     parent_orders,
     waiting_orders,
 )
-from outcry.node.api.channels.quiet import Quiet
-from outcry.node.api.channels.telling import Names, tell_block, tell_fees
-from outcry.node.api.face import NodeFace
-from outcry.node.api.hub import Change, Publish, Snapshot
-from outcry.node.api.offers import offers
+from outcry.node.api.routes.offers import offers
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update

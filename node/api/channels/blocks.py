@@ -4,15 +4,15 @@ from collections.abc import Collection, Iterator
 from typing import Final
 
 from outcry.answers.blocks import BlocksData, NewBlock, TransactionView
-from outcry.node.api.blocks import newest_blocks
 from outcry.node.api.channels.quiet import Quiet
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
+from outcry.node.api.routes.blocks import newest_blocks
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 from outcry.node.execution.recording import outcomes
-from outcry.primitives.cid import to_text
+from outcry.primitives.ipfs.cid import to_text
 
 SNAPSHOT_BLOCKS: Final = 10
 _TOPIC: Final = Topic("blocks")

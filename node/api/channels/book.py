@@ -18,9 +18,9 @@ import trio
 from outcry.answers.markets import BookData, Level
 from outcry.exchange import BookView as Book
 from outcry.exchange.views import book_checksum
-from outcry.node.api.face import NodeFace
 from outcry.node.api.hub import Change, Publish, Snapshot
-from outcry.node.api.markets import auction_view, market_id
+from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.routes.markets import auction_view, market_id
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 

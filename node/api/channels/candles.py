@@ -6,8 +6,8 @@ from typing import Final
 from outcry.answers.markets import CandlesData
 from outcry.exchange.types.events import Filled
 from outcry.node.api.channels.refreshed import Refreshed
-from outcry.node.api.markets import candle_views, market_id
 from outcry.node.api.route import Services
+from outcry.node.api.routes.markets import candle_views, market_id
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate
 from outcry.storage import CandleRow, Index

@@ -6,9 +6,9 @@ from typing import Final
 from outcry.answers.chat import ChatData, SealedData
 from outcry.chat import ChatService, KeptMessage, Message, Sealed
 from outcry.node.api.channels.quiet import Quiet
-from outcry.node.api.chat import message_views, sealed_views
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
+from outcry.node.api.routes.chat import message_views, sealed_views
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import ChatUpdate, Update

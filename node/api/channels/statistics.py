@@ -5,9 +5,9 @@ from typing import Final
 
 from outcry.answers.markets import StatisticsView
 from outcry.node.api.channels.refreshed import Refreshed
-from outcry.node.api.markets import market_id
 from outcry.node.api.route import Services
-from outcry.node.api.statistics import market_statistics
+from outcry.node.api.routes.markets import market_id
+from outcry.node.api.routes.statistics import market_statistics
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate
 

@@ -7,8 +7,8 @@ from outcry.answers.markets import TradesData, TradeView
 from outcry.exchange.types.events import Filled
 from outcry.node.api.channels.quiet import Quiet
 from outcry.node.api.hub import Change, Publish, Snapshot
-from outcry.node.api.markets import market_id, side_text, trade_view
 from outcry.node.api.route import Services
+from outcry.node.api.routes.markets import market_id, side_text, trade_view
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 from outcry.storage import Index, TradeRow

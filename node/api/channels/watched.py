@@ -11,8 +11,8 @@ from typing import Any, Final
 import structlog
 import trio
 
-from outcry.node.api.face import NodeFace
 from outcry.node.api.hub import Change, Publish, Snapshot
+from outcry.node.api.node_interface import NodeFace
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 

@@ -31,10 +31,10 @@ from outcry.node.execution.state import State, read_state
 from outcry.node.faults import SnapshotInvalid, StorageMismatch
 from outcry.node.sync.snapshots.history import History
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.codec import Malformed, Oversized
-from outcry.primitives.collector import quiet_collector
-from outcry.primitives.dagcbor import Link
+from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.ipfs.dagcbor import Link
+from outcry.primitives.runtime.collector import quiet_collector
 from outcry.storage import (
     BlockRow,
     ChainRecord,

@@ -2,8 +2,8 @@
 #include "curve.h"
 
 #define GROUP g1
-#include "butterflies.inc"
+#include "templates/butterflies.inc"
 #undef GROUP
 
 #define GROUP g2
-#include "butterflies.inc"
+#include "templates/butterflies.inc"

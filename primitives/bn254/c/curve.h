@@ -18,12 +18,12 @@ enum { G1_BYTES = 2 * WORD_BYTES, G2_BYTES = 4 * WORD_BYTES };
 
 #define GROUP g1
 #define FIELD fp
-#include "group.inc"
+#include "templates/group.inc"
 #undef GROUP
 #undef FIELD
 
 #define GROUP g2
 #define FIELD fp2
-#include "group.inc"
+#include "templates/group.inc"
 #undef GROUP
 #undef FIELD

@@ -32,11 +32,11 @@ static const modulus FR = {
 
 #define FIELD fp
 #define MODULUS FP
-#include "prime_field.inc"
+#include "templates/prime_field.inc"
 
 #define FIELD fr
 #define MODULUS FR
-#include "prime_field.inc"
+#include "templates/prime_field.inc"
 
 /* re + im * i, where i * i = -1 */
 typedef struct {

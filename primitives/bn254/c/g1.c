@@ -15,8 +15,8 @@ static const fp CUBE_ROOT = {
     {{0x71930c11d782e155, 0xa6bb947cffbe3323, 0xaa303344d4741444, 0x2c3b3f0d26594943}},
 };
 
-#include "points.inc"
-#include "batch.inc"
-#include "products.inc"
-#include "buckets.inc"
-#include "exports.inc"
+#include "templates/points.inc"
+#include "templates/batch.inc"
+#include "templates/products.inc"
+#include "templates/buckets.inc"
+#include "templates/exports.inc"

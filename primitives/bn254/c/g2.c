@@ -16,8 +16,8 @@ static const fp2 CUBE_ROOT = {
     .re = {{{0x3350c88e13e80b9c, 0x7dce557cdb5e56b9, 0x6001b4b8b615564a, 0x2682e617020217e0}}},
 };
 
-#include "points.inc"
-#include "batch.inc"
-#include "products.inc"
-#include "buckets.inc"
-#include "exports.inc"
+#include "templates/points.inc"
+#include "templates/batch.inc"
+#include "templates/products.inc"
+#include "templates/buckets.inc"
+#include "templates/exports.inc"

@@ -12,7 +12,7 @@ from outcry.chat.private.shapes import (
     NAME_BYTES_MAX,
 )
 from outcry.chat.sealed import admit_sealed
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from tests.chat.private.world import DAY_MS, MINUTE_MS, NETWORK, World
 
 

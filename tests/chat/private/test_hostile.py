@@ -38,7 +38,7 @@ from outcry.chat.private._tending import MEMBERS_ITEMS_MAX
 from outcry.chat.private.shapes import Card, Invitation, Keys, Letter, Note, Payload, Speech, Words
 from outcry.chat.sealed import AdmittedSealed
 from outcry.primitives import codec, ed25519
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 from tests.chat.private.world import DAY_MS, HOUR_MS, NETWORK, Phone, World, changed
 
 

@@ -14,8 +14,8 @@ from outcry.chat.faults import ChatFault
 from outcry.chat.private import Device, Event, Invited, Moved, Outgoing, Said
 from outcry.chat.sealed import AdmittedSealed, Sealed
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.ipfs.cid import cid_of
 
 NETWORK = b"n" * 32
 START_MS = 1_800_000_000_000

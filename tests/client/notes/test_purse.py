@@ -18,8 +18,8 @@ from outcry.client import (
     Wallet,
     synchronous,
 )
-from outcry.client._http import Nodes
-from outcry.client._submission import LIFETIME_BLOCKS
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
+from outcry.client.transport.http import Nodes
 from outcry.features.notes.client import faults, keys, log, relayers, spending
 from outcry.features.notes.client.progress import MERGING
 from outcry.features.notes.client.relayers import NodeCarrier

@@ -24,8 +24,6 @@ from outcry.consensus import (
     Validator,
     decode_block,
 )
-from outcry.consensus._collectors import TimeoutCollector, VoteCollector
-from outcry.consensus._safety import SAFETY_BYTES_MAX, SAFETY_KEY, SAFETY_KIND, SafetyState
 from outcry.consensus.certificate import (
     QuorumCertificate,
     Timeout,
@@ -35,10 +33,12 @@ from outcry.consensus.certificate import (
     sign_timeout,
     sign_vote,
 )
+from outcry.consensus.replica.collectors import TimeoutCollector, VoteCollector
+from outcry.consensus.replica.safety import SAFETY_BYTES_MAX, SAFETY_KEY, SAFETY_KIND, SafetyState
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
+from outcry.primitives.ipfs.cid import cid_of
 
 NETWORK = b"\x0b" * 32
 EPOCH = 1

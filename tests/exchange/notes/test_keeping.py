@@ -12,9 +12,10 @@ from outcry.exchange.types import faults
 from outcry.features.notes.rules import Notes, publishing
 from outcry.features.notes.types.actions import PoolCounters
 from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, PoolBusy
-from outcry.primitives import keccak_tree, sections
-from outcry.primitives.annex import Annex
-from outcry.primitives.balances import balance_leaf
+from outcry.primitives import sections
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.annex import Annex
+from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.nullifiers import Nullifiers
 from tests.exchange.pool_world import FEE, KEYS, STRANGER, WRONG, PoolWorld, filled

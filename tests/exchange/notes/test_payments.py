@@ -21,9 +21,9 @@ from outcry.features.notes.types.errors import (
 )
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.primitives import codec
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Shielding, decode_entry
 from outcry.primitives.notes.formulas import blank_of, note_of, origin_of
 from outcry.primitives.notes.tree import NoteTree

@@ -15,7 +15,7 @@ from outcry.exchange.orders.commitments import (
     WAITING_OWNER_ITEMS_MAX,
 )
 from outcry.node.agreement.driver import UNEXECUTED_BLOCKS_MAX
-from outcry.node.api.blocks import EXPORT_HEIGHTS_MAX
+from outcry.node.api.routes.blocks import EXPORT_HEIGHTS_MAX
 from outcry.node.execution.ledger import UNOPENED_BATCHES_MAX
 from outcry.node.orders.backlog import SHARE_ITEMS_MAX
 from outcry.node.orders.intake import SEAL_LEFT_MS_MIN

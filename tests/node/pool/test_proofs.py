@@ -14,7 +14,7 @@ from outcry.node import worker_pool
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
 from outcry.primitives import groth16
-from outcry.primitives.worker import framed
+from outcry.primitives.runtime.worker import framed
 from tests.exchange.pool_world import WRONG, PoolWorld
 from tests.exchange.recovering import plant
 from tests.node.pool_world import ASKED, BOND, FEE, open_pool_world

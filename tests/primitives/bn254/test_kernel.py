@@ -10,7 +10,7 @@ import pytest
 from outcry.primitives.bn254 import building, kernel
 from outcry.primitives.bn254.building import FAST, PLAIN, BuildFailed
 
-C_FILES = sorted(building.SOURCES.iterdir())
+C_FILES = sorted(building.SOURCES.rglob("*.*"))
 ANSWER = '__attribute__((visibility("default"))) int answer(void) {{ return {}; }}\n'
 
 

@@ -1,4 +1,4 @@
-// Whether validators have signed the state that a node shows, as in `client._proofs`.
+// Whether validators have signed the state that a node shows, as in `client.envelopes.proofs`.
 
 import { encode, unhex } from "./codec.ts";
 import { digest } from "./hashing.ts";

@@ -18,8 +18,8 @@ from typing import Final
 from outcry.features.perpetuals.rules.terms import Terms
 from outcry.features.perpetuals.service.oracle.simulated import Point
 from outcry.node.faults import ConfigInvalid
-from outcry.primitives.tables import LineRefused, Row, read_table
-from outcry.primitives.text_files import TextUnreadable, read_text
+from outcry.primitives.text.tables import LineRefused, Row, read_table
+from outcry.primitives.text.text_files import TextUnreadable, read_text
 
 FILE_BYTES_MAX: Final = 1 << 26  # a longer file is refused with E430
 TIME_MS_MAX: Final = 10 * 365 * 86_400_000  # so is a later time: it would count from 1970

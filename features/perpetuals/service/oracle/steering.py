@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from outcry.features.perpetuals.service.oracle.settings import SourceFault
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
-from outcry.primitives.text_files import TextUnreadable, read_text
+from outcry.primitives.text.text_files import TextUnreadable, read_text
 
 FORMAT: Final = "outcry/steering/1"
 FILE_NAME: Final = "steering.json"

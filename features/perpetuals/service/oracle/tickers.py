@@ -26,8 +26,8 @@ import trio
 
 from outcry.features.perpetuals.service.oracle.source import Quote, Source
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.endpoints import Discreet, without_secrets
-from outcry.primitives.tls import trust_for
+from outcry.primitives.evm.endpoints import Discreet, without_secrets
+from outcry.primitives.runtime.tls import trust_for
 
 if TYPE_CHECKING:
     import httpx

@@ -12,7 +12,7 @@ from outcry.devnet.lab.simulation.agreement_node import NETWORK
 from outcry.devnet.lab.simulation.byzantine import Adversary
 from outcry.devnet.lab.simulation.scenario import Scenario, scenario_from, scenario_json
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 pytestmark = pytest.mark.long
 

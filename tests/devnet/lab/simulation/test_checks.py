@@ -20,7 +20,7 @@ from outcry.devnet.lab.simulation import (
 from outcry.devnet.lab.simulation.agreement_node import NETWORK
 from outcry.devnet.lab.simulation.checks import Facts, all_checks
 from outcry.primitives import codec
-from outcry.primitives.cid import cid_of
+from outcry.primitives.ipfs.cid import cid_of
 
 SEED = 40
 A, B = cid_of(b"a"), cid_of(b"b")

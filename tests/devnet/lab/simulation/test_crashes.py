@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from outcry.devnet.lab.simulation.crashes import run_crash_points
-from outcry.devnet.lab.simulation.full_files import open_journal
+from outcry.devnet.lab.simulation.full.files import open_journal
 from tests.devnet.lab.simulation.time_to_search import turns
 
 pytestmark = pytest.mark.long

@@ -4,8 +4,8 @@ import pytest
 
 from outcry.consensus import Broadcast, FetchChain, FetchEnvelopes, LinkUp, Received, Send, Timing
 from outcry.devnet.lab.simulation.disk import SYNC_MS
-from outcry.devnet.lab.simulation.full_audit import imbalance
-from outcry.devnet.lab.simulation.full_fleet import START_MS, TRADERS, FullFleet
+from outcry.devnet.lab.simulation.full.audit import imbalance
+from outcry.devnet.lab.simulation.full.fleet import START_MS, TRADERS, FullFleet
 from outcry.devnet.lab.simulation.node import DiskFault, FaultyDisk, ProcessEnded
 from outcry.exchange import envelope_id
 from outcry.node.orders.mempool import Mempool

@@ -9,7 +9,7 @@ import msgspec
 import pytest
 from typer.testing import CliRunner
 
-from outcry.cli.devnet import app
+from outcry.cli.devnet.commands import app
 from outcry.devnet.faults import FailureUnreadable, ReplayDiffers, SeedFailed
 from outcry.devnet.lab.simulation import (
     NAMES,

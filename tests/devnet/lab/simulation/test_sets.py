@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from outcry.consensus import Block, Kind, Member, Slot, ValidatorSet, decode_block
-from outcry.consensus import _validity as validity
+from outcry.consensus.replica import validity
 from outcry.consensus.set_agreement import SetCollector, sign_set
 from outcry.devnet.lab.simulation import (
     AgreementFleet,

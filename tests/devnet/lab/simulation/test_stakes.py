@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from outcry.devnet.lab.simulation import Disturbance, World, generate, in_words
-from outcry.devnet.lab.simulation.full_audit import imbalance
-from outcry.devnet.lab.simulation.full_fleet import STAKE_MIN_UNITS, STAKE_STEP_UNITS, FullFleet
-from outcry.devnet.lab.simulation.full_node import FullNode
+from outcry.devnet.lab.simulation.full.audit import imbalance
+from outcry.devnet.lab.simulation.full.fleet import STAKE_MIN_UNITS, STAKE_STEP_UNITS, FullFleet
+from outcry.devnet.lab.simulation.full.node import FullNode
 from outcry.devnet.lab.simulation.scenario import EAGER, FAULTY_PERCENT_MAX, Scenario
 
 pytestmark = pytest.mark.long

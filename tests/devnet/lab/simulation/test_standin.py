@@ -5,8 +5,8 @@ import pytest
 from outcry.consensus import Validator
 from outcry.devnet.lab.simulation import standin
 from outcry.devnet.lab.simulation.standin import SIGNATURE_BYTES, StandInKey, verify
-from outcry.devnet.lab.simulation.twins import Plan
-from outcry.devnet.lab.simulation.twins_world import ED25519, STAND_IN, play
+from outcry.devnet.lab.simulation.twins.search import Plan
+from outcry.devnet.lab.simulation.twins.twins_world import ED25519, STAND_IN, play
 from outcry.primitives import ed25519
 from outcry.primitives.ed25519 import SigningKey
 

@@ -6,15 +6,15 @@ from collections import Counter
 import pytest
 from typer.testing import CliRunner
 
-from outcry.cli.devnet import app
+from outcry.cli.devnet.commands import app
 from outcry.consensus import Replica
-from outcry.consensus._collectors import ProposalCollector, TimeoutCollector
-from outcry.consensus._safety import Safety
-from outcry.consensus._tree import BlockTree
 from outcry.consensus.certificate import TimeoutCertificate, TimeoutSignature, check_quorum
 from outcry.consensus.committee import Committee
+from outcry.consensus.replica.collectors import ProposalCollector, TimeoutCollector
+from outcry.consensus.replica.safety import Safety
+from outcry.consensus.replica.tree import BlockTree
 from outcry.devnet.faults import NoSuchScenario, TwinsFailed, TwinsFileUnreadable
-from outcry.devnet.lab.simulation.twins import (
+from outcry.devnet.lab.simulation.twins.search import (
     Plan,
     describe,
     guarded,
@@ -22,8 +22,8 @@ from outcry.devnet.lab.simulation.twins import (
     sweep,
     write_failure,
 )
-from outcry.devnet.lab.simulation.twins_space import Move, Shape, Space, Votes
-from outcry.devnet.lab.simulation.twins_world import Case, play
+from outcry.devnet.lab.simulation.twins.twins_space import Move, Shape, Space, Votes
+from outcry.devnet.lab.simulation.twins.twins_world import Case, play
 from tests.devnet.lab.simulation.time_to_search import turns
 
 LONG_BATCH = 200  # scenarios between two looks at the clock
@@ -226,8 +226,8 @@ def let_timeouts_hide_the_highest_certificate(monkeypatch):
                 safety.high_qc = high
 
     monkeypatch.setattr(TimeoutCollector, "certificate", certificate)
-    monkeypatch.setattr("outcry.consensus._replica.check_timeout_certificate", check)
-    monkeypatch.setattr("outcry.consensus._validity.check_timeout_certificate", check)
+    monkeypatch.setattr("outcry.consensus.replica.replica.check_timeout_certificate", check)
+    monkeypatch.setattr("outcry.consensus.replica.validity.check_timeout_certificate", check)
     monkeypatch.setattr(Replica, "_propose", propose_low)
 
 

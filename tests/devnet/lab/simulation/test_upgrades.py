@@ -7,7 +7,7 @@ import msgspec
 import pytest
 
 from outcry.consensus import Broadcast, Kind
-from outcry.devnet.lab.simulation.full_fleet import TRADERS
+from outcry.devnet.lab.simulation.full.fleet import TRADERS
 from outcry.devnet.lab.simulation.node import ProcessEnded
 from outcry.exchange import Exchange
 from tests.devnet.lab.simulation.test_full_node import Cluster

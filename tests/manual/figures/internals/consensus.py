@@ -1,9 +1,6 @@
 """The limits and defaults on docs/internals/consensus.md."""
 
 from outcry.consensus import Evidence, Slot, Timing
-from outcry.consensus._pacemaker import GATHER_MS_MAX, TELL_MS, Pacemaker
-from outcry.consensus._replica import BLOCK_PAUSE_MS
-from outcry.consensus._watch import WATCH_MARGIN_MS
 from outcry.consensus.block import BLOCK_EVIDENCE_ITEMS_MAX
 from outcry.consensus.evidence import Said
 from outcry.consensus.late import LATE_ROUNDS_MAX, LATE_VOTES_ITEMS_MAX
@@ -13,13 +10,16 @@ from outcry.consensus.leaders import (
     PENALTY_ROUNDS_MAX,
     SKIPPED_ROUNDS_MAX,
 )
+from outcry.consensus.replica.pacemaker import GATHER_MS_MAX, TELL_MS, Pacemaker
+from outcry.consensus.replica.replica import BLOCK_PAUSE_MS
+from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.consensus.timing import RIDE_MS_MAX, ROUND_TIMEOUT_MS_MAX
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.node.agreement.pace import BUSY_PERCENT_MAX, BUSY_PERCENT_MIN, PAUSE_MS_MAX
 from outcry.node.sync.requests import QUIET_MS_MAX
 from outcry.primitives import codec
-from outcry.primitives.cid import CID_BYTES
+from outcry.primitives.ipfs.cid import CID_BYTES
 
 USUAL = Timing()
 EVERY = {1_000: "every second"}

@@ -6,11 +6,11 @@ from outcry.node.files.uploads import CLOCK_SKEW_MS_MAX
 from outcry.p2p._blocks import ANSWER_COST_BYTES, FOREIGN_BLOCK_BYTES_MAX, OWN_BLOCK_BYTES_MAX
 from outcry.p2p._ledger import WANTS_WAITING_MAX
 from outcry.p2p.limits import Limits
-from outcry.primitives.cid import CID_BYTES
+from outcry.primitives.ipfs.cid import CID_BYTES
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025
 from outcry.primitives.sealing.shamir import KEY_BYTES
-from outcry.primitives.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025
+from outcry.storage.ipfs.unixfs import FILE_BYTES_MAX
 from outcry.storage.snapshots import CHUNK_BYTES
-from outcry.storage.unixfs import FILE_BYTES_MAX
 
 _KIB, _MIB, _GIB = 1 << 10, 1 << 20, 1 << 30
 _SPANS = {60_000: "a minute"}

@@ -33,7 +33,7 @@ from outcry.exchange.types.genesis import (
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.orders.punctuality import GRACE_MS
-from outcry.primitives.pieces import PIECE_BYTES
+from outcry.primitives.ipfs.pieces import PIECE_BYTES
 
 RULES = Rules(stake_min=1)
 CEILING, FLOOR = STAKE_CEILING_PERCENT / 100, STAKE_FLOOR_PERCENT / 100

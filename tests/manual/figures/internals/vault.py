@@ -6,7 +6,7 @@ from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNS
 from outcry.node.config import EvmSection
 from outcry.node.founding.network_file import DAY_S, NetworkFile
 from outcry.node.settlement import observer
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX, PART_BYTES_MAX
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, PART_BYTES_MAX
 from outcry.settlement.chain import PAYMENT_GAS_MAX, PAYOUTS_PER_TRANSACTION_MAX
 from outcry.settlement.compile import ROOM
 

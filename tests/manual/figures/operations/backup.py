@@ -1,5 +1,5 @@
 """The limits on docs/operations/backup.md."""
 
-from outcry.cli.restart import VALID_S_MAX
+from outcry.cli.operating.restart import VALID_S_MAX
 
 FIGURES = [f"up to {VALID_S_MAX // 3_600} hours"]

@@ -3,10 +3,10 @@ prices."""
 
 import inspect
 
-from outcry.cli import crash
-from outcry.cli import devnet as cli
-from outcry.cli.devnet_payments import payments
-from outcry.cli.participation import participation
+from outcry.cli.devnet import commands as cli
+from outcry.cli.devnet import crash
+from outcry.cli.devnet.participation import participation
+from outcry.cli.devnet.payments import payments
 from outcry.devnet.crash import CrashPlan, crowd
 from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
 from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
@@ -19,8 +19,8 @@ from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.types.actions import CLIENT_ID_CHARS_MAX
 from outcry.features.perpetuals.rules.guards import CALM_UPDATES, JUMP_PPM_MAX
 from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
-from outcry.primitives.tables import ROWS_MAX
-from outcry.settlement import _evm_faucet as faucet
+from outcry.primitives.text.tables import ROWS_MAX
+from outcry.settlement.embedded import faucet
 
 _NUMBERS = {1: "", 2: "two ", 5: "five "}
 _MILLION = {1_000_000: "a million"}

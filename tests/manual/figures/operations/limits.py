@@ -24,10 +24,11 @@ from outcry.node.config import P2pSection
 from outcry.node.orders.intake import GOSSIP_THREADS_MAX
 from outcry.node.sync.requests import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
 from outcry.node.telemetry.memory import LOOK_S_MAX
-from outcry.p2p import _budget, _conduct, _gossip, _guard, _handshakes, _host, _ping
+from outcry.p2p import _budget, _conduct, _gossip, _guard
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import WARNING_PAUSE_S
 from outcry.p2p.peers import FAULTS_MAX
+from outcry.p2p.transport import handshakes, host, ping
 from outcry.settlement._claimed import CLAIMED_THREADS_MAX, NUMBERS_PER_CALL_MAX
 
 _KIB, _MIB = 1 << 10, 1 << 20
@@ -58,16 +59,16 @@ FIGURES = [
     f"holds {_mib(outbox.LARGE_BYTES_MAX)} of such updates",
     f"each {NUMBERS_PER_CALL_MAX} rollup blocks, in {CLAIMED_THREADS_MAX} threads",
     # Connections
-    f"| {_host.ARRIVAL_S_MAX:.0f} s each | {_handshakes.HANDSHAKES_MAX} |",
-    f"| {_handshakes.ARRIVALS_PER_SECOND_OWN:.0f} | {_handshakes.ARRIVALS_PER_SECOND:.0f} more |",
-    f"| {_handshakes.KEYS_PER_SECOND_OWN:.0f} | {_handshakes.KEYS_PER_SECOND:.0f} more |",
+    f"| {host.ARRIVAL_S_MAX:.0f} s each | {handshakes.HANDSHAKES_MAX} |",
+    f"| {handshakes.ARRIVALS_PER_SECOND_OWN:.0f} | {handshakes.ARRIVALS_PER_SECOND:.0f} more |",
+    f"| {handshakes.KEYS_PER_SECOND_OWN:.0f} | {handshakes.KEYS_PER_SECOND:.0f} more |",
     f"| {PEERS.connections_per_peer_max} | {PEERS.strangers_max}, the setting `strangers` |",
     f"| {PEERS.streams_per_peer_max} at once, {PEERS.streams_per_second:.0f} new ones in a second "
-    f"| {_host.STREAMS_MAX:,} |",
-    f"| {_ping.STREAMS_MAX} streams, {_ping.PINGS_PER_SECOND:.0f} in a second on each |",
-    f"at most {PEERS.connections_max + _handshakes.HANDSHAKES_MAX} file descriptors: "
+    f"| {host.STREAMS_MAX:,} |",
+    f"| {ping.STREAMS_MAX} streams, {ping.PINGS_PER_SECOND:.0f} in a second on each |",
+    f"at most {PEERS.connections_max + handshakes.HANDSHAKES_MAX} file descriptors: "
     f"{PEERS.connections_max} of known peers, "
-    f"and {_handshakes.HANDSHAKES_MAX} during the handshake",
+    f"and {handshakes.HANDSHAKES_MAX} during the handshake",
     # Work and memory
     f"| {_budget.STRANGERS_MS_PER_SECOND / 1_000:g} of a core |",
     f"more than {_budget.DEBT_S_MAX:.0f} s behind",

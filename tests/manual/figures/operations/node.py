@@ -1,7 +1,7 @@
 """Limits and defaults in docs/operations/node.md; `tests/node/test_deployment.py` compares the exit
 codes."""
 
-from outcry.cli.init import API_DEFAULT, P2P_DEFAULT
+from outcry.cli.operating.init import API_DEFAULT, P2P_DEFAULT
 from outcry.node.exits import STAYS_DOWN, Exit
 from outcry.node.process import STOP_MS_MAX
 from outcry.node.telemetry.repetition import SUMMARY_S_MIN

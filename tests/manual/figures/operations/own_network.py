@@ -1,7 +1,7 @@
 """Limits and defaults in docs/operations/own-network.md; `tests/cli/test_own_network.py` runs its
 steps."""
 
-from outcry.cli._fee_checks import DECIMALS_MAX
+from outcry.cli.doctor.fee_checks import DECIMALS_MAX
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX

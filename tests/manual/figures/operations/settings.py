@@ -3,7 +3,7 @@ defaults."""
 
 import msgspec
 
-from outcry.cli.init import API_DEFAULT, P2P_DEFAULT
+from outcry.cli.operating.init import API_DEFAULT, P2P_DEFAULT
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
 from outcry.features.loans.service.service import PROVERS_USUAL_ITEMS_MAX
 from outcry.features.notes.service.settings import WORKERS_MAX

@@ -1,8 +1,8 @@
 """Limits and defaults of docs/programming/api.md."""
 
 from outcry.chat._retention import LANE
-from outcry.client._http import BUSY_S
-from outcry.client.book import CHECKSUM_LEVELS
+from outcry.client.markets.book import CHECKSUM_LEVELS
+from outcry.client.transport.http import BUSY_S
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SIZE_LOTS_MAX
 from outcry.exchange.views import MERGED_LEVELS_MAX
 from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
@@ -21,11 +21,11 @@ from outcry.node.api.channels.candles import SNAPSHOT_CANDLES
 from outcry.node.api.channels.chat import SNAPSHOT_MESSAGES
 from outcry.node.api.channels.trades import SNAPSHOT_TRADES
 from outcry.node.api.channels.watched import LOOK_INTERVAL_S
-from outcry.node.api.chat import POSTS_ITEMS_MAX
-from outcry.node.api.envelopes import ENVELOPES_ITEMS_MAX
 from outcry.node.api.hub import PART_BYTES_MAX
-from outcry.node.api.markets import BOOK_LEVELS, BOOK_LEVELS_MAX, ROWS_MAX
 from outcry.node.api.recent import KEPT_S_MIN
+from outcry.node.api.routes.chat import POSTS_ITEMS_MAX
+from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
+from outcry.node.api.routes.markets import BOOK_LEVELS, BOOK_LEVELS_MAX, ROWS_MAX
 from outcry.node.api.server import MESSAGE_BYTES_MAX
 from outcry.node.api.stream import (
     FAULTS_MAX,

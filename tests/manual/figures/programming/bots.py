@@ -1,10 +1,10 @@
 """Limits and defaults of docs/programming/bots.md."""
 
-from outcry.client._http import PATIENCE_S
-from outcry.client._outcomes import EXECUTED_DEADLINE_S
-from outcry.client._socket import HEARTBEAT_S
-from outcry.client._submission import LIFETIME_BLOCKS
-from outcry.client.nonces import LANES
+from outcry.client.envelopes.nonces import LANES
+from outcry.client.envelopes.outcomes import EXECUTED_DEADLINE_S
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
+from outcry.client.transport.http import PATIENCE_S
+from outcry.client.transport.websocket import HEARTBEAT_S
 
 NUMBERS = {4: "four"}
 

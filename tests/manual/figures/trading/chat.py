@@ -5,8 +5,8 @@ import re
 from outcry.chat import CLOCK_SKEW_MS_MAX, bodies
 from outcry.chat._rates import POSTS_BURST_MAX
 from outcry.chat._retention import DECISIONS, TALK
-from outcry.cli.terminal.commands import COMMANDS
-from outcry.cli.terminal.pictures import FORMATS, PICTURE_BYTES_MAX
+from outcry.cli.chat.terminal.commands import COMMANDS
+from outcry.cli.chat.terminal.pictures import FORMATS, PICTURE_BYTES_MAX
 from outcry.exchange.types import actions
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
 from outcry.features.rooms.rules import BOND_RATIO, ROOMS_ITEMS_MAX

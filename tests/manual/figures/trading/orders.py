@@ -4,13 +4,13 @@ import inspect
 
 from typer.main import get_command
 
-from outcry.cli._price_check import FAR_PERCENT
 from outcry.cli.main import app
+from outcry.cli.order.price_check import FAR_PERCENT
 from outcry.client import Trader
-from outcry.client._http import BUSY_S
-from outcry.client._orders import SLICE_S_DEFAULT
-from outcry.client._switch import SIGNS_OF_LIFE
-from outcry.client.nonces import FENCE_NONCES
+from outcry.client.envelopes.nonces import FENCE_NONCES
+from outcry.client.orders.placing import SLICE_S_DEFAULT
+from outcry.client.orders.switch import SIGNS_OF_LIFE
+from outcry.client.transport.http import BUSY_S
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.orders import all_or_none, at_market, percentage_of_volume, twaps

@@ -3,9 +3,9 @@
 from outcry.chat._retention import LANE
 from outcry.chat.private import _group, _letters, _speaking, _tending, _voices, shapes
 from outcry.chat.sealed import PAYLOAD_SIZES
-from outcry.cli import wallet
-from outcry.cli.terminal.rooms import _SOON_S
-from outcry.cli.terminal.session import MARKED_MEMBERS_MAX
+from outcry.cli.chat.terminal.rooms import _SOON_S
+from outcry.cli.chat.terminal.session import MARKED_MEMBERS_MAX
+from outcry.cli.wallet import commands
 
 _NUMBERS = {2: "two", 4: "four", 5: "five"}
 _SPANS = {1 / 24: "an hour", 1: "a day", 7: "week"}
@@ -17,7 +17,7 @@ _calls = [
 
 FIGURES = [
     f"with up to {_NUMBERS[MARKED_MEMBERS_MAX]} members, what you have read",
-    f"after {wallet.DAYS_DEFAULT:.0f} days by default",
+    f"after {commands.DAYS_DEFAULT:.0f} days by default",
     f"reminds you in the last {_SPANS[_SOON_S * 1_000 / _DAY_MS]}",
     f"{_tending.MEMBERS_ITEMS_MAX} at a time, {shapes.ACCOUNTS_ITEMS_MAX} in its lifetime, with "
     f"{_letters.DEVICES_PER_ACCOUNT_MAX} devices each",

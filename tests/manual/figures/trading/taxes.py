@@ -1,5 +1,5 @@
 """The columns in docs/trading/taxes.md."""
 
-from outcry.cli.export import COLUMNS
+from outcry.cli.export.commands import COLUMNS
 
 FIGURES = [f"`{column}`" for column in COLUMNS]

@@ -1,18 +1,18 @@
 """Limits and defaults in docs/trading/withdrawals.md."""
 
 from outcry.cli import main
-from outcry.cli.exits import CLAIMS_ITEMS_MAX
-from outcry.client._rpc import ATTEMPT_S_MAX, CALL_S_MAX
-from outcry.client._submission import LIFETIME_BLOCKS
-from outcry.client._under_way import KEPT_MS
+from outcry.cli.exits.commands import CLAIMS_ITEMS_MAX
 from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
+from outcry.client.evm.pending import KEPT_MS
+from outcry.client.evm.rpc import ATTEMPT_S_MAX, CALL_S_MAX
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
 from outcry.features.notes.cli.exits import PROOFS_MAX
 from outcry.node.settlement.claims import DUST_TOKEN_PARTS, DUST_VOID_BONDS
-from outcry.primitives.anchors import ACTIONS_BYTES_MAX
+from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
+from outcry.settlement.deploying.preparation import DEADLINE_S, SILENCE_S
 from outcry.settlement.pool import GRACE_S
-from outcry.settlement.preparation import DEADLINE_S, SILENCE_S
 
 _HOURS = {6: "six"}
 assert SILENCE_S == DEADLINE_S == 86_400

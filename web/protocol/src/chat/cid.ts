@@ -1,4 +1,4 @@
-// Content identifiers as `primitives.cid` has them: version 1 with SHA-256, 36 bytes in records,
+// Content identifiers as `primitives.ipfs.cid` has them: version 1 with SHA-256, 36 bytes in records,
 // and base32 text everywhere else.
 
 import { sha256 } from "@noble/hashes/sha2.js";

@@ -1,4 +1,4 @@
-// The CID of a file, as `primitives.unixfs` computes it: chunks below a balanced tree of links.
+// The CID of a file, as `primitives.ipfs.unixfs` computes it: chunks below a balanced tree of links.
 // IPFS's own importer hashes with `crypto.subtle`, which a page on plain HTTP does not have.
 
 import * as dagPb from "@ipld/dag-pb";

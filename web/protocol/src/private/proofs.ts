@@ -1,4 +1,4 @@
-// Which keys an account has, proven as in `client._proofs`: no node can name others. A node shows
+// Which keys an account has, proven as in `client.envelopes.proofs`: no node can name others. A node shows
 // the account's part of the state, its path to the state root, and the validators' signatures.
 
 import { sha256 } from "@noble/hashes/sha2.js";

@@ -1,0 +1,1 @@
+"""Workloads, peers and recorders that the benchmarks share."""

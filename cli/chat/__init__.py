@@ -1,0 +1,1 @@
+"""`outcry chat`: messages in public and private rooms."""

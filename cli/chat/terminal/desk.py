@@ -1,0 +1,127 @@
+"""Trading from a room: a preview of each order, and its result."""
+
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any, Final
+
+from outcry.cli._shares import ppm_percent
+from outcry.cli.chat.terminal.orders import describe, traded
+from outcry.client.amounts import plain, text
+from outcry.client.faults import ClientFault
+from outcry.primitives.text.human_text import harmless
+
+if TYPE_CHECKING:
+    from outcry.client import OrderView, PreviewView, StatisticsView, Trader, Viewer
+
+
+ALERTS_ITEMS_MAX: Final = 20  # prices to watch; then the first is forgotten
+
+
+class Desk:
+    """One market, and the orders of one trader there."""
+
+    def __init__(self, viewer: "Viewer", market: str) -> None:
+        self.market = market
+        self._viewer = viewer
+        self._grid = viewer.grid(market)
+        self._now: StatisticsView | None = None
+        self._alerts: list[tuple[int, bool]] = []  # (ticks, whether the market has to rise)
+
+    def follow(self, statistics: "StatisticsView") -> list[str]:
+        """Take new statistics; the watched prices that the market has reached."""
+        self._now, last = statistics, statistics.last
+        reached = [
+            (ticks, rises)
+            for ticks, rises in self._alerts
+            if last is not None and (last >= ticks if rises else last <= ticks)
+        ]
+        self._alerts = [item for item in self._alerts if item not in reached]
+        return [self._price(ticks) for ticks, _ in reached]
+
+    def alert(self, price: str) -> str:
+        """Watch a price; a sentence about it. Errors: `AmountOffGrid`."""
+        ticks = self._grid.price(price)
+        last = None if self._now is None else self._now.last
+        rises = last is None or ticks > last
+        self._alerts = [*self._alerts, (ticks, rises)][-ALERTS_ITEMS_MAX:]
+        return f"you will be told when {self.market} {'rises' if rises else 'falls'} to {price}"
+
+    def price_line(self) -> str:
+        """The market in a line."""
+        now = self._now
+        if now is None:
+            return self.market
+        if now.last is None:
+            return f"{self.market}: no trade yet"
+        change = "" if now.change_ppm is None else f" {ppm_percent(now.change_ppm):+.2f}%"
+        bid = "-" if now.bid is None else self._price(now.bid[0])
+        ask = "-" if now.ask is None else self._price(now.ask[0])
+        return f"{self.market} {self._price(now.last)}{change}  bid {bid}  ask {ask}"
+
+    def preview(self, side: str, size: str, price: str | None) -> str:
+        """The order in words, before it is signed. Errors: `AmountOffGrid`."""
+        self._grid.size(size)
+        if price is None:
+            return f"{side} {size} {traded(self._grid)} at the market ({self.price_line()})"
+        self._grid.price(price)
+        total = f"{plain(Decimal(size) * Decimal(price))} {self._grid.quote.symbol}"
+        worth = f"worth {total}" if self._grid.is_perpetual else f"{total} before fees"
+        return f"{side} {size} {traded(self._grid)} at {price}: {worth}"
+
+    async def place(
+        self, trader: "Trader", side: str, size: str, price: str | None
+    ) -> tuple[bytes, str]:
+        """Place an order; its envelope, and its result.
+
+        Errors: those of `Trader.buy`; `RefusedByNode` if it was refused.
+        """
+        act = trader.buy if side == "buy" else trader.sell
+        sent = await act(self.market, size, price)
+        done = await trader.wait_executed(sent.id)
+        trader.check_actions(done, sent.actions)
+        try:
+            placed = await trader.placed_by(sent.id)
+        except ClientFault as fault:  # it is executed all the same
+            return sent.id, f"executed; no node shows the result now ({fault.code})"
+        return sent.id, ", ".join(map(self.describe, placed)) or "done"
+
+    async def shortage(self, trader: "Trader", side: str, size: str, price: str | None) -> str:
+        """A remark if the account has too little for an order, if that is known before; or nothing.
+        In a perpetual market it names the margin and the liquidation price.
+
+        Errors: those of `Viewer.account` and `Trader.preview`.
+        """
+        if self._grid.is_perpetual:
+            return self._margin(await trader.preview(trader.order(self.market, side, size, price)))
+        is_buying = side == "buy"
+        if is_buying and price is None:
+            return ""
+        needed = Decimal(size) * (Decimal(price) if is_buying and price else 1)
+        token = self._grid.quote if is_buying else self._grid.base
+        number = trader.genesis.exchange.tokens.index(token)
+        has = text((await trader.account(trader.address)).free(number), token)
+        return "" if Decimal(has) >= needed else f"; you have only {has} {token.symbol} free"
+
+    def _margin(self, preview: "PreviewView") -> str:
+        grid, after = self._grid, preview.after
+        told = f"; takes {grid.money_text(preview.needed)} of margin"
+        for held in after.positions:
+            if held.market == grid.symbol and held.liquidation_price is not None:
+                told += f", liquidation at {self._price(held.liquidation_price)}"
+        if preview.refusal is not None:
+            told += harmless(
+                f"; it would be refused, {preview.refusal.code}: {preview.refusal.message}"
+            )
+        return told
+
+    def describe(self, order: "OrderView") -> str:
+        """An order in a line."""
+        return describe(self._viewer, order, self.market)
+
+    def traded(self, event: dict[str, Any]) -> str:
+        """A trade of the account, from its stream."""
+        verb = "bought" if event["side"] == "buy" else "sold"
+        size, price = self._grid.size_text(event["size"]), self._price(event["price"])
+        return f"you {verb} {size} {traded(self._grid)} at {price}"
+
+    def _price(self, ticks: int) -> str:
+        return self._grid.price_text(ticks)

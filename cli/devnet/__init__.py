@@ -1,0 +1,1 @@
+"""`outcry devnet`: networks on this machine, and experiments with them."""

@@ -1,0 +1,1 @@
+"""`outcry doctor`, and the checks that other commands share with it."""

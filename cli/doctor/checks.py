@@ -1,0 +1,467 @@
+"""The checks of `outcry doctor`: each gives findings that are ok, warn or fail, with advice.
+
+A check raises nothing because of what it finds: the finding is its result.
+"""
+
+import os
+import shutil
+import socket
+import time
+from collections.abc import Iterator
+from email.utils import parsedate_to_datetime
+from ipaddress import ip_address
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+import httpx
+import msgspec
+import trio
+
+from outcry.answers.node import Status
+from outcry.cli.doctor.diagnosis import check_clock as diagnosed_clock
+from outcry.cli.doctor.diagnosis import diagnose, gas_findings
+from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
+from outcry.consensus.upgrades import first_unknown
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.service.oracle.choice import choose
+from outcry.features.perpetuals.service.oracle.settings import OWN_BOOK
+from outcry.node.agreement.clock import Clock
+from outcry.node.config import EMBEDDED, Config, split_listen
+from outcry.node.execution.upgrading import KNOWN, newest_of, stored_starts
+from outcry.node.founding.genesis import load_genesis
+from outcry.node.keys import NodeKeys, load_keys
+from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
+from outcry.node.settlement.gas_account import rollups_paid
+from outcry.node.signing.opening import paid_by, signer_of
+from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.evm.endpoints import shown, without_secrets
+from outcry.primitives.faults import LocalFault
+from outcry.primitives.ipfs.cid import RAW, cid_of
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.primitives.signer import SignerAway
+from outcry.settlement import ChainFault, Web3Signer
+from outcry.storage import IndexView, JournalExported, inspect_journal
+from outcry.storage.faults import (
+    DaemonRefused,
+    DaemonUnusable,
+    JournalInUse,
+    QueriesBusy,
+    QueryTooSlow,
+)
+from outcry.storage.ipfs.daemon import IpfsDaemon
+
+CLOCK_SKEW_S_WARN = 2.0  # HTTP dates have a resolution of one second
+CLOCK_SKEW_S_FAIL = 10.0  # other nodes reject messages and reports of such a node
+FSYNC_ROUNDS = 20
+FSYNC_BYTES = 4_096
+FSYNC_MS_WARN = 20.0  # one flush delays every vote
+CONNECT_TIMEOUT_S = 3.0
+RPC_TIMEOUT_S = 5.0
+PEERS_TRIED_MAX = 64  # of the bootstrap list
+
+_LOOPBACK = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # where a node that listens everywhere answers
+
+
+def check_genesis(config: Config) -> tuple[NetworkGenesis | None, Finding]:
+    """Whether the genesis document exists and is consistent."""
+    path = config.path(config.node.genesis)
+    try:
+        genesis = load_genesis(path)
+    except LocalFault as fault:
+        return None, blamed("genesis", fault)
+    identity = genesis.network_id().hex()
+    return genesis, ok("genesis", f"{genesis.name}, network 0x{identity[:16]}...")
+
+
+def check_keystore(
+    config: Config, genesis: NetworkGenesis | None, passphrase: str
+) -> tuple[NodeKeys | None, Finding]:
+    """Whether the keystore opens, and belongs to the validator that the configuration names."""
+    path = config.path(config.node.keystore)
+    try:
+        keys = paid_by(config, load_keys(path, passphrase))
+    except LocalFault as fault:
+        return None, blamed("keystore", fault)
+    if path.stat().st_mode & 0o077:
+        return keys, warn("keystore", f"other users can read {path}", f"chmod 600 {path}")
+    if config.node.role == "validator" and genesis is not None:
+        public = keys.signing().public
+        named = [item.consensus for item in genesis.validators if item.name == config.node.name]
+        if named != [public] and genesis.exchange.staking is not None:
+            what = "opens; its consensus key is not in the genesis: right for one that joins later"
+            return keys, ok("keystore", f"{what} (see outcry validator status)")
+        if named != [public]:
+            what = f"the genesis has no validator {config.node.name} with this consensus key"
+            return keys, fail(
+                "keystore", what, 'check name and keystore in [node], or set role = "gateway"'
+            )
+    return keys, ok("keystore", f"opens; consensus key 0x{keys.signing().public.hex()[:16]}...")
+
+
+def check_signer(config: Config, keys: NodeKeys | None) -> Iterator[Finding]:
+    """Whether the signer that has the consensus key answers; nothing if the keystore has it."""
+    if keys is None or (keys.consensus and not config.signer.address):
+        return
+    try:
+        signer = signer_of(config, keys)
+        if signer is not None:
+            signer.connect()
+            signer.close()
+    except (LocalFault, SignerAway) as fault:
+        yield blamed("signer", fault)
+        return
+    yield ok("signer", f"answers at {config.signer.address}, for this key and network")
+
+
+def check_web3signer(config: Config) -> Iterator[Finding]:
+    """Whether the Web3Signer that pays at the vault has the key; nothing if there is none."""
+    if not config.evm.signer:
+        return
+    try:
+        Web3Signer(config.evm.signer, config.evm.account).check()
+    except ChainFault as fault:
+        advice = "start it with: web3signer eth1, and check that it has a key file for this address"
+        yield fail("evm key", fault.sentence, advice)
+        return
+    yield ok("evm key", f"{config.evm.signer} has the key of {config.evm.address}")
+
+
+def check_journal(
+    config: Config, genesis: NetworkGenesis | None, keys: NodeKeys | None
+) -> tuple[bool, Finding]:
+    """Whether the vote journal is this key's and lets it sign; also: whether a node runs on it."""
+    path = config.path(config.node.data) / JOURNAL_NAME
+    if config.node.role == "gateway":
+        return False, ok("journal", "a gateway signs no votes and needs none")
+    if genesis is None or keys is None:
+        return False, warn("journal", "not checked", "repair genesis and keystore first")
+    if not path.exists():
+        advice = "start the node: it signs when that is safe. Never restore a journal from a backup"
+        return False, warn("journal", "does not exist yet", advice)
+    try:
+        found = inspect_journal(
+            path, keys.signing().public, genesis.network_id(), bytes_max=JOURNAL_BYTES_MAX
+        )
+    except JournalInUse as fault:
+        return True, ok("journal", fault.sentence.partition(";")[0])
+    except LocalFault as fault:
+        return False, blamed("journal", fault)
+    if found.sealed:
+        return False, blamed("journal", JournalExported(path))
+    if found.watch:
+        what = "belongs to this keystore; the validator signs nothing until the next epoch begins"
+        return False, warn(
+            "journal", what, "start the node and leave it running: it then signs again by itself"
+        )
+    return False, ok("journal", "opens, belongs to this keystore, and may sign")
+
+
+def ask_running(config: Config) -> Status | None:
+    """The status of the node that answers at this one's API address; None if none answers."""
+    host, port = split_listen(config.api.listen)
+    if port == 0:
+        return None
+    host = _LOOPBACK.get(host, host)
+    url = f"http://[{host}]:{port}/v1/status" if ":" in host else f"http://{host}:{port}/v1/status"
+    try:
+        with httpx.Client(timeout=RPC_TIMEOUT_S, trust_env=False) as http:
+            return msgspec.json.decode(http.get(url).content, type=Status)
+    except (httpx.HTTPError, httpx.InvalidURL, *UNDECODABLE):
+        return None
+
+
+def is_of(told: Status, config: Config, genesis: NetworkGenesis) -> bool:
+    """Whether the node that said this has this configuration and genesis."""
+    wanted = (genesis.network_id().hex(), config.node.role, config.node.name)
+    return (told.network, told.role, told.name) == wanted
+
+
+def check_running(
+    config: Config, genesis: NetworkGenesis | None
+) -> tuple[Status | None, list[Finding]]:
+    """The status of this very node, if it runs, and the problems that its status shows."""
+    told = ask_running(config)
+    if told is None or genesis is None:
+        return None, []
+    if not is_of(told, config, genesis):
+        what = f"another node answers at {config.api.listen}: {told.role} {told.name}"
+        advice = "change [api] listen, or check that node with its own configuration"
+        return None, [warn("node", what, advice)]
+    what = f"runs as process {told.pid}, at height {told.height}"
+    others = {"clock", "gas"}  # `check_clock` and `check_chain` look at these, running or not
+    found = [item for item in diagnose(told) if item.check not in others]
+    return told, [ok("node", what), *found]
+
+
+def check_protocol(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
+    """Whether this release supports all protocol versions that are certain to start by the stored
+    blocks; nothing if there are none."""
+    if genesis is None or not config.index_path.exists():
+        return
+    try:
+        with IndexView.open(config.index_path, genesis.network_id()) as view:
+            unknown = first_unknown(stored_starts(view), KNOWN)
+    except (LocalFault, QueriesBusy, QueryTooSlow) as fault:
+        yield blamed("protocol", fault)
+        return
+    newest = newest_of(KNOWN)
+    if unknown is None:
+        yield ok(
+            "protocol", f"this release supports all versions that are set to start, up to {newest}"
+        )
+        return
+    version, epoch = unknown
+    what = f"version {version} starts with epoch {epoch}, this release supports only {newest}"
+    yield fail("protocol", what, "install a newer release, and start the node with it")
+
+
+def check_oracle(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
+    """Whether a validator's sources of prices can be used and are enough; none is contacted."""
+    if genesis is None or config.node.role != "validator":
+        return
+    try:
+        chosen = choose(config, genesis, Clock().now_ms)
+    except LocalFault as fault:
+        yield blamed("oracle", fault)
+        return
+    for warning in chosen.warnings:
+        what, _, advice = warning.partition("; ")
+        yield warn("oracle", what, advice)
+    if not chosen.warnings and terms_of(genesis.exchange):
+        names = [source.name for source in chosen.outside] + [OWN_BOOK] * chosen.has_own_book
+        yield ok("oracle", f"prices from {', '.join(names)} (see outcry oracle status)")
+
+
+def check_disk(config: Config) -> Finding:
+    """How long a durable write to the data directory takes, and whether there is room for files."""
+    folder = config.path(config.node.data)
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        worst, mean = _flush_ms(folder)
+        index = config.index_path
+        room = shutil.disk_usage(folder).free + (index.stat().st_size if index.exists() else 0)
+    except OSError as error:
+        what = f"cannot write in {folder}: {error.strerror}"
+        return fail("disk", what, "make the user that runs the node the owner of this directory")
+    if room < config.storage.pinned_bytes:
+        others = config.storage.pinned_gb
+        what = f"there is room for {room // 10**9} GB, and stored files may take {others} GB"
+        advice = "lower [storage] pinned_gb, or free disk space: a validator must keep leased files"
+        return warn("disk", what, advice)
+    what = f"fsync takes {mean:.1f} ms on average, {worst:.1f} ms at worst"
+    if mean > FSYNC_MS_WARN:
+        return warn(
+            "disk", what, "move the data directory to a faster disk: every vote waits for it"
+        )
+    return ok("disk", what)
+
+
+def _flush_ms(folder: Path) -> tuple[float, float]:
+    """The slowest and the mean flush of a small file, in milliseconds."""
+    path = folder / f".doctor.{os.getpid()}"
+    taken = []
+    try:
+        with path.open("wb") as file:
+            for _ in range(FSYNC_ROUNDS):
+                begun = time.perf_counter()
+                file.write(bytes(FSYNC_BYTES))
+                file.flush()
+                os.fsync(file.fileno())
+                taken.append((time.perf_counter() - begun) * 1_000)
+    finally:
+        path.unlink(missing_ok=True)
+    return max(taken), sum(taken) / len(taken)
+
+
+def check_ports(config: Config, *, is_running: bool) -> Iterator[Finding]:
+    """Whether the two ports are free, or in use by the running node."""
+    for name, listen in (("p2p port", config.p2p.listen), ("api port", config.api.listen)):
+        host, port = split_listen(listen)
+        if port == 0:
+            yield warn(name, f"{listen}: another port at each start", "set a port in `listen`")
+            continue
+        free = _is_free(host, port)
+        if free and is_running:
+            yield warn(name, f"a node runs, but not on {listen}", "restart it to use this port")
+        elif free:
+            yield ok(name, f"{listen} is free")
+        elif is_running:
+            yield ok(name, f"{listen} is in use by the running node")
+        else:
+            yield fail(
+                name, f"{listen} is not free", "stop the program that uses it, or change `listen`"
+            )
+
+
+def _is_free(host: str, port: int) -> bool:
+    try:
+        found = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+        family, kind, protocol, _, address = found[0]
+        with socket.socket(family, kind, protocol) as probe:
+            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            probe.bind(address)
+    except OSError:
+        return False
+    return True
+
+
+def check_peers(config: Config, keys: NodeKeys | None = None) -> Iterator[Finding]:
+    """Whether the bootstrap addresses accept connections; a founder's own is left out."""
+    own = "" if keys is None else keys.peer_id()
+    others = [item for item in config.p2p.bootstrap if not own or not item.endswith(own)]
+    wanted = others[:PEERS_TRIED_MAX]
+    if not wanted:
+        yield warn("peers", "no bootstrap address", "add other nodes to [p2p] bootstrap")
+        return
+    reached = 0
+    for address in wanted:
+        _, _, host, _, port, *_ = address.split("/")
+        try:
+            socket.create_connection((host, int(port)), CONNECT_TIMEOUT_S).close()
+            reached += 1
+        except (OSError, OverflowError) as error:
+            advice = "ask the node's operator, or check the firewall"
+            yield warn("peers", f"{address} does not answer ({error})", advice)
+    if reached:
+        yield ok("peers", f"{reached} of {len(wanted)} bootstrap addresses answer")
+    else:
+        yield fail("peers", "no bootstrap address answers", "check the network and the addresses")
+
+
+def check_chain(
+    config: Config, genesis: NetworkGenesis | None, keys: NodeKeys | None
+) -> Iterator[Finding]:
+    """Whether each EVM endpoint answers, serves the right chain with the vault, and whether the
+    validator can pay for gas there."""
+    for endpoint in config.evm.endpoints:
+        with httpx.Client(timeout=RPC_TIMEOUT_S, trust_env=False) as http:
+            try:
+                yield from _check_endpoint(http, endpoint, genesis, keys, config.node.role)
+            except (httpx.HTTPError, httpx.InvalidURL, ValueError, KeyError, TypeError) as error:
+                told = without_secrets(f"{type(error).__name__}: {error}", [endpoint])
+                what = f"{shown(endpoint)} does not answer ({told})"
+                yield fail("evm", what, "check that the endpoint runs, or correct [evm] endpoints")
+
+
+def _check_endpoint(
+    http: httpx.Client,
+    endpoint: str,
+    genesis: NetworkGenesis | None,
+    keys: NodeKeys | None,
+    role: str,
+) -> Iterator[Finding]:
+    chain_id = int(_rpc(http, endpoint, "eth_chainId"), 16)
+    head = _rpc(http, endpoint, "eth_getBlockByNumber", "latest", False)
+    ahead_s = int(head["timestamp"], 16) - time.time()
+    if ahead_s > CLOCK_SKEW_S_FAIL:
+        # A busy development chain counts a second per block, so this alone proves nothing.
+        what = f"the newest EVM block is {ahead_s:.0f} s ahead of this machine's clock"
+        yield warn("evm time", what, "set the clock (NTP), unless it is a development chain")
+    if genesis is None:
+        yield warn("evm", f"{shown(endpoint)} serves chain {chain_id}", "repair the genesis first")
+        return
+    wanted = genesis.exchange.chain_id
+    if chain_id != wanted:
+        what = f"{shown(endpoint)} serves chain {chain_id}, the genesis names chain {wanted}"
+        yield fail("evm", what, f"use an endpoint of chain {wanted} in [evm] endpoints")
+        return
+    vault = checksum_address(genesis.vault)
+    if _rpc(http, endpoint, "eth_getCode", vault, "latest") in ("0x", None):
+        what = f"there is no vault at {vault} on chain {chain_id}"
+        yield fail("evm", what, "check the genesis, and that the endpoint is in sync")
+        return
+    found = f"chain {chain_id}, block {int(head['number'], 16)}, vault found"
+    yield ok("evm", f"{shown(endpoint)}: {found}")
+    if keys is not None and role == "validator":
+        address = checksum_address(keys.evm_address())
+        balance = int(_rpc(http, endpoint, "eth_getBalance", address, "latest"), 16)
+        price = int(_rpc(http, endpoint, "eth_gasPrice"), 16)
+        yield from gas_findings(address, rollups_paid(balance, price))
+
+
+def _rpc(http: httpx.Client, endpoint: str, method: str, *params: Any) -> Any:
+    """One JSON-RPC result. Errors: httpx's, and ValueError, KeyError for other answers."""
+    body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": list(params)}
+    answer = http.post(endpoint, json=body).json()
+    if not isinstance(answer, dict):
+        raise TypeError("not JSON-RPC")
+    return answer["result"]
+
+
+def _is_here(url: str) -> bool:
+    """Whether a server is on this machine."""
+    host = urlsplit(url).hostname or ""
+    try:
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
+def check_ipfs(config: Config) -> Iterator[Finding]:
+    """Whether the IPFS daemon stores, pins and unpins a block, if the node uses one."""
+    if config.storage.ipfs == EMBEDDED:
+        return
+    try:
+        agent = trio.run(_try_ipfs, config.storage.ipfs)
+    except (DaemonUnusable, DaemonRefused) as fault:
+        what, _, advice = fault.sentence.rpartition("; ")
+        yield warn("ipfs", f"{fault.code}: {what}", f"{advice}; the node works without it")
+    else:
+        yield ok("ipfs", f"{config.storage.ipfs}: {agent} stores and pins blocks")
+
+
+async def _try_ipfs(url: str) -> str:
+    """The daemon's name for itself. Errors: `DaemonUnusable`, `DaemonRefused`."""
+    data = b"outcry doctor"
+    cid = cid_of(data, RAW)
+    async with IpfsDaemon(url, pin_name="outcry-doctor") as daemon:
+        identity = await daemon.identify()
+        await daemon.keep([(cid, data)])
+        await daemon.release([cid])
+    return identity.agent_version or "an unnamed daemon"
+
+
+def check_clock(config: Config, nodes: list[str], running: Status | None) -> Iterator[Finding]:
+    """How far this machine's clock is from the other validators' clocks, if the node is `running`
+    and has heard them; otherwise from those of EVM endpoints and other nodes.
+
+    Servers on this machine share its clock, and are not asked.
+    """
+    if running is not None and running.clock_ahead_ms is not None:
+        wrong = list(diagnosed_clock(running.clock_ahead_ms))
+        yield from wrong or [ok("clock", "agrees with the validators' clocks")]
+        return
+    if running is not None and running.validators == 1:
+        yield ok("clock", "the network has no other validator, and follows this clock")
+        return
+    skews = []
+    asked = [*config.evm.endpoints, *(f"{node.rstrip('/')}/v1/status" for node in nodes)]
+    for url in (url for url in asked if not _is_here(url)):
+        try:
+            begun = time.time()
+            with httpx.Client(timeout=RPC_TIMEOUT_S, trust_env=False) as http:
+                given = http.head(url).headers.get("Date", "")
+            middle = (begun + time.time()) / 2
+            # An HTTP date is cut to the second, so the truth lies half a second later on average.
+            skews.append(middle - parsedate_to_datetime(given).timestamp() - 0.5)
+        except (httpx.HTTPError, httpx.InvalidURL, ValueError, TypeError):
+            continue
+    if not skews:
+        yield warn(
+            "clock",
+            "no other clock to compare with",
+            "start the node, or give --peer URL; keep NTP running",
+        )
+        return
+    worst = max(skews, key=abs)
+    what = f"{worst:+.1f} s from {len(skews)} other clock(s)"
+    if abs(worst) > CLOCK_SKEW_S_FAIL:
+        yield fail(
+            "clock", what, "set the clock (NTP): other nodes would reject this node's messages"
+        )
+    elif abs(worst) > CLOCK_SKEW_S_WARN:
+        yield warn("clock", what, "keep NTP running")
+    else:
+        yield ok("clock", what)

@@ -1,0 +1,98 @@
+"""`outcry doctor`: what keeps a node from working, and what to do about it."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._option_groups import App
+from outcry.cli._options import JsonOption, endpoints, passphrase
+from outcry.cli._output import print_json, progress
+from outcry.cli.doctor.findings import COLOURS
+
+if TYPE_CHECKING:
+    from outcry.cli.doctor.findings import Finding
+
+
+def register(app: App) -> None:
+    """Add the command to `app`."""
+    app.command("doctor", epilog="Example: outcry doctor --config alice/node.toml")(doctor)
+
+
+def doctor(
+    config: Annotated[
+        Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
+    ],
+    peer: Annotated[
+        str,
+        typer.Option("--peer", metavar="URL[,URL]", help="Other nodes, to compare the clock with."),
+    ] = "",
+    as_json: JsonOption = False,
+) -> None:
+    """Check a node's keys, journal, disk, ports, peers, clock, release, oracle, pool, chain, IPFS.
+
+    Each problem is shown with what to do about it. The node may be running. Exit code: 0 if no
+    check failed, 1 otherwise.
+    """
+    nodes = endpoints(peer) if peer else []
+    given = passphrase()
+    with progress("checking"):
+        findings = _findings(config, given, nodes)
+    report(findings, as_json=as_json)
+
+
+def report(findings: "list[Finding]", *, as_json: bool) -> None:
+    """Print the findings; exit code 1 if a check failed."""
+    if as_json:
+        rows = [
+            {"check": item.check, "state": item.state, "what": item.what, "advice": item.advice}
+            for item in findings
+        ]
+        print_json({"ok": all(item.state != "fail" for item in findings), "checks": rows})
+    else:
+        for item in findings:
+            state = typer.style(f"{item.state:<4}", fg=COLOURS[item.state])
+            typer.echo(f"{state}  {item.check:<9} {item.what}")
+            if item.advice:
+                typer.echo(f"                {item.advice}")
+    if any(item.state == "fail" for item in findings):
+        raise typer.Exit(1)
+
+
+def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
+    # A second of imports: consensus, storage and the keys of libp2p.
+    from outcry.cli._run import quiet_logs
+    from outcry.cli.doctor import checks, vault_checks
+    from outcry.cli.doctor.findings import ok
+    from outcry.features.notes.cli import doctor as _pool_check
+    from outcry.node.config import load_config
+    from outcry.node.directory import DIRECTORY_NAME, load_directory
+
+    quiet_logs()
+    config: Any = load_config(path)
+    load_directory(config.path(DIRECTORY_NAME))  # the node would not start with a bad one
+    genesis, of_genesis = checks.check_genesis(config)
+    keys, of_keystore = checks.check_keystore(config, genesis, given)
+    in_use, of_journal = checks.check_journal(config, genesis, keys)
+    running, of_running = checks.check_running(config, genesis)
+    of_chain = [*checks.check_chain(config, genesis, keys)]
+    if genesis is not None and all(item.state != "fail" for item in of_chain):
+        of_chain += vault_checks.check_vault(genesis, config.evm.endpoints)
+    return [
+        ok("config", f"{config.node.role} {config.node.name}"),
+        of_genesis,
+        of_keystore,
+        *checks.check_signer(config, keys),
+        *checks.check_web3signer(config),
+        of_journal,
+        *of_running,
+        *checks.check_protocol(config, genesis),
+        *checks.check_oracle(config, genesis),
+        *_pool_check.check_pool(config, genesis),
+        checks.check_disk(config),
+        *checks.check_ports(config, is_running=in_use or running is not None),
+        *checks.check_peers(config, keys),
+        *of_chain,
+        *checks.check_ipfs(config),
+        *checks.check_clock(config, nodes, running),
+    ]

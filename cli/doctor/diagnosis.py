@@ -1,0 +1,162 @@
+"""Why a node does not do what its operator expects, from the node's own status.
+
+    for finding in diagnose(status):      # nothing if all is well
+        print(finding.what, finding.advice)
+
+`outcry status` and `outcry doctor` both use this. Mend the first finding first: others may follow
+from it. A jailed validator signs nothing, and its release has to wait while the network stands.
+"""
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from outcry.cli._output import instant
+from outcry.cli.doctor.findings import Finding, fail, warn
+
+if TYPE_CHECKING:
+    from outcry import answers, client
+    from outcry.answers.node import OwnView
+
+    Status = answers.node.Status | client.Status
+
+CLOCK_AHEAD_MS_WARN = 2_000  # a node that rarely hears blocks measures no more exactly
+CLOCK_AHEAD_MS_FAIL = 5_000  # from here on a node may miss a second node with the same keys
+GAS_ROLLUPS_WARN = 10  # gas for fewer rollup blocks is reported
+
+_LEAVES = ("leaving", "unbonding")
+_WATCHES = (
+    "signs nothing until the next epoch begins: "
+    "its journal was imported, restored or lost, or is ahead of its blocks"
+)
+_ASKS = (
+    "signs nothing until validators with more than two thirds of the power have reported what it "
+    "signed before"
+)
+_RUNS_ON = "leave it running: it signs again by itself"
+
+
+def diagnose(told: "Status") -> Iterator[Finding]:
+    """The problems that a node's status shows, the most urgent first."""
+    if told.protocol is not None and (epoch := told.protocol.stops_before_epoch):
+        what = f"stops before epoch {epoch}: it does not support the rules that start then"
+        yield fail("release", what, "install a newer release, and start the node with it")
+    if told.evm.stopped:
+        what = "the vault has stopped for good: later trades do not count"
+        yield fail("vault", what, "outcry exit")
+    for height in sorted({pause.height for pause in told.paused if not pause.is_ending}):
+        what = f"block {height} has failed, and a part of the exchange is paused"
+        advice = f"wait for a release with a fix, or as an operator: outcry vote resume {height}"
+        yield warn("paused", what, advice)
+    if told.ends_ms:
+        what = f"the network has a successor, and may end after {instant(told.ends_ms)}"
+        yield warn("successor", what, "outcry move")
+    if told.signer_trouble:  # then it accepts no orders either, and is not ready
+        what, _, advice = told.signer_trouble.partition("; ")
+        advice = advice or "check on its machine that it runs: outcry signer run"
+        yield fail("signer", f"signs nothing: {what}", advice)
+    yield from _stalled(told)
+    if told.role == "validator":
+        yield from _duty(told)
+        if told.own is None or not _has_left(told.own):
+            yield from check_gas(told)
+    if told.signing or not told.stalled_s:  # else it has heard only old messages
+        yield from check_clock(told.clock_ahead_ms)
+
+
+def _stalled(told: "Status") -> Iterator[Finding]:
+    if not told.stalled_s:
+        return
+    what = f"no block for {told.stalled_s} s"
+    needed = told.validators - told.agreement_faults_max - 1  # beside this one
+    linked = sum(peer.connected and peer.validator is not None for peer in told.peers)
+    if told.role == "validator" and linked < needed:
+        what += f": connected to {linked} other validators, and agreement needs {needed}"
+        advice = "check this machine's firewall, and ask the operators of the other validators"
+        yield fail("blocks", what, advice)
+    elif told.role == "validator" and not (told.signing or told.signer_trouble):
+        advice = (
+            "if a third of the power signs nothing, see docs/operations/backup.md, Joint restart"
+        )
+        yield fail("blocks", f"{what}, and this validator signs nothing", advice)
+    else:
+        advice = (
+            "see whether all nodes stand still: outcry status --node URL-OF-ANOTHER-NODE; if a "
+            "third of the power signs nothing, see docs/operations/backup.md, Joint restart"
+        )
+        yield fail("blocks", what, advice)
+
+
+def _duty(told: "Status") -> Iterator[Finding]:
+    """Why a validator does not vote, and what its operator can do."""
+    if not told.ready:  # its view of itself is old
+        if not (told.stalled_s or told.signer_trouble):
+            yield warn("signing", "signs nothing while it catches up", "leave it running")
+        return
+    own = told.own
+    found = None if own is None else _standing(own, told.epoch)
+    if found is not None:
+        yield found
+    elif told.asking:
+        yield warn("signing", _ASKS, "connect it to other validators, and leave it running")
+    elif not (told.signing or told.signer_trouble or told.stalled_s):
+        yield warn("signing", _WATCHES, _RUNS_ON)
+
+
+def _standing(own: "OwnView", epoch: int) -> Finding | None:
+    """Why a validator is not in the set, or will leave it; None if it is in and may stay."""
+    if own.status == "unregistered":
+        what = "signs nothing: this validator is not registered"
+        return fail("validator", what, "outcry validator join --config node.toml --stake AMOUNT")
+    if own.status == "jailed" or own.jailed_until:
+        is_served = own.jailed_until <= epoch
+        until = "and can be released" if is_served else f"until epoch {own.jailed_until}"
+        what = f"signs nothing: it is jailed {until}"
+        if own.asked:
+            advice = "leave it running: it is released without another request"
+            return warn("validator", f"{what}; its release is requested", advice)
+        return fail("validator", what, "outcry validator unjail --wait")
+    if own.short:
+        what = "its stake has become too small: it is about to lose its place in the set"
+        return fail("validator", what, "outcry validator top-up AMOUNT")
+    if own.status in ("candidate", "entering"):
+        what = f"does not vote yet: {own.reason or 'the next election decides'}"
+        return warn("validator", what, "outcry validator status --watch")
+    if _has_left(own):
+        return warn("validator", "has left the set: its node is not needed", "stop it")
+    if own.status in _LEAVES:
+        advice = "leave it running until this changes"
+        return warn("validator", "is leaving the set, and its node is still needed", advice)
+    return None
+
+
+def _has_left(own: "OwnView") -> bool:
+    return own.status in _LEAVES and not own.needed
+
+
+def check_gas(told: "Status") -> Iterator[Finding]:
+    """Whether a validator can pay for its rollup blocks; nothing if its balance is unknown."""
+    if told.gas is not None:
+        yield from gas_findings(told.gas.account, told.gas.rollups)
+
+
+def gas_findings(account: str, rollups: int) -> Iterator[Finding]:
+    """Likewise, for a balance that pays for `rollups` rollup blocks."""
+    if rollups >= GAS_ROLLUPS_WARN:
+        return
+    what = f"{account} has gas for {rollups} rollup blocks"
+    advice = "send coins of the EVM chain to this address: validators pay in turn"
+    yield fail("gas", what, advice) if rollups == 0 else warn("gas", what, advice)
+
+
+def check_clock(ahead_ms: int | None) -> Iterator[Finding]:
+    """Whether a node's clock agrees with those of the validators."""
+    if ahead_ms is None or abs(ahead_ms) < CLOCK_AHEAD_MS_WARN:
+        return
+    advice = "run: timedatectl set-ntp true, and check that NTP reaches its servers"
+    found = fail if abs(ahead_ms) >= CLOCK_AHEAD_MS_FAIL else warn
+    yield found("clock", f"{clock_text(ahead_ms)} the validators' clocks", advice)
+
+
+def clock_text(ahead_ms: int) -> str:
+    """How far a clock is from the others."""
+    return f"{abs(ahead_ms) / 1_000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'}"

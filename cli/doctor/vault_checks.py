@@ -1,0 +1,97 @@
+"""Whether a genesis agrees with its vault on the chain, and its first validators."""
+
+from collections.abc import Iterator, Sequence
+
+from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
+from outcry.client import text
+from outcry.exchange.money.rollups import SILENCE_MS_MAX
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.staking.rules.rewards import reserve_address
+from outcry.node.settlement.signers import first_signers
+from outcry.primitives.evm.anchors import signers_hash
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement import ChainFault, Inspection, inspect
+
+_LEAVE_IT = "do not use this genesis, and ask its author"
+
+
+def check_founders(genesis: NetworkGenesis) -> Iterator[Finding]:
+    """The first validators and their operators; loading has checked the proofs of their keys."""
+    yield ok("network", f"{genesis.name}, 0x{genesis.network_id().hex()}")
+    staking = genesis.exchange.staking
+    for place, item in enumerate(genesis.validators):
+        what = f"{item.name} has {item.power / sum(genesis.exchange.powers):.1%} of the power"
+        if staking is not None:
+            operator, token = staking.operators[place], genesis.exchange.tokens[staking.token]
+            owner, stake = checksum_address(operator.account), text(operator.stake, token)
+            what += f"; {owner} stakes {stake} {token.symbol}"
+        yield ok("founder", what)
+    if staking is not None:
+        reserve = checksum_address(reserve_address(genesis.network_id()))
+        yield ok("reserve", f"validators' rewards are paid from deposits for {reserve}")
+
+
+def check_vault(genesis: NetworkGenesis, endpoints: Sequence[str]) -> Iterator[Finding]:
+    """Whether the vault is as the genesis says, and how long it waits for validators."""
+    try:
+        found = inspect(endpoints, genesis.vault, first_signers(genesis))
+    except ChainFault as fault:
+        yield blamed("vault", fault)
+        return
+    address, there = checksum_address(genesis.vault), found.deployment
+    if there.chain_id != genesis.exchange.chain_id:
+        what = f"the endpoint serves chain {there.chain_id}, not {genesis.exchange.chain_id}"
+        yield fail("vault", what, f"use an endpoint of chain {genesis.exchange.chain_id}")
+        return
+    if found.is_genuine:
+        yield ok("vault", f"{address} is the vault of this version of Outcry, for these founders")
+    else:
+        what = f"{address} is not a vault of Outcry's: it may pay all deposits to a stranger"
+        yield fail("vault", what, _LEAVE_IT)
+    yield from _check_contents(genesis, found)
+    yield _check_times(genesis, found)
+
+
+def _check_contents(genesis: NetworkGenesis, found: Inspection) -> Iterator[Finding]:
+    there = [(item.address_bytes, item.scale) for item in found.deployment.tokens]
+    if there == [(item.address, item.scale) for item in genesis.contracts]:
+        yield ok("tokens", f"the {len(there)} of the genesis, with the same scales")
+    else:
+        yield fail("tokens", "the vault and the genesis have different tokens or scales", _LEAVE_IT)
+    if found.version < genesis.exchange.vault_version:
+        what = f"the vault is of version {found.version}, and could pay no private notes"
+        yield fail("version", what, _LEAVE_IT)
+    for symbol, why in found.unsound.items():
+        yield fail("token", f"a vault cannot hold {symbol}: {why}", _LEAVE_IT)
+    if found.deployment.block != genesis.vault_block:
+        what = f"the vault was made in block {found.deployment.block}, not {genesis.vault_block}"
+        yield fail("block", f"{what}: deposits would be missed", _LEAVE_IT)
+    if found.stopped:
+        yield fail("signers", "the vault has stopped for good", "found a new network")
+    elif found.rollup:
+        yield ok("signers", f"the network is running: the vault has rollup block {found.rollup}")
+    elif found.signers_hash == signers_hash(first_signers(genesis)):
+        yield ok("signers", "the validators of the genesis sign the first rollup block")
+    else:
+        yield fail("signers", "the vault expects signers that are not in the genesis", _LEAVE_IT)
+
+
+def _lasting(seconds: int) -> str:
+    """A time in the largest unit that holds it without a rest: `2 days`, `90 minutes`."""
+    for unit, name in ((86_400, "day"), (3_600, "hour"), (60, "minute")):
+        if seconds and seconds % unit == 0:
+            return f"{seconds // unit} {name}{'s' if seconds > unit else ''}"
+    return f"{seconds} seconds"
+
+
+def _check_times(genesis: NetworkGenesis, found: Inspection) -> Finding:
+    silence, deadline = _lasting(found.silence_s), _lasting(found.deadline_s)
+    what = (
+        f"anyone may stop the vault after {silence} without a rollup block, or after {deadline} "
+        "without an answer to a request"
+    )
+    if found.window_s:
+        what += f"; withdrawals are paid {_lasting(found.window_s)} after a rollup block"
+    if 1_000 * min(found.silence_s, found.deadline_s) < 2 * min(SILENCE_MS_MAX, genesis.epoch_ms):
+        return warn("waiting", what, "choose longer times: an outage or a quiet day would stop it")
+    return ok("waiting", what)

@@ -1,0 +1,229 @@
+"""`outcry exit-offer`, `outcry exit-send`: exits for owners who cannot pay for gas.
+
+The owner signs which part of each payment its sender may keep, and the vault enforces that. So the
+offer can be published.
+"""
+
+import sys
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import App
+from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
+from outcry.cli._output import print_json, print_table, say
+from outcry.cli.exits.vault import (
+    KeysOption,
+    NotesToOption,
+    RpcOption,
+    VaultOption,
+    amount_text,
+    find_notes,
+    follow,
+    note_tokens,
+    notes_recipient,
+    open_vault,
+    pay,
+    pay_notes,
+    send,
+)
+
+if TYPE_CHECKING:
+    from outcry.features.notes.cli.exits import Leaving
+    from outcry.settlement import Chain, Exits, Payment, TokenDeployment
+    from outcry.settlement.loan_exit import LoanExit
+
+OFFER_BYTES_MAX = 1 << 20  # a longer file is no offer
+PAYMENT_GAS_MAX = 400_000  # a payment to a contract that needs more is left to its owner
+NOTES_GAS_MAX = 1_200_000  # the same for private notes and pledges, whose proof is checked
+PERCENT_MAX = 50.0  # the vault allows no more
+
+
+def register(app: App) -> None:
+    """Add the commands to `app`."""
+    app.command("exit-offer", epilog="Example: outcry exit-offer 5 --vault 0x... > offer.json")(
+        offer
+    )
+    app.command("exit-send", epilog="Example: outcry exit-send offer.json")(send_offer)
+
+
+def offer(
+    percent: Annotated[
+        float,
+        typer.Argument(
+            min=0.0,
+            max=PERCENT_MAX,
+            help="Part of each payment, in percent, that its sender may keep.",
+        ),
+    ],
+    rpc: RpcOption,
+    vault: VaultOption,
+    wallet: WalletOption = WALLET_DEFAULT,
+    notes_to: NotesToOption = "",
+    keys: KeysOption = None,
+) -> None:
+    """Offer a part of your money to anyone who pays the gas to withdraw it from a stopped exchange.
+
+    Publish the output, or send it to a friend. The vault pays you, and the sender gets the part
+    that you signed. You can still withdraw the money yourself.
+    """
+    from outcry.cli._run import quiet_logs
+
+    opened = open_wallet(wallet)
+    quiet_logs()
+    with open_vault(rpc, vault, opened.account) as exits:
+        recipient, ppm = notes_recipient(exits, notes_to, opened), round(percent * 10_000)
+        follow(exits)
+        is_stopped = exits.standing().stopped
+        if not is_stopped:
+            say("the exchange is not stopped: only withdrawals are offered, for the fee they have")
+        payments = [
+            item
+            for item in exits.payments(offering=(opened.evm, ppm))
+            if item.way == "claim" or is_stopped
+        ]
+        if is_stopped and (leaving := find_notes(exits, opened)):
+            payments += _of_pool(exits, leaving, keys, recipient, ppm)
+        if not payments:
+            say("the exchange owes you nothing that could be offered")
+        print_json(
+            {
+                "vault": exits.deployment.vault,
+                "chain": exits.deployment.chain_id,
+                "owner": opened.address,
+                "payments": ["0x" + item.data.hex() for item in payments],
+            }
+        )
+
+
+def _of_pool(
+    exits: "Exits", leaving: "Leaving", keys: Path | None, recipient: bytes, ppm: int
+) -> "list[Payment]":
+    from outcry.features.loans.cli.exits import find_loans
+
+    payments = leaving.prove(keys, recipient, ppm) if leaving.steps else []
+    if loans := find_loans(exits, leaving, recipient):
+        unpaid = loans.offered(partial(leaving.keys, keys))
+        payments += unpaid
+        if unpaid:
+            say("pledges and a lender's later parts earn nothing: their sender needs --unpaid")
+        for one in loans.positions:
+            if one.is_owing:
+                say(f"{one.name} has a debt, and is not offered: see outcry exit --dry-run")
+    opening = leaving.way.opening() if payments else None
+    return [opening, *payments] if opening else payments
+
+
+def send_offer(
+    file: Annotated[
+        Path, typer.Argument(help="File with an offer of outcry exit-offer; - for standard input.")
+    ],
+    rpc: RpcOption,
+    vault: VaultOption,
+    unpaid: Annotated[
+        bool, typer.Option("--unpaid", help="Also send payments that earn you nothing.")
+    ] = False,
+    wallet: WalletOption = WALLET_DEFAULT,
+    as_json: JsonOption = False,
+) -> None:
+    """Send another owner's exit payments, and earn the part that the offer promises.
+
+    Only payments are sent, each with at most 400,000 gas, or 1,200,000 for private notes and
+    pledges, and never one that pays a debt. You pay for the gas, and earn tokens of the exchange or
+    lenders' shares: check first that they are worth it.
+    """
+    opened = open_wallet(wallet)
+    calls = _read(file)
+    with open_vault(rpc, vault, opened.account) as exits:
+        offered, loans = _understood(exits, calls)
+        tokens = note_tokens(exits, loans.way.last if loans else None)
+        found = [item for item in offered if item.way != "open"]
+        opening = next((item for item in offered if item.way == "open"), None)
+        if any(item.token >= len(tokens) for item in found):
+            raise typer.BadParameter(
+                f"{file} names a token that the vault does not have; check --vault"
+            )
+        payments = [item for item in found if item.fee or unpaid]
+        done = send(exits, rpc, opened, lambda chain: _pay(chain, opening, payments))
+        rows = [_told(tokens, item) | done[item] for item in payments]
+        if loans and (parts := _first_parts(loans, done)):
+            done = send(exits, rpc, opened, lambda chain: pay(chain, parts, PAYMENT_GAS_MAX))
+            rows += [_told(tokens, item) | done[item] for item in parts]
+        for row in rows:
+            row["earned"] = row["earned"] if row["tx"] else "0"
+    if as_json:
+        print_json({"payments": rows})
+        return
+    if not found:
+        typer.echo("this offer contains no payments")
+        return
+    columns = ["amount>", "token", "earned>", "paid"]
+    cells = [
+        [row["amount"], row["token"], row["earned"], row["tx"] or row["refused"]] for row in rows
+    ]
+    print_table(f"sent by {opened.address}", columns, cells)
+    if left := len(found) - len(payments):
+        say(f"{left} more would earn nothing; to send them too, add --unpaid")
+
+
+def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], LoanExit | None]":
+    """What the calls pay. Only if they are about loans, the rollup blocks are read for their terms.
+
+    Errors: `PaymentUnknown`, and those of the chain.
+    """
+    from outcry.settlement.exits import read_offered
+    from outcry.settlement.loan_exit import LoanExit, is_about_loans
+    from outcry.settlement.pool_exit import LastPool, PoolExit
+
+    vault, shares = exits.deployment.vault_bytes, len(exits.deployment.tokens)
+    others = [call for call in calls if is_about_loans(call)]
+    offered, loans = [read_offered(call, vault) for call in calls if call not in others], None
+    if others or any((item.way, item.token) == ("notes", shares) for item in offered):
+        follow(exits)
+        last = LastPool.of(exits.balances)
+        loans = LoanExit.of(PoolExit(exits, last)) if last else None
+    offered += [loans.read_offered(call) if loans else read_offered(call, vault) for call in others]
+    return offered, loans
+
+
+def _first_parts(loans: "LoanExit", done: "dict[Payment, dict[str, Any]]") -> "list[Payment]":
+    """What makes money of the shares that were sent: without it their owner would have nothing."""
+    taken = (item for item, told in done.items() if told["tx"] and item.token == loans.terms.shares)
+    lenders = dict.fromkeys(item.payee for item in taken if item.payee)
+    return [part for lender in lenders for part in loans.collections(lender)]
+
+
+async def _pay(
+    chain: "Chain", opening: "Payment | None", payments: "list[Payment]"
+) -> "dict[Payment, dict[str, Any]]":
+    notes = [item for item in payments if item.way in ("notes", "unlock")]
+    done = await pay(chain, [item for item in payments if item not in notes], PAYMENT_GAS_MAX)
+    return done | (await pay_notes(chain, opening, notes, NOTES_GAS_MAX) if notes else {})
+
+
+def _read(file: Path) -> list[bytes]:
+    """The calls in an offer. Errors: `typer.BadParameter`."""
+    from outcry.primitives.text.text_files import parse_json, to_text
+
+    try:
+        with sys.stdin.buffer if str(file) == "-" else file.open("rb") as source:
+            told = parse_json(to_text(source.read(OFFER_BYTES_MAX)))
+        return [bytes.fromhex(call.removeprefix("0x")) for call in told["payments"]]
+    except OSError as error:
+        raise typer.BadParameter(f"cannot read {file}: {error.strerror}") from None
+    except (KeyError, ValueError, AttributeError, TypeError):
+        raise typer.BadParameter(
+            f"{file} is not an offer; give the output of outcry exit-offer"
+        ) from None
+
+
+def _told(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
+    token = tokens[payment.token]
+    return {
+        "amount": amount_text(payment.units, token),
+        "token": token.symbol,
+        "earned": amount_text(payment.fee, token),
+    }

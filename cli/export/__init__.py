@@ -1,0 +1,1 @@
+"""`outcry export`: an owner's history as a table for taxes."""

@@ -1,0 +1,1 @@
+"""The commands for operators of nodes and founders of networks."""

@@ -1,0 +1,242 @@
+"""`outcry init`: a node's keys and configuration."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from shlex import quote
+from typing import TYPE_CHECKING, Annotated, Literal
+
+import typer
+
+from outcry.cli._connect import open_viewer
+from outcry.cli._option_groups import App
+from outcry.cli._options import endpoints, passphrase
+from outcry.cli._output import print_json, progress
+from outcry.cli.faults import NodeExists
+
+if TYPE_CHECKING:
+    from outcry.exchange.types.network import NetworkGenesis
+
+NAME_PATTERN = re.compile(r"[a-z0-9][a-z0-9-]{0,31}")
+LISTEN_PATTERN = re.compile(r"[0-9A-Za-z.:\[\]-]+:[0-9]{1,5}")
+IPFS_PATTERN = re.compile(r"embedded|https?://[0-9A-Za-z.:\[\]-]+/?")
+ADDRESS_PATTERN = re.compile(r"/[0-9a-z]+/[0-9A-Za-z.:-]+/tcp/[0-9]{1,5}/p2p/[0-9A-Za-z]+")
+BOOTSTRAP_ITEMS_MAX = 16  # addresses of other nodes in a new configuration
+POWER_DEFAULT = 100
+CONFIG_NAME = "node.toml"
+CONFIG_MODE = 0o600  # URLs of endpoints often contain API keys
+KEYSTORE_NAME = "keys.json"
+GENESIS_NAME = "genesis.json"
+P2P_DEFAULT = "0.0.0.0:4001"
+API_DEFAULT = "127.0.0.1:8001"
+EVM_DEFAULT = "http://127.0.0.1:8545"
+IPFS_DEFAULT = "embedded"
+LIGHT_SCRYPT_N = 1 << 12
+
+# Shared with the other commands that make keys or a node's files.
+NameOption = Annotated[
+    str, typer.Option("--name", help="Name of the node: 1 to 32 characters of a-z, 0-9 and -.")
+]
+DirectoryOption = Annotated[
+    Path, typer.Option("--directory", metavar="DIR", help="Directory for the new files.")
+]
+P2pOption = Annotated[
+    str, typer.Option("--p2p", metavar="HOST:PORT", help="Address to listen on for other nodes.")
+]
+ListenOption = Annotated[
+    str, typer.Option("--api", metavar="HOST:PORT", help="Address to listen on for API clients.")
+]
+EvmOption = Annotated[
+    str,
+    typer.Option(
+        "--evm", envvar="OUTCRY_EVM", metavar="URL[,URL]", help="JSON-RPC of the EVM chain."
+    ),
+]
+LightOption = Annotated[
+    bool,
+    typer.Option("--light", help="Encrypt the keys faster, but less safely. For development only."),
+]
+
+_TEMPLATE = """\
+# A node of an Outcry network. Paths are relative to this file.
+
+[node]
+name = "{name}"
+role = "{role}"
+genesis = "genesis.json"
+keystore = "keys.json"
+data = "data"
+
+[p2p]
+listen = "{p2p}"
+# Addresses of other nodes: "/ip4/203.0.113.7/tcp/4001/p2p/12D3KooW..."
+bootstrap = [{bootstrap}]
+
+[api]
+listen = "{api}"
+
+[evm]
+endpoints = [{evm}]
+confirmations = 12
+
+[storage]
+keep = "100 GB"  # of history; or "30 days", "500000 heights", "all"
+# "embedded": no IPFS daemon; or the RPC address of one that keeps a copy of all blocks.
+ipfs = "{ipfs}"
+"""
+
+
+def register(app: App) -> None:
+    """Add the command to `app`."""
+    app.command("init", epilog="Example: outcry init --name alice --directory alice")(init)
+
+
+def init(
+    name: NameOption,
+    directory: DirectoryOption = Path(),
+    role: Annotated[
+        Literal["validator", "gateway"],
+        typer.Option("--role", help="A validator votes, a gateway does not."),
+    ] = "validator",
+    p2p_listen: P2pOption = P2P_DEFAULT,
+    api_listen: ListenOption = API_DEFAULT,
+    evm: EvmOption = EVM_DEFAULT,
+    ipfs: Annotated[
+        str,
+        typer.Option(
+            "--ipfs",
+            metavar="embedded|URL",
+            help="RPC of an IPFS daemon that keeps a copy of all blocks; embedded: none.",
+        ),
+    ] = IPFS_DEFAULT,
+    power: Annotated[
+        int,
+        typer.Option(
+            "--power", min=1, max=2**32, help="Voting power in a genesis without staking."
+        ),
+    ] = POWER_DEFAULT,
+    network: Annotated[
+        str,
+        typer.Option(
+            "--network",
+            metavar="URL[,URL]",
+            help="Take genesis and peers from these nodes of an existing network.",
+        ),
+    ] = "",
+    light: LightOption = False,
+) -> None:
+    """Create a node's keys and configuration, and print its record for a genesis as JSON.
+
+    Existing files are never overwritten. To found a network, send the record to the person who
+    writes the genesis, and put the finished genesis.json beside node.toml. Then start the node
+    with: outcry node run
+    """
+    genesis, peers = fetch_network(network) if network else (None, [])
+    plan = Plan(name, role, p2p_listen, api_listen, evm, power, tuple(peers), ipfs)
+    make_node(plan, directory, light=light, genesis=genesis)
+    missing = [] if genesis else [f"put the network's {GENESIS_NAME} beside it"]
+    missing += [] if peers else ["add the address of another node to [p2p] bootstrap"]
+    config = quote(str(directory / CONFIG_NAME))
+    following = ", then: ".join([*missing, f"outcry doctor --config {config}"])
+    typer.echo(f"next: {following}", err=True)
+
+
+def fetch_network(url: str) -> "tuple[NetworkGenesis, list[str]]":
+    """The genesis of a network, and the known addresses of its nodes."""
+    from outcry.cli._run import run
+
+    async def work() -> "tuple[NetworkGenesis, list[str]]":
+        async with open_viewer(",".join(endpoints(url))) as viewer:
+            peers = [
+                peer.address if "/p2p/" in peer.address else f"{peer.address}/p2p/{peer.peer_id}"
+                for peer in (await viewer.status()).peers
+                if peer.connected and peer.validator is not None
+            ]
+            if viewer.genesis.exchange.staking is not None:
+                members = (await viewer.validators()).in_force
+                peers = [item.keys.address for item in members] + peers
+            return viewer.genesis, [item for item in peers if ADDRESS_PATTERN.fullmatch(item)]
+
+    with progress("fetching the genesis"):
+        return run(work)
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The configuration of a new node; `bootstrap` are addresses of other nodes."""
+
+    name: str
+    role: str
+    p2p_listen: str
+    api_listen: str
+    evm: str
+    power: int = POWER_DEFAULT
+    bootstrap: tuple[str, ...] = ()
+    ipfs: str = IPFS_DEFAULT
+
+
+def make_node(
+    plan: Plan, directory: Path, *, light: bool, genesis: "NetworkGenesis | None"
+) -> None:
+    """Write a node's files, with the genesis if there is one, and print its record as JSON.
+
+    Errors: BadParameter, `NodeExists`; then nothing has been written.
+    """
+    _check_plan(plan)
+    config, keystore = directory / CONFIG_NAME, directory / KEYSTORE_NAME
+    for path in (config, keystore, *([directory / GENESIS_NAME] if genesis else [])):
+        if path.exists():
+            raise NodeExists(path)
+    given = passphrase(confirm=True)
+
+    # Half a second of libp2p, and only this command makes keys.
+    from outcry.node.founding.genesis import save_genesis
+    from outcry.node.keys import create_keys, save_keys
+    from outcry.primitives.runtime.durable import replace_file
+    from outcry.primitives.text import document
+
+    directory.mkdir(parents=True, exist_ok=True)
+    keys = create_keys()
+    with progress("encrypting the keys"):
+        if light:
+            save_keys(keystore, keys, given, scrypt_n=LIGHT_SCRYPT_N)
+        else:
+            save_keys(keystore, keys, given)
+    if genesis is not None:
+        save_genesis(directory / GENESIS_NAME, genesis)
+    text = _TEMPLATE.format(
+        name=plan.name,
+        role=plan.role,
+        p2p=plan.p2p_listen,
+        api=plan.api_listen,
+        evm=_listed(endpoints(plan.evm)),
+        ipfs=plan.ipfs,
+        bootstrap=_listed(plan.bootstrap[:BOOTSTRAP_ITEMS_MAX]),
+    )
+    replace_file(config, text.encode(), mode=CONFIG_MODE)
+    print_json(document.render(keys.public(plan.name, plan.power)))
+    typer.echo(f"wrote {config} and {keystore}", err=True)
+
+
+def _listed(addresses: Sequence[str]) -> str:
+    return ", ".join(f'"{address}"' for address in addresses)
+
+
+def _check_plan(plan: Plan) -> None:
+    """Errors: BadParameter."""
+    from outcry.node.config import EVM_ENDPOINTS_MAX
+
+    if not NAME_PATTERN.fullmatch(plan.name):
+        raise typer.BadParameter("--name: use 1 to 32 lower-case letters, digits and dashes")
+    for listen in (plan.p2p_listen, plan.api_listen):
+        if not LISTEN_PATTERN.fullmatch(listen):
+            raise typer.BadParameter(f"{listen!r} is not HOST:PORT, such as 0.0.0.0:4001")
+    if '"' in plan.evm or "\\" in plan.evm or len(endpoints(plan.evm)) > EVM_ENDPOINTS_MAX:
+        raise typer.BadParameter(f"--evm: give 1 to {EVM_ENDPOINTS_MAX} addresses, without quotes")
+    if not IPFS_PATTERN.fullmatch(plan.ipfs):
+        raise typer.BadParameter(
+            "--ipfs: give embedded, or an address such as http://127.0.0.1:5001"
+        )
+    if any(not ADDRESS_PATTERN.fullmatch(address) for address in plan.bootstrap):
+        raise typer.BadParameter("--bootstrap: give an address such as /ip4/HOST/tcp/PORT/p2p/ID")

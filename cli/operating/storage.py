@@ -1,0 +1,373 @@
+"""`outcry storage`: the blocks and history on a node's disk, and whether they are intact."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from itertools import groupby
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._option_groups import App
+from outcry.cli._options import JsonOption
+from outcry.cli._output import check_target, counted, print_json, print_table, progress, size_text
+
+if TYPE_CHECKING:
+    from outcry.node import Config
+    from outcry.storage import Finding, Index, IndexView, Pin
+
+app = App(
+    help="Show, check, repair and shrink the data that a node stores.",
+    no_args_is_help=True,
+    epilog="Example: outcry storage stat --config alice/node.toml",
+)
+
+FINDINGS_SHOWN_MAX = 20  # of damaged and missing blocks; --json has all
+_EXPORTED_HEIGHTS_MAX = 2_000  # in one archive of a node's API
+
+ConfigOption = Annotated[
+    Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
+]
+
+
+@app.command("stat", epilog="Example: outcry storage stat --config alice/node.toml --json")
+def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
+    """Show what a node stores, and how much space it takes. The node may be running."""
+    with progress("reading"), _view(config) as (settings, view):
+        from outcry.features.leases.service.keeping import KEPT_PINS
+        from outcry.node.files.uploads import FILE_PINS
+        from outcry.storage import SnapshotFolder
+
+        found, pins = view.statistics(), view.pins.all()
+        snapshots = list(SnapshotFolder(settings.path(settings.node.data) / "snapshots"))
+    if as_json:
+        print_json(
+            {
+                "heights": None if found.height is None else [found.oldest, found.height],
+                "keep": settings.storage.keep,
+                "bytes": found.bytes,
+                "free_bytes": found.free_bytes,
+                "blocks": {"number": found.blocks.blocks, "bytes": found.blocks.bytes},
+                "pinned_bytes": found.pins.pinned_bytes,
+                "loose_bytes": found.pins.loose_bytes,
+                "pinned_bytes_max": found.pins.bytes_max,
+                "pins": [_pin(pin) for pin in pins],
+                "snapshots": [
+                    {
+                        "height": item.manifest.height,
+                        "root": _text(item.root),
+                        "bytes": item.manifest.size,
+                        "file": str(item.path),
+                    }
+                    for item in snapshots
+                ],
+            }
+        )
+        return
+    history = "none" if found.height is None else f"heights {found.oldest} to {found.height}"
+    pinned, loose, most = (
+        size_text(size)
+        for size in (found.pins.pinned_bytes, found.pins.loose_bytes, found.pins.bytes_max)
+    )
+    files, leased = (
+        [pin.bytes for pin in pins if pin.name.startswith(beginning)]
+        for beginning in (FILE_PINS, KEPT_PINS)
+    )
+    for name, value in {
+        "history": f"{history}; keeps {settings.storage.keep}",
+        "file": f"{size_text(found.bytes)}, of which {size_text(found.free_bytes)} can be reused",
+        "blocks": f"{found.blocks.blocks:,} with {size_text(found.blocks.bytes)}",
+        "pinned": f"{pinned}, and {loose} without a pin; at most {most}",
+        "files": f"{len(files):,} of accounts, with {size_text(sum(files))}",
+        "leases": f"{len(leased):,} that validators must keep, with {size_text(sum(leased))}",
+    }.items():
+        typer.echo(f"{name:<9} {value}")
+    rows = [
+        [pin.name, _text(pin.root), pin.blocks, size_text(pin.bytes)]
+        for pin in pins
+        if not pin.name.startswith((FILE_PINS, KEPT_PINS))
+    ]
+    if rows:
+        print_table("pins", ["name", "root", "blocks>", "size>"], rows)
+    if snapshots:
+        rows = [
+            [item.manifest.height, _text(item.root), size_text(item.manifest.size), item.path.name]
+            for item in snapshots
+        ]
+        print_table("snapshots", ["height>", "root", "size>", "file"], rows)
+
+
+@app.command("gc", epilog="Example: outcry storage gc --config alice/node.toml --shrink")
+def collect(
+    config: ConfigOption,
+    shrink: Annotated[
+        bool,
+        typer.Option(
+            "--shrink",
+            help="Also shrink the file. This needs as much free disk space as the remaining data.",
+        ),
+    ] = False,
+    as_json: JsonOption = False,
+) -> None:
+    """Remove blocks that the node does not need and no pin keeps. The node must not be running.
+
+    The file keeps its size, and reuses the free space before it grows.
+    """
+    with progress("removing"), _index(config) as index:
+        from outcry.storage import Freed
+
+        freed = sum(index.pins.collect(), Freed())
+        if shrink:
+            index.shrink()
+        size = index.statistics().bytes
+    if as_json:
+        print_json({"blocks": freed.blocks, "bytes": freed.bytes, "file_bytes": size})
+    else:
+        typer.echo(f"removed {freed.blocks:,} blocks with {size_text(freed.bytes)}")
+        typer.echo(f"the file has {size_text(size)}")
+
+
+@app.command(
+    "pin", epilog="Example: outcry storage pin report bafyreib... --config alice/node.toml"
+)
+def pin_root(
+    name: Annotated[
+        str, typer.Argument(metavar="NAME", help="Name of the pin; an existing one is replaced.")
+    ],
+    root: Annotated[
+        str, typer.Argument(metavar="CID", help="The block to keep, with all that it links to.")
+    ],
+    config: ConfigOption,
+    as_json: JsonOption = False,
+) -> None:
+    """Keep a block, and all that it links to, under a name. The node must not be running.
+
+    All these blocks must be stored already: add them with outcry storage import.
+    """
+    cid = _cid(root)
+    with progress("pinning"), _index(config) as index:
+        _tell_pin(index.pins.pin(name, cid), as_json=as_json)
+
+
+@app.command("unpin", epilog="Example: outcry storage unpin report --config alice/node.toml")
+def unpin(
+    name: Annotated[
+        str, typer.Argument(metavar="NAME", help="Name of the pin, as in outcry storage stat.")
+    ],
+    config: ConfigOption,
+    as_json: JsonOption = False,
+) -> None:
+    """Remove a pin. The node must not be running.
+
+    outcry storage gc then removes the blocks that only this pin has kept.
+    """
+    with progress("reading"), _index(config) as index:
+        index.pins.unpin(name)
+    if as_json:
+        print_json({"name": name})
+    else:
+        typer.echo(f"removed the pin {name}; free its space with: outcry storage gc")
+
+
+@app.command(
+    "export",
+    epilog="Example: outcry storage export --config node.toml --heights 1-500 --to chain.car",
+)
+def export_to(
+    config: ConfigOption,
+    to: Annotated[Path, typer.Option("--to", metavar="FILE", help="The new file to write.")],
+    heights: Annotated[
+        str,
+        typer.Option("--heights", metavar="FIRST-LAST", help="Export these blocks of the chain."),
+    ] = "",
+    name: Annotated[
+        str, typer.Option("--pin", metavar="NAME", help="Export what this pin keeps.")
+    ] = "",
+    root: Annotated[
+        str,
+        typer.Option("--root", metavar="CID", help="Export this block and all that it links to."),
+    ] = "",
+    as_json: JsonOption = False,
+) -> None:
+    """Write blocks to a CAR file, which any IPFS tool can read. The node may be running.
+
+    Choose the blocks with one of --heights, --pin and --root.
+    """
+    if sum(map(bool, (heights, name, root))) != 1:
+        raise typer.BadParameter("choose the blocks with one of --heights, --pin and --root")
+    check_target(to)
+    if to.exists():
+        raise typer.BadParameter(f"{to} exists; move it away, or choose another file with --to")
+    span = _span(heights) if heights else None
+    cid = _cid(root) if root else b""
+    with progress("exporting"), _view(config) as (_, view):
+        from outcry.storage import export_dag, export_heights
+        from outcry.storage.faults import PinUnknown
+
+        if span is not None:
+            written = export_heights(view, to, *span)
+            cid, blocks, size = written.root, written.blocks, written.bytes
+        else:
+            pin = view.pins.get(name) if name else None
+            if name and pin is None:
+                raise PinUnknown(name)
+            cid = pin.root if pin else cid
+            blocks, size = export_dag(view.blocks.get, to, cid)
+    if as_json:
+        print_json({"root": _text(cid), "blocks": blocks, "bytes": size})
+    else:
+        typer.echo(f"wrote {blocks:,} blocks with {size_text(size)} to {to}; root {_text(cid)}")
+
+
+@app.command(
+    "import",
+    epilog="Example: outcry storage import --config node.toml --from report.car --pin report",
+)
+def import_from(
+    config: ConfigOption,
+    source: Annotated[
+        Path,
+        typer.Option(
+            "--from", metavar="FILE", exists=True, dir_okay=False, help="The CAR file to read."
+        ),
+    ],
+    name: Annotated[
+        str,
+        typer.Option("--pin", metavar="NAME", help="Keep all blocks of the file under this name."),
+    ] = "",
+    as_json: JsonOption = False,
+) -> None:
+    """Read blocks from a CAR file into the node's store. The node must not be running.
+
+    Each block is checked against its CID, and replaces a damaged copy. Without --pin, only blocks
+    that the node needs stay: use this to repair what outcry storage verify has found.
+    """
+    with progress("importing"), _index(config) as index:
+        from outcry.storage import import_archive
+
+        with index.pins.draft() as draft:
+            root = import_archive(source, draft)
+            blocks = draft.statistics().puts
+            pin = draft.keep(name, root) if name else None
+    if pin is not None:
+        _tell_pin(pin, as_json=as_json)
+    elif as_json:
+        print_json({"root": _text(root), "blocks": blocks})
+    else:
+        typer.echo(f"read {blocks:,} blocks; those that the node needs stay, without a pin")
+
+
+@app.command("verify", epilog="Example: outcry storage verify --config alice/node.toml")
+def verify(config: ConfigOption, as_json: JsonOption = False) -> None:
+    """Check every stored block against its CID, and every link of the chain.
+
+    The node may be running. If blocks are damaged or missing, the output says how to repair them.
+    Exit code: 0 if all blocks are intact, 1 otherwise.
+    """
+    with _view(config) as (_, view):
+        total = view.statistics().blocks.blocks
+        with counted("checking blocks", total) as done:
+            findings = list(view.verify(done))
+    if as_json:
+        wrong = [
+            {"cid": _text(item.cid), "wrong": item.wrong, "height": item.height}
+            for item in findings
+        ]
+        print_json({"ok": not findings, "blocks": total, "findings": wrong})
+    elif findings:
+        rows = [
+            [item.wrong, _text(item.cid), "" if item.height is None else item.height]
+            for item in findings[:FINDINGS_SHOWN_MAX]
+        ]
+        print_table(f"blocks to repair: {len(findings):,}", ["block is", "cid", "height>"], rows)
+        typer.echo("\n".join(_repair(findings, config)))
+    else:
+        typer.echo(f"all {total:,} blocks are intact")
+    if findings:
+        raise typer.Exit(1)
+
+
+def _repair(findings: "list[Finding]", config: Path) -> Iterator[str]:
+    """The commands that restore damaged and missing blocks."""
+    heights = sorted({item.height for item in findings if item.height is not None})
+    yield "next: stop the node, then fetch the blocks from another one, whose API is at NODE"
+    for _, run in groupby(enumerate(heights), lambda pair: pair[1] - pair[0]):
+        found = [height for _, height in run]
+        for first in range(found[0], found[-1] + 1, _EXPORTED_HEIGHTS_MAX):
+            last = min(found[-1], first + _EXPORTED_HEIGHTS_MAX - 1)
+            yield f"  curl -o {first}.car 'NODE/v1/export?from={first}&to={last}'"
+            yield f"  outcry storage import --config {config} --from {first}.car"
+    if any(item.height is None for item in findings):
+        yield "others: outcry storage export --root CID on a node that has them, then import"
+
+
+@contextmanager
+def _view(path: Path) -> "Iterator[tuple[Config, IndexView]]":
+    """The node's index for reading, also while the node runs. Errors: those of configuration and
+    index."""
+    settings, file, network = _place(path)
+    from outcry.storage import IndexView
+
+    with IndexView.open(file, network, pinned_bytes_max=settings.storage.pinned_bytes) as view:
+        yield settings, view
+
+
+@contextmanager
+def _index(path: Path) -> "Iterator[Index]":
+    """The node's index for this command alone. Errors: likewise, and `IndexInUse`."""
+    settings, file, network = _place(path)
+    from outcry.storage import Index
+    from outcry.storage.faults import IndexMissing
+
+    if not file.exists():
+        raise IndexMissing(file)
+    index = Index.open(file, network, pinned_bytes_max=settings.storage.pinned_bytes)
+    try:
+        yield index
+    finally:
+        index.close()
+
+
+def _place(path: Path) -> "tuple[Config, Path, bytes]":
+    """A configuration, the path of its index, and the id of its network."""
+    from outcry.node import load_config
+    from outcry.node.founding.genesis import load_genesis
+
+    settings = load_config(path)
+    genesis = load_genesis(settings.path(settings.node.genesis))
+    return settings, settings.index_path, genesis.network_id()
+
+
+def _tell_pin(pin: "Pin", *, as_json: bool) -> None:
+    if as_json:
+        print_json(_pin(pin))
+    else:
+        typer.echo(f"{pin.name} keeps {pin.blocks:,} blocks with {size_text(pin.bytes)}")
+
+
+def _pin(pin: "Pin") -> dict[str, Any]:
+    return {"name": pin.name, "root": _text(pin.root), "blocks": pin.blocks, "bytes": pin.bytes}
+
+
+def _text(cid: bytes) -> str:
+    from outcry.primitives.ipfs.cid import to_text
+
+    return to_text(cid)
+
+
+def _cid(text: str) -> bytes:
+    """Errors: BadParameter, exit code 2."""
+    from outcry.primitives.ipfs.cid import from_text
+
+    try:
+        return from_text(text)
+    except ValueError as error:
+        raise typer.BadParameter(f"{error}; see the CIDs in outcry storage stat") from None
+
+
+def _span(text: str) -> tuple[int, int]:
+    """The heights in `FIRST-LAST`, or in a single one. Errors: BadParameter, exit code 2."""
+    first, _, last = text.partition("-")
+    if not (first.isdecimal() and (last or first).isdecimal() and text.isascii()):
+        raise typer.BadParameter(f"{text[:40]!r} is not a range of heights; write it as 1-500")
+    return int(first), int(last or first)

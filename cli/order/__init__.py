@@ -1,0 +1,1 @@
+"""`outcry order`: placing, cancelling and following orders."""

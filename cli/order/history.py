@@ -1,0 +1,96 @@
+"""`outcry order history`: the results of all orders."""
+
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._connect import open_trader, open_wallet
+from outcry.cli._option_groups import App, TraderOptions
+from outcry.cli._options import (
+    LimitOption,
+)
+from outcry.cli._output import instant, print_json, print_rows
+from outcry.cli.order.options import MarketOption
+from outcry.cli.order.placing import REASONS, Rows, order_row
+
+if TYPE_CHECKING:
+    from outcry.client import OrderView, Trader
+
+ROWS_DEFAULT = 50
+COLUMNS = {
+    "order": "order>",
+    "market": "market",
+    "kind": "kind",
+    "side": "side",
+    "trigger": "trigger>",
+    "price": "price>",
+    "size": "size>",
+    "filled": "filled>",
+    "average": "average>",
+    "fee": "fee>",
+    "came": "placed",
+    "ended": "ended",
+    "reason": "result",
+}
+"""The fields of a row that a table shows, and their headings."""
+_PAYING = ("order", "offer", "backstop")  # the others trade by placing orders, which show the fees
+
+
+def register(app: App) -> None:
+    """Add the command to `app`."""
+    app.command("history", epilog="Example: outcry order history --market XOM-USD")(history)
+
+
+def history(
+    options: TraderOptions,
+    market: MarketOption = None,
+    limit: LimitOption = ROWS_DEFAULT,
+    before: Annotated[
+        int | None,
+        typer.Option(
+            "--before",
+            metavar="POSITION",
+            help="Only orders older than this one, for the next page; --json shows positions.",
+        ),
+    ] = None,
+) -> None:
+    """Show the results of the account's past orders, newest first, with average prices and fees.
+
+    Stops, orders that were traded in parts, and private offers are included.
+    """
+    from outcry.cli._run import run
+
+    opened = open_wallet(options.wallet)
+
+    async def work() -> Rows:
+        async with open_trader(options.node, opened, account=options.account) as trader:
+            found = await trader.order_history(market, limit=limit, before=before)
+            return [_row(trader, item) for item in found]
+
+    rows = run(work)
+    if options.as_json:
+        print_json({"orders": rows})
+        return
+    shown = [row if row["kind"] in _PAYING else row | {"fee": ""} for row in rows]
+    print_rows("orders", COLUMNS, shown)
+
+
+def _row(trader: "Trader", order: "OrderView") -> dict[str, Any]:
+    """An order with its result, as a table or JSON shows it."""
+    grid = trader.grid(order.market)
+    return order_row(trader, order) | {
+        "kind": order.kind or "order",
+        "trigger": grid.price_text(order.trigger) if order.trigger else "",
+        "placed_for": order.placed_for or "",
+        "average": grid.mean_text(order.quote_volume, order.traded) if order.traded else "",
+        "fee": grid.fee_text(order.side, order.fee) if order.traded else "",
+        "came": instant(order.time_ms) if order.time_ms else "",
+        "ended": instant(order.ended_ms) if order.ended_ms else "",
+        "reason": _reason(order),
+        "position": order.position,
+    }
+
+
+def _reason(order: "OrderView") -> str:
+    said = f"refused {order.code}" if order.code else REASONS.get(order.status, order.status)
+    return f"{said}; for order {order.placed_for}" if order.placed_for else said

@@ -1,0 +1,221 @@
+"""Sending orders, and printing their results."""
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+import typer
+
+from outcry.cli._connect import (
+    finish,
+    open_trader,
+    open_wallet,
+    say_done,
+    sending_may_end,
+    telling_more,
+)
+from outcry.cli._option_groups import OwnerSendOptions
+from outcry.cli._output import print_json
+from outcry.cli.order.parents import parent_row
+from outcry.primitives.text.human_text import harmless
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
+    from outcry.client import FillView, OrderView, Submission, Trader, Viewer, WaitingOrderView
+
+FILLS_ITEMS_MAX = 1_000  # searched for the price and the fee of an order
+ENDED_ITEMS_MAX = 100  # searched for own orders that were cancelled to avoid a self-trade
+REASONS = {
+    "self": "cancelled: it would have traded with your own order",
+    "other": "cancelled: the order paired with it traded",
+    "over": "its time ran out",
+    "band": "cancelled: too far from the last trades",
+    "unfilled": "the rest was not filled",
+    "margin": "cancelled: too little margin was free",
+    "position": "ended with its position",
+    "liquidation": "cancelled by a liquidation",
+    "withdrawn": "a liquidation's order, taken back",
+}
+"""The meaning of each status that needs an explanation."""
+_SEE_ORDERS = "see outcry order list --all"
+
+Rows = list[dict[str, Any]]
+
+
+@dataclass(frozen=True)
+class Placing:
+    """An envelope that was `sent`, whose orders `holder` has.
+
+    Once it is executed, `tell` may add to its result, and gives further lines for people; then
+    `follow` may send more.
+    """
+
+    sent: "Submission"
+    holder: "Trader"
+    tell: "Callable[[dict[str, Any]], Awaitable[list[str]]] | None" = None
+    follow: "Callable[[dict[str, Any]], Awaitable[None]] | None" = None
+    preview: dict[str, Any] | None = None
+
+
+def send_orders(
+    work: "Callable[[Trader], Awaitable[Submission]]",
+    options: OwnerSendOptions,
+    *,
+    otherwise: str = _SEE_ORDERS,
+) -> None:
+    """Send what places orders, and print the results; `otherwise` if there are none."""
+
+    async def place(trader: "Trader") -> Placing:
+        return Placing(await work(trader), trader)
+
+    send_placing(place, options, otherwise=otherwise)
+
+
+def send_placing(
+    work: "Callable[[Trader], Awaitable[Placing]]",
+    options: OwnerSendOptions,
+    *,
+    otherwise: str = _SEE_ORDERS,
+) -> None:
+    """The same, if there is more to tell, or another account has the orders."""
+    from outcry.cli._run import run
+
+    opened = open_wallet(options.wallet)
+
+    async def send() -> tuple[dict[str, Any], list[str]]:
+        async with open_trader(options.node, opened, account=options.account) as trader:
+            placing, more = await work(trader), []
+            told = await finish(placing.holder, placing.sent, wait=options.wait)
+            told |= {"orders": [], "made_way": []}
+            if placing.preview is not None:
+                told["preview"] = placing.preview
+            if options.wait:
+                with telling_more():
+                    told["orders"] = await placed_rows(placing.holder, told["envelope"])
+                    told["made_way"] = await _made_way(placing.holder, told["envelope"])
+                    more = await placing.tell(told) if placing.tell else []
+                if placing.follow is not None:
+                    await placing.follow(told)
+            return told, _lines(told, trader.perpetual_symbols()) + more
+
+    with sending_may_end():
+        told, lines = run(send)
+    if options.as_json:
+        print_json(told)
+    elif lines:
+        typer.echo("\n".join(map(harmless, lines)))
+    else:
+        say_done(told, otherwise)
+
+
+def _lines(told: dict[str, Any], perpetuals: list[str]) -> list[str]:
+    lines = [
+        f"order {order['order']}{_became(order, by_mark=order['market'] in perpetuals)}"
+        for order in told["orders"]
+    ]
+    made_way = "order {} was cancelled: it would have traded with your new order"
+    return lines + [made_way.format(number) for number in told["made_way"]]
+
+
+def _became(order: dict[str, Any], *, by_mark: bool) -> str:
+    wanted = f"{order['side']} {order['size']} {order['market']} at {order['price']}"
+    if "trigger" in order:
+        most = "the position" if by_mark else "the balance free"
+        cut = f", at most {most} by then" if order["reduce_only"] and order["size"] != "all" else ""
+        return f" waits: {wanted} {_until(order, 'the mark' if by_mark else 'it')}{cut}"
+    if "how" in order:
+        return f" is active: {wanted}, {order['how']}"
+    shown = f", {order['visible']} at a time" if order["visible"] else ""
+    paid = f" at {order['average']}, fee {order['fee']}" if order["average"] else ""
+    status = REASONS.get(order["status"], order["status"])
+    return f": {wanted}{shown}, {order['filled']} filled{paid}, {status}"
+
+
+def _until(order: dict[str, Any], price: str) -> str:
+    """The condition that an order waits for; `price` is what it watches."""
+    when = f"when {price} {order['when']} to {order['trigger']}"
+    if not order["entry"]:
+        return when
+    done = f"once order {order['entry']} has ended"
+    return f"{done}, {when}" if order["trigger"] else done
+
+
+async def _made_way(trader: "Trader", envelope: str) -> list[int]:
+    """The account's older orders that were cancelled because an order of this envelope would have
+    traded with them."""
+    found = await trader.orders(closed=True, limit=ENDED_ITEMS_MAX)
+    times = {order.time_ms for order in found if order.envelope == envelope} - {0}  # of older nodes
+    return [
+        order.order
+        for order in found
+        if order.status == "self" and order.envelope != envelope and order.ended_ms in times
+    ]
+
+
+async def placed_rows(trader: "Trader", envelope: str) -> Rows:
+    """The orders that an envelope has placed, with those that still trade in parts or wait."""
+    orders = await trader.placed_by(bytes.fromhex(envelope[2:]))
+    markets = {order.market for order in orders if order.filled}
+    fills = [
+        fill
+        for market in sorted(markets)
+        for fill in await trader.fills(market, limit=FILLS_ITEMS_MAX)
+    ]
+    going_on = [parent_row(trader, item) for item in await trader.parent_orders()]
+    waiting = [waiting_row(trader, item) for item in await trader.waiting_orders()]
+    placed = [order_row(trader, item) | _paid(trader, item, fills) for item in orders]
+    return [
+        *(row for row in going_on if row["envelope"] == envelope),
+        *placed,
+        *(row for row in waiting if row["envelope"] == envelope),
+    ]
+
+
+def _paid(trader: "Trader", order: "OrderView", fills: "list[FillView]") -> dict[str, Any]:
+    """The average price and the fees of an order; empty if nothing was filled."""
+    grid, own = trader.grid(order.market), [fill for fill in fills if fill.order == order.order]
+    if not own:
+        return {"average": "", "fee": ""}
+    average = grid.average_text([(fill.price, fill.size) for fill in own])
+    fee = grid.fee_text(order.side, sum(fill.fee for fill in own))
+    return {"average": average, "fee": fee}
+
+
+def waiting_row(trader: "Viewer", order: "WaitingOrderView") -> dict[str, Any]:
+    """An order that waits for a price or its entry, as a table or JSON shows it."""
+    grid = trader.grid(order.market)
+    return {
+        "order": order.order,
+        "market": order.market,
+        "when": order.when,
+        "trigger": grid.price_text(order.trigger) if order.trigger else "",
+        "trail": grid.price_text(order.trail) if order.trail else "",
+        "side": order.side,
+        "size": grid.ordered_text(order.size),
+        "price": grid.price_text(order.price) if order.price else "market",
+        "client_id": order.client_id,
+        "other": order.other,
+        "entry": order.entry or "",
+        "lifetime": order.lifetime,
+        "reduce_only": order.reduce_only,
+        "envelope": order.envelope,
+    }
+
+
+def order_row(trader: "Trader", order: "OrderView") -> dict[str, Any]:
+    """An order, open or not, as a table or JSON shows it."""
+    grid = trader.grid(order.market)
+    return {
+        "order": order.order,
+        "market": order.market,
+        "side": order.side,
+        "price": grid.price_text(order.price) if order.price else "market",
+        "size": grid.ordered_text(order.size),
+        "filled": grid.size_text(order.filled),
+        "status": order.status,
+        "client_id": order.client_id,
+        "envelope": order.envelope,
+        "height": order.height,
+        "code": order.code,
+        "visible": grid.size_text(order.visible) if order.visible else "",
+    }

@@ -1,0 +1,1 @@
+"""`outcry wallet`: wallet files, keys, deposits and withdrawals."""

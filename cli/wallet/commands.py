@@ -1,0 +1,396 @@
+"""`outcry wallet`: wallet files, trading keys, deposits and withdrawals."""
+
+from functools import partial
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from outcry.cli._all import owned_amount
+from outcry.cli._connect import finish, money_may_be_left, open_trader, open_wallet
+from outcry.cli._option_groups import (
+    App,
+    OwnerOptions,
+    OwnerSendOptions,
+    SendOptions,
+    TraderOptions,
+)
+from outcry.cli._options import (
+    MAIN_ACCOUNT,
+    EvmOption,
+    TokenArgument,
+    is_number,
+)
+from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
+from outcry.cli._who import check_who, receiver_of
+from outcry.cli.wallet.api_key import api_key
+from outcry.cli.wallet.files import import_key, new, new_key, recover, show
+from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
+from outcry.features.perpetuals.cli.tables import margin_remark
+
+if TYPE_CHECKING:
+    from outcry.client import Trader
+    from outcry.exchange.envelope import Scope
+
+app = App(
+    help="Create wallets and keys, deposit money, and claim withdrawals.",
+    no_args_is_help=True,
+    epilog="Example: outcry wallet new",
+)
+app.command("new", epilog="Example: outcry wallet new --wallet alice.json")(new)
+app.command("import", epilog="Example: outcry wallet import --wallet alice.json < key.hex")(
+    import_key
+)
+app.command("recover", epilog="Example: outcry wallet recover --wallet alice.json")(recover)
+app.command("new-key", epilog="Example: outcry wallet new-key --wallet copy.json")(new_key)
+app.command("show", epilog="Example: outcry wallet show --wallet alice.json --json")(show)
+app.command("api-key", epilog="Example: outcry wallet api-key bot.json --subaccount 2")(api_key)
+app.command("passphrase", epilog="Example: outcry wallet passphrase --wallet alice.json")(
+    change_passphrase
+)
+app.command("export-key", epilog="Example: outcry wallet export-key --yes > key.hex")(export_key)
+app.command("phrase", epilog="Example: outcry wallet phrase --wallet alice.json")(show_phrase)
+
+SCOPES_DEFAULT = "trade,transfer,withdraw,chat"
+SCOPES_OF_BROKERS = "trade,chat"
+DAYS_DEFAULT = 30.0
+SECONDS_PER_DAY = 24 * 3_600
+_WEI_DIGITS = 18
+_WITHDRAWAL_STATES = {
+    "signed": "signed: soon on the chain",
+    "committed": "committed: on the chain, until its dispute window ends",
+    "payable": "payable: validators send it, or outcry wallet claim",
+    "paid": "paid",
+}
+DustOption = Annotated[
+    bool,
+    typer.Option("--dust", help="Also withdrawals of others to you that are not worth their gas."),
+]
+
+
+@app.command("balance", epilog="Example: outcry wallet balance --evm http://127.0.0.1:8545")
+def balance(options: TraderOptions, evm: EvmOption = "") -> None:
+    """Show the balances in the exchange and, with --evm, on the chain."""
+    from outcry.cli._run import run
+    from outcry.primitives.secp256k1 import checksum_address
+
+    opened = open_wallet(options.wallet)
+
+    async def work() -> tuple[str, str, list[dict[str, Any]], str | None]:
+        async with open_trader(options.node, opened, evm, account=options.account) as trader:
+            address = checksum_address(trader.address)
+            remark = "" if options.as_json else await margin_remark(trader, trader.address)
+            return address, remark, *await _balances(trader, with_chain=bool(evm))
+
+    with money_may_be_left():
+        address, remark, rows, coin = run(work)
+    if options.as_json:
+        print_json({"address": address, "coin": coin, "tokens": rows})
+        return
+    columns = ["token", "free>", "reserved>", "on chain>"]
+    print_table(
+        address,
+        columns,
+        [[row["token"], row["free"], row["reserved"], row["chain"] or "?"] for row in rows],
+    )
+    if coin is not None:
+        typer.echo(f"{coin} of the chain's own coin to pay for gas")
+    if remark:
+        typer.echo(remark)
+
+
+async def _balances(
+    trader: "Trader", *, with_chain: bool
+) -> tuple[list[dict[str, Any]], str | None]:
+    from decimal import Decimal
+
+    from outcry.client import RefusedByNode, plain, text
+
+    try:
+        held = {item.token: item for item in await trader.balances()}
+    except RefusedByNode as fault:
+        if fault.code != "E108" or not with_chain:
+            raise
+        held = {}  # nothing was deposited yet, so only the chain has balances
+    rows = []
+    for number, token in enumerate(trader.genesis.exchange.tokens):
+        item = held.get(number)
+        row: dict[str, Any] = {"token": token.symbol, "chain": None}
+        row["free"] = text(item.free if item else 0, token)
+        row["reserved"] = text(item.reserved if item else 0, token)
+        if with_chain:
+            scale = trader.genesis.contracts[number].scale
+            owned = Decimal(await trader.chain.token_balance(number)) / scale
+            row["chain"] = plain(owned.scaleb(-token.decimals))
+        rows.append(row)
+    if not with_chain:
+        return rows, None
+    return rows, plain(Decimal(await trader.chain.balance()).scaleb(-_WEI_DIGITS))
+
+
+@app.command(
+    "deposit", epilog="Example: outcry wallet deposit USD 1000 --evm http://127.0.0.1:8545"
+)
+def deposit(
+    options: SendOptions,
+    token: TokenArgument,
+    amount: Annotated[
+        str,
+        typer.Argument(
+            help="Amount in tokens, such as 12.5, or all that the wallet has on the chain."
+        ),
+    ],
+    evm: EvmOption = "",
+    another: Annotated[
+        bool,
+        typer.Option(
+            "--another", help="Make another deposit, even if an equal one is still pending."
+        ),
+    ] = False,
+) -> None:
+    """Deposit tokens from the wallet into the exchange, and authorize the wallet's trading key.
+
+    If the command stops early for any reason, repeat it: it continues the same deposit and does not
+    make a second one.
+    """
+    from outcry.cli._run import run
+    from outcry.client.faults import ClientFault
+
+    opened = open_wallet(options.wallet)
+
+    async def work() -> dict[str, Any]:
+        async with open_trader(options.node, opened, evm, account=options.account) as trader:
+            units = await owned_amount(trader, token, amount)
+            if ends_ms := (await trader.status()).ends_ms:
+                say(f"this network has a successor, and may end after {instant(ends_ms)}")
+            with progress(f"depositing {units} {token.upper()}"):
+                mined = await trader.deposit(
+                    token, units, another=another, until_credited=options.wait
+                )
+            told: dict[str, Any] = {"tx": "0x" + mined.tx.hex(), "block": mined.block}
+            told |= {"amount": units, "gas": mined.gas, "deposit": mined.entry, "credited": False}
+            told["begun_ms"] = mined.begun_ms
+            if not options.wait:
+                return told
+            with progress("waiting until validators have credited it"):
+                held = await trader.wait_credited(mined)
+            told["credited"] = True
+            if options.account == MAIN_ACCOUNT and held.key(opened.trading.public) is None:
+                try:
+                    await finish(trader, await trader.authorize(), wait=True)
+                    told["authorized"] = "0x" + opened.trading.public.hex()
+                except ClientFault as fault:  # the deposit is made, and must not be repeated
+                    say(
+                        f"the trading key was not authorized ({fault.code}: {fault}); "
+                        "to do it: outcry wallet authorize"
+                    )
+            return told
+
+    with waiting_may_end("the same command"):
+        told = run(work)
+    if options.as_json:
+        print_json(told)
+    else:
+        _say_deposited(told, f"{told['amount']} {token.upper()}")
+
+
+def _say_deposited(told: dict[str, Any], what: str) -> None:
+    if told["begun_ms"] is None:
+        typer.echo(f"deposited {what} in transaction {told['tx']}")
+    else:
+        begun = instant(told["begun_ms"])
+        typer.echo(
+            f"found the deposit of {what} that was started at {begun}: transaction {told['tx']}"
+        )
+        typer.echo("no second deposit was made; to make one, repeat the command")
+    typer.echo("credited" if told["credited"] else "not credited yet: see outcry wallet balance")
+
+
+@app.command("claim", epilog="Example: outcry wallet claim --evm http://127.0.0.1:8545")
+def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) -> None:
+    """Pay out all withdrawals that are ready, by transactions on the chain."""
+    from outcry.cli._run import run
+    from outcry.client import text
+
+    opened = open_wallet(options.wallet)
+
+    async def work() -> list[dict[str, Any]]:
+        async with open_trader(options.node, opened, evm) as trader:
+            with progress("claiming"):
+                paid = await trader.claim(dust=dust)
+            tokens = trader.genesis.exchange.tokens
+            return [
+                {
+                    "rollup": item.rollup,
+                    "index": item.index,
+                    "token": tokens[item.token].symbol,
+                    "amount": text(item.units, tokens[item.token]),
+                    "account": item.account,
+                    "tx": "0x" + mined.tx.hex(),
+                }
+                for item, mined in paid
+            ]
+
+    with money_may_be_left():
+        rows = run(work)
+    if options.as_json:
+        print_json({"claimed": rows})
+    elif not rows:
+        typer.echo(
+            "nothing can be claimed now; withdrawals become ready with the next rollup block"
+            + ("" if dust else ", and tiny ones of others need --dust")
+        )
+    else:
+        columns = ["rollup>", "index>", "token", "amount>", "account", "tx"]
+        print_table("claimed", columns, [list(row.values()) for row in rows])
+
+
+@app.command("withdrawals", epilog="Example: outcry wallet withdrawals")
+def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
+    """Show the state of your withdrawals, newest first, also of those to other addresses."""
+    from outcry.cli._run import run
+    from outcry.client import text
+    from outcry.primitives.secp256k1 import checksum_address
+
+    opened = open_wallet(options.wallet)
+
+    async def work() -> tuple[list[dict[str, Any]], int]:
+        async with open_trader(options.node, opened) as trader:
+            tokens = trader.genesis.exchange.tokens
+            found = [
+                {
+                    "amount": text(item.units, tokens[item.token]),
+                    "token": tokens[item.token].symbol,
+                    "fee": text(item.fee, tokens[item.token]),
+                    "rollup": item.rollup,
+                    "index": item.index,
+                    "to": checksum_address(bytes.fromhex(item.account.removeprefix("0x"))),
+                    "state": item.state,
+                }
+                for item in sorted(
+                    [*await trader.withdrawals(dust=dust), *await trader.withdrawals_to_others()],
+                    key=lambda item: (item.rollup, item.index),
+                    reverse=True,
+                )
+            ]
+            return found, sum(held.waiting_withdrawals for held in await trader.accounts())
+
+    rows, waiting = run(work)
+    if options.as_json:
+        print_json({"withdrawals": rows, "waiting": waiting})
+        return
+    if waiting:
+        typer.echo(f"{waiting} more wait for the next rollup block")
+    if rows:
+        shown = [[*list(row.values())[:-1], _WITHDRAWAL_STATES[str(row["state"])]] for row in rows]
+        print_table(
+            "withdrawals", ["amount>", "token", "fee>", "rollup>", "index>", "to", "state"], shown
+        )
+    elif not waiting:
+        typer.echo("no withdrawals yet; to make one: outcry withdraw")
+
+
+@app.command("authorize", epilog="Example: outcry wallet authorize --scope trade --days 1")
+def authorize(
+    options: SendOptions,
+    scope: Annotated[
+        str | None,
+        typer.Option(
+            "--scope",
+            help="Powers of the key: trade, transfer, withdraw, chat, stake, separated by commas; "
+            f"default: {SCOPES_DEFAULT}, for a broker {SCOPES_OF_BROKERS}.",
+        ),
+    ] = None,
+    days: Annotated[
+        float, typer.Option("--days", min=0, help="Days until the key expires.")
+    ] = DAYS_DEFAULT,
+    key: Annotated[
+        str,
+        typer.Option("--key", help="Ed25519 public key in hex; default: the wallet's trading key."),
+    ] = "",
+    broker: Annotated[
+        str,
+        typer.Option(
+            "--broker",
+            metavar="ACCOUNT",
+            help="Address or name of the key's owner, if the key is not yours.",
+        ),
+    ] = "",
+) -> None:
+    """Authorize a trading key for all your accounts or, with --subaccount, for one of them.
+
+    The wallet's EVM key signs the authorization. A broker's key can only trade and chat, even if
+    you sign more for it later.
+    """
+    if not is_number(options.account):
+        raise typer.BadParameter(
+            "only the owner can authorize keys; give the number of a subaccount"
+        )
+    _authorize(
+        key,
+        _scope((SCOPES_OF_BROKERS if broker else SCOPES_DEFAULT) if scope is None else scope),
+        days,
+        options,
+        broker=broker,
+    )
+
+
+@app.command("revoke", epilog="Example: outcry wallet revoke 0x1f..9c")
+def revoke(
+    options: OwnerSendOptions,
+    key: Annotated[
+        str, typer.Argument(help="Trading key or API key in hex, from outcry account show.")
+    ],
+) -> None:
+    """Revoke a trading key or an API key."""
+    _authorize(key, _scope(""), 0, options)
+
+
+def _authorize(
+    key: str, scope: "Scope", days: float, options: OwnerSendOptions, *, broker: str = ""
+) -> None:
+    from outcry.cli._run import run
+
+    public = _public_key(key) if key else None
+    if broker:
+        check_who(broker)
+    opened = open_wallet(options.wallet)
+
+    async def work() -> dict[str, Any]:
+        async with open_trader(options.node, opened, account=options.account) as trader:
+            whose = {"broker": await receiver_of(trader, broker)} if broker else {}
+            sent = await trader.authorize(scope, days * SECONDS_PER_DAY, public, **whose)
+            return await finish(trader, sent, wait=options.wait)
+
+    told = run(partial(work)) | {"key": "0x" + (public or opened.trading.public).hex()}
+    told["scope"] = int(scope)
+    if options.as_json:
+        print_json(told)
+    else:
+        names = ", ".join(part.name.lower() for part in scope if part.name) or "do nothing"
+        typer.echo(f"{told['state']}: key {told['key']} may {names}")
+
+
+def _scope(text: str) -> "Scope":
+    """Errors: BadParameter."""
+    from outcry.exchange.envelope import Scope
+
+    wanted = Scope(0)
+    for name in filter(None, (part.strip().upper() for part in text.split(","))):
+        if name not in Scope.__members__:
+            known = ", ".join(item.lower() for item in Scope.__members__)
+            raise typer.BadParameter(f"{name.lower()!r} is not a scope; choose from {known}")
+        wanted |= Scope[name]
+    return wanted
+
+
+def _public_key(text: str) -> bytes:
+    """Errors: BadParameter."""
+    try:
+        public = bytes.fromhex(text.removeprefix("0x"))
+    except ValueError:
+        public = b""
+    if len(public) != 32:
+        raise typer.BadParameter(
+            "this is not a trading key; give 64 hex digits, with or without 0x"
+        )
+    return public

@@ -1,0 +1,1 @@
+"""Signing, sealing and submitting envelopes, and learning their outcome."""

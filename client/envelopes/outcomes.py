@@ -1,0 +1,160 @@
+"""The outcome of envelopes that a trader has sent.
+
+An outcome is told as it is. If a node fails while it is asked something about the outcome, the
+outcome still stands: no fault of that question takes its place.
+"""
+
+from abc import abstractmethod
+from contextlib import suppress
+
+import trio
+
+from outcry.client.envelopes.meanings import meaning
+from outcry.client.envelopes.refusals import (
+    FUNDS,
+    KEY,
+    advice_for,
+    authorizing,
+    funds_text,
+    need_of,
+    order_of,
+    subaccount_option,
+)
+from outcry.client.envelopes.renewal import Renewing
+from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
+from outcry.client.faults import (
+    ClientFault,
+    NodeMisbehaved,
+    NodeUnreachable,
+    NotExecuted,
+    OrderRejected,
+    RefusedByNode,
+)
+from outcry.client.transport.polling import poll
+from outcry.client.views import EnvelopeView, OrderView
+from outcry.exchange.types.actions import Action
+
+EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
+HEARD_DEADLINE_S = 600.0  # likewise, for what has to become old on the EVM chain first
+SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
+EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
+
+_REJECTED = "rejected"
+_NOT_FOUND, _TOO_MANY = 404, 429
+
+
+class Outcomes(Renewing):
+    """Waits for envelopes of an account."""
+
+    address: bytes
+    _number: int
+    _is_insisting: bool
+
+    @abstractmethod
+    async def _explained_by_margin(
+        self, action: Action, code: str, whose: str
+    ) -> tuple[str, str] | None:
+        """As `_explained`, if the refusal is about margin or a position."""
+
+    async def confirm(
+        self, sent: Submission | bytes, *, deadline_s: float | None = None
+    ) -> EnvelopeView:
+        """Wait until everything in an envelope has been carried out. Errors: `OrderRejected` with
+        the code of the first rejected action; those of `wait_executed`.
+        """
+        identity, count = (sent, 0) if isinstance(sent, bytes) else (sent.id, sent.actions)
+        done = await self.wait_executed(identity, deadline_s=deadline_s)
+        if done.rejections:
+            raise await self._rejection(identity, done, count)
+        return done
+
+    async def wait_executed(
+        self, identity: bytes, *, deadline_s: float | None = None
+    ) -> EnvelopeView:
+        """Wait until an envelope has been executed, even if actions of it were rejected.
+
+        Errors: `RefusedByNode` if the whole envelope was rejected; `NotExecuted` after `deadline_s`
+        seconds, by default 30, or 600 `through_vault`.
+        """
+        usual_s = HEARD_DEADLINE_S if self._is_insisting else EXECUTED_DEADLINE_S
+        until = trio.current_time() + (usual_s if deadline_s is None else deadline_s)
+        while True:
+            identity = self._submitter.lately.newest(identity)
+            found = await self._ended(identity, until - trio.current_time())
+            if found.state != _REJECTED:
+                return found
+            is_taken = found.code == NONCE_USED
+            if not is_taken or not await self._submitter.sign_again(identity):
+                why, advice = meaning(found.code)
+                sent = self._submitter.lately.find(identity)
+                if found.code == KEY and sent is not None and not self.acts_for_others:
+                    advice = authorizing(sent.actions, self.key)
+                raise RefusedByNode(found.code, f"refused when its turn came: {why}", advice)
+
+    async def _ended(self, identity: bytes, deadline_s: float) -> EnvelopeView:
+        """An envelope that has had its turn. Errors: `NotExecuted`."""
+        state, spread_at = "unknown to the node", trio.current_time() + SPREAD_AFTER_S
+
+        async def ask() -> EnvelopeView | None:
+            nonlocal state, spread_at
+            if trio.current_time() > spread_at:
+                await self._submitter.spread(identity)
+                spread_at = trio.current_time() + SPREAD_AFTER_S
+            try:
+                found = await self.envelope(identity)
+            except NodeUnreachable:
+                state = "unknown, as no node answers"
+                return None
+            except (NodeMisbehaved, RefusedByNode) as fault:
+                if isinstance(fault, NodeMisbehaved) or fault.status == _TOO_MANY:
+                    state = f"unknown, as the node does not tell ({fault.code})"
+                elif fault.status != _NOT_FOUND:
+                    raise
+                return None
+            state = found.state
+            return found if state in EXECUTED or state == _REJECTED else None
+
+        found = await poll(ask, max(deadline_s, 0))
+        if found is None:
+            raise NotExecuted(identity, state)
+        return found
+
+    @staticmethod
+    def check_actions(executed: EnvelopeView, actions: int = 0) -> None:
+        """Raise `RefusedByNode` for the first rejected action. `confirm` explains it better."""
+        for position, code in executed.rejections:
+            why, advice = meaning(code)
+            which = "" if actions == 1 else f"action {position + 1} was "
+            raise RefusedByNode(code, f"{which}refused when its turn came: {why}", advice)
+
+    async def placed_by(self, identity: bytes) -> list[OrderView]:
+        """The orders that an executed envelope placed."""
+        wanted = "0x" + self._submitter.lately.newest(identity).hex()
+        found = await self.account_orders(self.address, closed=True)
+        return [order for order in reversed(found) if order.envelope == wanted]
+
+    async def _rejection(self, identity: bytes, done: EnvelopeView, count: int) -> OrderRejected:
+        """Why the first refused of `count` actions was, as far as it is known here which it is."""
+        position, code = done.rejections[0]
+        sent = self._submitter.lately.find(self._submitter.lately.newest(identity))
+        actions = sent.actions if sent else ()
+        why, advice = meaning(code)
+        if position < len(actions):
+            with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(ClientFault):
+                why, advice = await self._explained(actions[position], code)
+        which = "" if 1 in (count, len(actions)) else f"action {position + 1} was "
+        told = f"{which}refused when its turn came: {why}"
+        return OrderRejected(code, told, advice, done.rejections)
+
+    async def _explained(self, action: Action, code: str) -> tuple[str, str]:
+        """Why an action was refused, and the command that helps."""
+        whose = subaccount_option(self._number)
+        need = need_of(action, self.genesis.exchange, self._known) if code == FUNDS else None
+        if need is None:
+            if told := await self._explained_by_margin(action, code, whose):
+                return told
+            order = order_of(action)
+            market = self._known[order.market].symbol if order else ""
+            return meaning(code)[0], advice_for(code, market, whose)
+        balances = (await self.account(self.address)).balances
+        return funds_text(need, balances, self.genesis.exchange, whose)

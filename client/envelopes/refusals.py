@@ -1,0 +1,133 @@
+"""What a refused action needed, what there was, and the command that helps.
+
+A refusal at execution reaches traders as a place in an envelope and a code. Whoever sent the
+envelope here knows the action at that place, and so how much of which token it took.
+"""
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from outcry.answers.accounts import BalanceView, KeyView
+from outcry.client import amounts
+from outcry.client.envelopes.meanings import meaning
+from outcry.client.markets.known_markets import KnownMarkets
+from outcry.exchange.admission import scope_needed
+from outcry.exchange.types.actions import (
+    Action,
+    AllOrNone,
+    Bracket,
+    Iceberg,
+    Offer,
+    Participate,
+    Pay,
+    Place,
+    PlaceUntil,
+    Side,
+    TopUp,
+    Transfer,
+    Twap,
+    Withdraw,
+)
+from outcry.exchange.types.faults import (
+    DuplicateClientId,
+    InsufficientFunds,
+    KeyNotAuthorized,
+    NoLiquidity,
+    NotFillable,
+    TooManyOrders,
+    UnknownOrder,
+    WouldMatch,
+)
+from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.exchange.types.scopes import Scope
+from outcry.features.notes.types.actions import Shield
+from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate
+
+FUNDS, KEY = InsufficientFunds.code, KeyNotAuthorized.code
+
+_HOLD_AN_ORDER = (AllOrNone, Backstop, Iceberg, Isolate, Offer, Participate, PlaceUntil, Twap)
+_SEE_THE_BOOK = frozenset({WouldMatch.code, NotFillable.code, NoLiquidity.code})
+_SEE_ORDERS = frozenset({DuplicateClientId.code, TooManyOrders.code, UnknownOrder.code})
+
+
+class Need(NamedTuple):
+    """So many units of a token have to be free."""
+
+    token: int
+    units: int
+
+
+def need_of(action: Action, exchange: ExchangeGenesis, known: KnownMarkets) -> Need | None:
+    """What an action takes; None where that depends on the market, or it takes nothing."""
+    if isinstance(action, Transfer | Pay | Withdraw | AddMargin):
+        return Need(action.token, action.units)
+    if isinstance(action, Shield) and exchange.pool is not None:
+        return Need(action.token, action.units + exchange.pool.fee_units[action.token])
+    if isinstance(action, TopUp) and exchange.staking is not None:
+        return Need(exchange.staking.token, action.units)
+    order = order_of(action)
+    if order is None:
+        return None
+    market = known[order.market]
+    if market.is_perpetual:
+        return Need(market.quote, action.units) if isinstance(action, Isolate) else None
+    if order.side is Side.SELL:
+        return Need(market.base, order.size * market.lot_units)
+    if order.price:
+        return Need(market.quote, order.price * order.size * market.tick_units)
+    return None
+
+
+def order_of(action: Action) -> Place | None:
+    """The order that an action places first, if it places one at once."""
+    found: object = action.entry if isinstance(action, Bracket) else action
+    while isinstance(found, _HOLD_AN_ORDER):
+        found = found.order
+    return found if isinstance(found, Place) else None
+
+
+def funds_text(
+    need: Need, balances: Sequence[BalanceView], exchange: ExchangeGenesis, whose: str
+) -> tuple[str, str]:
+    """What was needed and what is free, and the command that brings the rest.
+
+    `whose` are the options that name the account in a command.
+    """
+    token = exchange.tokens[need.token]
+    held = next((item for item in balances if item.token == need.token), None)
+    free, reserved = (held.free, held.reserved) if held else (0, 0)
+    texts = [f"{amounts.text(units, token)} {token.symbol}" for units in (need.units, free)]
+    told = f"it needs {texts[0]}, and {texts[1]} are free"
+    if need.units <= free:  # something else had reserved it when its turn came
+        return told, "enough is free by now: repeat this"
+    missing = amounts.text(need.units - free, token)
+    advice = f"outcry wallet deposit {token.symbol} {missing}{whose}"
+    if reserved:
+        told += f"; open orders reserve {amounts.text(reserved, token)} {token.symbol}"
+        advice += f", or free some with: outcry order cancel-all{whose}"
+    return told, advice
+
+
+def authorizing(actions: Sequence[Action], key: KeyView | None) -> str:
+    """The command that lets the wallet's trading key do this, besides all that it may already."""
+    scopes = Scope(scope_needed(actions) | (key.scope if key else 0))
+    return "outcry wallet authorize --scope " + ",".join(
+        scope.name.lower() for scope in Scope if scope in scopes and scope.name
+    )
+
+
+def subaccount_option(number: int) -> str:
+    """What a command needs at its end to act for a subaccount; nothing for the main account."""
+    return f" --subaccount {number}" if number else ""
+
+
+def advice_for(code: str, market: str, whose: str) -> str:
+    """What to do about another refusal: with the command, if there is one that shows why."""
+    advice = meaning(code)[1]
+    if "outcry " in advice:
+        return advice
+    if code in _SEE_THE_BOOK and market:
+        return f"{advice} (see: outcry book {market} --depth 1)"
+    if code in _SEE_ORDERS:
+        return f"{advice} (see: outcry order list{whose})"
+    return advice

@@ -1,0 +1,440 @@
+"""Signing envelopes and getting them accepted exactly once.
+
+A refusal that is certain (nothing of the envelope can have been taken) leads to a new envelope
+where that helps: a nonce that another program took, a height that passed. After an attempt
+that may have arrived nothing is ever signed anew; the same bytes are sent again, or the nodes
+are asked what became of them. Otherwise one order could be placed twice.
+"""
+
+from collections.abc import Callable, Sequence
+from copy import copy
+from dataclasses import dataclass, replace
+from typing import Any
+
+import msgspec
+import trio
+
+from outcry.answers.accounts import KeyView
+from outcry.client._logs import get_logger
+from outcry.client.envelopes.nonces import FENCE_NONCES, Nonces
+from outcry.client.envelopes.sealing import Seals
+from outcry.client.envelopes.sent import Sent, SentLately
+from outcry.client.faults import (
+    NodeMisbehaved,
+    NodeUnreachable,
+    OutcomeUnknown,
+    ReceiptInvalid,
+    RefusedByNode,
+    Unanswered,
+)
+from outcry.client.genesis import check_receivers
+from outcry.client.transport.http import BUSY, Nodes
+from outcry.client.views import AccountView, EnvelopeView, Status
+from outcry.client.wallet import Wallet
+from outcry.exchange.admission import check_actions, version_of
+from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
+from outcry.exchange.types.actions import (
+    Action,
+    Fence,
+    Join,
+    Place,
+    PlaceUntil,
+    Reduce,
+    Replace,
+    RotateKeys,
+)
+from outcry.exchange.types.faults import MalformedEnvelope
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.exchange.types.receipt import Receipt, check_receipt
+from outcry.features.perpetuals.types.responses import OwnMargins
+from outcry.features.staking.types.resolutions import OpenPool
+from outcry.primitives.codec import Malformed
+from outcry.primitives.sealing import Group
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.primitives.text import document
+
+log = get_logger(__name__)
+
+LIFETIME_BLOCKS = 1_000  # how far ahead an envelope's last valid height lies unless told
+SIGN_ATTEMPTS_MAX = 4  # certain refusals that a new nonce or height may cure, per envelope
+FIND_ATTEMPTS_MAX = 6  # questions about an envelope that nobody answered for
+FIND_PAUSE_S = 0.25
+FIND_DEADLINE_S = 10.0  # for all of them: nodes may hang
+HEIGHT_AGE_S_MAX = 2.0  # an older height is asked for again
+COUNT_AGE_S_MAX = 2.0  # likewise the count of nonces, where another program uses them, too
+WIRES_PER_REQUEST_ITEMS_MAX = 256  # more are sent in several requests
+
+EXECUTED = frozenset({"executed", "committed", "final"})  # an envelope's states after its turn
+
+NONCE_USED = "E104"
+
+_EXPIRED, _NOT_FOUND = "E103", 404
+_BAD_SEAL, _NO_BOND = "E020", "E237"
+_PLACING = (Place, PlaceUntil, Replace)
+# The proofs of registrations are looked at before they get a place; a pool's keys fit into no seal.
+_UNSEALED = (Join, RotateKeys, OpenPool)
+
+
+@dataclass(frozen=True, slots=True)
+class Submission:
+    """An envelope on its way. `receipt` is None when it was found at a node instead of answered.
+
+    Its turn comes at height `last_valid` at the latest, or never; what went through the vault has 0
+    there, and always has its turn. Actions for a market that waits
+    for a committed order are carried out later. `actions` says how many there are, 0 if it was not
+    made here. `begun_ms` is None unless an earlier call for the same had begun it, through the
+    vault or in `withdrawing`: then this call has made no second one.
+    """
+
+    id: bytes
+    last_valid: int
+    receipt: Receipt | None
+    actions: int = 0
+    begun_ms: int | None = None
+
+
+class _Receipts(msgspec.Struct):
+    results: list[dict[str, Any]]
+
+
+class Submitter:
+    """Sends one wallet's envelopes, for one account."""
+
+    def __init__(
+        self, nodes: Nodes, wallet: Wallet, genesis: NetworkGenesis, seals: Seals | None
+    ) -> None:
+        """With `seals` nobody reads an order before its place is fixed, where a network can."""
+        self._nodes = nodes
+        self._seals = seals
+        self._key = wallet.trading
+        self.is_perpetual: Callable[[int], bool] = lambda _: False  # of a market's number
+        self._account = wallet.account
+        self.holder = wallet.account  # who lists the key, and counts its nonces
+        self._genesis = genesis
+        self._network = genesis.network_id()
+        self._learning = trio.Lock()
+        self._height = 0
+        self._height_at = float("-inf")
+        self._version = 1  # of the protocol, at that height
+        self.nonces = Nonces()
+        self._counted_at = float("-inf")
+        self.lately = SentLately()
+        self.listed: KeyView | None = None  # the key, as its account had it when asked last
+        self.sent = 0
+        self.signed_again = 0
+
+    def acting_for(self, account: bytes, holder: bytes) -> "Submitter":
+        """A sender of envelopes of the same key for `account`; `holder` lists the key.
+
+        If the holder is the same, the nonces are counted together, as the exchange does.
+        """
+        other = copy(self)
+        other._account = account
+        other.sent = other.signed_again = 0
+        if holder != self.holder:
+            other.holder, other.nonces, other._learning = holder, Nonces(), trio.Lock()
+            other._counted_at = float("-inf")
+        return other
+
+    async def submit(
+        self, actions: Sequence[Action], lifetime_blocks: int, instead_of: Sent | None = None
+    ) -> Submission:
+        """Sign one envelope with these actions and have it accepted.
+
+        An account that has not as much free as a seal may cost still has to get out of its orders:
+        what places none, or only closes a position, is sent open then, but not on the word of one
+        node where there are others.
+        It takes the place of `instead_of`, which can have no effect any more.
+        Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable`, `OutcomeUnknown`,
+            `ReceiptInvalid`.
+        """
+        attempt, seals, curable = 0, self._seals, {NONCE_USED, _EXPIRED, _BAD_SEAL}
+        bondless: set[str] = set()  # the nodes that refused it for want of a bond
+        if not any(map(self._needs_seal, actions)):
+            curable.add(_NO_BOND)
+        while True:
+            attempt += 1
+            nonce = await self._nonce(actions)
+            last_valid = await self.height() + lifetime_blocks
+            group = await self._group(actions, seals)
+            wire = self._sign(nonce, last_valid, actions, group)
+            self._note(wire, actions, lifetime_blocks, nonce, instead_of)
+            try:
+                return replace(await self.deliver(wire, last_valid), actions=len(actions))
+            except RefusedByNode as fault:
+                if fault.code == _BAD_SEAL and seals is not None and group is not None:
+                    seals.forget(group)
+                is_final = fault.code not in curable or fault.repeated
+                if is_final or attempt >= SIGN_ATTEMPTS_MAX:
+                    raise
+                if fault.code == _NO_BOND:
+                    bondless.add(fault.endpoint)
+                    if len(bondless) > 1 or await self._is_bondless(fault.endpoint):
+                        seals = None
+                    else:
+                        self._nodes.demote(fault.endpoint)
+                if fault.code == NONCE_USED:
+                    self.nonces.collided(nonce, await self._counted())
+                if self.nonces.is_fenced(nonce):  # asked last: the next one is taken at once
+                    raise
+                log.info("signing_again", code=fault.code, nonce=nonce)
+                self.signed_again += 1
+                self._height_at = float("-inf")
+
+    def _needs_seal(self, action: Action) -> bool:
+        """Whether it places an order, unless that is the way out of a position."""
+        order = action.order if isinstance(action, PlaceUntil) else action
+        is_closing = isinstance(order, Reduce) and self.is_perpetual(order.market)
+        return isinstance(action, _PLACING) and not is_closing
+
+    async def sign(self, actions: Sequence[Action], lifetime_blocks: int) -> bytes:
+        """An envelope's wire bytes with the next nonce, not sent."""
+        nonce = await self._nonce(actions)
+        last_valid = await self.height() + lifetime_blocks
+        group = await self._group(actions, self._seals)
+        wire = self._sign(nonce, last_valid, actions, group)
+        self._note(wire, actions, lifetime_blocks, nonce)
+        return wire
+
+    def _note(
+        self,
+        wire: bytes,
+        actions: Sequence[Action],
+        lifetime_blocks: int,
+        nonce: int,
+        instead_of: Sent | None = None,
+    ) -> None:
+        sent = Sent(self, wire, tuple(actions), lifetime_blocks, nonce)
+        self.lately.note(envelope_id(wire, self._network), sent, instead_of)
+
+    async def spread(self, identity: bytes) -> None:
+        """Give all nodes an envelope that was sent here: the one that took it may hang since, or
+        have started again without it."""
+        sent = self.lately.find(identity)
+        if sent is not None:
+            await self._nodes.post_each("/v1/envelopes", {"envelope": "0x" + sent.wire.hex()})
+
+    async def sign_again(self, identity: bytes) -> bytes | None:
+        """The envelope in place of one that was refused for its nonce when its turn came.
+
+        None if there is to be none: no trading key signed it here, or a fence has overtaken it. Nor
+        is one signed on the word of a single node, if another one knows that it was executed.
+        Errors: those of `submit`.
+        """
+        sent = self.lately.find(identity)
+        if sent is None or sent.nonce is None:
+            return None
+        async with sent.signing_again:
+            if sent.successor:
+                return self.lately.newest(identity)
+            counted = await sent.by._counted()
+            is_fenced = counted - sent.nonce > FENCE_NONCES // 2  # by whatever program
+            if is_fenced or await self._is_executed(identity):
+                return None
+            sent.by.nonces.collided(sent.nonce, counted)
+            sent.by.signed_again += 1
+            log.info("signing_again", code=NONCE_USED, nonce=sent.nonce)
+            try:
+                return (await sent.by.submit(sent.actions, sent.lifetime_blocks, sent)).id
+            except RefusedByNode:
+                sent.successor = b""  # there is none, for certain
+                raise
+
+    async def _is_executed(self, identity: bytes) -> bool:
+        told = await self._nodes.get_each(_envelope(identity), EnvelopeView)
+        return any(found.state in EXECUTED for found in told.values())
+
+    async def _nonce(self, actions: Sequence[Action]) -> int:
+        """The next nonce, taken before anything else is asked: a later fence is to be above it."""
+        if not self.nonces.is_known or (
+            self.nonces.is_shared and trio.current_time() - self._counted_at > COUNT_AGE_S_MAX
+        ):
+            await self._learn()
+        if any(isinstance(action, Fence) for action in actions):
+            return self.nonces.fence()
+        return self.nonces.take()
+
+    async def deliver(self, wire: bytes, last_valid: int) -> Submission:
+        """Send one envelope or authorization until a node answers for it; errors as `submit`."""
+        identity = envelope_id(wire, self._network)
+        try:
+            answer = await self._nodes.post("/v1/envelopes", {"envelope": "0x" + wire.hex()})
+        except Unanswered as fault:
+            return await self._find(identity, last_valid, fault.reason)
+        except RefusedByNode as fault:
+            if not fault.repeated:
+                raise
+            # The first attempt may have been taken, and this be its echo.
+            return await self._find(identity, last_valid, fault.sentence)
+        try:
+            told = answer.read(dict[str, Any])
+        except NodeMisbehaved as fault:
+            fault.envelope = identity
+            raise
+        receipt = self._checked(told, identity, answer.endpoint)
+        self.sent += 1
+        return Submission(identity, last_valid, receipt)
+
+    async def deliver_many(self, wires: Sequence[bytes]) -> list[Submission | RefusedByNode]:
+        """Send signed envelopes in few requests: per envelope, in order, what a node said.
+
+        Those for which a busy network has no room are sent again, before any later ones.
+        Errors: `NodeUnreachable`; `Unanswered`, then send the same bytes again.
+        """
+        told: dict[int, Submission | RefusedByNode] = {}
+        waiting = list(range(len(wires)))
+        until, repeated = self._nodes.busy_until(), False
+        while waiting:
+            pack = waiting[:WIRES_PER_REQUEST_ITEMS_MAX]
+            try:
+                found, again = await self._deliver_pack([wires[place] for place in pack], until)
+            except NodeUnreachable as fault:
+                if repeated or any(isinstance(item, Submission) for item in told.values()):
+                    raise Unanswered(str(fault)) from None
+                raise
+            except RefusedByNode as fault:
+                if fault.code not in BUSY:
+                    raise
+                found, again = [fault] * len(pack), fault.repeated
+            told |= zip(pack, found, strict=True)
+            busy = {
+                place: item
+                for place, item in zip(pack, found, strict=True)
+                if isinstance(item, RefusedByNode) and item.code in BUSY
+            }
+            waiting[: len(pack)] = busy
+            repeated = bool(busy) and (repeated or again)
+            if busy and not await self._nodes.wait_busy(first := busy[waiting[0]], until):
+                if repeated:  # the node that did not answer may have taken what this one refuses
+                    raise Unanswered(first.sentence)
+                return [told.get(place, first) for place in range(len(wires))]
+        return [told[place] for place in range(len(wires))]
+
+    async def _deliver_pack(
+        self, wires: Sequence[bytes], busy_until: float
+    ) -> tuple[list[Submission | RefusedByNode], bool]:
+        """What a node said of each, and whether another one may have taken them before."""
+        body = {"envelopes": ["0x" + wire.hex() for wire in wires]}
+        answer = await self._nodes.post("/v1/envelopes", body, busy_until=busy_until)
+        results = answer.read(_Receipts).results
+        if len(results) != len(wires):
+            raise ReceiptInvalid(answer.endpoint, f"is for {len(results)} of {len(wires)}")
+        pairs = zip(wires, results, strict=True)
+        return [self._result(wire, result, answer.endpoint) for wire, result in pairs], (
+            answer.repeated
+        )
+
+    async def height(self) -> int:
+        """The network's height, at most `HEIGHT_AGE_S_MAX` old."""
+        if trio.current_time() - self._height_at > HEIGHT_AGE_S_MAX:
+            async with self._learning:
+                if trio.current_time() - self._height_at > HEIGHT_AGE_S_MAX:
+                    status = await self._nodes.get("/v1/status", Status)
+                    self._height, self._height_at = status.height, trio.current_time()
+                    self._version = 1 if status.protocol is None else status.protocol.version
+        return self._height
+
+    async def _group(self, actions: Sequence[Action], seals: Seals | None) -> Group | None:
+        """To whom these are sealed; None for what travels open. Errors: those of `Seals.group`."""
+        if seals is None or any(isinstance(action, _UNSEALED) for action in actions):
+            return None
+        return await seals.group()
+
+    def _sign(
+        self, nonce: int, last_valid: int, actions: Sequence[Action], group: Group | None
+    ) -> bytes:
+        """Errors: `MalformedEnvelope`, `PaidToNobody`, before anything is signed."""
+        given = list(actions)
+        check_actions(given)
+        check_receivers(self._genesis, given)
+        if (needed := version_of(given)) > self._version:
+            raise MalformedEnvelope(
+                f"this needs version {needed} of the protocol, and the network runs version "
+                f"{self._version}; see when the next one starts: outcry status"
+            )
+        signer = self._key, self._network, self._account, nonce, last_valid
+        if group is None:
+            return sign_envelope(*signer, given)
+        return seal_envelope(*signer, given, group)
+
+    async def _learn(self) -> None:
+        asked_at = trio.current_time()
+        async with self._learning:
+            if self._counted_at < asked_at:
+                self.nonces.learn(await self._counted())
+                self._counted_at = trio.current_time()
+
+    async def _counted(self) -> int:
+        """The exchange's next nonce of our key; 0 for a key or account that it does not know."""
+        try:
+            account = await self._nodes.get(_path(self.holder), AccountView)
+        except RefusedByNode as fault:
+            if fault.status != _NOT_FOUND:
+                raise
+            return 0
+        self.listed = account.key(self._key.public)
+        return 0 if self.listed is None else self.listed.next_nonce
+
+    async def _is_bondless(self, refusing: str) -> bool:
+        """Whether the account has no bond for a seal (see `exchange.money.void_bonds`), as the node
+        says that is `refusing` one: another node has to see it so, too, unless none answers."""
+        bonds = [token.void_bond_units for token in self._genesis.exchange.tokens]
+        if not any(bonds):
+            return False
+        told = await self._nodes.get_each(_path(self._account), AccountView)
+        told.pop(refusing, None)
+        margins = await self._nodes.get_each(f"{_path(self._account)}/margin", OwnMargins)
+
+        def lacks(endpoint: str) -> bool:
+            own = margins[endpoint].margins[:1] if endpoint in margins else []
+            free = {item.token: item.free for item in told[endpoint].balances}
+            return all(item.equity <= item.maintenance for item in own) and all(
+                free.get(token, 0) < bond for token, bond in enumerate(bonds) if bond
+            )
+
+        return not told or any(map(lacks, told))
+
+    async def _find(self, identity: bytes, last_valid: int, reason: str) -> Submission:
+        """Ask what became of an envelope that may have arrived. Errors: `OutcomeUnknown`."""
+        with trio.move_on_after(FIND_DEADLINE_S):
+            for _ in range(FIND_ATTEMPTS_MAX):
+                await trio.sleep(FIND_PAUSE_S)
+                try:
+                    await self._nodes.get(_envelope(identity), EnvelopeView)
+                except (RefusedByNode, NodeUnreachable, NodeMisbehaved):
+                    continue  # whatever is wrong with the question says nothing about the envelope
+                return Submission(identity, last_valid, None)
+        raise OutcomeUnknown(identity, reason)
+
+    def _result(
+        self, wire: bytes, result: dict[str, Any], endpoint: str
+    ) -> Submission | RefusedByNode:
+        error = result.get("error")
+        if isinstance(error, dict):
+            code, message, advice = (str(error.get(n, "")) for n in ("code", "message", "next"))
+            return RefusedByNode(code, message, advice)
+        identity = envelope_id(wire, self._network)
+        receipt = self._checked(result, identity, endpoint)
+        self.sent += 1
+        last_valid = result.get("last_valid")  # older nodes do not tell
+        return Submission(identity, last_valid if isinstance(last_valid, int) else 0, receipt)
+
+    def _checked(self, told: dict[str, Any], identity: bytes, endpoint: str) -> Receipt:
+        """The receipt in an answer. Errors: `ReceiptInvalid`."""
+        try:
+            receipt = document.parse(Receipt, told.get("receipt", told))
+        except Malformed:
+            raise ReceiptInvalid(endpoint, "is not one", identity) from None
+        if receipt.envelope != identity:
+            raise ReceiptInvalid(endpoint, "is for another envelope", identity)
+        if not check_receipt(receipt, self._network):
+            raise ReceiptInvalid(endpoint, "has a wrong signature", identity)
+        return receipt
+
+
+def _path(account: bytes) -> str:
+    return f"/v1/accounts/{checksum_address(account)}"
+
+
+def _envelope(identity: bytes) -> str:
+    return f"/v1/envelopes/0x{identity.hex()}"

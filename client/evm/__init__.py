@@ -1,0 +1,1 @@
+"""The SDK's access to the EVM chain."""

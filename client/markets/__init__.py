@@ -1,0 +1,1 @@
+"""Markets as a client knows them: names, fees, books and trades."""

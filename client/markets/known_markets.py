@@ -1,0 +1,129 @@
+"""The markets that a trader can name: those of the genesis, and what was opened later.
+
+    known = KnownMarkets(genesis)
+    known.learn(await viewer.markets())
+    number, market = known.find("XOM-USD")
+
+The genesis is proven by the network's id. For markets that were opened later, the node is trusted.
+The terms of perpetual markets follow from the genesis; if an upgrade has brought them, the node
+tells their numbers.
+"""
+
+from collections.abc import Iterable, Mapping
+
+from outcry.client.faults import UnknownSymbol
+from outcry.client.markets.words import market_symbol
+from outcry.client.views import MarketView
+from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
+from outcry.exchange.types.genesis import Market, MarketRules
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.listings.types import is_possible
+from outcry.features.perpetuals.rules.terms import Terms, terms_of
+
+PERPETUALS_VERSION = 3  # of the protocol
+
+
+class KnownMarkets:
+    """Those of one network, by number."""
+
+    def __init__(self, genesis: NetworkGenesis) -> None:
+        self._tokens = [token.symbol for token in genesis.exchange.tokens]
+        self._markets = dict(enumerate(genesis.exchange.markets))
+        self._genesis = genesis.exchange
+        self._terms: dict[int, Terms] = {}
+        if genesis.version >= PERPETUALS_VERSION:
+            self._open(dict(enumerate(terms_of(self._genesis), len(self._markets))))
+
+    def __getitem__(self, number: int) -> Market:
+        return self._markets[number]
+
+    def __contains__(self, symbol: str) -> bool:
+        return any(market.symbol == symbol for market in self._markets.values())
+
+    def symbols(self) -> list[str]:
+        """Those of spot markets."""
+        return [market.symbol for market in self._markets.values() if not market.is_perpetual]
+
+    def perpetual_symbols(self) -> list[str]:
+        return [terms.market.symbol for terms in self._terms.values()]
+
+    def terms(self, number: int) -> Terms | None:
+        """Those of a perpetual market; None for a spot market."""
+        return self._terms.get(number)
+
+    def learn_perpetuals(self, numbers: Mapping[str, int]) -> None:
+        """Take in the numbers that a node tells by symbol, if they can be right: these markets are
+        opened together and in order, behind all others."""
+        listed = terms_of(self._genesis)
+        if self._terms or not listed:
+            return
+        opened = dict(enumerate(listed, numbers.get(listed[0].market.symbol, 0)))
+        if all(
+            numbers.get(terms.market.symbol) == number
+            and number not in self._markets
+            and 0 <= number < MARKETS_EVER_ITEMS_MAX
+            for number, terms in opened.items()
+        ):
+            self._open(opened)
+
+    def _open(self, opened: dict[int, Terms]) -> None:
+        self._terms = opened
+        self._markets |= {number: terms.market for number, terms in opened.items()}
+
+    def learn(self, told: Iterable[MarketView]) -> None:
+        """Take in what a node says of markets that are not known yet, if they can be what it says:
+        none takes the name of another pair, or of a market in the genesis."""
+        founded = {market.symbol for market in self._genesis.markets}
+        for view in told:
+            if view.id in self._markets or not {view.base, view.quote} <= set(self._tokens):
+                continue
+            market = self._market(view)
+            if market.symbol not in founded and is_possible(market, self._genesis):
+                self._markets[view.id] = market
+
+    def _market(self, view: MarketView) -> Market:
+        return Market(
+            view.symbol,
+            self._tokens.index(view.base),
+            self._tokens.index(view.quote),
+            view.lot_units,
+            view.tick_units,
+            view.maker_ppm,
+            view.taker_ppm,
+            MarketRules(
+                view.auction_ms,
+                view.cancels_first,
+                view.reveal_ms,
+                view.bond_units,
+                view.band_ppm,
+                view.halt_ms,
+                view.opening_ms,
+            ),
+        )
+
+    def find(self, symbol: str) -> tuple[int, Market]:
+        """Number and parameters of a market, as in "XOM-USD", "xom/usd" or "XOMUSD".
+
+        Errors: `UnknownSymbol`.
+        """
+        wanted = market_symbol(symbol)
+        for number, market in self._markets.items():
+            if market.symbol == wanted:
+                return number, market
+        joined = [item for item in self._markets.items() if _joined(item[1].symbol) == wanted]
+        if len(joined) == 1:
+            return joined[0]
+        raise UnknownSymbol("market", symbol, [item.symbol for item in self._markets.values()])
+
+    def find_perpetual(self, symbol: str) -> tuple[int, Terms]:
+        """Number and terms of a perpetual market. Errors: `UnknownSymbol`."""
+        wanted = market_symbol(symbol)
+        for number, terms in self._terms.items():
+            if wanted in (terms.market.symbol, _joined(terms.market.symbol)):
+                return number, terms
+        raise UnknownSymbol("perpetual market", symbol, self.perpetual_symbols())
+
+
+def _joined(symbol: str) -> str:
+    """As exchanges write it that put nothing between the tokens."""
+    return symbol.replace("-", "")

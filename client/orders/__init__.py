@@ -1,0 +1,1 @@
+"""A trader's orders: public, private, hidden and scaled."""

@@ -1,0 +1,42 @@
+"""Private offers: trades with one other account alone, outside the public book."""
+
+from outcry.answers.orders import OfferView, PrivateTradeView
+from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
+from outcry.client.orders.placing import Orders
+from outcry.client.viewer import ROWS_DEFAULT
+from outcry.exchange.types.actions import Accept, Offer, Side
+
+
+class Offers(Orders):
+    """A wallet that trades with those whom it knows, too."""
+
+    async def offer(
+        self,
+        market: str,
+        side: Side | str,
+        size: Amount,
+        price: Amount,
+        to: bytes,
+        *,
+        good_for_s: float | None = None,
+        client_id: str = "",
+    ) -> Submission:
+        """Offer to buy or sell `size` base tokens at `price`, to the account `to` only."""
+        order = self.order(market, side, size, price, client_id=client_id)
+        until_ms = 0 if good_for_s is None else await self.after(good_for_s)
+        return await self.batch([Offer(order, to, until_ms)])
+
+    async def accept(self, offer: OfferView, size: Amount | None = None) -> Submission:
+        """Accept a private offer: all that is left of it, or `size`."""
+        number, _ = self._known.find(offer.market)
+        lots = offer.left if size is None else self.grid(offer.market).size(size)
+        return await self.batch([Accept(number, offer.offer, lots)])
+
+    async def private_trades(self, *, limit: int = ROWS_DEFAULT) -> list[PrivateTradeView]:
+        """Private trades, newest first."""
+        return await self.account_private_trades(self.address, limit=limit)
+
+    async def offers(self) -> list[OfferView]:
+        """Private offers that the account makes or can accept, oldest first."""
+        return await self.account_offers(self.address)

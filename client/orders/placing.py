@@ -1,0 +1,414 @@
+"""A trader's orders: placing them at once or later, changing and cancelling them."""
+
+from abc import abstractmethod
+from collections.abc import Sequence
+from fractions import Fraction
+from secrets import token_hex
+
+import msgspec
+
+from outcry.answers.orders import ParentOrderView, WaitingOrderView
+from outcry.client.amounts import Amount, Grid, number, ppm
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
+from outcry.client.faults import NoPrice
+from outcry.client.markets.words import side_of
+from outcry.client.orders.scaling import scale
+from outcry.client.viewer import ROWS_DEFAULT, Viewer
+from outcry.client.views import OrderList, OrderView
+from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
+from outcry.exchange.types.actions import (
+    ACTIONS_ITEMS_MAX,
+    SLICES_MAX,
+    SPAN_MS_MAX,
+    Action,
+    AllOrNone,
+    Bracket,
+    Cancel,
+    CancelAfter,
+    CancelAll,
+    CancelClient,
+    Conditional,
+    Fence,
+    Iceberg,
+    Lifetime,
+    Participate,
+    Place,
+    PlaceUntil,
+    Reduce,
+    Replace,
+    SelfTrade,
+    Side,
+    Together,
+    Trigger,
+    Twap,
+)
+from outcry.exchange.types.faults import InvalidOrder
+from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.types.errors import PriceUncertain
+from outcry.primitives.secp256k1 import checksum_address
+
+SLICE_S_DEFAULT = 10  # so far apart are slices unless told, or as far as the most that may be
+
+
+class Orders(Viewer):
+    """Places orders for an account. docs/trading/orders.md describes each kind."""
+
+    address: bytes
+
+    @abstractmethod
+    async def batch(
+        self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
+    ) -> Submission:
+        """Have actions accepted in one envelope."""
+
+    async def buy(
+        self,
+        market: str,
+        size: Amount,
+        price: Amount | None = None,
+        *,
+        lifetime: Lifetime | None = None,
+        client_id: str = "",
+        good_for_s: float | None = None,
+        self_trade: SelfTrade = SelfTrade.CANCEL_RESTING,
+        take_profit: Amount | None = None,
+        stop_loss: Amount | None = None,
+    ) -> Submission:
+        """Buy or sell `size` base tokens at `price` or better, or at the market's price without
+        one. `take_profit` and `stop_loss` are prices at which the trade is reversed; see `bracket`.
+        """
+        order = self.order(market, Side.BUY, size, price, lifetime, client_id, self_trade)
+        entry = await self.timed(order, good_for_s)
+        return await self.batch([self.bracket(entry, take_profit, stop_loss)])
+
+    async def sell(
+        self,
+        market: str,
+        size: Amount,
+        price: Amount | None = None,
+        *,
+        lifetime: Lifetime | None = None,
+        client_id: str = "",
+        good_for_s: float | None = None,
+        self_trade: SelfTrade = SelfTrade.CANCEL_RESTING,
+        take_profit: Amount | None = None,
+        stop_loss: Amount | None = None,
+    ) -> Submission:
+        """See `buy`."""
+        order = self.order(market, Side.SELL, size, price, lifetime, client_id, self_trade)
+        entry = await self.timed(order, good_for_s)
+        return await self.batch([self.bracket(entry, take_profit, stop_loss)])
+
+    def order(
+        self,
+        market: str,
+        side: Side | str,
+        size: Amount,
+        price: Amount | None = None,
+        lifetime: Lifetime | None = None,
+        client_id: str = "",
+        self_trade: SelfTrade = SelfTrade.CANCEL_RESTING,
+        *,
+        reduce_only: bool = False,
+    ) -> Place:
+        """The action that places an order. With `reduce_only`, a sale sells no more than is free
+        when it is executed. In a perpetual market such an order only makes the position smaller, on
+        either side, and its `size` can be "all".
+        """
+        grid = self.grid(market)
+        ticks = 0 if price is None else grid.price(price)
+        chosen = lifetime or (Lifetime.IOC if price is None else Lifetime.GTC)
+        lots = grid.reduction(size) if reduce_only else grid.size(size)
+        kind = Reduce if reduce_only else Place
+        return kind(grid.market, side_of(side), ticks, lots, chosen, self_trade, client_id)
+
+    def symbol_of(self, order: Place) -> str:
+        """The market of an action that `order` has made."""
+        return self._known[order.market].symbol
+
+    async def timed(self, order: Place, good_for_s: float | None) -> Place | PlaceUntil:
+        """The action that places `order` and ends it after so many seconds; None means never."""
+        if good_for_s is None:
+            return order
+        return PlaceUntil(order, await self.after(good_for_s))
+
+    async def after(self, seconds: float) -> int:
+        """The block time so many seconds from now, in milliseconds."""
+        return (await self.status()).time_ms + int(seconds * 1_000)
+
+    def bracket(
+        self,
+        entry: Place | PlaceUntil,
+        take_profit: Amount | None = None,
+        stop_loss: Amount | None = None,
+    ) -> Place | PlaceUntil | Bracket:
+        """The action that places `entry` and, once it is done, its exits: a limit order at
+        `take_profit`, and a market order once the price has reached `stop_loss`. The first exit
+        ends the other. In a perpetual market both are reduce-only market orders that wait for the
+        mark.
+
+        Their client ids are the entry's, or a random one, with "-profit" and "-stop".
+        """
+        order = entry.order if isinstance(entry, PlaceUntil) else entry
+        name = order.client_id or token_hex(4)
+        market = self._known[order.market].symbol
+        grid, mode, exits = self.grid(market), order.self_trade, list[Place | Conditional]()
+        made = order.market, order.side.opposite
+        if grid.is_perpetual:
+            closing = Reduce(*made, 0, order.size, Lifetime.IOC, mode, "")
+            exits += exits_by_mark(grid, closing, name, take_profit, stop_loss)
+            return Bracket(entry, exits) if exits else entry
+        if take_profit is not None:
+            price = grid.price(take_profit)
+            exits.append(Place(*made, price, order.size, Lifetime.GTC, mode, f"{name}-profit"))
+        if stop_loss is not None:
+            stop = Place(*made, 0, order.size, Lifetime.IOC, mode, f"{name}-stop")
+            happens = _turns_against(stop.side)
+            other = f"{name}-profit" if exits else ""
+            exits.append(Conditional(stop, happens, grid.price(stop_loss), 0, other))
+        return Bracket(entry, exits) if exits else entry
+
+    def scale(
+        self,
+        market: str,
+        side: Side | str,
+        size: Amount,
+        first: Amount,
+        last: Amount,
+        orders: int = 10,
+        growth: Amount = 1,
+        client_id: str = "",
+        lifetime: Lifetime = Lifetime.GTC,
+        self_trade: SelfTrade = SelfTrade.CANCEL_RESTING,
+    ) -> list[Place]:
+        """The actions that place 2 to 64 limit orders from the price `first` to `last`, for `size`
+        in all. The last one is `growth` times as large as the first. Client ids end in "-1", "-2"
+        and so on.
+        """
+        grid, times = self.grid(market), Fraction(number(growth, "growth"))
+        prices = grid.price(first), grid.price(last)
+        made = scale(
+            grid, side_of(side), grid.size(size), prices, orders, times, client_id, lifetime
+        )
+        return [msgspec.structs.replace(order, self_trade=self_trade) for order in made]
+
+    def when(
+        self,
+        order: Place,
+        happens: Trigger,
+        price: Amount,
+        *,
+        trail: Amount | None = None,
+        other: str = "",
+        instead_of: int | str = 0,
+    ) -> Conditional:
+        """Place `order` once its market trades at `price` or beyond. `when` only makes the action.
+
+        With `trail` the price follows the market's best price at this distance. `other` is the
+        client id of an order that ends if this one is triggered, and the reverse. `instead_of` is a
+        waiting order to replace, which stays if this one is rejected.
+
+        In a perpetual market it waits for the mark, and opens a position unless it is reduce-only.
+        """
+        grid = self.grid(self._known[order.market].symbol)
+        distance = 0 if trail is None else grid.price(trail)
+        if order.side is Side.SELL and not grid.is_perpetual:
+            order = Reduce(*msgspec.structs.astuple(order))
+        return Conditional(order, happens, grid.price(price), distance, other, instead_of)
+
+    async def place_when(
+        self,
+        order: Place,
+        happens: Trigger,
+        price: Amount,
+        *,
+        trail: Amount | None = None,
+        other: str = "",
+        instead_of: int | str = 0,
+    ) -> Submission:
+        """See `when`."""
+        waiting = self.when(order, happens, price, trail=trail, other=other, instead_of=instead_of)
+        return await self.batch([waiting])
+
+    async def trail(
+        self, market: str, side: Side | str, size: Amount, distance: Amount, *, client_id: str = ""
+    ) -> Submission:
+        """Trade at the market's price once that has turned by `distance` from its best: in quote
+        tokens, or a percentage such as "3%". In a perpetual market it follows the mark, and is
+        reduce-only.
+        """
+        side, grid = side_of(side), self.grid(market)
+        price = await self._followed(grid, side)
+        if isinstance(distance, str) and distance.endswith("%"):
+            ticks = max(1, price * ppm(distance.removesuffix("%")) // PPM)
+        else:
+            ticks = grid.price(distance)
+        if ticks >= price:
+            raise InvalidOrder(
+                f"the distance is not below the price, {grid.price_text(price)}; make it smaller, "
+                "or write a percentage such as 3%"
+            )
+        happens = _turns_against(side)
+        trigger = price - ticks if side is Side.SELL else price + ticks
+        order = self.order(market, side, size, client_id=client_id, reduce_only=grid.is_perpetual)
+        prices = grid.price_text(trigger), grid.price_text(ticks)
+        return await self.place_when(order, happens, prices[0], trail=prices[1])
+
+    async def _followed(self, grid: Grid, side: Side) -> int:
+        """The price at which a trailing stop begins. Errors: `NoPrice`, `PriceUncertain`."""
+        if grid.is_perpetual:
+            mark = (await self.perpetual(grid.symbol)).mark
+            if mark is None:
+                raise PriceUncertain(f"{grid.symbol} has no mark yet; {PriceUncertain.advice}")
+            return mark
+        book = await self.book(grid.symbol, depth=1)
+        best = book.bids if side is Side.SELL else book.asks
+        if not best:
+            raise NoPrice(grid.symbol)
+        return best[0][0]
+
+    def one_cancels_other(
+        self,
+        market: str,
+        side: Side | str,
+        size: Amount,
+        price: Amount,
+        stop: Amount,
+        *,
+        client_id: str = "",
+    ) -> list[Action]:
+        """The actions that place a limit order at `price`, and a market order once the price has
+        reached `stop`. The first one ends the other. In a perpetual market they are as the exits of
+        a `bracket`.
+        """
+        grid, name, side = self.grid(market), client_id or token_hex(4), side_of(side)
+        if (grid.price(price) > grid.price(stop)) != (side is Side.SELL):
+            raise InvalidOrder(
+                "price and stop are swapped; the price is above the stop to sell, below it to buy"
+            )
+        if grid.is_perpetual:
+            lots, mode = grid.reduction(size), SelfTrade.CANCEL_RESTING
+            closing = Reduce(grid.market, side, 0, lots, Lifetime.IOC, mode, "")
+            return [Together(), *exits_by_mark(grid, closing, name, price, stop)]
+        order = self.order(market, side, size, price, client_id=name)
+        turned = self.order(market, side, size, client_id=f"{name}-stop")
+        happens = _turns_against(side)
+        return [Together(), order, self.when(turned, happens, stop, other=name)]
+
+    def iceberg(self, order: Place | PlaceUntil, visible: Amount) -> Iceberg:
+        """The action that places `order` and shows `visible` base tokens of it at a time."""
+        grid = self.grid(self._known[order.market].symbol)
+        return Iceberg(order, grid.size(visible))
+
+    def twap(self, order: Place, seconds: float, slices: int | None = None) -> Twap:
+        """The action that trades `order`, which needs a price, in even slices within a day at most.
+        By default there is a slice every 10 seconds.
+        """
+        wanted = slices or min(int(seconds / SLICE_S_DEFAULT) + 1, SLICES_MAX)
+        order = msgspec.structs.replace(order, lifetime=Lifetime.IOC)
+        return Twap(order, max(wanted, 2), int(seconds * 1_000))
+
+    def participate(
+        self, order: Place, percent: Amount, seconds: float = SPAN_MS_MAX / 1_000
+    ) -> Participate:
+        """The action that trades `order`, which needs a price, as `percent` of the market's other
+        volume, for a day at most.
+        """
+        order = msgspec.structs.replace(order, lifetime=Lifetime.IOC)
+        return Participate(order, ppm(percent), int(seconds * 1_000))
+
+    def all_or_none(self, order: Place) -> AllOrNone:
+        """The action that trades all of `order`, which needs a price, once that is possible."""
+        return AllOrNone(msgspec.structs.replace(order, lifetime=Lifetime.FOK))
+
+    async def replace(
+        self,
+        market: str,
+        order: int | str,
+        size: Amount,
+        price: Amount,
+        *,
+        post_only: bool = False,
+        self_trade: SelfTrade = SelfTrade.CANCEL_RESTING,
+    ) -> Submission:
+        """Change size and price of an open order. `size` includes what is filled. The old order
+        stays if the new one cannot be placed, or with `post_only` if it would trade at once.
+        """
+        grid = self.grid(market)
+        wanted = grid.price(price), grid.size(size)
+        return await self.batch([Replace(grid.market, order, *wanted, post_only, self_trade)])
+
+    async def cancel(self, market: str, order: int | str) -> Submission:
+        """Cancel an open or waiting order."""
+        number, _ = self._known.find(market)
+        if isinstance(order, str):
+            return await self.batch([CancelClient(number, order)])
+        return await self.batch([Cancel(number, order)])
+
+    async def cancel_scaled(self, market: str, client_id: str) -> Submission:
+        """Cancel the open orders that `scale` placed under this client id."""
+        number, _ = self._known.find(market)
+        names = {f"{client_id}-{place + 1}" for place in range(ACTIONS_ITEMS_MAX)}
+        orders = await self.account_orders(
+            self.address, market=market, limit=OPEN_ORDERS_PER_ACCOUNT_MAX
+        )
+        found = [order.client_id for order in orders if order.client_id in names]
+        return await self.batch([CancelClient(number, name) for name in found or [client_id]])
+
+    async def cancel_all(self, market: str | None = None) -> Submission:
+        """Cancel all open and waiting orders, in one market or in all."""
+        number = None if market is None else self._known.find(market)[0]
+        return await self.batch([CancelAll(number)])
+
+    async def fence(self) -> Submission:
+        """Cancel all orders, and reject all that the trading key has signed so far, even if it is
+        still on its way. To stop a program that still runs, revoke its key.
+        """
+        return await self.batch([Fence()])
+
+    async def cancel_after(self, seconds: float) -> Submission:
+        """Cancel all orders in so many seconds, from 5 seconds to a day, unless you call this
+        again. 0 switches it off.
+        """
+        return await self.batch([CancelAfter(int(seconds * 1_000))])
+
+    async def waiting_orders(self) -> list[WaitingOrderView]:
+        """Orders that wait for a price, oldest first."""
+        return await self.account_waiting_orders(self.address)
+
+    async def order_history(
+        self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
+    ) -> list[OrderView]:
+        """All orders but those that still wait, newest first."""
+        symbol = None if market is None else self._known.find(market)[1].symbol
+        path = f"/v1/accounts/{checksum_address(self.address)}/orders"
+        asked = {"status": "history", "market": symbol, "limit": limit, "before": before}
+        return (await self._nodes.get(path, OrderList, **asked)).orders
+
+    async def parent_orders(self) -> list[ParentOrderView]:
+        """Orders that the exchange trades in parts, oldest first."""
+        return await self.account_parent_orders(self.address)
+
+
+def exits_by_mark(
+    grid: Grid, closing: Reduce, name: str, take_profit: Amount | None, stop_loss: Amount | None
+) -> list[Conditional]:
+    """The actions that place `closing` once the mark reaches one of these prices, as "NAME-profit"
+    and "NAME-stop". The first one ends the other."""
+    exits, other = [], ""
+    for price, kind, side in (
+        (take_profit, "profit", closing.side.opposite),
+        (stop_loss, "stop", closing.side),
+    ):
+        if price is not None:
+            order = msgspec.structs.replace(closing, client_id=f"{name}-{kind}")
+            exits.append(Conditional(order, _turns_against(side), grid.price(price), 0, other))
+            other = order.client_id
+    return exits
+
+
+def _turns_against(side: Side) -> Trigger:
+    """The direction in which the market turns against a trader who has yet to trade on this
+    side.
+    """
+    return Trigger.FALLS if side is Side.SELL else Trigger.RISES

@@ -1,0 +1,54 @@
+"""Lists that a node answers in pages, each with the cursor of the next one."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final, TypeVar
+
+from outcry.answers.orders import OfferList, OfferView
+from outcry.answers.settlement import Claims, ClaimView
+from outcry.client.faults import NodeMisbehaved
+from outcry.primitives.secp256k1 import checksum_address
+
+if TYPE_CHECKING:
+    from outcry.client.transport.http import Nodes
+
+PAGES_MAX: Final = 5_000  # of one list; more: E443
+
+Page = TypeVar("Page", Claims, OfferList)
+
+
+async def all_claims(nodes: Nodes, address: bytes, *, dust: bool) -> Claims:
+    """An account's withdrawals, newest first. Without `dust`, no page of dust is read."""
+    path = f"/v1/accounts/{checksum_address(address)}/withdrawals"
+    pages = await _pages(nodes, path, Claims, dust="true" if dust else "false")
+    received = [item for page in pages for item in page.withdrawals if dust or not item.is_dust]
+    given = [item for page in pages for item in page.given]
+    return Claims(_newest_first(received), _newest_first(given))
+
+
+async def all_offers(nodes: Nodes, address: bytes) -> list[OfferView]:
+    """The offers that an account makes, then those made to it, each oldest first."""
+    pages = await _pages(nodes, f"/v1/accounts/{checksum_address(address)}/offers", OfferList)
+    owner = "0x" + address.hex()
+    found = [item for page in pages for item in page.offers]
+    return sorted(found, key=lambda item: (item.owner != owner, item.offer))
+
+
+def _newest_first(claims: list[ClaimView]) -> list[ClaimView]:
+    """Each once: pages repeat what the overview before them had."""
+    by_place = {(item.rollup, item.index): item for item in claims}
+    return [by_place[place] for place in sorted(by_place, reverse=True)]
+
+
+async def _pages(nodes: Nodes, path: str, shape: type[Page], **later: Any) -> list[Page]:
+    """All pages of a list. The first request has no parameter: older nodes refuse them.
+
+    Errors: `NodeMisbehaved` if the list does not end.
+    """
+    pages = [await nodes.get(path, shape)]
+    while (before := pages[-1].next) is not None:
+        page = await nodes.get(path, shape, before=before, **later)
+        if len(pages) >= PAGES_MAX or (page.next is not None and page.next >= before):
+            raise NodeMisbehaved(nodes.endpoints[0], "a list that does not end")
+        pages.append(page)
+    return pages

@@ -1,0 +1,1 @@
+"""One validator's state machine in the agreement, and its parts."""

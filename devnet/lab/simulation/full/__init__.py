@@ -1,0 +1,1 @@
+"""Simulated validators with real storage and a real exchange."""

@@ -1,0 +1,1 @@
+"""Twins: Byzantine scenarios in which two replicas have one key."""

@@ -1,0 +1,229 @@
+"""An account as the exchange holds it right now, in the API's shapes."""
+
+from typing import Final
+
+import trio
+
+from outcry.answers.accounts import (
+    AccountView,
+    BalanceView,
+    KeyView,
+    ProofView,
+    RestingNameView,
+    RootSignatureView,
+    SignedProofView,
+)
+from outcry.answers.orders import (
+    OpenOrderView,
+    ParentOrderView,
+    WaitingOrderView,
+    WhenText,
+)
+from outcry.answers.texts import Hex20
+from outcry.exchange import AccountView as Account
+from outcry.exchange import OrderView as OpenOrder
+from outcry.exchange import ParentView as ParentOrder
+from outcry.exchange import WaitingView as WaitingOrder
+from outcry.exchange.envelope import NOBODY
+from outcry.exchange.orders.brackets import order_of
+from outcry.exchange.types.actions import (
+    Conditional,
+    Lifetime,
+    Participate,
+    Reduce,
+    Trigger,
+    Twap,
+)
+from outcry.exchange.types.faults import UnknownAccount
+from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.routes.fees import standing_view
+from outcry.node.api.routes.markets import side_text
+from outcry.node.api.texts import hexed
+from outcry.node.execution.executor import CHECKPOINT_HEIGHTS
+from outcry.node.execution.history import KINDS
+
+SIGNED_S_MAX: Final = 2.0  # signatures that take longer: those under a later state are waited for
+_LOOK_S: Final = 0.005  # shorter than a block
+
+
+def broker_text(broker: bytes) -> Hex20 | None:
+    """Whose key it is, None for the owner's own."""
+    return None if broker == NOBODY else hexed(broker)
+
+
+def balances(node: NodeFace, account: Account) -> list[BalanceView]:
+    """All tokens, also those of which the account has none."""
+    tokens = node.genesis.exchange.tokens
+    return [
+        BalanceView(number, tokens[number].symbol, free, reserved)
+        for number, (free, reserved) in enumerate(account.balances)
+    ]
+
+
+def account_view(node: NodeFace, account: Account) -> AccountView:
+    """The account after the newest executed block."""
+    return AccountView(
+        address=hexed(account.address),
+        owner=hexed(account.owner),
+        subaccount=account.number,
+        index=account.index,
+        height=node.exchange.height,
+        balances=balances(node, account),
+        keys=[
+            KeyView(
+                key=hexed(key.key),
+                scope=key.scope,
+                expires_ms=key.expires_ms,
+                next_nonce=key.next_nonce,
+                nonce_min=key.nonce_min,
+                nonce_max=key.nonce_max,
+                subaccount=key.subaccount,
+                broker=broker_text(key.broker),
+            )
+            for key in account.keys
+        ],
+        authorization_sequence=account.sequence,
+        open_orders=account.open_orders,
+        waiting_withdrawals=account.withdrawals,
+        bonded=account.bonded,
+        unbonding=account.unbonding,
+        cancel_at_ms=account.cancel_at_ms,
+        fees=standing_view(node, account),
+        name=account.name,
+        resting_names=[RestingNameView(*item) for item in account.resting],
+    )
+
+
+def known_account(node: NodeFace, address: bytes) -> AccountView:
+    """Errors: `UnknownAccount`."""
+    account = node.exchange.account(address)
+    if account is None:
+        raise UnknownAccount(
+            f"account {hexed(address)} has never received a deposit; {UnknownAccount.advice}"
+        )
+    return account_view(node, account)
+
+
+def open_orders(node: NodeFace, address: bytes) -> list[OpenOrderView]:
+    """The account's orders in the books, oldest first; their number is bounded by the engine.
+
+    Errors: `UnknownAccount`.
+    """
+    markets = node.exchange.markets
+    return [
+        _open_order(order, markets[order.market].symbol)
+        for order in node.exchange.open_orders(address)
+    ]
+
+
+def _open_order(order: OpenOrder, symbol: str) -> OpenOrderView:
+    return OpenOrderView(
+        order=order.order,
+        market=symbol,
+        side=side_text(order.side),
+        price=order.price,
+        size=order.size,
+        remaining=order.remaining,
+        client_id=order.client_id,
+        until_ms=order.until_ms,
+        visible=order.visible,
+    )
+
+
+def waiting_orders(node: NodeFace, account: Account) -> list[WaitingOrderView]:
+    """The account's orders that wait for a price or for their entry, oldest first; the exchange
+    bounds them."""
+    markets = node.exchange.markets
+    return [
+        waiting_order(item, markets[order_of(item.request).market].symbol)
+        for item in account.waiting_orders
+    ]
+
+
+def waiting_order(waiting: WaitingOrder, symbol: str) -> WaitingOrderView:
+    """One of them; `symbol` is its market's."""
+    request, order = waiting.request, order_of(waiting.request)
+    when: WhenText = "filled"
+    if isinstance(request, Conditional):
+        when = "rises" if request.when == Trigger.RISES else "falls"
+    return WaitingOrderView(
+        envelope=hexed(waiting.source),
+        order=waiting.order,
+        market=symbol,
+        when=when,
+        trigger=waiting.trigger,
+        trail=request.trail if isinstance(request, Conditional) else 0,
+        side=side_text(order.side),
+        price=waiting.limit,
+        size=waiting.size,
+        lifetime=Lifetime(order.lifetime).name.lower(),
+        client_id=order.client_id,
+        other=request.other if isinstance(request, Conditional) else "",
+        reduce_only=isinstance(order, Reduce),
+        entry=waiting.entry,
+    )
+
+
+def parent_orders(node: NodeFace, account: Account) -> list[ParentOrderView]:
+    """The account's orders that others trade for, oldest first; the exchange bounds them."""
+    markets = node.exchange.markets
+    return [
+        parent_order(item, markets[item.request.order.market].symbol)
+        for item in account.parent_orders
+    ]
+
+
+def parent_order(parent: ParentOrder, symbol: str) -> ParentOrderView:
+    """One of them; `symbol` is its market's."""
+    request, order = parent.request, parent.request.order
+    return ParentOrderView(
+        envelope=hexed(parent.source),
+        order=parent.order,
+        market=symbol,
+        kind=KINDS[type(request)],
+        side=side_text(order.side),
+        price=order.price,
+        size=order.size,
+        filled=parent.filled,
+        client_id=order.client_id,
+        slices=request.slices if isinstance(request, Twap) else 0,
+        rate_ppm=request.rate_ppm if isinstance(request, Participate) else 0,
+        until_ms=parent.until_ms,
+    )
+
+
+def account_proof(node: NodeFace, address: bytes) -> ProofView:
+    """Errors: `UnknownAccount`."""
+    exchange = node.exchange
+    index, leaf, path = exchange.account_proof(address)
+    accounts_root, history, counters = exchange.root_parts
+    return ProofView(
+        height=exchange.height,
+        root=hexed(exchange.root),
+        accounts_root=hexed(accounts_root),
+        history=hexed(history),
+        counters=hexed(counters),
+        index=index,
+        leaf=hexed(leaf),
+        content=hexed(exchange.account_content(address)),
+        path=[[hexed(sibling) for sibling in level] for level in path],
+    )
+
+
+async def signed_proof(node: NodeFace, address: bytes) -> SignedProofView:
+    """As of the next state that validators sign, which they do every few heights.
+
+    Errors: `UnknownAccount`.
+    """
+    while True:
+        height = node.exchange.height
+        if height % CHECKPOINT_HEIGHTS == 0 or node.checkpoint(height) is not None:
+            proof = account_proof(node, address)
+            with trio.move_on_after(SIGNED_S_MAX):
+                while (signed := node.checkpoint(height)) is None:
+                    await trio.sleep(_LOOK_S)
+                signatures = [
+                    RootSignatureView(one.voter, hexed(one.signature)) for one in signed.signatures
+                ]
+                return SignedProofView(proof, signed.epoch, signatures)
+        await trio.sleep(_LOOK_S)

@@ -1,0 +1,58 @@
+"""The route about fees: who pays less, who gets them, and what became of them so far."""
+
+from bisect import bisect_right
+
+import msgspec
+
+from outcry.answers.accounts import StandingView
+from outcry.answers.markets import CollectedView, FeesView, TierView
+from outcry.exchange import AccountView as Account
+from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.texts import hexed
+
+
+def standing_view(node: NodeFace, account: Account) -> StandingView:
+    found, tiers = account.fees, node.genesis.exchange.fees.tiers
+    following = tiers[bisect_right([tier.volume for tier in tiers], found.volume) :]
+    return StandingView(
+        found.tier,
+        found.volume,
+        following[0].volume if following else None,
+        None if found.referrer is None else hexed(found.referrer),
+    )
+
+
+async def read_fees(call: Call[Nothing, Nothing]) -> FeesView:
+    exchange = call.node.exchange
+    genesis, found = exchange.genesis, exchange.fees.statistics()
+    rules, staking = genesis.fees, genesis.staking
+    return FeesView(
+        height=exchange.height,
+        volume_token=rules.volume_token,
+        tiers=[TierView(*msgspec.structs.astuple(tier)) for tier in rules.tiers],
+        referral_ppm=rules.referral_ppm,
+        referred_ppm=rules.referred_ppm,
+        validators_ppm=0 if staking is None else staking.fee_share_ppm,
+        fund_ppm=rules.fund_ppm,
+        fund=hexed(rules.fund) if rules.fund_ppm else None,
+        company=hexed(genesis.fee_account),
+        collected=[
+            CollectedView(
+                token=number,
+                symbol=token.symbol,
+                collected=found.collected[number],
+                traders=found.traders[number],
+                validators=found.validators[number],
+                fund=found.fund[number],
+                company=found.company[number],
+                waiting=found.waiting[number],
+            )
+            for number, token in enumerate(genesis.tokens)
+        ],
+    )
+
+
+FEE_ROUTES = [
+    Route("GET", "/v1/fees", "The rules of fees, and all fees so far", read_fees, FeesView)
+]

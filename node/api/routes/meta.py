@@ -1,0 +1,64 @@
+"""Routes about the node itself: status, health, genesis, metrics."""
+
+from http import HTTPStatus
+from typing import Any
+
+from starlette.responses import Response
+
+from outcry.answers.node import Alive, Health, Refused, Status
+from outcry.node.api.faults import StandsStill
+from outcry.node.api.refusals import refusal_of
+from outcry.node.api.route import Call, Media, Nothing, Route, respond
+from outcry.node.api.starting import LIVE_PATH
+from outcry.node.telemetry.metrics import METRICS_CONTENT_TYPE, exposition
+from outcry.primitives.text import document
+
+
+async def read_status(call: Call[Nothing, Nothing]) -> Status:
+    return call.node.status()
+
+
+async def read_health(call: Call[Nothing, Nothing]) -> Health:
+    """Errors: `NotReady`, `VaultStopped`."""
+    closed = call.node.closed()
+    if closed is not None:
+        raise closed
+    exchange = call.node.exchange
+    return Health(ready=True, height=exchange.height, time_ms=exchange.time_ms)
+
+
+async def read_live(_call: Call[Nothing, Nothing]) -> Alive:
+    """That there is an answer is the answer: the event loop runs."""
+    return Alive(live=True)
+
+
+async def read_ready(call: Call[Nothing, Nothing]) -> Health | Response:
+    """Whether people should be sent here: always 200, or 503 with the reason."""
+    stalled_s = call.node.stalled_s
+    fault = call.node.closed() or (StandsStill(stalled_s) if stalled_s else None)
+    if fault is None:
+        return await read_health(call)
+    response = respond(Refused(refusal_of(fault)))
+    response.status_code = HTTPStatus.SERVICE_UNAVAILABLE
+    return response
+
+
+async def read_genesis(call: Call[Nothing, Nothing]) -> Any:
+    return document.render(call.node.genesis)
+
+
+async def read_metrics(call: Call[Nothing, Nothing]) -> Response:
+    metrics = [*await call.node.metrics(), *call.services.metrics()]
+    return Response(exposition(metrics), media_type=METRICS_CONTENT_TYPE)
+
+
+META_ROUTES = [
+    Route("GET", "/v1/status", "The state of this node", read_status, Status),
+    Route("GET", "/v1/health", "Whether this node takes orders", read_health, Health),
+    Route("GET", LIVE_PATH, "Whether the node's process runs", read_live, Alive),
+    Route(
+        "GET", "/readyz", "Whether this node takes orders and new blocks arrive", read_ready, Health
+    ),
+    Route("GET", "/v1/genesis", "The genesis document", read_genesis, dict[str, Any]),
+    Route("GET", "/metrics", "Prometheus metrics", read_metrics, Media(METRICS_CONTENT_TYPE)),
+]

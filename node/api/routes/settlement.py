@@ -1,0 +1,96 @@
+"""Routes about settlement: rollup blocks, and where the money lives on the EVM chain."""
+
+from typing import Final
+
+import msgspec
+
+from outcry.answers.settlement import LeafView, RollupDetail, Rollups, RollupView, SettlementView
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.routes.markets import Limit, token_views
+from outcry.node.api.texts import GivenNumber, hexed
+from outcry.node.faults import NotFound
+from outcry.storage import RollupRow
+
+ROLLUPS: Final = 50
+LEAVES: Final = 1_000
+
+
+class RollupsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    limit: Limit = ROLLUPS
+    before: GivenNumber | None = None
+
+
+class RollupQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    number: GivenNumber
+    after: GivenNumber | None = None
+    limit: Limit = LEAVES
+
+
+def rollup_view(row: RollupRow) -> RollupView:
+    return RollupView(
+        number=row.number,
+        height=row.height,
+        root=hexed(row.root),
+        balance_root=hexed(row.balance_root),
+        withdrawal_root=hexed(row.withdrawal_root),
+        entries=row.entries,
+        accumulator=hexed(row.accumulator),
+        data_hash=hexed(row.data_hash),
+        absent=row.absent,
+        signature=hexed(row.signature),
+        transaction=hexed(row.transaction) if row.transaction else None,
+    )
+
+
+async def list_rollups(call: Call[RollupsQuery, Nothing]) -> Rollups:
+    query = call.parameters
+    rows = await call.services.read(call.node.index.rollups, query.limit, query.before)
+    return Rollups([rollup_view(row) for row in rows])
+
+
+async def read_rollup(call: Call[RollupQuery, Nothing]) -> RollupDetail:
+    """Errors: `NotFound`."""
+    query, index = call.parameters, call.node.index
+    row = await call.services.read(index.rollup, query.number)
+    if row is None:
+        raise NotFound(f"there is no rollup block {query.number} yet; see /v1/rollups")
+    leaves = await call.services.read(
+        index.rollup_withdrawals, query.number, query.limit, query.after
+    )
+    return RollupDetail(
+        rollup_view(row),
+        [LeafView(leaf.leaf, hexed(leaf.account), *leaf[3:]) for leaf in leaves],
+    )
+
+
+async def read_settlement(call: Call[Nothing, Nothing]) -> SettlementView:
+    genesis = call.node.genesis
+    rows = await call.services.read(call.node.index.rollups, 1)
+    return SettlementView(
+        chain_id=genesis.exchange.chain_id,
+        vault=hexed(genesis.vault),
+        vault_block=genesis.vault_block,
+        tokens=token_views(genesis),
+        last_rollup=rollup_view(rows[0]) if rows else None,
+        evm=call.node.status().evm,
+    )
+
+
+SETTLEMENT_ROUTES = [
+    Route("GET", "/v1/rollups", "Rollup blocks, newest first", list_rollups, Rollups, RollupsQuery),
+    Route(
+        "GET",
+        "/v1/rollups/{number}",
+        "A rollup block and its withdrawals",
+        read_rollup,
+        RollupDetail,
+        RollupQuery,
+    ),
+    Route(
+        "GET",
+        "/v1/settlement",
+        "The EVM chain and the vault of this network",
+        read_settlement,
+        SettlementView,
+    ),
+]

@@ -1,0 +1,83 @@
+"""The route about what an owner's accounts were worth over time."""
+
+from typing import Annotated, Final
+
+import msgspec
+import trio
+
+from outcry.answers.accounts import ValueHistory, ValuePointView
+from outcry.answers.markets import Interval
+from outcry.features.perpetuals.rules.views import MarginView
+from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.routes.risk import RECORDING_INTERVAL_S, holder_of, reference_of
+from outcry.node.api.texts import GivenHex20, GivenSymbol, hexed, unhexed
+from outcry.node.risk import Amounts, Estate, Lots, worth_over_time
+from outcry.primitives.codec import AMOUNT_MAX
+
+POINTS: Final = 100
+POINTS_MAX: Final = 366  # more: E401
+
+
+class ValueQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """`address` is that of any account of the owner."""
+
+    address: GivenHex20
+    interval: Interval = "1d"
+    limit: Annotated[int, msgspec.Meta(ge=1, le=POINTS_MAX)] = POINTS
+    reference: GivenSymbol | None = None
+
+
+async def read_value(call: Call[ValueQuery, Nothing]) -> ValueHistory:
+    """Errors: `UnknownAccount`, `UnknownToken`."""
+    node, query = call.node, call.parameters
+    owner = node.exchange.accounts.known(unhexed(query.address)).owner.address
+    estate, height = _estate(node, owner, reference_of(node, query.reference)), node.exchange.height
+    asked = node.index, estate, query.interval, query.limit
+    while (points := await call.services.read(worth_over_time, *asked)) is None:
+        await trio.sleep(RECORDING_INTERVAL_S)
+    return ValueHistory(
+        owner=hexed(owner),
+        height=height,
+        reference=node.genesis.exchange.tokens[estate.reference].symbol,
+        points=[ValuePointView(at, _units(value), _units(margin)) for at, value, margin in points],
+    )
+
+
+def _estate(node: NodeFace, owner: bytes, reference: int) -> Estate:
+    exchange, perpetuals = node.exchange, node.exchange.perpetuals
+    addresses = [account.address for account in exchange.accounts_of(owner)]
+    margins = {} if perpetuals is None else {one: perpetuals.margins(one)[0] for one in addresses}
+    holders = [holder_of(node, address) for address in addresses]
+    return Estate(
+        accounts=[(one, _amounts(margins.get(one.address), one.margin_token)) for one in holders],
+        marks={held.market: held.mark for one in margins.values() for held in one.positions},
+        markets=list(exchange.markets),
+        priced=node.genesis.exchange.markets,
+        reference=reference,
+    )
+
+
+def _amounts(margin: MarginView | None, token: int | None) -> Amounts:
+    if margin is None or token is None:
+        return Amounts()
+    amounts = Amounts({token: margin.cash - sum(held.cost for held in margin.positions)})
+    amounts.update({posted.token: posted.units for posted in margin.posted})
+    amounts.update({Lots(held.market): held.size for held in margin.positions})
+    return amounts
+
+
+def _units(value: float) -> int:
+    return max(-AMOUNT_MAX, min(round(value), AMOUNT_MAX))
+
+
+WORTH_ROUTES = [
+    Route(
+        "GET",
+        "/v1/owners/{address}/value",
+        "The value of all accounts of an owner over time, with margins and positions",
+        read_value,
+        ValueHistory,
+        ValueQuery,
+    ),
+]

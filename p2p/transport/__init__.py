@@ -1,0 +1,1 @@
+"""Connections between peers: TCP, handshakes, streams and their limits."""

@@ -1,0 +1,161 @@
+"""Every account's money as a rollup block proves it, and the bytes that tell what has changed.
+
+    balances = Balances(tokens=2)
+    root = balances.apply(changes)          # those of every rollup block in turn, from the first on
+    owner, units = balances.leaf(7)
+    balances.proof(7)                       # for the vault, against `root`
+
+A program that has read the changes of all rollup blocks knows all balances without any node.
+
+Leaf number `i` is that of the exchange's account with index `i`: the EVM address that may take the
+money, and the units by token. `changes` has an entry for each account whose leaf is another than
+before, by ascending index:
+
+    varint    how many accounts lie between it and that of the entry before
+    varint    one bit for each token whose units changed, then one for the owner
+    20 bytes  the owner, if it changed
+    varint    the units, for each token whose units changed
+
+An account that is not there yet has no owner and no units, and gets the next index. There is one
+encoding of all that changed. Only an annex can follow (`primitives.evm.annex`).
+
+RemoteFault
+  ChangesInvalid  E005  the published changes do not continue these balances
+"""
+
+from collections.abc import Iterable
+from operator import ne
+from typing import TypeAlias
+
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import keccak, word
+from outcry.primitives.evm.annex import MARK, Annex, Annexed, decode_annex
+from outcry.primitives.evm.keccak_tree import KeccakTree
+from outcry.primitives.faults import RemoteFault
+from outcry.primitives.ipfs import varint
+
+OWNER_BYTES = 20
+
+Leaf: TypeAlias = tuple[bytes, tuple[int, ...]]  # the owner, the units by token
+
+_LEAF = b"\x00"
+
+
+class ChangesInvalid(RemoteFault, code="E005"):
+    """A rollup block's balance changes do not continue the earlier ones."""
+
+    advice = "read all rollup blocks again from another EVM endpoint"
+
+
+def balance_leaf(index: int, owner: bytes, units: Iterable[int]) -> bytes:
+    """The 32 bytes that stand for an account in the tree, as the vault computes them."""
+    return keccak(_LEAF + word(index) + word(owner) + b"".join(map(word, units)))
+
+
+def encode_changes(accounts: Iterable[tuple[int, Leaf, Leaf]]) -> bytes:
+    """What a rollup block publishes of accounts that may have changed, by ascending index.
+
+    Each is given with its leaf before and now; before its first one an account has (b"", (0, ...)).
+    """
+    out, following = bytearray(), 0
+    for index, before, now in accounts:
+        mask = _changed(before, now)
+        if mask:
+            out += varint.encode(index - following) + varint.encode(mask)
+            out += now[0] if before[0] != now[0] else b""
+            for old, new in zip(before[1], now[1], strict=True):
+                out += varint.encode(new) if old != new else b""
+            following = index + 1
+    return bytes(out)
+
+
+def balance_root(accounts_root: bytes, annex: Annex | None) -> bytes:
+    """What a rollup block signs, given the root over its accounts."""
+    return accounts_root if annex is None else keccak_tree.root([accounts_root, annex.leaf()])
+
+
+class Balances:
+    """All leaves and their tree after one rollup block; none before the first.
+
+    `annex` is that of the same rollup block, and `entries` is the pool's log up to it.
+    """
+
+    def __init__(self, tokens: int) -> None:
+        self._nothing: Leaf = (b"", (0,) * tokens)
+        self._leaves: list[Leaf] = []
+        self._tree = KeccakTree()
+        self.annex: Annex | None = None
+        self.entries: list[bytes] = []
+
+    def __len__(self) -> int:
+        return len(self._leaves)
+
+    @property
+    def root(self) -> bytes:
+        """The `balance_root` of that rollup block."""
+        return balance_root(self._tree.root, self.annex)
+
+    @property
+    def accounts_root(self) -> bytes:
+        """The root over the accounts alone, which proves the annex."""
+        return self._tree.root
+
+    def apply(self, changes: bytes) -> bytes:
+        """Go on to the next rollup block, which published `changes`; the new root.
+
+        Errors: `ChangesInvalid`; then nothing changed.
+        """
+        try:
+            leaves, annexed = self._read(changes)
+        except ValueError as error:
+            raise ChangesInvalid(str(error)) from None
+        for index, leaf in leaves.items():
+            self._leaves[index : index + 1] = [leaf]  # the next one is appended
+        self._tree.update({index: balance_leaf(index, *leaves[index]) for index in leaves})
+        self.annex = None if annexed is None else annexed.annex
+        self.entries += [] if annexed is None else annexed.entries
+        return self.root
+
+    def leaf(self, index: int) -> Leaf:
+        """Who may take what of the account with this index. Errors: IndexError."""
+        return self._leaves[index]
+
+    def of_owner(self, owner: bytes) -> list[int]:
+        """The indexes of all accounts whose money this EVM address may take, ascending."""
+        return [index for index, leaf in enumerate(self._leaves) if leaf[0] == owner]
+
+    def proof(self, index: int) -> list[bytes]:
+        """The siblings of an account's leaf, lowest first. Errors: IndexError."""
+        return self._tree.proof(index) + ([] if self.annex is None else [self.annex.leaf()])
+
+    def _read(self, changes: bytes) -> tuple[dict[int, Leaf], Annexed | None]:
+        """The leaves that are others now, and what follows them. Errors: ValueError."""
+        leaves: dict[int, Leaf] = {}
+        at, index, count = 0, -1, len(self)
+        while at < len(changes):
+            if changes.startswith(MARK, at):
+                return leaves, decode_annex(changes[at:])
+            skipped, at = varint.decode(changes, at)
+            mask, at = varint.decode(changes, at)
+            index += skipped + 1
+            if index > count:
+                raise ValueError(f"account {index} changed, but there are only {count}")
+            before = self._leaves[index] if index < len(self) else self._nothing
+            owner, units = before[0], list(before[1])
+            if mask >> len(units):
+                owner = changes[at : at + OWNER_BYTES]
+                at += OWNER_BYTES
+            for token in range(len(units)):
+                if mask >> token & 1:
+                    units[token], at = varint.decode(changes, at)
+            leaves[index] = owner, tuple(units)
+            if not mask or mask != _changed(before, leaves[index]) or len(owner) != OWNER_BYTES:
+                raise ValueError(f"the entry of account {index} is not that of a change")
+            count = max(count, index + 1)
+        return leaves, None
+
+
+def _changed(before: Leaf, now: Leaf) -> int:
+    """The bits of what differs: token by token, then the owner."""
+    differs = [*map(ne, before[1], now[1]), before[0] != now[0]]
+    return sum(1 << bit for bit, is_set in enumerate(differs) if is_set)

@@ -1,0 +1,1 @@
+"""The formats of IPFS: content identifiers, codecs and files."""

@@ -1,0 +1,1 @@
+"""Files, locks, worker processes and memory of the running program."""

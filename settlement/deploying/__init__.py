@@ -1,0 +1,1 @@
+"""Putting a vault on a chain, and checking one that is there."""

@@ -1,0 +1,171 @@
+"""Putting tokens and a vault on a chain, and handing out tokens and gas money.
+
+    with Deployer(url, dev_key(0)) as deployer:
+        deployment = deployer.deploy(signers, [TokenPlan("USD", "Test dollar", 6, 100)])
+        deployer.mint(deployment, 0, trader, units=1_000_000)
+
+`settlement.deploying.preparation` shows how to know the price first, and to go on after an
+interruption. Everything is synchronous and may take seconds: run it in a thread.
+"""
+
+import time
+from collections.abc import Sequence
+
+from msgspec import structs
+
+from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.runtime.closing import Closing
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement._endpoints import Endpoints
+from outcry.settlement._sender import Receipt, Sender, Sent
+from outcry.settlement.deploying.discovery import has_bls, token_at
+from outcry.settlement.deploying.preparation import (
+    DEADLINE_S,
+    SILENCE_S,
+    VAULT_VERSION,
+    Order,
+    Prepared,
+    Quote,
+    calls_of,
+)
+from outcry.settlement.deploying.trial import try_token
+from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan
+from outcry.settlement.faults import PreparedUnusable, TransactionUnmined
+from outcry.settlement.rollups import Signer
+
+RECEIPT_POLL_S = 0.1
+RECEIPT_DEADLINE_S = 180.0  # blocks of busy chains may be full; then `TransactionUnmined`
+
+
+class Deployer(Closing):
+    """One key that deploys, mints and gives gas money on one chain."""
+
+    def __init__(self, endpoint: str, key: bytes) -> None:
+        """Errors: `ChainUnreachable` when `endpoint` does not answer."""
+        self._endpoints = Endpoints([endpoint])
+        self._web3 = self._endpoints.web3()
+        self.chain_id = self._web3.eth.chain_id
+        self._sender = Sender(self._endpoints, key, self.chain_id)
+        self._untried: dict[str, str] = {}
+
+    def close(self) -> None:
+        """Close the connections."""
+        self._endpoints.close()
+
+    def deploy(
+        self,
+        signers: Sequence[Signer],
+        plans: Sequence[TokenPlan | TokenDeployment],
+        *,
+        silence_s: int = SILENCE_S,
+        deadline_s: int = DEADLINE_S,
+        window_s: int = 0,
+        version: int = VAULT_VERSION,
+    ) -> Deployment:
+        """Deploy a vault, and those of its tokens that are only planned; see `Order`.
+
+        Errors: those of `prepare` and `carry_out`.
+        """
+        order = Order(signers, plans, silence_s, deadline_s, window_s, version=version)
+        return self.carry_out(self.prepare(order))
+
+    def prepare(self, order: Order) -> Prepared:
+        """Sign all that `order` takes, and send nothing.
+
+        Errors: `TransactionReverted` with the vault's reason, `TransactionRefused`,
+        `ChainUnreachable`.
+        """
+        nonce = self._sender.next_nonce()
+        calls, creation, deployment = calls_of(order, self._sender.address, nonce)
+        signed = self._sender.sign(calls, nonce)
+        deployment = structs.replace(deployment, chain_id=self.chain_id)
+        return Prepared(order.hash(), deployment, creation, signed)
+
+    def quote(self, prepared: Prepared) -> Quote:
+        """What it costs, and whether this chain and this account can do it."""
+        fields = [sent.fields for sent in prepared.transactions]
+        gas, given = sum(one["gas"] for one in fields), sum(one["value"] for one in fields)
+        price = self._web3.eth.gas_price
+        payer = self._web3.to_checksum_address(self._sender.address)
+        return Quote(
+            transactions=len(fields),
+            gas=gas,
+            gas_price_wei=price,
+            cost_wei=gas * price + given,
+            cost_wei_max=sum(one["gas"] * one["maxFeePerGas"] for one in fields) + given,
+            owned_wei=self._web3.eth.get_balance(payer),
+            has_bls=has_bls(self._web3),
+            untried=self._untried,
+        )
+
+    def carry_out(self, prepared: Prepared) -> Deployment:
+        """Send what the chain has not got of it, and wait until all of it is there.
+
+        Errors: `PreparedUnusable` when the key sent something else meanwhile, or it was for
+        another chain; `TransactionReverted`, `TransactionRefused`, `ChainUnreachable`;
+        `TransactionUnmined`, after which this may be repeated at any time.
+        """
+        if prepared.deployment.chain_id != self.chain_id:
+            raise PreparedUnusable(
+                f"it is for chain {prepared.deployment.chain_id}, not {self.chain_id}"
+            )
+        for sent in prepared.transactions:
+            if not self._sender.send(sent):
+                raise PreparedUnusable("its account has sent other transactions since then")
+        receipts = [self._wait(sent) for sent in prepared.transactions]
+        return structs.replace(prepared.deployment, block=receipts[prepared.creation].block)
+
+    def existing(self, symbol: str, address: bytes, decimals: int) -> TokenDeployment:
+        """A token that is there already, the chain's own coin at the zero address.
+
+        The exchange will count it with so many `decimals`. A transfer is tried, and not sent; the
+        next `quote` says which tokens could not be tried.
+        Errors: `TokenUnfit` when it has fewer, `TokenUnsound` for one that takes fees of transfers,
+        or whose balances change by themselves, `ChainContradiction` where it is no token,
+        `ChainUnreachable`.
+        """
+        token = token_at(self._web3, symbol, address, decimals)
+        if untried := try_token(self._web3, token, [self._sender.address]):
+            self._untried[symbol] = untried
+        return token
+
+    def mint(self, deployment: Deployment, token: int, account: bytes, units: int) -> Receipt:
+        """Mint exchange units of a test token; only its deployer can."""
+        chosen = deployment.tokens[token]
+        receiver = checksum_address(account)
+        data = calldata("mint(address,uint256)", receiver, units * chosen.scale)
+        return self._wait(self._sender.submit(chosen.address_bytes, data))
+
+    def fund(
+        self, deployment: Deployment, token: int, deposits: Sequence[tuple[bytes, int]]
+    ) -> list[Receipt]:
+        """Mint units of a test token and deposit them into the vault, for (account, units) each.
+
+        Errors: as `deploy`.
+        """
+        chosen, vault = deployment.tokens[token], deployment.vault_bytes
+        total = sum(units for _, units in deposits) * chosen.scale
+        self.mint(deployment, token, self._sender.address, total // chosen.scale)
+        allowance = calldata("approve(address,uint256)", deployment.vault, total)
+        self._wait(self._sender.submit(chosen.address_bytes, allowance))
+        on_the_way = []
+        for account, units in deposits:
+            receiver = checksum_address(account)
+            data = calldata("deposit(uint256,uint256,address)", token, units, receiver)
+            on_the_way.append(self._sender.submit(vault, data))
+        return [self._wait(sent) for sent in on_the_way]
+
+    def send_gas(self, accounts: Sequence[bytes], wei: int) -> list[Receipt]:
+        """Give each account `wei` of the chain's own coin, one transaction each."""
+        on_the_way = [self._sender.submit(account, b"", wei) for account in accounts]
+        return [self._wait(sent) for sent in on_the_way]
+
+    def _wait(self, sent: Sent) -> Receipt:
+        deadline = time.monotonic() + RECEIPT_DEADLINE_S
+        while True:
+            receipt = self._sender.receipt(sent)
+            if receipt is not None:
+                return receipt
+            if time.monotonic() > deadline:
+                raise TransactionUnmined(sent.hashes[-1], RECEIPT_DEADLINE_S)
+            time.sleep(RECEIPT_POLL_S)

@@ -1,0 +1,166 @@
+"""A vault on paper: what is wanted, and the signed transactions that make it.
+
+    order = Order(signers, [TokenPlan("USD", "Test dollar", 6, 100), existing], silence_s=86_400)
+    prepared = deployer.prepare(order)     # nothing is sent yet
+    deployer.quote(prepared).cost_wei_max
+    deployment = deployer.carry_out(prepared)
+
+All transactions are signed at once, for nonces that follow each other. So a `Prepared` that was
+saved can be carried out again after any interruption: the chain takes each of them only once. A
+list of finished steps would be wrong if the process ended between a step and its note.
+"""
+
+from collections.abc import Sequence
+from typing import Any
+
+import msgspec
+from eth_abi.abi import encode
+
+from outcry.primitives.evm.anchors import keccak, signers_hash
+from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement import artifacts
+from outcry.settlement._calls import address_created
+from outcry.settlement._sender import Call, Sent
+from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan
+from outcry.settlement.faults import ChainUnfit, GasMoneyMissing
+from outcry.settlement.rollups import Signer
+
+PREPARED_FORMAT = "outcry/prepared-deployment/1"
+SIGNERS_MAX = 32
+TOKENS_MAX = 16
+VAULT_VERSION = 2  # of every new network
+SILENCE_S = 86_400
+DEADLINE_S = 86_400
+GAS_OF_TRANSFER = 21_000  # to an account without code, on every chain
+GAS_OF_MINT = 100_000  # it takes 69,000; the token is not there yet when this is signed
+
+
+class Gift(msgspec.Struct, frozen=True):
+    """What an account gets beside the vault: `amount` of the smallest units of the test token
+    with this id, or wei of the chain's own coin when `token` is None."""
+
+    account: bytes
+    amount: int
+    token: int | None = None
+
+
+class Order(msgspec.Struct, frozen=True):
+    """A vault that somebody wants, with those of its tokens that are only planned.
+
+    `signers` (1 to 32) sign the first rollup block. Anybody may stop the vault after `silence_s`
+    without a rollup block, or `deadline_s` after a request that none consumed. For `window_s` a
+    rollup block can be disputed, and pays nobody. The vault of `version` 1 has no pool.
+    """
+
+    signers: Sequence[Signer]
+    tokens: Sequence[TokenPlan | TokenDeployment]
+    silence_s: int = SILENCE_S
+    deadline_s: int = DEADLINE_S
+    window_s: int = 0
+    gifts: Sequence[Gift] = ()
+    version: int = VAULT_VERSION
+
+    def __post_init__(self) -> None:
+        if not 1 <= len(self.signers) <= SIGNERS_MAX or not 1 <= len(self.tokens) <= TOKENS_MAX:
+            raise ValueError(f"1 to {SIGNERS_MAX} signers and 1 to {TOKENS_MAX} tokens")
+
+    def hash(self) -> bytes:
+        """32 bytes that tell it from every other order; for the first vault as they always were."""
+        told = msgspec.structs.asdict(self)
+        if self.version == 1:
+            del told["version"]
+        return keccak(msgspec.json.encode(told))
+
+
+class Prepared(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The signed transactions of an order, of which the one numbered `creation` makes the vault.
+
+    `deployment` is what there will be; its `block` is known only afterwards. There is no secret
+    in it, but whoever has it can send it, and then the signer pays.
+    """
+
+    order: bytes
+    deployment: Deployment
+    creation: int
+    transactions: list[Sent]
+    format: str = PREPARED_FORMAT
+
+
+class Quote(msgspec.Struct, frozen=True):
+    """What carrying out a `Prepared` takes at most, and what is there. Prices are in wei.
+
+    `cost_wei` is by the price of gas now, `cost_wei_max` by the highest that was signed; both
+    include gifts. `has_bls` says whether the chain can check rollup blocks (EIP-2537). `untried`
+    are tokens, by symbol, of which no transfer could be tried, with the reason.
+    """
+
+    transactions: int
+    gas: int
+    gas_price_wei: int
+    cost_wei: int
+    cost_wei_max: int
+    owned_wei: int
+    has_bls: bool
+    untried: dict[str, str] = {}
+
+    def check(self) -> None:
+        """Errors: `ChainUnfit`, `GasMoneyMissing`."""
+        if not self.has_bls:
+            raise ChainUnfit
+        if self.owned_wei < self.cost_wei_max:
+            raise GasMoneyMissing(self.owned_wei, self.cost_wei_max)
+
+
+def calls_of(order: Order, sender: bytes, nonce: int) -> tuple[list[Call], int, Deployment]:
+    """What `sender` has to send from `nonce` on, which of it makes the vault, and what there is
+    then, on a chain and in a block that are still to be filled in."""
+    calls: list[Call] = []
+    tokens: list[TokenDeployment] = []
+    for plan in order.tokens:
+        if isinstance(plan, TokenDeployment):
+            tokens.append(plan)
+            continue
+        address = address_created(sender, nonce + len(calls))
+        tokens.append(TokenDeployment(plan.symbol, address, plan.decimals, plan.scale))
+        calls.append(Call(None, token_creation(plan)))
+    creation, vault = len(calls), address_created(sender, nonce + len(calls))
+    first = signers_hash(order.signers)
+    times = order.silence_s, order.deadline_s, order.window_s
+    calls.append(Call(None, vault_creation(order.version, first, tokens, times)))
+    calls += [_given(gift, tokens) for gift in order.gifts]
+    return calls, creation, Deployment(0, vault, tokens, 0)
+
+
+def token_creation(plan: TokenPlan) -> bytes:
+    """What makes a test token when it is sent to nobody."""
+    return _creation("TestToken", "string,string,uint8", plan.name, plan.symbol, plan.decimals)
+
+
+def vault_creation(
+    version: int, signers: bytes, tokens: Sequence[TokenDeployment], times: Sequence[int]
+) -> bytes:
+    """What makes a vault, with its pool, when it is sent to nobody.
+
+    `signers` is the hash of the first ones; `times` are silence, deadline and window, in seconds.
+    """
+    types = "bytes32,address[],uint256[],uint256,uint256,uint256"
+    told = signers, [one.address for one in tokens], [one.scale for one in tokens], *times
+    if version == 1:
+        return _creation(artifacts.FIRST_VAULT, types, *told)
+    return _creation("Vault", f"{types},bytes", *told, _code("Pool"))
+
+
+def _given(gift: Gift, tokens: Sequence[TokenDeployment]) -> Call:
+    if gift.token is None:
+        return Call(gift.account, b"", gift.amount, GAS_OF_TRANSFER)
+    data = calldata("mint(address,uint256)", checksum_address(gift.account), gift.amount)
+    return Call(tokens[gift.token].address_bytes, data, 0, GAS_OF_MINT)
+
+
+def _creation(contract: str, types: str, *arguments: Any) -> bytes:
+    return _code(contract) + encode(types.split(","), arguments)
+
+
+def _code(contract: str) -> bytes:
+    return bytes.fromhex(artifacts.load(contract).bytecode[2:])

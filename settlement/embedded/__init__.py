@@ -1,0 +1,1 @@
+"""The embedded EVM chain: py-evm behind a JSON-RPC server."""

@@ -1,0 +1,1 @@
+"""Graphs and files of IPFS blocks, and their exchange with peers and daemons."""
