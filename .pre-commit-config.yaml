@@ -26,6 +26,6 @@ repos:
         pass_filenames: false
       - id: tidy
         name: tidy, public API, lock
-        entry: .venv/bin/python -m pytest -q tests/test_tidy.py tests/test_public_api.py tests/test_lock.py
+        entry: .venv/bin/python -m pytest -q tests/test_tidy.py tests/project/test_public_api.py tests/project/test_lock.py
         language: system
         pass_filenames: false

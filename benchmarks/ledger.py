@@ -43,8 +43,8 @@ from outcry.node.keys import create_keys
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.storage import Index
-from tests.node.api_people import START_MS, make_genesis
-from tests.node.api_world import LocalNode
+from tests.node.api.api_people import START_MS, make_genesis
+from tests.node.api.api_world import LocalNode
 
 ORDERS: Final = (0, 5, 50, 500)  # in a block
 BLOCKS: Final = 200  # of each size, but at most

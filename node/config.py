@@ -33,7 +33,7 @@ file_gb_per_account = 1     # of that, what each account may keep in files; 0: n
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
 secret = "signer.secret"    # the file that both have
 
-[oracle]                    # only to ask others than all exchanges; see `features.perpetuals.service.oracle.settings`
+[oracle]                    # to choose the sources of prices; see docs/operations/oracle.md
 source = ["coinbase", "kraken", "bitstamp"]
 
 [pool]                      # private payments; see `features.notes.service.settings`

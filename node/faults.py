@@ -33,8 +33,8 @@ LocalFault
   OtherHistory        E433  the chain holds a rollup block of another history
   StorageMismatch     E434  the stored blocks and the stored state do not fit each other
   VersionUnknown      E438  the network runs a version of the protocol that is unknown here
-  NextKeysUnusable    E435  the next keys cannot be used (`features.staking.service.rotation`)
-  RotationUnfinished  E436  a change of keys cannot be finished (`features.staking.service.rotation`)
+  NextKeysUnusable    E435  the next keys cannot be used
+  RotationUnfinished  E436  a change of keys cannot be finished
 """
 
 from outcry.primitives.faults import LocalFault, RemoteFault

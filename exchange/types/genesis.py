@@ -221,7 +221,7 @@ class StakingGenesis(Record):
 
 
 class PoolTerms(Record):
-    """On what terms the pool of private notes is open; see `features.notes.rules`. Lists are by token.
+    """The terms of the shielded pool (`features.notes.rules`). Lists are by token.
 
     fee_units  what the network takes for each shielding and each proof
     day_units  so much may leave the pool in a day even if that is more than a quarter of it

@@ -1,4 +1,4 @@
-"""One validator's watch keys, and what it owes the others. `features.loans.rules.watch` has the rules.
+"""One validator's watch keys, and its duties under `features.loans.rules.watch`.
 
     keeper = Keeper(account, mailbox_secret)
     actions = keeper.duties(watch)           # what to send now; the same until the watch shows it

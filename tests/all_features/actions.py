@@ -34,7 +34,7 @@ from outcry.primitives.notes.formulas import position_of
 from tests.all_features.scenario import AUCTION_MARKET, BTC, ETH, OWNERS, USD, XOM, pool_terms
 from tests.all_features.values import SUBACCOUNTS, Draw, within
 from tests.exchange.pool_world import RIGHT
-from tests.exchange.staking_world import STAKE_MIN, unproved
+from tests.exchange.staking.staking_world import STAKE_MIN, unproved
 from tests.exchange.world import NETWORK
 
 Generator = Callable[[Draw], Action]

@@ -28,7 +28,7 @@ from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within
-from tests.exchange.staking_world import VAULT
+from tests.exchange.staking.staking_world import VAULT
 from tests.exchange.world import DOMAIN
 
 QUIET_BLOCKS = 15  # after a flood nobody sends anything, so that its lasting cost shows

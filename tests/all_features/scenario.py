@@ -26,7 +26,7 @@ from outcry.exchange.types.genesis import (
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.work import exchange_modules
 from tests.exchange.pool_world import KEYS
-from tests.exchange.staking_world import VALIDATORS, VAULT, make_staking
+from tests.exchange.staking.staking_world import VALIDATORS, VAULT, make_staking
 from tests.exchange.world import FEES, NETWORK, make_genesis
 
 HISTORY_BLOCKS = 250

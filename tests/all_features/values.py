@@ -25,7 +25,7 @@ from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.scenario import AUCTION_MARKET, OWNERS, TOKENS, Scenario
-from tests.exchange.staking_world import VAULT
+from tests.exchange.staking.staking_world import VAULT
 from tests.exchange.world import NETWORK
 
 T = TypeVar("T")

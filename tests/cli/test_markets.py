@@ -15,8 +15,8 @@ import pytest
 import trio
 
 from outcry.node.api.server import serve_api
-from tests.node.api_served import in_thread
-from tests.node.api_world import CALL, Trader, World, buy, sell
+from tests.node.api.api_served import in_thread
+from tests.node.api.api_world import CALL, Trader, World, buy, sell
 
 STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]

@@ -8,8 +8,8 @@ import pytest
 import trio
 
 from outcry.node.api.server import serve_api
-from tests.node.api_served import in_thread
-from tests.node.api_world import Trader, World, buy, sell
+from tests.node.api.api_served import in_thread
+from tests.node.api.api_world import Trader, World, buy, sell
 
 DAYS = 22
 ALICE = Trader(1)
@@ -32,7 +32,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         urls.append(await nursery.start(serve_api, world.node, "127.0.0.1", 0))
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("tests.node.api_world.BLOCK_MS", 8 * 3_600_000)
+        patch.setattr("tests.node.api.api_world.BLOCK_MS", 8 * 3_600_000)
         with in_thread(tmp_path_factory.mktemp("world"), furnish):
             yield urls[0]
 

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from outcry import RefusedByNode, UnknownSymbol
-from tests.node.api_served import living
-from tests.node.api_world import FUNDS, World
-from tests.node.api_world import Trader as Owner
+from tests.node.api.api_served import living
+from tests.node.api.api_world import FUNDS, World
+from tests.node.api.api_world import Trader as Owner
 from tests.released.examples import editions
 
 SYMBOL = "BTC/USD"

@@ -8,9 +8,9 @@ import httpx
 import pytest
 
 from tests.exchange.signing_vectors import client_on_the_page
-from tests.node.api_served import Living, living
-from tests.node.api_world import FUNDS, World
-from tests.node.api_world import Trader as Owner
+from tests.node.api.api_served import Living, living
+from tests.node.api.api_world import FUNDS, World
+from tests.node.api.api_world import Trader as Owner
 
 BUYS = {"market": 0, "price": 20_000, "size": 1_000}
 

@@ -11,7 +11,7 @@ from packaging.utils import canonicalize_name
 
 from tests.client.nobody import NOBODY
 from tests.client.single_node import ROOT
-from tests.test_dependencies import in_turn
+from tests.project.test_dependencies import in_turn
 
 LISTED = [
     line

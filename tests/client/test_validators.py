@@ -18,9 +18,9 @@ from outcry.client import (
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.staking.types.errors import NoStaking, StakeTooSmall
 from outcry.node.keys import NodeKeys, create_keys
-from tests.node.api_served import Living, living, served
-from tests.node.api_world import STAKE_MIN
-from tests.node.api_world import Trader as Owner
+from tests.node.api.api_served import Living, living, served
+from tests.node.api.api_world import STAKE_MIN
+from tests.node.api.api_world import Trader as Owner
 
 ROUNDS_MAX = 400
 PAUSE_S = 0.05

@@ -24,7 +24,7 @@ from outcry.node.api.server import open_port
 from outcry.node.config import ApiSection
 from outcry.primitives import codec
 from tests.genesis import make_genesis
-from tests.node.api_world import open_world
+from tests.node.api.api_world import open_world
 
 GENESIS = make_genesis()
 

@@ -85,8 +85,8 @@ from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.types.events import Rewarded, Slashed
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.ipfs.cid import RAW, cid_of
-from tests.exchange.fee_world import DAY_MS
-from tests.exchange.staking_world import VALIDATORS, StakingWorld, unproved
+from tests.exchange.money.fee_world import DAY_MS
+from tests.exchange.staking.staking_world import VALIDATORS, StakingWorld, unproved
 from tests.exchange.world import NETWORK, Trader, make_genesis
 
 COMPANY, FUND = Trader(111).address, Trader(112).address  # both trade, too

@@ -17,7 +17,7 @@ from outcry.features.leases.rules import Leases
 from outcry.features.staking.rules.rewards import pool_address
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import RAW, cid_of
-from tests.exchange.staking_world import VALIDATORS, StakingWorld
+from tests.exchange.staking.staking_world import VALIDATORS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, Trader, make_genesis
 
 MIB = 1 << 20

@@ -43,7 +43,13 @@ from tests.exchange.perpetual_world import (
     PerpetualWorld,
 )
 from tests.exchange.perpetual_world import TOKENS as PLAIN_TOKENS
-from tests.exchange.staking_world import VAULT, anchor, consensus_key, make_staking, node_record
+from tests.exchange.staking.staking_world import (
+    VAULT,
+    anchor,
+    consensus_key,
+    make_staking,
+    node_record,
+)
 from tests.exchange.world import NETWORK, Trader, codes, make_genesis
 from tests.privacy.proving import prove
 

@@ -18,8 +18,8 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.events import AccountClosed, Authorized, Event, Rejected, Withdrawn
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.primitives.ed25519 import SigningKey
-from tests.exchange.staking_world import STAKER, StakingWorld
-from tests.exchange.test_commitments import BONDS, RULES, close, commit, run_out
+from tests.exchange.orders.test_commitments import BONDS, RULES, close, commit, run_out
+from tests.exchange.staking.staking_world import STAKER, StakingWorld
 from tests.exchange.world import ALL, BASE, QUOTE, World, buy, codes, make_genesis, sell
 
 KEY = SigningKey(b"k" * 32)

@@ -8,7 +8,7 @@ from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.primitives import sections
 from outcry.primitives.sections import Section
 from tests.exchange.everything import Everything
-from tests.exchange.staking_world import VALIDATORS
+from tests.exchange.staking.staking_world import VALIDATORS
 from tests.exchange.stored_states import BLOCKS, SEEDS, difference, parts, stored
 from tests.exchange.world import NETWORK
 

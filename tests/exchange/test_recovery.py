@@ -46,7 +46,7 @@ from tests.exchange.loan_world import LoanWorld
 from tests.exchange.negative_child import before_the_halt
 from tests.exchange.perpetual_world import of
 from tests.exchange.recovering import Planted, Recovering, plant
-from tests.exchange.staking_world import StakingWorld
+from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import BASE, QUOTE, Trader, buy, codes, restored, sell
 
 TRANSFER = Transfer(QUOTE, 5, 1)

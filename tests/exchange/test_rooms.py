@@ -10,7 +10,7 @@ from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.faults import MalformedEnvelope, StateCorrupt
 from outcry.features.rooms import rules
 from outcry.features.rooms.rules import Rooms
-from tests.exchange.staking_world import FUNDS, STAKE_MIN, StakingWorld
+from tests.exchange.staking.staking_world import FUNDS, STAKE_MIN, StakingWorld
 from tests.exchange.world import ALL, BASE, World, buy, codes, sell
 
 BOND = STAKE_MIN // 10

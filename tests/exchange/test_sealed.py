@@ -16,7 +16,7 @@ from outcry.exchange.types.genesis import Token
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.sealing import BadBox, Group, allocate, open_box, open_sealed
-from tests.exchange.staking_world import make_keys
+from tests.exchange.staking.staking_world import make_keys
 from tests.exchange.world import BASE, DOMAIN, FEES, NETWORK, QUOTE, World, buy, codes, sell
 
 PRIVATE = [bytes([place + 1]) * 32 for place in range(5)]

@@ -14,7 +14,7 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import AllOrNone, CancelAll, Lifetime
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.genesis import Market, MarketRules
-from tests.exchange.test_trigger_invariants import MARKET, play, random_flow
+from tests.exchange.orders.test_trigger_invariants import MARKET, play, random_flow
 from tests.exchange.world import NETWORK, World, buy, make_genesis, restored, sell
 
 

@@ -16,8 +16,8 @@ from outcry.exchange.types.actions import Refer, Withdraw
 from outcry.exchange.types.events import FeeShared, Filled
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM
-from tests.exchange.fee_world import DAY_MS, make_rules
-from tests.exchange.staking_world import StakingWorld
+from tests.exchange.money.fee_world import DAY_MS, make_rules
+from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import ALL, BASE, QUOTE, Trader, buy, codes, sell
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched

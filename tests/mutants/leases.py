@@ -22,7 +22,7 @@ from tests.exchange.lease_world import LeaseWorld, file, live
 from tests.exchange.world import NETWORK
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched
-from tests.node.keeping_world import EPOCH_MS, pieces_of, root_of
+from tests.node.files.keeping_world import EPOCH_MS, pieces_of, root_of
 
 FILES = 2
 THIEF = 2  # the place of one who keeps nothing

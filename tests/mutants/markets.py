@@ -21,7 +21,7 @@ from outcry.exchange.types.actions import CancelClient, Lifetime, SelfTrade, Sid
 from outcry.exchange.types.events import Event, Filled, Placed
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM, Market, MarketRules
-from tests.exchange.reference_auction import best_price
+from tests.exchange.matching.reference_auction import best_price
 from tests.exchange.world import World, buy, codes, place, sell
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.money import changed

@@ -11,7 +11,7 @@ from outcry.exchange.envelope import Scope
 from outcry.exchange.types.actions import CloseAccount, SetRoom, TakeName
 from outcry.features.names.rules import REST_MS, Names
 from outcry.features.rooms.rules import Rooms
-from tests.exchange.staking_world import StakingWorld
+from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import ALL, BASE, codes
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched

@@ -16,7 +16,7 @@ from outcry.primitives import codec, ed25519, skipping
 from outcry.primitives.hashing import digest
 from outcry.primitives.sealing import Group
 from outcry.primitives.validator_set import SET_DOMAIN, SetCertificate
-from tests.client.chain_of_sets import EPOCH_MS, LIES, NETWORK, ChainOfSets, Teller, shown
+from tests.client.envelopes.chain_of_sets import EPOCH_MS, LIES, NETWORK, ChainOfSets, Teller, shown
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched
 

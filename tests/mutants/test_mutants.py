@@ -9,11 +9,7 @@ from outcry.devnet.lab.simulation.byzantine import DIRECTED_HABITS, HABITS
 from outcry.devnet.lab.simulation.twins import twins_checks
 from tests.mutants import (
     bounds,
-    brackets,
-    changing,
-    commitments,
     fees,
-    halts,
     invariants,
     keeping,
     leases,
@@ -21,21 +17,20 @@ from tests.mutants import (
     markets,
     naming,
     notes,
-    open_orders,
     owners,
-    parents,
     perpetuals,
     settling,
     stored,
     treasury,
-    triggers,
     versions,
 )
 from tests.mutants.__main__ import main
-from tests.mutants.changing import Changing
+from tests.mutants.consensus import changing
+from tests.mutants.consensus.changing import Changing
+from tests.mutants.consensus.society import Society
 from tests.mutants.engines import Directed, Seeded, Twins, scenario
+from tests.mutants.orders import brackets, commitments, halts, open_orders, parents, triggers
 from tests.mutants.registry import Mutant, all_mutants, judge, patched, read_places
-from tests.mutants.society import Society
 from tests.mutants.treasury import Treasury
 
 OTHER_CHECKS = {"fees", "catches-up", "contradiction", "set-certificate"} | {

@@ -18,7 +18,7 @@ from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.types.events import EpochClosed, Rewarded, StakeChanged
-from tests.exchange.staking_world import FUNDS, YEAR_MS, StakingWorld
+from tests.exchange.staking.staking_world import FUNDS, YEAR_MS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, Trader, buy, observed, sell
 from tests.mutants.engines import BySeed, Finding
 

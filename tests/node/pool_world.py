@@ -22,7 +22,7 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.entries import BOX_BYTES, NO_RECIPIENT, SHIELD_BOX_BYTES
 from outcry.storage import Index
 from tests.exchange.pool_world import KEYS, WRONG, forge
-from tests.node.api_world import LocalNode, Trader, World, make_genesis
+from tests.node.api.api_world import LocalNode, Trader, World, make_genesis
 
 USD, FEE, BOND, HIDDEN = 0, 10, 100, 1_000_000
 ASKED = 2 * FEE  # by a node that names no fee

@@ -24,7 +24,7 @@ from outcry.p2p.faults import PeerUnreachable
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import matches
 from outcry.storage import Index, Snapshot, SnapshotFolder
-from tests.node.api_world import World
+from tests.node.api.api_world import World
 
 EPOCHS = 4
 

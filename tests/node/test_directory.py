@@ -13,7 +13,7 @@ from outcry.node.directory import DIRECTORY_NAME, EMPTY, load_directory
 from outcry.node.faults import DirectoryInvalid
 from outcry.node.process import run_node
 from tests.manual.pages import PAGES
-from tests.node.api_world import open_world
+from tests.node.api.api_world import open_world
 
 SECRET = "9aa3d95b3bc440fa88ea12eaa4456161"
 

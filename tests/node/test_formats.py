@@ -30,7 +30,7 @@ from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import export_heights
 from outcry.storage.snapshots import Manifest
-from tests.node.api_world import Trader, World, buy, open_world, sell
+from tests.node.api.api_world import Trader, World, buy, open_world, sell
 
 PAGE = (Path(__file__).parents[2] / "docs" / "internals" / "formats.md").read_text()
 FENCED = re.findall(r"^```(\w*)\n(.*?)^```$", PAGE, re.M | re.S)

@@ -24,7 +24,7 @@ from outcry.node.sync.wire import (
 )
 from outcry.primitives import codec
 from outcry.storage import DiskFull, Snapshot, SnapshotFolder
-from tests.node.api_world import Trader, open_world, sell
+from tests.node.api.api_world import Trader, open_world, sell
 from tests.node.snapshot_world import Wires, committee, follow, joining, live, serve, write
 
 VALIDATORS = 4

@@ -16,8 +16,8 @@ from outcry.node.keys import create_keys
 from outcry.node.risk import Holder, Measure, assess, usual_reference
 from outcry.node.risk.measures import maximum_drawdown, sharpe_ratio, value_at_risk
 from outcry.storage import DAY_MS
-from tests.node.api_world import LocalNode, Trader, buy, open_world, operator, sell, withdraw
-from tests.node.test_api_stream import serving
+from tests.node.api.api_world import LocalNode, Trader, buy, open_world, operator, sell, withdraw
+from tests.node.api.test_api_stream import serving
 
 USD, BTC, ETH = 0, 1, 2
 TICK_PER_UNIT = 100 / 10_000  # of USD for one of BTC or ETH, at a price of one tick
@@ -86,7 +86,7 @@ def assessed(world, trader, reference=USD):
 @pytest.fixture
 def slow_days(monkeypatch):
     """Three blocks and a bit a day."""
-    monkeypatch.setattr("tests.node.api_world.BLOCK_MS", 7 * HOURS_MS)
+    monkeypatch.setattr("tests.node.api.api_world.BLOCK_MS", 7 * HOURS_MS)
 
 
 @pytest.mark.usefixtures("slow_days")

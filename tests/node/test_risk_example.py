@@ -5,7 +5,7 @@ from pathlib import Path
 
 from outcry.node.risk import Assessment, Holder, assess
 from outcry.storage import DAY_MS
-from tests.node.api_world import Trader, World, buy, open_world, sell, withdraw
+from tests.node.api.api_world import Trader, World, buy, open_world, sell, withdraw
 
 PAGE = Path(__file__).parents[2] / "docs" / "trading" / "risk.md"
 FLOW = re.compile(r"alice (deposits|withdraws) (\d+) (BTC|USD) on day (\d+)")
@@ -14,7 +14,7 @@ BLOCK_MS = 4 * 3_600_000
 
 
 async def test_the_example_comes_out_as_printed(tmp_path, monkeypatch):
-    monkeypatch.setattr("tests.node.api_world.BLOCK_MS", BLOCK_MS)
+    monkeypatch.setattr("tests.node.api.api_world.BLOCK_MS", BLOCK_MS)
     fenced = re.findall(r"^```(\w*)\n(.+?)^```$", PAGE.read_text(), re.M | re.S)
     (example,) = [text for language, text in fenced if not language]
     trades, *lines = example.splitlines()

@@ -23,7 +23,7 @@ from outcry.node.sync.snapshots.signing import Signatures, is_signed
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import SnapshotFolder
 from outcry.storage.view import QUERY_READERS
-from tests.node.api_world import open_world
+from tests.node.api.api_world import open_world
 from tests.node.snapshot_world import committee, live, start_of
 
 ROOT = cid_of(b"a snapshot")

@@ -14,7 +14,7 @@ from outcry.node.faults import SnapshotInvalid
 from outcry.node.keys import create_keys
 from outcry.primitives import sections
 from outcry.primitives.sections import Section
-from tests.node.api_people import make_genesis
+from tests.node.api.api_people import make_genesis
 
 EPOCHS = 12
 

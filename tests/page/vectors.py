@@ -40,7 +40,7 @@ from outcry.primitives.sealing import allocate, seal
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.text import document
 from outcry.primitives.validator_set import SET_DOMAIN, SetCertificate, SetSignature, ValidatorSet
-from tests.node.api_people import make_genesis
+from tests.node.api.api_people import make_genesis
 
 FILE = Path(__file__).resolve().parents[2] / "web" / "protocol" / "test" / "vectors.json"
 OWNER_SECRET, SECRET = b"\x01" * 32, b"\x02" * 32

@@ -18,7 +18,7 @@ from outcry.settlement._sender import Sent
 from outcry.settlement.deployment import Deployment
 from outcry.storage import Journal, export_journal
 from tests.chat.private.world import World
-from tests.cli.test_evidence import TEXT as EVIDENCE
+from tests.cli.operating.test_evidence import TEXT as EVIDENCE
 from tests.released.stored_network import WALLET_PASSPHRASE
 from tests.storage.journal_files import NETWORK, OWNER, slot
 

@@ -8,8 +8,8 @@ import pytest
 from outcry.client import Lifetime, OrderRejected, Trader
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
+from tests.devnet.faults.test_recovery import connected, take_out
 from tests.devnet.scenarios import together
-from tests.devnet.test_recovery import connected, take_out
 from tests.devnet.test_upgrading import WAIT_S, assert_one_history, wait_for
 from tests.released.stored_network import unpack
 

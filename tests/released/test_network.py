@@ -14,8 +14,8 @@ import trio
 from outcry.client import Trader, Viewer
 from outcry.devnet.layout import Layout
 from outcry.exchange.protocol import NEWEST
+from tests.devnet.faults.test_recovery import take_out
 from tests.devnet.scenarios import together, until
-from tests.devnet.test_recovery import take_out
 from tests.released.check import facts, lost, stored_facts
 from tests.released.people import belongings
 from tests.released.stored_network import (

@@ -316,7 +316,7 @@ def files_of(mistake: Mistake) -> list[str]:
     """The tests that may notice it, the likeliest first."""
     parts = [f"vault_{part}" for part in dict.fromkeys([mistake.part, *TESTS])]
     parts = [mistake.part] if mistake.part in BY_TESTS else parts
-    return [f"tests/settlement/test_{part}.py" for part in parts]
+    return [f"tests/settlement/vault/test_{part}.py" for part in parts]
 
 
 def run_tests(files: list[str], environment: dict[str, str]) -> subprocess.CompletedProcess[str]:

@@ -7,7 +7,7 @@ from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.primitives.evm.anchors import data_hash
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits, publication
-from tests.exchange.staking_world import StakingWorld
+from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, buy, sell
 
 SILENCE_S = 1_000

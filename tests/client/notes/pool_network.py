@@ -29,9 +29,9 @@ from outcry.privacy.keys import DEVELOPMENT_TRAPDOOR
 from outcry.privacy.wallet.drafts import shield
 from outcry.privacy.wallet.keys import SpendingKey
 from outcry.storage import Index
-from tests.node.api_people import Trader, make_genesis
-from tests.node.api_served import in_thread
-from tests.node.api_world import FUNDS, LocalNode, World
+from tests.node.api.api_people import Trader, make_genesis
+from tests.node.api.api_served import in_thread
+from tests.node.api.api_world import FUNDS, LocalNode, World
 
 VERSION = 4
 USD = 10**6

@@ -19,7 +19,7 @@ from outcry.privacy.loans.watcher import Watcher
 from outcry.privacy.wallet.positions import new_opening
 from tests.exchange.loan_world import COIN, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH
-from tests.exchange.staking_world import node_record, proved
+from tests.exchange.staking.staking_world import node_record, proved
 from tests.exchange.world import NETWORK
 
 

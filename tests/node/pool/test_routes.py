@@ -21,8 +21,8 @@ from outcry.node.telemetry.vitals import of_parts
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import EMPTY_LOG, continued
 from tests.exchange.pool_world import KEYS, WRONG
-from tests.node.api_promise import breaches
-from tests.node.api_world import open_world
+from tests.node.api.api_promise import breaches
+from tests.node.api.api_world import open_world
 from tests.node.pool_world import ASKED, FEE, HIDDEN, open_pool_world
 
 KEY_FILE = Random(1).randbytes(2 * PIECE_BYTES + 7)

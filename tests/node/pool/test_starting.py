@@ -13,7 +13,7 @@ from outcry.node.keys import create_keys
 from outcry.node.opening import open_node
 from outcry.primitives.bn254 import building, kernel
 from outcry.primitives.bn254.kernel import KernelMissing
-from tests.node.api_world import make_genesis
+from tests.node.api.api_world import make_genesis
 from tests.node.pool_world import open_pool_world, pool_genesis
 
 KEYS = [create_keys()]

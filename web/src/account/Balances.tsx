@@ -3,7 +3,7 @@
 import type { Token } from "@outcry/protocol";
 import { network } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
-import { margins } from "../orders/margins.ts";
+import { margins } from "../orders/margin/margins.ts";
 import { amount } from "../ui/format.ts";
 import { type Column, Table } from "../ui/Table.tsx";
 import {

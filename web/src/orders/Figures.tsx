@@ -6,7 +6,7 @@ import { market } from "../app/route.ts";
 import { type TextKey, t } from "../app/texts.ts";
 import { NOTHING, priceText } from "../market/figures.ts";
 import { perpetual } from "../market/quotes.ts";
-import { closable, liquidationAfter } from "./leverage.ts";
+import { closable, liquidationAfter } from "./margin/leverage.ts";
 import { judgement, stake, usedMargin } from "./setting.ts";
 import type { Ticket } from "./ticket.ts";
 import { feeToken, money } from "./wording.ts";

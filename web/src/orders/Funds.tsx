@@ -5,7 +5,7 @@ import { market } from "../app/route.ts";
 import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { Choice } from "../ui/Choice.tsx";
-import { positive } from "./leverage.ts";
+import { positive } from "./margin/leverage.ts";
 import { chosenLeverage, form, MODES, mode, setting, stake, usedMargin } from "./setting.ts";
 import { money } from "./wording.ts";
 

@@ -14,7 +14,7 @@ import {
   stop,
   takeProfit,
 } from "@outcry/protocol";
-import type { Stake } from "./leverage.ts";
+import type { Stake } from "./margin/leverage.ts";
 import { type Order, opposite } from "./order.ts";
 import type { Ticket } from "./ticket.ts";
 

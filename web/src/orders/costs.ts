@@ -10,7 +10,7 @@ import {
   positive,
   roundedUp,
   type Stake,
-} from "./leverage.ts";
+} from "./margin/leverage.ts";
 
 /** An order at the market trades at most so far beyond the last offer that it needs now. */
 const SLIPPAGE_PERCENT = 1;

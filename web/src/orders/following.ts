@@ -13,10 +13,10 @@ import { api, stream } from "../app/connection.ts";
 import { market } from "../app/route.ts";
 import { paced } from "../market/paced.ts";
 import { announce } from "./announcing.ts";
+import { type Fill, Tape } from "./history/tape.ts";
 import { ENDED_MAX, Ledger } from "./ledger.ts";
-import { margins } from "./margins.ts";
+import { margins } from "./margin/margins.ts";
 import { isLive, type Order } from "./order.ts";
-import { type Fill, Tape } from "./tape.ts";
 
 const RECALL_PAUSE_MS = 1_000; // between two readings of an account's history
 const RETRY_MS = 5_000;

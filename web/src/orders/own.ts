@@ -4,7 +4,7 @@ import type { MarginView, PositionView, Side } from "@outcry/protocol";
 import { computed } from "@preact/signals";
 import { network } from "../app/connection.ts";
 import { fills, orders } from "./following.ts";
-import { margins } from "./margins.ts";
+import { margins } from "./margin/margins.ts";
 import { isChangeable, isLive, levelOf, type Order } from "./order.ts";
 
 export { cancelOrder, moveOrder } from "./sending.ts";

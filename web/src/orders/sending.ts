@@ -20,7 +20,7 @@ import { changing } from "./composing.ts";
 import { farPercent } from "./costs.ts";
 import { ledger, orders, publish, recall } from "./following.ts";
 import type { Ledger } from "./ledger.ts";
-import { refreshMargins } from "./margins.ts";
+import { refreshMargins } from "./margin/margins.ts";
 import { type Change, hasEnded, isChangeable, isLive, isUnderWay, type Order } from "./order.ts";
 import { failureText, refusalText } from "./wording.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Grid, type MarginView } from "@outcry/protocol";
 import type { Setting } from "./costs.ts";
-import { liquidationAfter, type Stake } from "./leverage.ts";
+import { liquidationAfter, type Stake } from "./margin/leverage.ts";
 import { type Draft, EMPTY, inForce, judge, partOfMost } from "./ticket.ts";
 
 const USD = 1_000_000n;

@@ -11,7 +11,7 @@ import {
   type Setting,
   sweep,
 } from "./costs.ts";
-import { closable } from "./leverage.ts";
+import { closable } from "./margin/leverage.ts";
 import type { Kind } from "./order.ts";
 
 export interface Draft {

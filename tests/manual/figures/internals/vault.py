@@ -1,5 +1,5 @@
-"""Limits and defaults in docs/internals/vault.md; `tests/settlement/test_vault_gas.py` computes its
-gas."""
+"""Limits and defaults in docs/internals/vault.md; `tests/settlement/vault/test_vault_gas.py`
+computes its gas."""
 
 from outcry.exchange.money.inbox import REQUESTS_PER_BLOCK_ITEMS_MAX
 from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX

@@ -1,5 +1,5 @@
-"""Limits and defaults in docs/operations/own-network.md; `tests/cli/test_own_network.py` runs its
-steps."""
+"""Limits and defaults in docs/operations/own-network.md; `tests/cli/operating/test_own_network.py`
+runs its steps."""
 
 from outcry.cli.doctor.fee_checks import DECIMALS_MAX
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT

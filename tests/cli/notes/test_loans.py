@@ -1,0 +1,190 @@
+"""`outcry lend` and `outcry loan`, as people type them, on a network of one validator."""
+
+import json
+from contextlib import contextmanager
+from functools import partial
+
+import httpx
+import pytest
+import trio
+
+from outcry.client import Viewer, Wallet
+from outcry.devnet.plan import Plan
+from outcry.devnet.traders import open_traders
+from outcry.devnet.wiring import Wiring
+from outcry.features.notes.client import cache, keys
+from outcry.features.notes.client.faults import (
+    AmountUnfit,
+    NoSuchPosition,
+    NotCovered,
+    NotOpened,
+    Overtaken,
+)
+from outcry.features.notes.client.relayers import NodeCarrier
+from outcry.node.api.application import DOCUMENT
+from outcry.node.api.route import JSON
+from tests.client.notes.pool_network import Forger
+from tests.devnet.conftest import new_cluster
+from tests.devnet.scenarios import ETH, move, until
+from tests.devnet.test_joining import quiet
+from tests.node.api.api_promise import LOAN_PATHS, breaches
+
+pytestmark = pytest.mark.process
+
+
+@contextmanager
+def one_validator(tmp_path_factory, command=()):
+    """The `command` stands in front of the node's."""
+    with new_cluster(tmp_path_factory) as made:
+        made.prepare(Plan(validators=1, traders=0))
+        with (made.layout.node("v0") / "config.toml").open("a") as file:
+            file.write("[timing]\nidle_interval_ms = 10\n")  # so that signatures come sooner
+        made.rewire(Wiring(commands={"v0": command}))
+        made.start_nodes()
+        made.wait_all()
+        yield made
+
+
+@pytest.fixture
+def cluster(tmp_path_factory):
+    with one_validator(tmp_path_factory) as made:
+        yield made
+
+
+@pytest.fixture
+def run(cluster, outcry, monkeypatch, tmp_path):
+    """The command for a wallet that has USD and ETH; its own proofs cost nothing."""
+    monkeypatch.setenv("OUTCRY_NODE", cluster.node("v0").api)
+    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
+    monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
+
+    def run(words, code=0):
+        done = outcry(*words.split())
+        assert done.code == code, done.err + done.out
+        return json.loads(done.out) if "--json" in words and not code else done
+
+    async def fund():
+        async with open_traders(cluster, {"alice": [1, 2]}, quiet) as (trader,):
+            await move(cluster, trader, ETH, "3000")
+            return trader.wallet
+
+    assert run("lend status --json")["yours"] is None
+    Wallet.from_hex(trio.run(fund).evm.secret.hex()).save(
+        "outcry-wallet.json", "secret", light=True
+    )
+    return run
+
+
+async def liquidated(cluster, price):
+    async with Viewer.connect(cluster.node("v0").api) as viewer:
+        await move(cluster, viewer, ETH, price)
+        await until(viewer.loan_rounds, lambda rounds: rounds and rounds[0].sale)
+
+
+def check_shape(cluster, path):
+    declared = DOCUMENT["paths"][path]["get"]["responses"]["200"]["content"][JSON]["schema"]
+    told = httpx.get(cluster.node("v0").api + path, trust_env=False).json()
+    assert list(breaches(declared, told, DOCUMENT["components"]["schemas"])) == []
+
+
+async def calm(cluster):
+    async with Viewer.connect(cluster.node("v0").api) as viewer:
+        await until(viewer.loans, lambda loans: not loans.are_lenders_waiting)
+
+
+def after_its_first_proof(monkeypatch, then):
+    carry, done = NodeCarrier.carry, []
+
+    async def carrying(carrier, spend):
+        await carry(carrier, spend)
+        if not done:
+            done.append(spend)
+            await then()
+
+    monkeypatch.setattr(NodeCarrier, "carry", carrying)
+
+
+async def interrupt():
+    raise KeyboardInterrupt
+
+
+def refused(run, words, fault, *parts):
+    said = run(words, code=2 if fault in ("E460", "E461") else 1).err
+    assert all(part in said for part in (getattr(fault, "code", fault), "next:", *parts)), said
+
+
+REFUSED_WITH_ONE_ETHER = (
+    ("add XOM 1", "E461", "BTC, ETH"),
+    ("add ETH 5", "E190", "ETH"),
+    ("add ETH 1 --position 2", NoSuchPosition, "no position 2"),
+    ("borrow 2100", NotCovered, "at most 2080 USD"),
+    ("borrow all", AmountUnfit, "name its amount"),
+    ("borrow 1,5", "E460", "not a number"),
+    ("repay 1", AmountUnfit, "owes nothing"),
+    ("take-out BTC all", AmountUnfit, "holds no BTC"),
+    ("take-out ETH 1.1", AmountUnfit, "holds 1 ETH"),
+    ("bid ETH 100 --discount 100", "E460", "too large"),
+    ("bid ETH 1 --discount 0", "E144", "ten dollars"),
+)
+
+
+def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypatch):
+    run("private shield ETH 3")
+    refused(run, "loan open", NotOpened, "nobody has lent")
+    refused(run, "lend redeem all", AmountUnfit, "lent nothing")
+    run("private shield USD 12000")
+    refused(run, "lend 0.5", AmountUnfit, "first lender")
+    assert [run(f"lend {words} --json")["amount"] for words in ("3000", "add 3000", "3000")] == [
+        "3000"
+    ] * 3
+    refused(run, "loan borrow 10", NoSuchPosition, "outcry loan open")
+
+    assert run("loan open --json")["position"] == 1
+    refused(run, "loan borrow 10", NotCovered, "is empty")
+    refused(run, "lend 0.001", AmountUnfit, "would cost")
+    assert run("loan add eth 1 --json")["position"]["borrowable"] == "2080"
+    for words, fault, part in REFUSED_WITH_ONE_ETHER:
+        refused(run, f"loan {words}", fault, part)
+
+    after_its_first_proof(monkeypatch, interrupt)
+    assert "the same command" in run("loan borrow 1700", code=130).err
+    again = run("loan borrow 1700 --json")
+    assert ([one["amount"][:3] for one in again["movements"]], bool(again["begun_ms"])) == (
+        ["100", "500", "200"],
+        True,
+    )
+    assert float(again["position"]["debt"]) == pytest.approx(1_700)
+    refused(run, "loan take-out ETH 0.5", NotCovered, "take out at most 0.18")
+    refused(run, "lend redeem all", "E136", "not lent out")
+
+    run("loan bid ETH 5000 --discount 2%")
+    assert run("loan bids --json")["bids"][0]["discount_percent"] == 2
+    after_its_first_proof(monkeypatch, partial(liquidated, cluster, "1500"))
+    refused(run, "loan repay 30", Overtaken)
+    assert "1, disclosed" in run("loan rounds").out
+    (held,) = run("loan rounds --json")["rounds"]
+    assert (held["seized"][1], held["health_percent"]) == (
+        {"token": "ETH", "amount": "1", "price": "1500"},
+        71,
+    )
+    assert float(held["sale"]["lenders_loss"]) == pytest.approx(1_680 - 1_470, abs=0.01)
+    assert "once" in run("loan list").out
+    for path in LOAN_PATHS:
+        check_shape(cluster, path)
+    assert run("loan rounds --before 1 --json")["rounds"] == []
+
+    run("loan add ETH 1")
+    run("loan borrow 500")
+    assert run("loan repay all --json")["position"]["debt"] == "0"
+    assert run("loan take-out ETH all --json")["position"]["pledges"] == {}
+    run("loan unbid ETH")
+    assert run("loan liquidate --json") == {"liquidated": 0}
+    assert "SHARES" in run("private balance").out
+    trio.run(calm, cluster)
+    yours, redeemed = run("lend status --json")["yours"], run("lend redeem all --json")
+    assert len(redeemed["movements"]) == 2  # three notes of shares
+    assert float(redeemed["amount"]) == pytest.approx(float(yours), abs=1e-5)
+    assert float(yours) == pytest.approx(8_999 - 210, abs=0.1)
+    assert all(
+        kind in run("private history").out for kind in ("liquidated", "position 1", "repaid")
+    )

@@ -1,0 +1,206 @@
+"""Commands of lenders and borrowers that stop early and are repeated. All share one network."""
+
+import json
+from contextlib import suppress
+
+import pytest
+import trio
+
+from outcry.client import Wallet
+from outcry.client.faults import RefusedByNode
+from outcry.devnet.traders import open_traders
+from outcry.features.loans.types.errors import PricesMoved
+from outcry.features.notes.client import cache as _shelf
+from outcry.features.notes.client import keys
+from outcry.features.notes.client.faults import AmountUnfit, NotCovered, NotesTooSmall
+from outcry.features.notes.client.log import ProvenLog
+from outcry.features.notes.client.relayers import NodeCarrier
+from tests.cli.notes.test_loans import after_its_first_proof, interrupt, one_validator, refused
+from tests.client.notes.pool_network import Forger
+from tests.devnet.scenarios import ETH, move, until
+from tests.devnet.test_joining import quiet
+
+pytestmark = pytest.mark.process
+
+CARRY, CATCH_UP = NodeCarrier.carry, ProvenLog.catch_up
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with one_validator(tmp_path_factory) as made:
+        yield made
+
+
+@pytest.fixture(scope="module")
+def wallets(cluster, tmp_path_factory):
+    """The files of a borrower and of a lender."""
+    folder, names = tmp_path_factory.mktemp("wallets"), ("alice", "bob")
+
+    async def fund():
+        async with open_traders(cluster, {name: [1, 2] for name in names}, quiet) as traders:
+            await move(cluster, traders[0], ETH, "3000")
+            return [trader.wallet.evm.secret.hex() for trader in traders]
+
+    for name, secret in zip(names, trio.run(fund), strict=True):
+        Wallet.from_hex(secret).save(folder / name, "secret", light=True)
+    return [str(folder / name) for name in names]
+
+
+@pytest.fixture
+def run(cluster, outcry, monkeypatch, tmp_path_factory):
+    """The command; its own proofs cost nothing."""
+    monkeypatch.setenv("OUTCRY_NODE", cluster.node("v0").api)
+    cache = tmp_path_factory.getbasetemp() / "cache of repeated loans"
+    monkeypatch.setattr(_shelf, "cache_folder", lambda: cache)
+    monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
+
+    def run(words, code=0):
+        done = outcry(*words.split())
+        assert done.code == code, done.err + done.out
+        return json.loads(done.out) if "--json" in words and not code else done
+
+    return run
+
+
+@pytest.fixture
+def _borrower(run, wallets, monkeypatch):
+    """Use the wallet of one who has also lent enough for all loans."""
+    monkeypatch.setenv("OUTCRY_WALLET", wallets[0])
+    if not yours(run):
+        run("private shield ETH 5")
+        run("private shield USD 9000")
+        run("lend 8000")
+
+
+@pytest.fixture
+def mine(_borrower, run):
+    """The option that names a new position with 1 ETH."""
+    option = f"--position {run('loan open --json')['position']}"
+    run(f"loan add ETH 1 {option}")
+    return option
+
+
+@pytest.fixture
+def _lender(_borrower, run, wallets, monkeypatch):
+    """Use a wallet that has notes of USD, and no shares worth a fee."""
+    monkeypatch.setenv("OUTCRY_WALLET", wallets[1])
+    if yours(run) > 1:
+        run("lend redeem all")
+    run("private shield USD 1000")
+
+
+def yours(run):
+    return float(run("lend status --json")["yours"])
+
+
+def stop_after_a_proof(run, monkeypatch, words):
+    after_its_first_proof(monkeypatch, interrupt)
+    run(words, code=130)
+
+
+def stop_before_a_proof(run, monkeypatch, words):
+    """The proof, which a carrier may still bring."""
+    held = []
+
+    async def holding(_carrier, spend):
+        held.append(spend)
+        await interrupt()
+
+    with monkeypatch.context() as patch:
+        patch.setattr(NodeCarrier, "carry", holding)
+        run(words, code=130)
+    return held[0]
+
+
+def before_the_next_proof(monkeypatch, late):
+    async def carrying(carrier, spend):
+        with suppress(RefusedByNode):
+            await CARRY(carrier, late)
+        await CARRY(carrier, spend)
+
+    monkeypatch.setattr(NodeCarrier, "carry", carrying)
+
+
+def test_a_proof_that_is_refused_and_executed_later_borrows_once(mine, run, monkeypatch):
+    held, looks = [], []
+
+    async def refusing(carrier, spend):
+        held.append((carrier, spend))
+        before_the_next_proof(monkeypatch, spend)
+        raise RefusedByNode(PricesMoved.code, "prices have moved", "repeat it")
+
+    async def catching_up(log):
+        """The proof is executed between the first two looks after its refusal."""
+        looks.extend(held)
+        if len(looks) == 2:
+            known = len(log.entries)
+            with suppress(RefusedByNode):
+                await CARRY(*held[0])
+            await until(lambda: CATCH_UP(log), lambda _: len(log.entries) > known)
+        return await CATCH_UP(log)
+
+    monkeypatch.setattr(NodeCarrier, "carry", refusing)
+    monkeypatch.setattr(ProvenLog, "catch_up", catching_up)
+    debt = run(f"loan borrow 500 {mine} --json")["position"]["debt"]
+    assert float(debt) == pytest.approx(500, abs=0.1)
+
+
+def test_a_loan_is_finished_and_told_alone_whatever_came_in_between(mine, run, monkeypatch):
+    stop_after_a_proof(run, monkeypatch, f"loan borrow 700 {mine}")
+    run(f"loan add ETH 0.1 {mine}")
+    refused(run, f"loan borrow 9000 {mine}", NotCovered)
+    run("lend 50")
+    told = run(f"loan borrow 700 {mine} --json")
+    assert float(told["position"]["debt"]) == pytest.approx(700, abs=0.1)
+    assert [one["kind"] for one in told["movements"]] == ["borrowed"] * 2
+
+
+def test_a_finished_loan_is_told_with_its_own_position(mine, run, monkeypatch):
+    stop_after_a_proof(run, monkeypatch, f"loan borrow 100 {mine}")
+    run("lend 50")
+    told = run(f"loan borrow 100 {mine} --json")
+    assert (told["kind"], len(told["movements"])) == ("borrowed", 1)
+    assert mine == f"--position {told['position']['position']}"
+
+
+def test_all_is_counted_anew_while_nothing_of_it_is_done(mine, run, monkeypatch):
+    stop_before_a_proof(run, monkeypatch, f"loan add ETH all {mine}")
+    run("private shield ETH 1")
+    run(f"loan add ETH all {mine}")
+    assert "ETH" not in run("private balance").out
+    run(f"loan take-out ETH all {mine}")
+
+
+@pytest.mark.usefixtures("_lender")
+def test_a_redemption_is_not_repeated_after_more_was_lent(run, monkeypatch):
+    run("lend 600")
+    stop_after_a_proof(run, monkeypatch, "lend redeem 200")
+    run("lend 300")
+    assert run("lend redeem 200 --json")["kind"] == "redeemed"
+    assert yours(run) == pytest.approx(700, abs=0.1)
+
+
+@pytest.mark.usefixtures("_lender")
+def test_a_repeated_redemption_excludes_the_one_under_way(run, monkeypatch):
+    run("lend 600")
+    late = stop_before_a_proof(run, monkeypatch, "lend redeem 200")
+    run("lend 300")  # a note that fits better
+    before_the_next_proof(monkeypatch, late)
+    run("lend redeem 200")
+    assert yours(run) == pytest.approx(700, abs=0.1)
+
+
+@pytest.mark.usefixtures("_lender")
+def test_shares_that_are_worth_no_more_than_the_fee_are_left(run):
+    for amount in ("300", "300", "300", "300"):
+        run(f"lend {amount}")
+    run("lend redeem 299.99")
+    assert len(run("lend redeem 600.01 --json")["movements"]) == 1
+    assert len(run("lend redeem all --json")["movements"]) == 1
+    assert yours(run) == pytest.approx(0.01, abs=0.001)
+    refused(run, "lend redeem all", AmountUnfit, "the fee is")
+
+
+@pytest.mark.usefixtures("_borrower")
+def test_an_opening_says_that_its_fee_is_lacking(run):
+    refused(run, "loan open --fee-token BTC", NotesTooSmall, "the fee is", "private shield BTC")

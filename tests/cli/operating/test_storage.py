@@ -1,0 +1,239 @@
+"""Looking after a node's disk: what is kept is shown, removed, carried away and repaired."""
+
+import json
+import signal
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from outcry.node.keys import create_keys
+from outcry.primitives.ipfs import dagcbor
+from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
+from outcry.primitives.ipfs.dagcbor import Link
+from outcry.storage import Freed, Index, SnapshotFolder, write_archive
+from tests.cli.operating.test_journal import Validator, genesis_of
+from tests.client.single_node import SingleNode
+from tests.storage.test_verification import chain
+
+Outcry = Callable[..., Any]
+HEIGHTS = 8
+LEAF = cid_of(b"leaf", RAW), b"leaf"
+ROOT = (lambda data: (cid_of(data), data))(dagcbor.encode([Link(LEAF[0])]))
+# The command, in the smallest steps. It gets SIGKILL before it commits so many transactions.
+KILLED_IN_A_TRANSACTION = """
+import contextlib, itertools, os, signal, sys
+from outcry.cli.main import main
+from outcry.storage import _database, _steps
+
+fatal, numbers, real = int(sys.argv.pop(1)), itertools.count(1), _database.Writer.transaction
+
+@contextlib.contextmanager
+def transaction(writer, **options):
+    with real(writer, **options) as connection:
+        yield connection
+        if next(numbers) == fatal:
+            os.kill(os.getpid(), signal.SIGKILL)
+
+_database.Writer.transaction, _steps.STEP_MS_MAX = transaction, 0
+main()
+"""
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> Validator:
+    """One that has stopped, with a few blocks of a chain."""
+    keys = create_keys()
+    stopped = Validator(tmp_path / "node", keys, genesis_of(keys))
+    stopped.data.mkdir()
+    with_index(stopped, lambda index: [index.record_block(record) for record in chain(HEIGHTS)])
+    return stopped
+
+
+def with_index(node: Validator, work: Callable[[Index], Any]) -> Any:
+    index = Index.open(node.data / "index.db", node.network)
+    try:
+        return work(index)
+    finally:
+        index.close()
+
+
+@pytest.fixture
+def storage(outcry: Outcry, node: Validator) -> Outcry:
+    """`outcry storage` for that node; JSON comes back decoded."""
+
+    def run(*words: str, code: int = 0) -> Any:
+        done = outcry("storage", *words, "--config", str(node.config))
+        assert done.code == code, done.err + done.out
+        return json.loads(done.out) if "--json" in words and code < 2 else done
+
+    return run
+
+
+@pytest.fixture
+def archive(tmp_path: Path) -> str:
+    """A root and its leaf, as a CAR file."""
+    with (tmp_path / "report.car").open("wb") as file:
+        write_archive(file, ROOT[0], [ROOT, LEAF])
+    return "report.car"
+
+
+def test_what_is_kept_is_shown(storage: Outcry, archive: str) -> None:
+    storage("import", "--from", archive, "--pin", "report")
+    found = storage("stat", "--json")
+    assert (found["heights"], found["keep"]) == ([1, HEIGHTS], "100 GB")
+    assert found["blocks"]["number"] == 2 * HEIGHTS + 2
+    assert found["pins"] == [
+        {"name": "report", "root": to_text(ROOT[0]), "blocks": 2, "bytes": len(ROOT[1]) + 4}
+    ]
+    told = storage("stat").out
+    assert f"history   heights 1 to {HEIGHTS}; keeps 100 GB" in told
+    assert to_text(ROOT[0]) in told
+
+
+def test_snapshots_are_shown_with_the_file_that_a_new_node_can_take(
+    storage: Outcry, node: Validator
+) -> None:
+    made = SnapshotFolder(node.data / "snapshots").write(7, None, [b"state"])
+    shown = {"height": 7, "root": to_text(made.root), "bytes": 5, "file": str(made.path)}
+    assert storage("stat", "--json")["snapshots"] == [shown]
+    assert made.path.name in storage("stat").out
+
+
+def test_it_is_shown_while_the_node_runs_and_changed_only_when_it_does_not(
+    storage: Outcry, node: Validator, archive: str
+) -> None:
+    def while_running(_index: Index) -> None:
+        assert storage("stat", "--json")["heights"] == [1, HEIGHTS]
+        assert storage("verify", "--json")["ok"]
+        storage("export", "--heights", "1-3", "--to", "part.car")
+        for words in (
+            ("gc",),
+            ("pin", "a", to_text(LEAF[0])),
+            ("unpin", "a"),
+            ("import", "--from", archive),
+        ):
+            done = storage(*words, code=1)
+            assert "error E626" in done.err
+            assert "next: stop that process first" in done.err
+
+    with_index(node, while_running)
+
+
+def test_what_a_real_node_writes_is_whole(network: SingleNode, outcry: Outcry) -> None:
+    network.local.advance(1)
+    done = outcry("storage", "verify", "--config", str(network.config), "--json")
+    assert json.loads(done.out)["ok"], done.out + done.err
+    told = outcry("storage", "stat", "--config", str(network.config), "--json")
+    found = json.loads(told.out)
+    assert found["heights"][0] == 1
+    assert all(Path(item["file"]).exists() for item in found["snapshots"])
+    names = [pin["name"] for pin in found["pins"]]
+    assert [name for name in names if not name.startswith(("lease/", "file/"))] == ["genesis"]
+    assert found["loose_bytes"] == 0
+
+
+def test_a_name_keeps_blocks_until_it_is_forgotten(storage: Outcry, archive: str) -> None:
+    assert "report keeps 2 blocks" in storage("import", "--from", archive, "--pin", "report").out
+    assert storage("pin", "leaf", to_text(LEAF[0]), "--json")["blocks"] == 1
+    assert "removed the pin report" in storage("unpin", "report").out
+    assert storage("gc", "--json")["blocks"] == 1
+    assert storage("unpin", "leaf", "--json") == {"name": "leaf"}
+    assert "removed 1 blocks with 4 bytes" in storage("gc").out
+    assert "error E647" in storage("unpin", "leaf", code=1).err
+    assert "error E602" in storage("pin", "leaf", to_text(LEAF[0]), code=1).err
+
+
+def test_free_space_can_be_given_back(storage: Outcry, node: Validator) -> None:
+    big = bytes(3_000_000)
+    with_index(node, lambda index: index.blocks.put(cid_of(big, RAW), big))
+    assert storage("gc", "--json")["file_bytes"] > len(big)
+    assert storage("gc", "--shrink", "--json")["file_bytes"] < len(big)
+    assert storage("verify", "--json")["ok"]
+
+
+def test_what_was_exported_can_be_imported_elsewhere(storage: Outcry, archive: str) -> None:
+    storage("import", "--from", archive, "--pin", "report")
+    for words in (("--pin", "report"), ("--root", to_text(ROOT[0]))):
+        told = storage("export", *words, "--to", f"{words[0]}.car", "--json")
+        assert told == {"root": to_text(ROOT[0]), "blocks": 2, "bytes": told["bytes"]}
+        assert Path(f"{words[0]}.car").read_bytes() == Path(archive).read_bytes()
+
+
+def test_damage_is_found_and_repaired_as_it_says(
+    storage: Outcry, node: Validator, outcry: Outcry
+) -> None:
+    assert f"all {2 * HEIGHTS} blocks are intact" in storage("verify").out
+    storage("export", "--heights", "3-5", "--to", "3.car")
+    records = list(chain(HEIGHTS))
+    lost = [records[2].block.block, records[4].block.batch]
+    with_index(node, lambda index: index.blocks.delete(lost))
+    told = storage("verify", "--json", code=1)
+    assert [(item["wrong"], item["height"]) for item in told["findings"]] == [
+        ("missing", 3),
+        ("missing", 5),
+    ]
+    advice = storage("verify", code=1).out
+    assert "curl -o 3.car 'NODE/v1/export?from=3&to=3'" in advice
+    (command,) = [line for line in advice.splitlines() if "--from 3.car" in line]
+    assert outcry(*command.split()[1:]).code == 0
+    assert storage("verify", "--json")["ok"]
+    storage("gc")
+    assert storage("verify", "--json")["ok"]
+
+
+def test_wrong_use_is_told_before_anything_is_read(storage: Outcry, archive: str) -> None:
+    for words in (
+        ("export", "--to", "x.car"),
+        ("export", "--to", "x.car", "--pin", "a", "--heights", "1-2"),
+        ("export", "--to", "x.car", "--heights", "one"),
+        ("export", "--to", archive, "--heights", "1-2"),
+        ("export", "--to", "x.car", "--root", "nonsense"),
+        ("pin", "a", "nonsense"),
+    ):
+        storage(*words, code=2)
+    assert "error E647" in storage("export", "--to", "x.car", "--pin", "a", code=1).err
+    assert "error E642" in storage("export", "--to", "x.car", "--heights", "7-99", code=1).err
+    assert not Path("x.car").exists()
+
+
+def test_a_node_that_never_ran_has_nothing_to_look_after(storage: Outcry, node: Validator) -> None:
+    (node.data / "index.db").unlink()
+    for words in (("stat",), ("gc",), ("verify",)):
+        assert "error E629" in storage(*words, code=1).err
+
+
+@pytest.mark.parametrize("command", ["import", "gc"])
+@pytest.mark.process
+def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
+    storage: Outcry, node: Validator, tmp_path: Path, command: str
+) -> None:
+    leaves = [(cid_of(data, RAW), data) for data in (b"%d" % n + bytes(900) for n in range(4_000))]
+    data = dagcbor.encode([Link(cid) for cid, _ in leaves])
+    with (tmp_path / "big.car").open("wb") as file:
+        write_archive(file, cid_of(data), [(cid_of(data), data), *leaves])
+    words = ["storage", command, "--config", str(node.config)]
+    if command == "import":
+        words += ["--from", "big.car", "--pin", "big"]
+    partly = 0
+    for fatal in (1, 2, 3, 5, 100_000):
+        if command == "gc":
+            with_index(node, lambda index: index.blocks.put_many(leaves))
+        program = [sys.executable, "-c", KILLED_IN_A_TRANSACTION, str(fatal), *words]
+        ended = subprocess.run(program, cwd=tmp_path, check=False).returncode
+        assert ended in (0, -signal.SIGKILL)
+        found = storage("verify", "--json")
+        assert found["ok"]
+        names = [pin["name"] for pin in storage("stat", "--json")["pins"]]
+        left = found["blocks"] - 2 * HEIGHTS
+        partly += 0 < left < len(leaves) or (command == "import" and left > 0 and not names)
+        for name in names:
+            assert left == len(leaves) + 1
+            storage("unpin", name)
+        with_index(node, lambda index: sum(index.pins.collect(), Freed()))
+        assert storage("verify", "--json")["blocks"] == 2 * HEIGHTS
+    assert ended == 0
+    assert partly, "no kill came in the middle"

@@ -1,0 +1,91 @@
+"""What keys an account has is proven: a node can neither add one nor show another account's."""
+
+from collections.abc import AsyncIterator, Callable
+from pathlib import Path
+from typing import Any, TypeVar
+
+import msgspec
+import pytest
+
+from outcry.client import AccountUnproven, Viewer
+from outcry.client.envelopes.proofs import proven_keys
+from outcry.client.transport.http import Nodes
+from outcry.exchange.envelope import Scope
+from outcry.exchange.money.accounts import KeyRecord
+from tests.node.api.api_served import Furnished, served
+
+T = TypeVar("T")
+Lie = Callable[[dict[str, Any]], None]
+
+
+class Liar(Nodes):
+    """A node behind which the truth is, which it changes by `lie`."""
+
+    lie: Lie
+
+    async def get(self, path: str, shape: type[T], **parameters: Any) -> T:
+        told = await super().get(path, dict[str, Any], **parameters)
+        self.lie(told)
+        return msgspec.convert(told, shape)
+
+
+@pytest.fixture(scope="module")
+def api(tmp_path_factory: pytest.TempPathFactory) -> Any:
+    with served(Path(tmp_path_factory.mktemp("proofs"))) as furnished:
+        yield furnished
+
+
+@pytest.fixture
+async def keys(api: Furnished) -> AsyncIterator[Callable[..., Any]]:
+    """`await keys(account, lie)`: what a client believes."""
+    async with Viewer.connect(api.url) as viewer:
+
+        async def ask(account: bytes, lie: Lie = lambda _: None) -> list[KeyRecord] | None:
+            liar = Liar([api.url])
+            liar.lie = lie
+            try:
+                return await proven_keys(liar, viewer.network, viewer.validators_proven, account)
+            finally:
+                await liar.aclose()
+
+        yield ask
+
+
+async def test_an_accounts_keys_are_proven(api: Furnished, keys: Callable[..., Any]) -> None:
+    [key] = await keys(api.alice.address)
+    assert key.key == api.alice.key.public
+    assert key.scope & Scope.CHAT
+    assert await keys(api.stranger.address) is None
+
+
+def add_key(told: dict[str, Any]) -> None:
+    content = msgspec.msgpack.decode(bytes.fromhex(told["proof"]["content"][2:]))
+    content[8].append([b"k" * 32, 31, 2**62, 0, 0, 0, b"", 0, bytes(20)])
+    told["proof"]["content"] = "0x" + msgspec.msgpack.encode(content).hex()
+
+
+def have_no_signatures(told: dict[str, Any]) -> None:
+    told["signatures"] = []
+
+
+def be_another_state(told: dict[str, Any]) -> None:
+    told["proof"]["history"] = "0x" + "ab" * 32
+
+
+def be_no_hex(told: dict[str, Any]) -> None:
+    told["proof"]["content"] = "0xno"
+
+
+@pytest.mark.parametrize("lie", [add_key, have_no_signatures, be_another_state, be_no_hex])
+async def test_a_node_cannot_change_them(
+    api: Furnished, keys: Callable[..., Any], lie: Lie
+) -> None:
+    with pytest.raises(AccountUnproven, match="use another node"):
+        await keys(api.alice.address, lie)
+
+
+async def test_nor_show_those_of_somebody_else(api: Furnished, keys: Callable[..., Any]) -> None:
+    others: dict[str, Any] = {}
+    await keys(api.bob.address, others.update)
+    with pytest.raises(AccountUnproven, match="another account"):
+        await keys(api.alice.address, lambda told: told.update(others))

@@ -1,0 +1,142 @@
+"""The examples in these pages of the documentation come out as they are printed."""
+
+import re
+from pathlib import Path
+
+import pytest
+from msgspec.structs import astuple, replace
+
+from outcry.devnet.markets import read_markets
+from outcry.exchange.types.actions import (
+    Accept,
+    Action,
+    AllOrNone,
+    Bracket,
+    CancelAll,
+    Conditional,
+    Iceberg,
+    Lifetime,
+    Offer,
+    ParentAction,
+    Participate,
+    Place,
+    Reduce,
+    Replace,
+    SelfTrade,
+    Side,
+    Trigger,
+    Twap,
+)
+from outcry.exchange.types.events import Filled
+from outcry.exchange.types.genesis import Market
+from tests.exchange.world import BASE, QUOTE, Trader, World, codes, place, sell
+
+DOCS = Path(__file__).parents[3] / "docs"
+PAGES = "trading/markets.md", "trading/orders.md"
+EXAMPLES = [
+    example
+    for page in PAGES
+    for language, example in re.findall(
+        r"^```(\w*)\n(.+?)^```$", (DOCS / page).read_text(), re.M | re.S
+    )
+    if not language
+]
+BLOCK_MS = 1_000
+CHANGE = re.compile(r"changes (?P<name>\w+) to (?P<size>\d+) at (?P<price>\d+)")
+OFFER = re.compile(r"offers (?P<to>\w+) (?P<size>\d+) at (?P<price>\d+)")
+ACCEPT = re.compile(r"accepts (?P<size>\d+) of it")
+ORDER = re.compile(
+    r"(?P<side>buy|sell)s (?P<size>\d+) at (?P<price>\d+|market)"
+    r"(?P<reduces> reduce-only)?(?: (?P<lifetime>ioc|fok|post-only))?(?: as (?P<name>\w+))?"
+    r"(?: then leaves at (?P<profit>\d+) or (?P<stop>\d+))?"
+    r"(?: when it (?P<when>falls|rises) to (?P<trigger>\d+))?"
+    r"(?: trailing (?P<trail>\d+))?(?: or (?P<other>\w+))?"
+    r"(?: showing (?P<visible>\d+))?"
+)
+
+PARENT = re.compile(
+    r"(?P<order>.+)(?: in (?P<slices>\d+) slices over (?P<span>\d+) s"
+    r"| as (?P<percent>\d+)% of the volume|, all or none)"
+)
+
+
+@pytest.mark.parametrize("example", EXAMPLES, ids=lambda text: text.partition("\n")[0])
+def test_an_example_comes_out_as_printed(example):
+    title, *lines = example.splitlines()
+    rules = read_markets([title.replace("XOM-USD", "PLAIN")])[-1].rules
+    world = World(markets=[Market("BASE-QUOTE", 0, 1, 10, 2, 1_000, 2_000, rules)])
+    traders = {"alice": world.alice, "bob": world.bob, "carol": Trader(3), "dave": Trader(4)}
+    for token in (BASE, QUOTE):
+        world.chain.add(traders["carol"].address, token, 1_000_000)
+    world.chain.add(traders["dave"].address, BASE, 200)
+    authorizations = [traders[name].authorize() for name in ("carol", "dave")]
+    world.run(*authorizations, report=world.chain.entries)
+    said = []
+    for line in lines:
+        if line.startswith("->"):
+            result = world.run(*said, time_ms=world.exchange.time_ms + BLOCK_MS)
+            trades = [f"{e.size} at {e.price}" for e in result.events if isinstance(e, Filled)]
+            assert line == "-> " + (", ".join(trades + codes(result)) or "nothing")
+            said = []
+        else:
+            who, _, asked = line.partition(" ")
+            said.append(traders[who].envelope(action(asked, traders)))
+    assert not said
+
+
+def action(asked: str, traders: dict[str, Trader]) -> Action:
+    """What a line asks for. The first offer of an example is order number 2."""
+    if offer := OFFER.fullmatch(asked):
+        order = sell(int(offer["price"]), int(offer["size"]))
+        return Offer(order, traders[offer["to"]].address, 0)
+    if accepted := ACCEPT.fullmatch(asked):
+        return Accept(0, 2, int(accepted["size"]))
+    if asked == "cancels":
+        return CancelAll(None)
+    if change := CHANGE.fullmatch(asked):
+        price, size = int(change["price"]), int(change["size"])
+        return Replace(0, change["name"], price, size, False, SelfTrade.CANCEL_RESTING)
+    if parent := PARENT.fullmatch(asked):
+        return _parent(parent)
+    found = ORDER.fullmatch(asked)
+    assert found, asked
+    order = _order(found)
+    if found["profit"]:
+        profit = sell(int(found["profit"]), order.size, client_id="profit")
+        stop = sell(0, order.size, lifetime=Lifetime.IOC)
+        late = Conditional(stop, Trigger.FALLS, int(found["stop"]), 0, "profit")
+        return Bracket(order, [profit, late])
+    if found["when"]:
+        when, price = Trigger[found["when"].upper()], int(found["trigger"])
+        return Conditional(order, when, price, int(found["trail"] or 0), found["other"] or "")
+    return Iceberg(order, int(found["visible"])) if found["visible"] else order
+
+
+def _parent(found: re.Match[str]) -> ParentAction:
+    asked = ORDER.fullmatch(found["order"])
+    assert asked, found["order"]
+    order = _order(asked)
+    if found["slices"]:
+        order = replace(order, lifetime=Lifetime.IOC)
+        return Twap(order, int(found["slices"]), int(found["span"]) * 1_000)
+    if found["percent"]:
+        order = replace(order, lifetime=Lifetime.IOC)
+        return Participate(order, int(found["percent"]) * 10_000, 3_600_000)
+    return AllOrNone(replace(order, lifetime=Lifetime.FOK))
+
+
+def _order(found: re.Match[str]) -> Place:
+    is_market = found["price"] == "market"
+    lifetime = found["lifetime"] or ("ioc" if is_market else "gtc")
+    order = place(
+        Side[found["side"].upper()],
+        0 if is_market else int(found["price"]),
+        int(found["size"]),
+        lifetime=Lifetime[lifetime.replace("-", "_").upper()],
+        client_id=found["name"] or "",
+    )
+    return Reduce(*astuple(order)) if found["reduces"] else order
+
+
+def test_there_is_one_for_each_way():
+    assert len(EXAMPLES) == 16

@@ -1,0 +1,176 @@
+"""Every list in an answer has a cursor, or a bound up to which it is whole."""
+
+from types import SimpleNamespace
+from typing import Any
+
+import httpx
+import pytest
+from msgspec import inspect
+
+from outcry.answers.accounts import NAMES_ITEMS_MAX
+from outcry.answers.orders import OfferList
+from outcry.chat._retention import DECISIONS
+from outcry.chat.message import HEADS_ITEMS_MAX
+from outcry.chat.rooms import ROOMS_ITEMS_MAX
+from outcry.client import Viewer
+from outcry.client.faults import NodeMisbehaved
+from outcry.client.transport import pages
+from outcry.exchange import queries
+from outcry.exchange.admission import SINCE
+from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
+from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
+from outcry.exchange.types.actions import (
+    ACTIONS_ITEMS_MAX,
+    MARKETS_EVER_ITEMS_MAX,
+    MODERATORS_ITEMS_MAX,
+    Lease,
+    Offer,
+)
+from outcry.exchange.types.genesis import TIERS_ITEMS_MAX, TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
+from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
+from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
+from outcry.features.leases.service import routes
+from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
+from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
+from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
+from outcry.node.api.application import ROUTES
+from outcry.node.api.openapi import answers
+from outcry.node.api.routes.chat import POSTS_ITEMS_MAX
+from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
+from outcry.node.api.routes.markets import BOOK_LEVELS_MAX
+from outcry.node.api.routes.worth import POINTS_MAX
+from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
+from outcry.p2p.peers import PEERS_MAX
+from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
+from outcry.primitives.ipfs.cid import to_text
+from tests.exchange.lease_world import file
+from tests.node.api.api_world import Trader, sell
+from tests.node.api.routes.test_api_waiting_orders import http
+from tests.node.api.test_api_stream import serving
+
+SMALL_ITEMS_MAX = 5_000
+CURSORS = {
+    "before": """Trades.trades Orders.orders OfferList.offers PrivateTrades.trades OwnTrades.trades
+        Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
+        MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages""",
+    "after": "BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
+    "from": "Candles.candles Blocks.blocks",
+    "since_ms": "SealedMessages.messages",
+}
+BOUNDS = [
+    (
+        TOKENS_ITEMS_MAX,
+        """Tokens.tokens FeesView.collected AccountView.balances RiskView.holdings PoolView.tokens
+        InsuranceView.bought MarginView.collateral CarrierView.fees LoansView.pledges
+        RoundView.seized SettlementView.tokens""",
+    ),
+    (
+        MARKETS_EVER_ITEMS_MAX,
+        """Markets.markets AllStatistics.statistics Perpetuals.markets OracleView.markets
+        SourceView.prices MarginView.positions MarginView.leverage""",
+    ),
+    (
+        VALIDATORS_ITEMS_MAX,
+        """Status.passed_over Status.accused SignedProofView.signatures OracleMarketView.reports
+        ListingView.in_force NextSetView.members MotionView.operators LeaseView.keepers""",
+    ),
+    (REGISTRATIONS_ITEMS_MAX, "ListingView.others ResolutionsView.motions"),
+    (PLACES_PER_ACCOUNT_MAX, "WaitingOrders.orders ParentOrders.orders MarginView.backstops"),
+    (SUBACCOUNTS_PER_OWNER_MAX + 1, "OwnAccounts.accounts OwnMargins.margins"),
+    (PROOFS_KEPT_ITEMS_MAX, "Contradictions.proofs ScoreView.convictions"),
+    (TIERS_ITEMS_MAX, "FeesView.tiers"),
+    (PEERS_MAX, "Status.peers"),
+    (KEYS_PER_ACCOUNT_MAX, "AccountView.keys"),
+    (NAMES_PER_OWNER_ITEMS_MAX, "AccountView.resting_names"),
+    (WITHDRAWAL_TREE_DEPTH_MAX, "ClaimView.proof"),
+    (ACTIONS_ITEMS_MAX, "EnvelopeStatus.rejections"),
+    (ENVELOPES_ITEMS_MAX, "Results.results"),
+    (POSTS_ITEMS_MAX, "AllSaid.results"),
+    (NAMES_ITEMS_MAX, "Names.names"),
+    (MARKETS_EVER_ITEMS_MAX + 2 * len(SINCE), "Status.paused"),  # markets, actions and features
+    (ROOMS_ITEMS_MAX, "Rooms.rooms"),
+    (MODERATORS_ITEMS_MAX, "RoomView.moderators"),
+    (HEADS_ITEMS_MAX, "Messages.heads"),
+    (DECISIONS.in_room, "Decisions.messages"),
+    (FILES_PER_ACCOUNT_MAX, "Files.files"),
+    (LEASES_PER_OWNER_ITEMS_MAX, "LeasesOfAccount.leases"),
+    # The best, the newest or the first ones, as the route says: nothing worse displaces them.
+    (BOOK_LEVELS_MAX, "BookView.bids BookView.asks"),
+    (POINTS_MAX, "ValueHistory.points"),
+    (MISSES_ITEMS_MAX, "DutyView.missed"),
+]
+FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
+    RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties"""
+"""Their length follows from the program, or from the node's settings."""
+
+
+def lists_in(shape: Any) -> set[str]:
+    """The fields with lists or maps in a shape, at any depth."""
+    found, seen, left = set(), set(), [("", inspect.type_info(shape))]
+    while left:
+        name, kind = left.pop()
+        if isinstance(kind, inspect.Metadata):
+            left.append((name, kind.type))
+        elif isinstance(kind, inspect.UnionType):
+            left += [(name, one) for one in kind.types]
+        elif isinstance(kind, inspect.StructType) and kind.cls not in seen:
+            seen.add(kind.cls)
+            left += [(f"{kind.cls.__name__}.{one.name}", one.type) for one in kind.fields]
+        elif isinstance(kind, inspect.CollectionType):
+            found.add(name)
+            left.append((name, kind.item_type))
+        elif isinstance(kind, inspect.DictType) and name:
+            found.add(name)
+            left.append((name, kind.value_type))
+    return found
+
+
+def test_every_list_has_a_cursor_or_a_small_bound():
+    bounded = {name for most, names in BOUNDS if most <= SMALL_ITEMS_MAX for name in names.split()}
+    bounded.update(FIXED.split())
+    seen, unbounded = set(), []
+    for route in ROUTES:
+        parameters = route.parameters.__struct_encode_fields__
+        paged = {name for one in parameters for name in CURSORS.get(one, "").split()}
+        found = {name for shape in answers(route) for name in lists_in(shape)}
+        unbounded += [(route.path, name) for name in found - bounded - paged]
+        seen |= found
+    assert unbounded == [], "give the route a cursor, or name the list's bound in this file"
+    assert seen == bounded.union(*(names.split() for names in CURSORS.values()))
+
+
+async def test_newer_offers_of_strangers_hide_no_older_one(tmp_path, monkeypatch):
+    monkeypatch.setattr(queries, "OFFERS_SHOWN_ITEMS_MAX", 2)
+    alice, bob = Trader(1), Trader(2)
+    async with serving(tmp_path) as world, Viewer.connect(http(world)) as viewer:
+        await world.fund(alice, bob)
+        await world.do(bob, *(Offer(sell(100 + i, 1), alice.address, 0) for i in range(6)))
+        await world.do(alice, Offer(sell(99, 1), bob.address, 0))
+        before = viewer.http_statistics().attempts
+        found = await viewer.account_offers(alice.address)
+        assert viewer.http_statistics().attempts == before + 3
+    assert [offer.price for offer in found] == list(range(99, 106))
+
+
+async def test_all_leases_of_a_file_can_be_read(tmp_path, monkeypatch):
+    monkeypatch.setattr(routes, "LEASES_OF_FILE_ITEMS_MAX", 2)
+    traders = [Trader(number) for number in (1, 2, 3, 4)]
+    async with serving(tmp_path) as world, httpx.AsyncClient(trust_env=False) as client:
+        await world.fund(*traders)
+        for trader in traders:
+            await world.do(trader, Lease(file(1), 1_000, bytes(32), 2))
+        url = f"{http(world)}/v1/leases/{to_text(file(1))}"
+        first = (await client.get(url)).json()
+        second = (await client.get(url, params={"after": first["next"]})).json()
+    found = [lease["account"] for lease in first["leases"] + second["leases"]]
+    assert (found, second["next"]) == (sorted(trader.hex for trader in traders), None)
+
+
+@pytest.mark.parametrize("step", [0, 1])
+async def test_the_sdk_gives_up_a_list_that_does_not_end(step):
+    async def get(_path, _shape, before=2**60):
+        return OfferList([], before - step)
+
+    with pytest.raises(NodeMisbehaved, match="does not end"):
+        await pages.all_offers(SimpleNamespace(get=get, endpoints=["http://node"]), bytes(20))

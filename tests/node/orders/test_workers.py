@@ -1,0 +1,143 @@
+"""Workers are real processes that save a node time, and change none of its answers."""
+
+from contextlib import asynccontextmanager
+
+import msgspec
+import psutil
+import pytest
+import trio
+
+from outcry.exchange import admission
+from outcry.exchange.envelope import SealedEnvelope, seal_envelope
+from outcry.exchange.types.actions import CancelAll
+from outcry.exchange.types.receipt import Receipt
+from outcry.node import worker_pool
+from outcry.node.orders import unsealing
+from outcry.node.orders.worker import Setup
+from outcry.node.orders.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
+from outcry.node.passphrase import PASSPHRASE_VARIABLE
+from outcry.primitives import codec
+from outcry.primitives.runtime.worker import framed
+from tests.node.api.api_world import Trader, open_world
+from tests.waiting import until
+
+pytestmark = pytest.mark.process
+
+EVE = Trader(41)
+OF_ANOTHER_RELEASE = framed(Setup(0, 1, bytes(32), b""))
+
+
+@pytest.fixture
+async def world(tmp_path):
+    async with open_world(tmp_path, validators=4) as made:
+        await made.fund(EVE)
+        yield made
+
+
+@asynccontextmanager
+async def working(world, count=1):
+    """The node of `world` with workers that have started."""
+    node = world.node
+    async with open_workers(count, node.genesis.domain(), node.unsealing._private) as started:
+        node.intake.screening.workers = started
+        await until(lambda: started.running == count)
+        yield started
+
+
+def processes():
+    children = psutil.Process().children()
+    alive = [item for item in children if item.status() != psutil.STATUS_ZOMBIE]
+    return [item for item in alive if "outcry.node.orders.worker" in item.cmdline()]
+
+
+def plain(world):
+    return EVE.sign(world.network, CancelAll(None))
+
+
+def sealed(world, nonce):
+    group = world.node.unsealing.groups.of(1)
+    return seal_envelope(EVE.key, world.network, EVE.address, nonce, 99, [CancelAll(None)], group)
+
+
+def with_other_boxes(world, nonce):
+    """Signed by its sender, and nobody can open it."""
+    envelope = codec.decode(SealedEnvelope, sealed(world, nonce), bytes_max=1 << 16)
+    wrong = msgspec.structs.replace(envelope.sealed, boxes=bytes(len(envelope.sealed.boxes)))
+    envelope = msgspec.structs.replace(envelope, sealed=wrong)
+    return codec.encode(msgspec.structs.replace(envelope, signature=EVE.key.sign(envelope.signed)))
+
+
+def forged(wire):
+    return wire[:-1] + bytes([wire[-1] ^ 1])
+
+
+def told(answers):
+    return ["taken" if isinstance(answer, Receipt) else answer.code for answer in answers]
+
+
+def of_all_kinds(world, nonce):
+    right = [plain(world), sealed(world, nonce)]
+    return [*right, *map(forged, right), with_other_boxes(world, nonce + 1), b"junk", bytes(20_000)]
+
+
+async def test_a_node_answers_the_same_with_workers_and_without(world):
+    alone = told(await world.node.submit(of_all_kinds(world, 50)))
+    async with working(world) as started:
+        assert told(await world.node.submit(of_all_kinds(world, 60))) == alone
+        assert started.checked == 3
+    assert alone[:2] == ["taken"] * 2
+    assert "taken" not in alone[2:]
+
+
+async def test_a_node_does_not_repeat_what_a_worker_has_computed(world, monkeypatch):
+    offered, pushed = [plain(world), sealed(world, 50)], sealed(world, 51)
+    async with working(world):
+        monkeypatch.delattr(admission.ed25519, "verify")
+        monkeypatch.delattr(unsealing, "open_box")
+        assert told(await world.node.submit(offered)) == ["taken"] * 2
+        await world.node.intake.take({pushed: 1})
+    assert world.node.mempool.pushed_by(1) == 1
+
+
+async def test_each_caller_gets_its_own_findings_however_turns_are_made(world):
+    sizes = 1, 3, TURN_ITEMS_MAX - 2, 2 * TURN_ITEMS_MAX + 1, 1
+    found = {}
+
+    async def ask(started, number, wires):
+        mixed = [item for wire in wires for item in (forged(wire), wire)]
+        found[number] = set(await started.check(mixed)) == set(wires)
+
+    async with working(world, 2) as started, trio.open_nursery() as nursery:
+        for number, size in enumerate(sizes):
+            nursery.start_soon(ask, started, number, [plain(world) for _ in range(size)])
+    assert found == dict.fromkeys(range(len(sizes)), True)
+
+
+@pytest.mark.parametrize("accident", [psutil.Process.kill, psutil.Process.suspend])
+async def test_a_worker_that_ends_or_hangs_loses_no_order_and_is_replaced(
+    world, monkeypatch, accident
+):
+    monkeypatch.setattr(worker_pool, "RESTART_PAUSE_S", 0)
+    async with working(world) as started:
+        (first,) = processes()
+        accident(first)
+        wires = [plain(world) for _ in range(2 * TURN_ITEMS_MAX)]
+        assert told(await world.node.submit(wires)) == ["taken"] * len(wires)
+        await until(lambda: started.running)
+        assert not first.is_running()
+        assert await started.check(wires[:1]) == {wires[0]: b""}
+
+
+async def test_workers_get_no_passphrase_and_end_with_their_node(world, monkeypatch):
+    monkeypatch.setenv(PASSPHRASE_VARIABLE, "secret")
+    async with working(world, 2):
+        assert [PASSPHRASE_VARIABLE in item.environ() for item in processes()] == [False] * 2
+    assert processes() == []
+
+
+@pytest.mark.parametrize("last_words", [b"", b"\0\0", b"\0\0\0\x09half", OF_ANOTHER_RELEASE])
+async def test_a_worker_ends_quietly_if_its_node_is_killed_or_of_another_release(last_words):
+    done = await trio.run_process(
+        ADMISSION.command, stdin=last_words, capture_stdout=True, capture_stderr=True
+    )
+    assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")

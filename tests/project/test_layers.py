@@ -1,0 +1,70 @@
+"""Packages import only downwards; the contract is also shown to refuse what it forbids."""
+
+import subprocess
+import sys
+import tomllib
+from pathlib import Path
+
+import pytest
+from importlinter.cli import lint_imports
+
+pytestmark = pytest.mark.lint
+
+ROOT = Path(__file__).resolve().parents[2]
+PYPROJECT = ROOT / "pyproject.toml"
+WHEEL = tomllib.loads(PYPROJECT.read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
+
+
+def test_packages_import_only_downwards(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.chdir(ROOT)
+    status = lint_imports(config_filename=str(PYPROJECT), no_cache=True)
+    assert status == 0, capsys.readouterr().out
+
+
+def lint_skeleton(folder: Path, extra: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    """Checks the real contracts on empty packages of the same names, plus the lines of `extra`."""
+    (folder / "outcry").mkdir()
+    (folder / "outcry" / "__init__.py").touch()
+    (folder / "outcry" / "talk.py").write_text(extra.get("talk", ""))
+    for package in WHEEL["sources"]:
+        (folder / "outcry" / package).mkdir()
+        (folder / "outcry" / package / "__init__.py").write_text(extra.get(package, ""))
+    (folder / "pyproject.toml").write_text(PYPROJECT.read_text())
+    program = "from importlinter.cli import lint_imports; exit(lint_imports(no_cache=True))"
+    return subprocess.run(
+        [sys.executable, "-c", program],
+        cwd=folder,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
+
+
+def test_imports_from_lower_layers_pass(tmp_path: Path) -> None:
+    run = lint_skeleton(
+        tmp_path,
+        {"node": "from outcry import p2p, consensus\n", "client": "import outcry.exchange\n"},
+    )
+    assert run.returncode == 0, run.stdout + run.stderr
+
+
+@pytest.mark.parametrize(
+    ("package", "line"),
+    [
+        ("primitives", "import outcry.cli"),
+        ("exchange", "from outcry.consensus import x"),
+        ("storage", "def f():\n    import outcry.p2p"),
+        ("p2p", "import outcry.settlement"),
+        ("client", "import outcry.storage"),
+        ("client", "from outcry import node"),
+        ("node", "import outcry.devnet"),
+        ("talk", "import outcry.devnet"),
+    ],
+)
+def test_an_import_from_a_higher_layer_is_refused(tmp_path: Path, package: str, line: str) -> None:
+    run = lint_skeleton(tmp_path, {package: line + "\n"})
+    assert run.returncode == 1, run.stdout + run.stderr
+    assert "BROKEN" in run.stdout

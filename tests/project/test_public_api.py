@@ -1,0 +1,37 @@
+"""Each package has an example, and the names that it exports lazily exist."""
+
+import ast
+import importlib
+import tomllib
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+WHEEL = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]
+PACKAGES = ["outcry", *(f"outcry.{name}" for name in WHEEL["wheel"]["sources"])]
+
+
+def imported_for_type_checkers(package):
+    source = ast.parse(Path(package.__file__).read_text())
+    blocks = [node.body for node in source.body if isinstance(node, ast.If)]
+    return [item.name for block in blocks for line in block for item in line.names]
+
+
+@pytest.mark.parametrize("name", [*PACKAGES[1:], "outcry.devnet.crash"])
+def test_what_type_checkers_see_exists(name):
+    package = importlib.import_module(name)
+    exported = imported_for_type_checkers(package)
+    assert [item for item in exported if not hasattr(package, item)] == []
+    assert not hasattr(package, "no_such_name")
+
+
+@pytest.mark.parametrize("name", PACKAGES)
+def test_a_package_explains_itself_with_an_example(name):
+    docstring = importlib.import_module(name).__doc__
+    assert any(line.startswith("    ") for line in docstring.splitlines()), docstring
+
+
+def test_the_top_package_exports_all_of_the_sdk():
+    top, client = map(importlib.import_module, ("outcry", "outcry.client"))
+    assert [name for name in client.__all__ if getattr(top, name) != getattr(client, name)] == []

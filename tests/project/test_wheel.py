@@ -1,0 +1,196 @@
+"""What is installed is one package, `outcry`: its packages, its data, its command, nothing else."""
+
+import json
+import subprocess
+import sys
+import sysconfig
+import tomllib
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from outcry.node.api.page import installed_page
+
+pytestmark = pytest.mark.process
+
+ROOT = Path(__file__).resolve().parents[2]
+PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
+PACKAGES: dict[str, str] = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
+STEP_TIMEOUT_S = 240
+SHIPPED = {".py", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
+OFFLINE = {"npm_config_offline": "true"}  # as on a machine that reaches no registry
+
+
+def run(*command: str | Path, cwd: Path, **variables: str) -> str:
+    """Standard output of a command that must succeed, in an environment without our paths."""
+    done = subprocess.run(
+        [str(word) for word in command],
+        cwd=cwd,
+        env={"PATH": "/usr/bin:/bin", "HOME": str(cwd), "PYTHONDONTWRITEBYTECODE": "1", **OFFLINE}
+        | variables,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=STEP_TIMEOUT_S,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+@pytest.fixture(scope="module")
+def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Made from the source package, which so is shown to hold all that it needs."""
+    out = tmp_path_factory.mktemp("wheel")
+    run(sys.executable, "-m", "build", "--no-isolation", "--outdir", out, ROOT, cwd=out)
+    (built,) = out.glob("*.whl")
+    return built
+
+
+@pytest.fixture(scope="module")
+def contents(wheel: Path) -> set[str]:
+    with zipfile.ZipFile(wheel) as archive:
+        return set(archive.namelist())
+
+
+@pytest.fixture(scope="module")
+def environment(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """An empty environment with the wheel in it, that sees this one's dependencies only.
+
+    A path file adds this environment's site-packages behind its own. Path files found *there*
+    are not read, so the checkout, which an editable installation names in one, stays unseen.
+    """
+    folder = tmp_path_factory.mktemp("environment")
+    run(sys.executable, "-m", "venv", "--without-pip", folder, cwd=folder)
+    python = folder / "bin" / "python"
+    install = ["install", "--no-deps", "--no-index", "--no-cache-dir", "--no-compile"]
+    run(sys.executable, "-m", "pip", "--python", python, *install, wheel, cwd=folder)
+    (site,) = folder.glob("lib/python3.*/site-packages")
+    paths = {sysconfig.get_path("purelib"), sysconfig.get_path("platlib")}
+    (site / "dependencies.pth").write_text("\n".join(sorted(paths)) + "\n")
+    return folder
+
+
+def test_the_wheel_holds_the_packages_and_nothing_else(contents: set[str]) -> None:
+    top = {name.split("/")[0] for name in contents if ".dist-info/" not in name}
+    assert top == {"outcry"}
+    inside = {name.split("/")[1] for name in contents if name.startswith("outcry/")}
+    assert inside == {"__init__.py", "talk.py", "py.typed", *PACKAGES}
+
+
+def test_the_wheel_holds_every_file_that_a_package_needs(contents: set[str]) -> None:
+    needed = {
+        f"outcry/{path.relative_to(ROOT)}"
+        for package in PACKAGES
+        for path in (ROOT / package).rglob("*")
+        if path.suffix in SHIPPED and path.is_file()
+    }
+    assert needed - contents == set()
+    assert {
+        f"outcry/settlement/artifacts/{name}.json" for name in ("Vault", "TestToken")
+    } <= contents
+
+
+def test_the_wheel_carries_its_licence(contents: set[str]) -> None:
+    assert any(name.endswith("/licenses/LICENSE") for name in contents)
+
+
+def test_the_command_runs_from_anywhere(environment: Path) -> None:
+    assert "Usage" in run(environment / "bin" / "outcry", "--help", cwd=Path("/"))
+
+
+def test_the_wheel_has_the_page_of_the_checkout(environment: Path) -> None:
+    told = run(environment / "bin" / "outcry", "page", "--hash", cwd=Path("/"))
+    assert told.strip() == installed_page().digest()
+
+
+def test_every_package_comes_from_the_wheel_alone(environment: Path) -> None:
+    program = (
+        "import importlib, importlib.util, json, sys\n"
+        f"names = ['outcry', *(f'outcry.{{package}}' for package in {list(PACKAGES)!r})]\n"
+        "packages = {name: importlib.import_module(name).__file__ for name in names}\n"
+        f"print(json.dumps({{'packages': packages, 'seen': {str(ROOT)!r} in sys.path}}))\n"
+    )
+    told = json.loads(run(environment / "bin" / "python", "-I", "-c", program, cwd=Path("/")))
+    outside = [
+        file for file in told["packages"].values() if not Path(file).is_relative_to(environment)
+    ]
+    assert outside == []
+    assert told["seen"] is False
+
+
+def test_the_installed_artifacts_can_be_read(environment: Path) -> None:
+    program = (
+        "import importlib.resources as r, json\n"
+        "for f in (r.files('outcry.settlement') / 'artifacts').iterdir():\n"
+        "    assert json.loads(f.read_text()), f\n"
+        "    print(f)\n"
+    )
+    told = run(environment / "bin" / "python", "-I", "-c", program, cwd=Path("/"))
+    assert str(environment) in told
+
+
+@pytest.mark.parametrize("switch", ["", "plain"])
+def test_the_installed_kernel_needs_no_compiler(environment: Path, switch: str) -> None:
+    program = "from outcry.primitives.bn254 import kernel; print(kernel.library()._name)"
+    python = environment / "bin" / "python"
+    told = run(python, "-I", "-c", program, cwd=Path("/"), CC="false", OUTCRY_KERNEL=switch)
+    assert Path(told.strip()).is_relative_to(environment.resolve())
+
+
+def test_a_program_beside_files_with_the_names_of_packages_imports_outcry(
+    environment: Path, tmp_path: Path
+) -> None:
+    for package in PACKAGES:
+        (tmp_path / f"{package}.py").write_text("raise ImportError('this is the bot's own')\n")
+    (tmp_path / "storage.py").unlink()
+    (tmp_path / "storage").mkdir()
+    (tmp_path / "bot.py").write_text(
+        "from outcry import Trader, Wallet\nprint(Trader.__module__)\n"
+    )
+    assert run(environment / "bin" / "python", "bot.py", cwd=tmp_path) == "outcry.client.trader\n"
+
+
+def test_a_wheel_built_in_the_checkout_brings_the_compiled_modules(tmp_path: Path) -> None:
+    """Which Python uses, as `MODULES` are found in their folder."""
+    run(sys.executable, ROOT / "scripts" / "compile", cwd=tmp_path)  # at once after make setup
+    run(
+        sys.executable,
+        "-m",
+        "build",
+        "--no-isolation",
+        "--wheel",
+        "-o",
+        tmp_path,
+        ROOT,
+        cwd=tmp_path,
+    )
+    (built,) = tmp_path.glob("*.whl")
+    assert sysconfig.get_platform().replace("-", "_") in built.name
+    with zipfile.ZipFile(built) as archive:
+        archive.extractall(tmp_path / "site")
+    program = (
+        "import sys; sys.path.insert(0, 'site')\n"
+        "from outcry.exchange.matching import engine; print(engine.__file__)\n"
+    )
+    told = run(sys.executable, "-c", program, cwd=tmp_path)
+    assert told.startswith(str(tmp_path))
+    assert told.strip().endswith(".so")
+
+
+def test_a_clone_can_be_installed_by_its_address(tmp_path: Path) -> None:
+    """As `pip install git+https://...`; what is committed is what is installed."""
+    run("git", "clone", "-q", "--no-hardlinks", ROOT, tmp_path / "clone", cwd=tmp_path)
+    source = f"git+file://{tmp_path / 'clone'}"
+    install = ["install", "--no-deps", "--no-build-isolation", "--no-cache-dir", "--no-compile"]
+    pip = [sys.executable, "-m", "pip", *install, "--target", tmp_path / "site", source]
+    run(*pip, cwd=tmp_path, CC="false")
+    assert not list((tmp_path / "site").rglob("*.so"))  # the kernel needs a compiler
+    found = {path.name for path in (tmp_path / "site").iterdir() if path.suffix != ".dist-info"}
+    assert found <= {"outcry", "bin"}
+    assert (tmp_path / "site" / "outcry" / "client" / "trader.py").is_file()
+    assert not (tmp_path / "site" / "outcry" / "node" / "page").exists()  # it needs a registry
+    told = run("sh", "-c", '"$0" scripts/page 2>&1', sys.executable, cwd=tmp_path / "clone")
+    assert "this goes on without the trading page" in told
+    assert "next: repeat this where the npm registry can be reached" in told

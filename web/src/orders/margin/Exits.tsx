@@ -1,0 +1,167 @@
+// The ways out of a position: closing it now, and at the prices of a take-profit and a stop-loss.
+
+import { place, STEPS_MAX } from "@outcry/protocol";
+import { type Signal, useSignal } from "@preact/signals";
+import { t } from "../../app/texts.ts";
+import { NOTHING, priceText, sizeText } from "../../market/figures.ts";
+import { signed, toneOf } from "../../ui/format.ts";
+import type { InMarket } from "../cells.tsx";
+import { Errand } from "../Errand.tsx";
+import { orders } from "../following.ts";
+import { newClientId, type Order } from "../order.ts";
+import type { Position } from "../own.ts";
+import { Parts } from "../Parts.tsx";
+import { StepField } from "../StepField.tsx";
+import { carryOut, sendOrder } from "../sending.ts";
+import { steps } from "../ticket.ts";
+import { money } from "../wording.ts";
+import { type ExitKind, exitAmong, protecting } from "./protection.ts";
+
+interface Props {
+  position: InMarket<Position>;
+  onClose: () => void;
+}
+
+export function exitOf(position: Position, kind: ExitKind): Order | undefined {
+  return exitAmong(ordersBeside(position), position.size, kind);
+}
+
+function ordersBeside({ margin, market }: Position): Order[] {
+  return orders.value.filter(
+    (order) => order.account === margin.address && order.market === market,
+  );
+}
+
+export function CloseDialog({ position, onClose }: Props) {
+  const { listed, market, margin, view } = position;
+  const { grid } = listed;
+  const held = Math.abs(position.size);
+  const sizeTyped = useSignal(grid.size(held));
+  const priceTyped = useSignal("");
+  const lots = steps(grid.lots(sizeTyped.value));
+  const price = steps(grid.ticks(priceTyped.value));
+  const isValid = lots > 0 && lots <= held && (price > 0 || priceTyped.value.trim() === "");
+  const close = () => {
+    const kind = price ? "limit" : "market";
+    const side = position.size > 0 ? "sell" : "buy";
+    // All of it is all that it has when the order's turn comes.
+    const size = lots === held && !price ? STEPS_MAX : lots;
+    const order = { side, price, size, clientId: newClientId(kind) } as const;
+    void sendOrder({ ...order, account: margin.address, market, kind, trigger: 0 }, [
+      place({ ...order, market: listed.id, reduceOnly: true }),
+    ]);
+  };
+  const tooMuch = t("orders.close.tooMuch", { held: sizeText(grid, held) });
+  return (
+    <Errand
+      title={t("orders.close.title", { market })}
+      verb={t(price ? "orders.close.atPrice" : "orders.close.atMarket")}
+      work={isValid ? close : null}
+      onClose={onClose}
+    >
+      <StepField
+        label={t("orders.column.size")}
+        market={listed}
+        measure="size"
+        value={sizeTyped.value}
+        problem={lots > held ? tooMuch : undefined}
+        autofocus
+        onValue={(text) => (sizeTyped.value = text)}
+      />
+      <Parts onPercent={(part) => (sizeTyped.value = grid.size(Math.ceil((held * part) / 100)))} />
+      <StepField
+        label={t("orders.column.price")}
+        market={listed}
+        measure="price"
+        value={priceTyped.value}
+        placeholder={t("orders.form.atMarket")}
+        from={view.mark}
+        onValue={(text) => (priceTyped.value = text)}
+      />
+      <Outcome position={position} ticks={isValid ? price || view.mark : 0} lots={lots} />
+      <p class="muted">{t("orders.close.about")}</p>
+    </Errand>
+  );
+}
+
+export function ProtectDialog({ position, onClose }: Props) {
+  const { listed, market, margin, view, size, liquidation } = position;
+  const exits = [useExit(position, "take-profit"), useExit(position, "stop-loss")];
+  const envelopes = protecting(listed.id, size, ordersBeside(position), exits);
+  const isValid = envelopes.length > 0 && exits.every(({ isValid }) => isValid);
+  const save = async () => {
+    for (const actions of envelopes) await carryOut(actions, margin.address);
+  };
+  const stop = exits[1]?.trigger;
+  const isLate = stop && liquidation && (liquidation - stop) * size >= 0;
+  return (
+    <Errand
+      title={t("orders.protect.title", { market })}
+      verb={t("orders.change.save")}
+      work={isValid ? save : null}
+      onClose={onClose}
+    >
+      <dl class="facts">
+        <dt>{t("orders.column.entry")}</dt>
+        <dd>{priceText(listed.grid, position.entry)}</dd>
+        <dt>{t("orders.column.mark")}</dt>
+        <dd>{priceText(listed.grid, view.mark)}</dd>
+        <dt>{t("orders.figure.liquidation")}</dt>
+        <dd>{priceText(listed.grid, liquidation)}</dd>
+      </dl>
+      {exits.map(({ kind, typed, trigger, problem }) => (
+        <div key={kind}>
+          <StepField
+            label={t(`orders.kind.${kind}`)}
+            market={listed}
+            measure="price"
+            value={typed.value}
+            from={view.mark}
+            problem={problem}
+            autofocus={kind === "take-profit"}
+            onValue={(text) => (typed.value = text)}
+          />
+          <Outcome position={position} ticks={problem ? 0 : trigger} lots={Math.abs(size)} />
+        </div>
+      ))}
+      {isLate ? <p class="warning">{t("orders.figure.lateStop")}</p> : null}
+      <p class="muted">{t("orders.protect.about")}</p>
+    </Errand>
+  );
+}
+
+interface Exit {
+  kind: ExitKind;
+  typed: Signal<string>;
+  /** 0 for none. */
+  trigger: number;
+  problem: string | undefined;
+  isValid: boolean;
+}
+
+function useExit(position: InMarket<Position>, kind: ExitKind): Exit {
+  const { listed, size, view } = position;
+  const old = exitOf(position, kind);
+  const typed = useSignal(old ? listed.grid.price(old.trigger) : "");
+  const trigger = steps(listed.grid.ticks(typed.value));
+  const isAbove = size > 0 === (kind === "take-profit");
+  const isReached = trigger > 0 && (isAbove ? trigger <= view.mark : trigger >= view.mark);
+  const problem = isReached ? t(`orders.protect.${isAbove ? "above" : "below"}`) : undefined;
+  const isValid = trigger > 0 ? !isReached : typed.value.trim() === "";
+  return { kind, typed, trigger, problem, isValid };
+}
+
+/** What closing so many lots at a price would realise; nothing for 0 ticks. */
+function Outcome(props: { position: InMarket<Position>; ticks: number; lots: number }) {
+  const { listed, size, view } = props.position;
+  const whole = listed.grid.notional(props.ticks, size) - BigInt(view.cost);
+  const units = (whole * BigInt(props.lots)) / BigInt(Math.abs(size));
+  return (
+    <dl class="facts outcome">
+      <dt>{t("orders.close.outcome")}</dt>
+      <dd class={props.ticks ? toneOf(units) : ""}>
+        {props.ticks ? signed(money(units, listed.quote)) : NOTHING}
+      </dd>
+    </dl>
+  );
+}
