@@ -11,7 +11,7 @@ which compute the same. With OUTCRY_PURE=1 in the environment it always does.
 import hashlib
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import cached_property
 from importlib.machinery import EXTENSION_SUFFIXES, ModuleSpec
 from importlib.util import spec_from_file_location
@@ -32,26 +32,33 @@ MODULES = (
     "outcry.features.perpetuals.rules.margin",
     "outcry.features.perpetuals.rules.requirements",
 )
-PACKAGES = ("exchange", "primitives")  # where these modules, and all that they import, are
+# Where these modules, and all that they import, are; of a feature only its types and rules.
+PACKAGES = ("answers", "exchange", "features", "primitives")
+_HIGHER_PARTS = frozenset({"service", "client", "cli"})
 LIBRARY = "outcry__mypyc"  # has the code of all modules; each of them only loads it
 PACKAGE = Path(__file__).parent.parent
 FOLDER = "__compiled__"  # in the package; like __pycache__, it can be deleted at any time
 SWITCH = "OUTCRY_PURE"
 
 
+def sources(package: Path) -> Iterator[str]:
+    """The files in `package` on which compiled modules may depend, as relative paths in order."""
+    for part in PACKAGES:
+        for folder, folders, files in os.walk(package / part):
+            folders[:] = sorted(set(folders) - _HIGHER_PARTS)
+            place = os.path.relpath(folder, package)
+            for name in sorted(files):
+                if name.endswith(".py") and name.removesuffix(".py") not in _HIGHER_PARTS:
+                    yield os.path.join(place, name)
+
+
 def digest_of_sources(package: Path) -> str:
     """The name of the folder for what this Python compiles from the sources in `package`."""
     state = hashlib.sha256(EXTENSION_SUFFIXES[0].encode())
-    for part in PACKAGES:
-        for folder, folders, files in os.walk(package / part):
-            folders.sort()
-            for name in sorted(files):
-                if name.endswith(".py"):
-                    path = os.path.join(folder, name)
-                    with open(path, "rb") as source:
-                        content = source.read()
-                    place = os.path.relpath(path, package)
-                    state.update(f"{place} {len(content)}\n".encode() + content)
+    for place in sources(package):
+        with open(os.path.join(package, place), "rb") as source:
+            content = source.read()
+        state.update(f"{place} {len(content)}\n".encode() + content)
     return state.hexdigest()[:32]
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from outcry.exchange.matching import engine
-from outcry.primitives.compiled import FOLDER, MODULES, CompiledFinder, digest_of_sources
+from outcry.primitives.compiled import FOLDER, MODULES, PACKAGES, CompiledFinder, digest_of_sources
 from tests.exchange.everything import Everything
 from tests.sizes import sized
 
@@ -42,7 +42,7 @@ def histories() -> list[str]:
 @pytest.fixture
 def package(tmp_path: Path) -> Path:
     """A copy of the rooms that are compiled, and something in the place of a compiled engine."""
-    for room in ("exchange", "primitives"):
+    for room in PACKAGES:
         shutil.copytree(ROOT / room, tmp_path / room)
     folder = tmp_path / FOLDER / digest_of_sources(tmp_path)
     folder.mkdir(parents=True)
