@@ -10,7 +10,7 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._commands import Commands
+from outcry.cli.registry import Commands
 from outcry.cli._connect import speak_through_vault
 from outcry.cli._output import explain as explain
 from outcry.primitives.faults import Fault

@@ -6,7 +6,7 @@ from typing import Any
 import typer
 from typer.core import TyperGroup
 
-from outcry.cli._commands import fill_lines
+from outcry.cli.registry import fill_lines
 from outcry.cli._option_groups import App
 
 _MODULE = "outcry.cli.devnet.commands"

@@ -15,7 +15,7 @@ from outcry.chat.faults import DeviceDamaged
 from outcry.chat.private import Device
 from outcry.cli.faults import EvidenceInvalid
 from outcry.cli.operating.deploy import _begun
-from outcry.cli.operating.evidence_file import check, read_file
+from outcry.features.staking.cli.evidence_file import check, read_file
 from outcry.client.private_chat._keeper import Notes
 from outcry.devnet.faults import FailureUnreadable, NoCluster, TwinsFileUnreadable
 from outcry.devnet.lab.simulation.failure import read_failure

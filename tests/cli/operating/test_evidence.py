@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
-from outcry.cli.operating.evidence_file import (
+from outcry.features.staking.cli.evidence_file import (
     FILE_BYTES_MAX,
     EvidenceFile,
     _rendered,

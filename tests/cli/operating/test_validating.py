@@ -17,7 +17,7 @@ import pytest
 import trio
 
 from outcry.cli.main import EXIT_INTERRUPTED
-from outcry.cli.operating.evidence_file import read_file
+from outcry.features.staking.cli.evidence_file import read_file
 from outcry.client import Wallet
 from outcry.features.staking.cli import shared
 from outcry.node.config import load_config

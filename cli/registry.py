@@ -68,7 +68,7 @@ _SECTIONS = {
         "validator": "outcry.features.staking.cli.validator",
         "score": "outcry.features.staking.cli.score",
         "vote": "outcry.features.staking.cli.vote",
-        "evidence": "outcry.cli.operating.evidence",
+        "evidence": "outcry.features.staking.cli.evidence",
     },
     "Running a network": {
         "devnet": "outcry.cli.devnet.group",

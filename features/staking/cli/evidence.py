@@ -12,7 +12,7 @@ from outcry.cli._output import check_target, print_json, print_table
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
 
 if TYPE_CHECKING:
-    from outcry.cli.operating.evidence_file import EvidenceFile
+    from outcry.features.staking.cli.evidence_file import EvidenceFile
     from outcry.client import ContradictionView
 
 app = App(
@@ -72,7 +72,7 @@ def export(
         why = f"{len(chosen)} proofs are known" if chosen else "this node knows no such proof"
         raise EvidenceUnknown(f"{why}; give the id of one, as in: outcry evidence list")
 
-    from outcry.cli.operating.evidence_file import describe, file_of, read_file
+    from outcry.features.staking.cli.evidence_file import describe, file_of, read_file
     from outcry.primitives.runtime.durable import replace_file
 
     text = file_of(chosen[0], network)
@@ -104,7 +104,7 @@ def verify(
     To learn whose key it is, add --genesis or --api. Exit code: 0 if the proof is valid, 1
     otherwise.
     """
-    from outcry.cli.operating.evidence_file import check, describe, read_file
+    from outcry.features.staking.cli.evidence_file import check, describe, read_file
 
     found = read_file(_read(file))
     check(found)
@@ -125,7 +125,7 @@ def verify(
 
 def _read(path: Path) -> bytes:
     """Errors: `EvidenceInvalid`."""
-    from outcry.cli.operating.evidence_file import FILE_BYTES_MAX
+    from outcry.features.staking.cli.evidence_file import FILE_BYTES_MAX
 
     try:
         with path.open("rb") as file:
