@@ -144,7 +144,7 @@ def _processor_s(cluster: Cluster) -> float:
 async def _offers(api: str) -> Iterator[Spend]:
     """Payments for this node to carry, once it has the first note."""
     async with Viewer.connect(api) as viewer:
-        while not (pool := await viewer.pool()).entries:
+        while not (pool := await viewer.notes.pool()).entries:
             await trio.sleep(_POLL_S)
         assert pool.carrier is not None
         return payments(viewer.network, pool, DOLLAR_TOKEN, bytes.fromhex(pool.carrier.account[2:]))

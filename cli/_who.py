@@ -40,7 +40,7 @@ async def address_of(viewer: "Viewer", who: str) -> bytes:
 
     Errors: `InvalidKey`, `RefusedByNode` (E474) for an unknown name.
     """
-    return await viewer.account_of(who.removeprefix("@"))
+    return await viewer.names.account_of(who.removeprefix("@"))
 
 
 async def receiver_of(viewer: "Viewer", who: str) -> bytes:

@@ -156,7 +156,7 @@ def take_name(
         return
     wanted = name or ""
     done = f"your name is {wanted}" if wanted else "your name is released"
-    send(lambda trader: trader.take_name(wanted), done, options)
+    send(lambda trader: trader.names.take(wanted), done, options)
 
 
 def _show_name(options: OwnerOptions) -> None:

@@ -89,7 +89,7 @@ def put(
                 kept = await trader.put_file(path, name=name, progress=progress)
             if lease is None:
                 return kept, None
-            await finish(trader, await trader.lease_file(path, lease), wait=True)
+            await finish(trader, await trader.leases.lease_file(path, lease), wait=True)
             with telling_more():
                 leased = (await trader.leases()).leases
                 return kept, next((item for item in leased if item.cid == kept.cid), None)
@@ -254,7 +254,7 @@ def list_leases(options: OwnerOptions, address: OwnerArgument = None) -> None:
 
     async def work() -> "tuple[LeasesView, str]":
         async with open_viewer(options.node) as viewer:
-            found = await viewer.leases_of((await find(viewer))[0])
+            found = await viewer.leases.of((await find(viewer))[0])
             return found, _price(viewer, found)
 
     found, price = run(work)
@@ -297,7 +297,7 @@ def end_lease(options: OwnerOptions, cid: CidArgument) -> None:
 
     async def work() -> dict[str, object]:
         async with open_trader(options.node, opened) as trader:
-            return await finish(trader, await trader.end_lease(cid), wait=True)
+            return await finish(trader, await trader.leases.end_lease(cid), wait=True)
 
     told = run(work)
     if options.as_json:

@@ -10,9 +10,9 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli.registry import Commands
 from outcry.cli._connect import speak_through_vault
 from outcry.cli._output import explain as explain
+from outcry.cli.registry import Commands, all_commands
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.collector import collect_rarely
 
@@ -59,11 +59,6 @@ app = typer.Typer(
     rich_markup_mode="rich",
     epilog="To begin: outcry wallet new, then outcry status --node URL",
 )
-# Commands whose whole effect is a list of actions, as in an envelope.
-_THROUGH_VAULT = frozenset(
-    {"account", "lend", "loan", "margin", "offer", "order", "position", "private", "room"}
-    | {"validator", "withdraw"}
-)
 
 
 def _show_version(wanted: bool) -> None:
@@ -97,8 +92,8 @@ def _root(
         ),
     ] = "",
 ) -> None:
-    if through_vault and context.invoked_subcommand not in _THROUGH_VAULT:
-        names = ", ".join(sorted(_THROUGH_VAULT))
+    if through_vault and not all_commands()[str(context.invoked_subcommand)].through_vault:
+        names = ", ".join(sorted(one.name for one in all_commands().values() if one.through_vault))
         raise typer.BadParameter(f"--through-vault works only with {names}; leave it out")
     speak_through_vault(through_vault)
 

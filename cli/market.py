@@ -55,7 +55,7 @@ def list_markets(options: QueryOptions) -> None:
                 "opening_ms": item.opening_ms,
             }
             rows.append(row)
-        return rows, viewer.perpetual_symbols()
+        return rows, viewer.perpetuals.symbols()
 
     rows, others = ask(options.node, work)
     if options.as_json:

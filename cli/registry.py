@@ -6,79 +6,87 @@ A module either has an `app`, which becomes a group, or adds its commands by `re
 """
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from enum import Enum
+from functools import cache
 from importlib import import_module
 from typing import Any, get_args
 
 import typer
 from typer.core import TyperGroup
 
+from outcry import features
 from outcry.cli._option_groups import App
 
-# The module of each command, by the headings of `outcry --help` and in its order.
-_SECTIONS = {
-    "Trading": {
-        "wallet": "outcry.cli.wallet.commands",
-        "order": "outcry.cli.order.commands",
-        "book": "outcry.cli.book",
-        "trades": "outcry.cli.trades",
-        "market": "outcry.cli.market",
-        "account": "outcry.cli.account",
-        "withdraw": "outcry.cli.withdraw",
-        "page": "outcry.cli.page",
-        "offer": "outcry.cli.offer",
-        "position": "outcry.features.perpetuals.cli.position",
-        "margin": "outcry.features.perpetuals.cli.margin",
-    },
-    "Private money": {
-        "private": "outcry.features.notes.cli.private",
-        "lend": "outcry.features.loans.cli.lend",
-        "loan": "outcry.features.loans.cli.loan",
-    },
-    "Reports and checks": {
-        "status": "outcry.cli.status",
-        "risk": "outcry.cli.risk",
-        "fees": "outcry.cli.fees",
-        "export": "outcry.cli.export.commands",
-        "oracle": "outcry.features.perpetuals.cli.oracle",
-        "verify-order": "outcry.cli.verify_order",
-    },
-    "Chat and files": {
-        "chat": "outcry.cli.chat.commands",
-        "room": "outcry.features.rooms.cli",
-        "file": "outcry.cli.file",
-    },
-    "If a network ends": {
-        "move": "outcry.cli.move",
-        "exit": "outcry.cli.exits.commands",
-        "exit-kit": "outcry.cli.exits.commands",
-        "exit-offer": "outcry.cli.exits.exit_offer",
-        "exit-send": "outcry.cli.exits.exit_offer",
-        "exit-settle": "outcry.features.loans.cli.exit_settle",
-    },
-    "Running a node": {
-        "init": "outcry.cli.operating.init",
-        "node": "outcry.cli.operating.node",
-        "doctor": "outcry.cli.doctor.commands",
-        "storage": "outcry.cli.operating.storage",
-        "journal": "outcry.cli.operating.journal",
-        "restart": "outcry.cli.operating.restart",
-        "signer": "outcry.cli.operating.signer",
-    },
-    "Validating": {
-        "validator": "outcry.features.staking.cli.validator",
-        "score": "outcry.features.staking.cli.score",
-        "vote": "outcry.features.staking.cli.vote",
-        "evidence": "outcry.features.staking.cli.evidence",
-    },
-    "Running a network": {
-        "devnet": "outcry.cli.devnet.group",
-        "settlement": "outcry.cli.operating.settlement",
-        "ceremony": "outcry.cli.operating.ceremony",
-    },
-}
-_HEADINGS = {name: heading for heading, modules in _SECTIONS.items() for name in modules}
+
+class Heading(Enum):
+    """The sections of `outcry --help`, in their order."""
+
+    TRADING = "Trading"
+    PRIVATE_MONEY = "Private money"
+    REPORTS = "Reports and checks"
+    CHAT = "Chat and files"
+    EXITS = "If a network ends"
+    OPERATING = "Running a node"
+    VALIDATING = "Validating"
+    NETWORKS = "Running a network"
+
+
+@dataclass(frozen=True)
+class Command:
+    """A command of `outcry`, and the `module` that has it.
+
+    It works `through_vault` if its whole effect is a list of actions, as in an envelope.
+    """
+
+    name: str
+    heading: Heading
+    module: str
+    through_vault: bool = False
+
+
+_CORE = [
+    Command("wallet", Heading.TRADING, "outcry.cli.wallet.commands"),
+    Command("order", Heading.TRADING, "outcry.cli.order.commands", through_vault=True),
+    Command("book", Heading.TRADING, "outcry.cli.book"),
+    Command("trades", Heading.TRADING, "outcry.cli.trades"),
+    Command("market", Heading.TRADING, "outcry.cli.market"),
+    Command("account", Heading.TRADING, "outcry.cli.account", through_vault=True),
+    Command("withdraw", Heading.TRADING, "outcry.cli.withdraw", through_vault=True),
+    Command("page", Heading.TRADING, "outcry.cli.page"),
+    Command("offer", Heading.TRADING, "outcry.cli.offer", through_vault=True),
+    Command("status", Heading.REPORTS, "outcry.cli.status"),
+    Command("risk", Heading.REPORTS, "outcry.cli.risk"),
+    Command("fees", Heading.REPORTS, "outcry.cli.fees"),
+    Command("export", Heading.REPORTS, "outcry.cli.export.commands"),
+    Command("verify-order", Heading.REPORTS, "outcry.cli.verify_order"),
+    Command("chat", Heading.CHAT, "outcry.cli.chat.commands"),
+    Command("file", Heading.CHAT, "outcry.cli.file"),
+    Command("move", Heading.EXITS, "outcry.cli.move"),
+    Command("exit", Heading.EXITS, "outcry.cli.exits.commands"),
+    Command("exit-kit", Heading.EXITS, "outcry.cli.exits.commands"),
+    Command("exit-offer", Heading.EXITS, "outcry.cli.exits.exit_offer"),
+    Command("exit-send", Heading.EXITS, "outcry.cli.exits.exit_offer"),
+    Command("init", Heading.OPERATING, "outcry.cli.operating.init"),
+    Command("node", Heading.OPERATING, "outcry.cli.operating.node"),
+    Command("doctor", Heading.OPERATING, "outcry.cli.doctor.commands"),
+    Command("storage", Heading.OPERATING, "outcry.cli.operating.storage"),
+    Command("journal", Heading.OPERATING, "outcry.cli.operating.journal"),
+    Command("restart", Heading.OPERATING, "outcry.cli.operating.restart"),
+    Command("signer", Heading.OPERATING, "outcry.cli.operating.signer"),
+    Command("devnet", Heading.NETWORKS, "outcry.cli.devnet.group"),
+    Command("settlement", Heading.NETWORKS, "outcry.cli.operating.settlement"),
+    Command("ceremony", Heading.NETWORKS, "outcry.cli.operating.ceremony"),
+]
 
 _DIGITS_MAX = 18  # of a number that is read here; Typer converts or rejects longer ones
+
+
+@cache
+def all_commands() -> dict[str, Command]:
+    """The commands of the core and of all features by name, in the order of the help."""
+    found = [*_CORE, *features.declared("cli", "COMMANDS")]
+    return {one.name: one for heading in Heading for one in found if one.heading is heading}
 
 
 class _OnDemand(Mapping[str, Any]):
@@ -93,10 +101,10 @@ class _OnDemand(Mapping[str, Any]):
         return self._made[name]
 
     def __iter__(self) -> Iterator[str]:
-        return iter(_HEADINGS)
+        return iter(all_commands())
 
     def __len__(self) -> int:
-        return len(_HEADINGS)
+        return len(all_commands())
 
 
 class Commands(TyperGroup):
@@ -108,21 +116,21 @@ class Commands(TyperGroup):
         _spare(self)
 
     def list_commands(self, ctx: Any) -> list[str]:  # noqa: ARG002 # as in the class above
-        """The names of all commands; none of them is imported."""
-        return list(_HEADINGS)
+        """The names of all commands."""
+        return list(all_commands())
 
 
 def _load(name: str) -> Any:
     """Import the module of a command, and build the command."""
-    heading = _HEADINGS[name]
-    found = import_module(_SECTIONS[heading][name])
+    entry = next((one for one in _CORE if one.name == name), None) or all_commands()[name]
+    found = import_module(entry.module)
     holder = App(rich_markup_mode="rich", pretty_exceptions_enable=False)
     if hasattr(found, "register"):
         found.register(holder)
     else:
         holder.add_typer(found.app, name=name)
     made: Any = typer.main.get_group(holder).commands[name]
-    made.rich_help_panel = heading
+    made.rich_help_panel = entry.heading.value
     for command in (made, *getattr(made, "commands", {}).values()):
         _spare(command)
         fill_lines(command)

@@ -24,7 +24,6 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.accounts import StandingView as StandingView
     from outcry.answers.chat import RoomView as RoomView
     from outcry.answers.files import FileView as FileView
-    from outcry.answers.files import LeaseView as LeaseView
     from outcry.answers.markets import AuctionView as AuctionView
     from outcry.answers.markets import BookView as BookView
     from outcry.answers.markets import CandleView as CandleView
@@ -113,14 +112,9 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.exchange.types.actions import CancelAll as CancelAll
     from outcry.exchange.types.actions import CancelClient as CancelClient
     from outcry.exchange.types.actions import CloseAccount as CloseAccount
-    from outcry.exchange.types.actions import CloseRoom as CloseRoom
     from outcry.exchange.types.actions import Conditional as Conditional
-    from outcry.exchange.types.actions import EndLease as EndLease
     from outcry.exchange.types.actions import Fence as Fence
     from outcry.exchange.types.actions import Iceberg as Iceberg
-    from outcry.exchange.types.actions import Join as Join
-    from outcry.exchange.types.actions import Lease as Lease
-    from outcry.exchange.types.actions import Leave as Leave
     from outcry.exchange.types.actions import Lifetime as Lifetime
     from outcry.exchange.types.actions import Offer as Offer
     from outcry.exchange.types.actions import Participate as Participate
@@ -130,25 +124,24 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.exchange.types.actions import Reduce as Reduce
     from outcry.exchange.types.actions import Refer as Refer
     from outcry.exchange.types.actions import Replace as Replace
-    from outcry.exchange.types.actions import RotateKeys as RotateKeys
     from outcry.exchange.types.actions import SelfTrade as SelfTrade
-    from outcry.exchange.types.actions import SetRoom as SetRoom
     from outcry.exchange.types.actions import Side as Side
-    from outcry.exchange.types.actions import TakeName as TakeName
     from outcry.exchange.types.actions import Together as Together
-    from outcry.exchange.types.actions import TopUp as TopUp
     from outcry.exchange.types.actions import Transfer as Transfer
     from outcry.exchange.types.actions import Trigger as Trigger
     from outcry.exchange.types.actions import Twap as Twap
-    from outcry.exchange.types.actions import Unjail as Unjail
     from outcry.exchange.types.actions import Withdraw as Withdraw
     from outcry.exchange.types.registration import ValidatorKeys as ValidatorKeys
     from outcry.exchange.types.registration import prove_keys as prove_keys
+    from outcry.features.leases.types import EndLease as EndLease
+    from outcry.features.leases.types import Lease as Lease
+    from outcry.features.leases.types import LeaseView as LeaseView
     from outcry.features.loans.client.borrower import LoanPosition as LoanPosition
     from outcry.features.loans.client.lender import LentBalance as LentBalance
     from outcry.features.loans.types.responses import BidView as BidView
     from outcry.features.loans.types.responses import LoansView as LoansView
     from outcry.features.loans.types.responses import RoundView as RoundView
+    from outcry.features.names.types import TakeName as TakeName
     from outcry.features.notes.client.checks import ShownOrigin as ShownOrigin
     from outcry.features.notes.client.checks import ShownPayment as ShownPayment
     from outcry.features.notes.client.faults import AmountUnfit as AmountUnfit
@@ -192,6 +185,13 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.features.perpetuals.types.responses import PreviewView as PreviewView
     from outcry.features.perpetuals.types.responses import PriceReportView as PriceReportView
     from outcry.features.perpetuals.types.responses import SourceView as SourceView
+    from outcry.features.rooms.types import CloseRoom as CloseRoom
+    from outcry.features.rooms.types import SetRoom as SetRoom
+    from outcry.features.staking.types.actions import Join as Join
+    from outcry.features.staking.types.actions import Leave as Leave
+    from outcry.features.staking.types.actions import RotateKeys as RotateKeys
+    from outcry.features.staking.types.actions import TopUp as TopUp
+    from outcry.features.staking.types.actions import Unjail as Unjail
     from outcry.features.staking.types.responses import ContradictionView as ContradictionView
     from outcry.features.staking.types.responses import CostView as CostView
     from outcry.features.staking.types.responses import DutyView as DutyView

@@ -24,7 +24,9 @@ from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
 from outcry.client._beside import beside
+from outcry.client._features import TraderFeatures
 from outcry.client._money import Money
+from outcry.client._owner import Owner
 from outcry.client.aliases import TraderAliases
 from outcry.client.envelopes.outcomes import Outcomes
 from outcry.client.envelopes.renewal import Renewal
@@ -40,7 +42,7 @@ from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes
 from outcry.client.views import FilesView, FillView, OrderView
-from outcry.client.wallet import Wallet
+from outcry.client.wallet import AUTHORIZED_S, SCOPE_DEFAULT, Wallet
 from outcry.exchange.envelope import NOBODY, Scope, sign_authorization
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import (
@@ -53,10 +55,6 @@ from outcry.exchange.types.faults import NoCommitments
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, sign_file_request
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.features.leases.client import Leases
-from outcry.features.listings.client import Listings
-from outcry.features.loans.client.trader import Bids
-from outcry.features.staking.client import AUTHORIZED_S, SCOPE_DEFAULT, Operator
 from outcry.primitives.ipfs.cid import from_text
 from outcry.primitives.text.human_text import composed, harmless
 
@@ -79,7 +77,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(Offers, TraderAliases, Operator, Leases, Listings, Bids, Money, Outcomes):
+class Trader(TraderFeatures, TraderAliases, Offers, Money, Owner, Outcomes):
     """A wallet on a network: all methods of a `Viewer`, and those that sign. Made by `connect`.
 
     It acts for the account at `address`, which is the wallet's main account unless `subaccount` or

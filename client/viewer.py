@@ -14,10 +14,8 @@ from contextlib import asynccontextmanager
 from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
-from urllib.parse import quote
 
-from outcry.answers.accounts import NAMES_ITEMS_MAX, Names, NameView, RiskView
-from outcry.answers.chat import Rooms, RoomView
+from outcry.answers.accounts import RiskView
 from outcry.answers.markets import (
     AllStatistics,
     BookView,
@@ -38,6 +36,7 @@ from outcry.answers.orders import (
 )
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
+from outcry.client._features import ViewerFeatures
 from outcry.client._listening import Listener
 from outcry.client.amounts import Amount, Grid
 from outcry.client.faults import NodeUnreachable, Unanswered
@@ -52,33 +51,22 @@ from outcry.client.views import (
     FilesView,
     FillList,
     FillView,
-    LeasesView,
     MarketList,
     MarketView,
     OrderList,
     OrderView,
     OwnAccounts,
     Status,
-    ValidatorsView,
 )
-from outcry.features.loans.client.viewer import Loans
-from outcry.features.notes.client.viewer import Pool
-from outcry.features.perpetuals.client.viewer import Futures
-from outcry.features.staking.types.errors import NoStaking, StakeTooSmall
-from outcry.features.staking.types.resolution_responses import ResolutionsView
-from outcry.features.staking.types.responses import (
-    Contradictions,
-    ContradictionView,
-    ScoreView,
-    ValidatorView,
-)
+from outcry.features.staking.types.errors import NoStaking
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.times import Time, read_time
 
 if TYPE_CHECKING:  # methods that need more than answers import it: see `client.glance`
-    from collections.abc import AsyncIterator, Iterable, Sequence
+    from collections.abc import AsyncIterator, Sequence
     from contextlib import AbstractAsyncContextManager
 
+    from outcry.answers.queries import Query, Response
     from outcry.client.envelopes.sealing import Seals
     from outcry.client.files import Progress
     from outcry.client.stream import Stream
@@ -92,7 +80,7 @@ ROWS_DEFAULT = 100
 DEPTH_DEFAULT = 100
 
 
-class Viewer(Listener, Futures, Pool, Loans):
+class Viewer(Listener, ViewerFeatures):
     """One network, read through its nodes, without a wallet. Made by `connect`.
 
     A call raises `NodeUnreachable`, `NodeMisbehaved` or `RefusedByNode` if no node gives an answer.
@@ -146,6 +134,11 @@ class Viewer(Listener, Futures, Pool, Loans):
         """A market's steps of price and size, with conversions from and to text."""
         return Grid(self.genesis, market, self._known)
 
+    async def query(self, query: Query[Response], **parameters: Any) -> Response:
+        """The response to a query that a feature declares, as the node gives it."""
+        path, rest = query.request(parameters)
+        return await self._nodes.get(path, query.response, **rest)
+
     async def status(self) -> Status:
         """The state of the node that answers."""
         return await self._nodes.get("/v1/status", Status)
@@ -178,10 +171,6 @@ class Viewer(Listener, Futures, Pool, Loans):
         """The files that a main account stores on the node that answers."""
         return await self._nodes.get("/v1/files", FilesView, account="0x" + account.hex())
 
-    async def leases_of(self, account: bytes) -> LeasesView:
-        """An account's files that validators store, where they are, and the price of more."""
-        return await self._nodes.get("/v1/leases", LeasesView, account="0x" + account.hex())
-
     async def seal_group(self) -> Group:
         """The validators that open sealed orders now, for `exchange.envelope.seal_envelope`.
         Errors: `KeysUnproven`.
@@ -203,10 +192,6 @@ class Viewer(Listener, Futures, Pool, Loans):
         from outcry.client.envelopes.proofs import proven_counter
 
         return await proven_counter(self._nodes, self.genesis, self.validators_proven, tag)
-
-    async def resolutions(self) -> ResolutionsView:
-        """What operators vote on, and the successor of this network as the node tells it."""
-        return await self._nodes.get("/v1/resolutions", ResolutionsView)
 
     async def markets(self) -> list[MarketView]:
         """All spot markets that take orders. Call it before you trade in one that was opened after
@@ -375,23 +360,6 @@ class Viewer(Listener, Futures, Pool, Loans):
         """How far an envelope has come. Errors: E404 if the node does not know it."""
         return await self._nodes.get(f"/v1/envelopes/0x{identity.hex()}", EnvelopeView)
 
-    async def validators(self) -> ValidatorsView:
-        """All registered validators."""
-        return await self._nodes.get("/v1/validators", ValidatorsView)
-
-    async def validator(self, who: str) -> ValidatorView:
-        """One validator, by its name or its operator's address."""
-        return await self._nodes.get(f"/v1/validators/{_segment(who)}", ValidatorView)
-
-    async def score(self, who: str, epoch: int | None = None) -> ScoreView:
-        """A validator's work in an epoch, by default the last complete one."""
-        path = f"/v1/validators/{_segment(who)}/score"
-        return await self._nodes.get(path, ScoreView, epoch=epoch)
-
-    async def evidence(self, *, limit: int = ROWS_DEFAULT) -> list[ContradictionView]:
-        """Contradictory signatures of validators that blocks prove, newest first."""
-        return (await self._nodes.get("/v1/evidence", Contradictions, limit=limit)).proofs
-
     @property
     def staking(self) -> StakingGenesis:
         """The rules of staking."""
@@ -405,44 +373,9 @@ class Viewer(Listener, Futures, Pool, Loans):
         """The token that validators stake."""
         return self.genesis.exchange.tokens[self.staking.token]
 
-    async def check_joining(self, units: int) -> None:
-        """Raise `StakeTooSmall` if a stake of `units` is not enough to join now."""
-        wanted = max(self.staking.stake_min, (await self.validators()).stake_wanted)
-        if units < wanted:
-            raise StakeTooSmall(
-                f"a stake of {self.stake_text(units)} is too small: a validator needs "
-                f"{self.stake_text(wanted)} at present; stake {self.stake_text(wanted)} or more"
-            )
-
     def stake_text(self, units: int) -> str:
         """Units of the stake token as text, such as "1000 ETH"."""
         return f"{amounts.text(units, self.stake_token)} {self.stake_token.symbol}"
-
-    async def names(self, accounts: Iterable[str]) -> dict[str, str]:
-        """The owners' names of these accounts, by address, without those that have none."""
-        asked = list(dict.fromkeys(accounts))
-        found: dict[str, str] = {}
-        for start in range(0, len(asked), NAMES_ITEMS_MAX):
-            some = asked[start : start + NAMES_ITEMS_MAX]
-            told = await self._nodes.get("/v1/names", Names, accounts=",".join(some))
-            named = zip(some, told.names, strict=False)
-            found |= {account: item.name for account, item in named if item.name}
-        return found
-
-    async def account_of(self, who: str) -> bytes:
-        """The main account of the owner with this name, or the account at a "0x…" address. Errors:
-        `InvalidKey`, and E474 for an unknown name.
-        """
-        from outcry.client.wallet import parse_address
-
-        if who.startswith("0x"):
-            return parse_address(who)
-        found = await self._nodes.get(f"/v1/names/{_segment(who)}", NameView)
-        return bytes.fromhex(found.account.removeprefix("0x"))
-
-    async def rooms(self) -> list[RoomView]:
-        """All public chat rooms."""
-        return (await self._nodes.get("/v1/rooms", Rooms)).rooms
 
     def stream(self, channel: str, **key: str) -> AbstractAsyncContextManager[Stream]:
         """Updates of a channel of the API, with its parameters.
@@ -457,11 +390,6 @@ class Viewer(Listener, Futures, Pool, Loans):
 
     def _market(self, symbol: str) -> str:
         return f"/v1/markets/{self._known.find(symbol)[1].symbol}"
-
-
-def _segment(who: str) -> str:
-    """A name as one segment of a path, whatever is in it."""
-    return quote(who, safe="")
 
 
 @asynccontextmanager

@@ -11,7 +11,7 @@ strategy, rely on it. A test holds each field to that of the answer.
 import msgspec
 
 from outcry.answers.accounts import BalanceView, KeyView, RestingNameView, StandingView
-from outcry.answers.files import Files, LeasesOfAccount
+from outcry.answers.files import Files
 from outcry.answers.markets import CollectedView
 from outcry.answers.node import (
     CheckpointView,
@@ -24,6 +24,7 @@ from outcry.answers.node import (
     ProtocolView,
 )
 from outcry.answers.orders import EnvelopeStatus, OwnTradeView
+from outcry.features.leases.types import LeasesOfAccount
 from outcry.features.staking.types.responses import ListingView, ValidatorView
 
 SCORE_PARTS = 10**9  # a whole score, quality, share or cost

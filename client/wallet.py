@@ -14,11 +14,15 @@ from typing import Any, Self
 
 from outcry.client.evm.pending import LockedNotes, Notes
 from outcry.client.faults import InvalidKey, WalletExists, WalletInvalid
+from outcry.exchange.envelope import Scope
 from outcry.primitives import keystore
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, SECRET_BYTES, EvmKey, checksum_address
 from outcry.primitives.text.human_text import harmless
+
+AUTHORIZED_S = 30 * 24 * 3_600  # how long a trading key is good for unless told
+SCOPE_DEFAULT = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW | Scope.CHAT
 
 _EVM, _TRADING = "evm", "trading"
 _DERIVED = "outcry/trading-key/1"

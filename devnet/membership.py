@@ -22,8 +22,9 @@ from outcry.devnet.faults import MembershipFailed, NotRunning
 from outcry.devnet.layout import NodeState
 from outcry.devnet.traders import CREDITED_S_MAX, fund, running_nodes
 from outcry.exchange.envelope import Scope
-from outcry.exchange.types.actions import Action, Join, Leave, RotateKeys, Unjail
+from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys, Unjail
 from outcry.node.founding.genesis import load_genesis
 from outcry.node.keys import NodeKeys, following_keys, load_keys
 from outcry.primitives.secp256k1 import checksum_address
@@ -57,7 +58,7 @@ def add_node(cluster: Cluster, name: str = "") -> NodeState:
 async def check_wanted(cluster: Cluster, stake: int) -> None:
     """Whether a validator with `stake` units could enter the set. Errors: `StakeTooSmall`."""
     async with Viewer.connect(running_nodes(cluster)[0]) as viewer:
-        await viewer.check_joining(stake)
+        await viewer.validators.check_joining(stake)
 
 
 async def become_validator(

@@ -56,7 +56,7 @@ async def why_not_good(viewer: Viewer, market: PerpetualView) -> str:
     """
     reports = [
         report
-        for one in (await viewer.oracle()).markets
+        for one in (await viewer.perpetuals.oracle()).markets
         if one.market == market.symbol
         for report in one.reports
     ]
@@ -79,7 +79,9 @@ async def _simulates(api: str) -> bool:
     with trio.move_on_after(ASKING_S_MAX):
         try:
             async with Viewer.connect(api) as viewer:
-                return any(one.kind == "simulated" for one in (await viewer.oracle()).sources)
+                return any(
+                    one.kind == "simulated" for one in (await viewer.perpetuals.oracle()).sources
+                )
         except ClientFault:
             return False
     return False

@@ -2,7 +2,6 @@
 
 from outcry.exchange.admission import unsigned
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.disabled_features import refusal_without_feature
 from outcry.exchange.envelope import Admitted
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.owners import Owners
@@ -12,6 +11,7 @@ from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.together import are_possible
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import Action, Cancel, CancelClient, Place, Together
 from outcry.exchange.types.block import Entry, EntryKind
 from outcry.exchange.types.events import Rejected, rejected
@@ -90,4 +90,4 @@ class Dispatcher:
         elif kind in self._handlers:
             self._handlers[kind](ActionContext(account, action, source, position, waited))
         else:
-            raise refusal_without_feature(kind)
+            raise FEATURE_OF[kind].refusal()

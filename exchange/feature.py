@@ -1,4 +1,4 @@
-"""The face that every part of the exchange with rules of its own has.
+"""The interface of every part of the exchange that has rules of its own.
 
     class Names(Feature):
         actions = (TakeName,)
@@ -8,7 +8,7 @@
         def record(self) -> NamesRecord: ...
         def restore(self, record: NamesRecord) -> None: ...
 
-`Exchange.apply` walks all of them in one order, that of `exchange.features`, and asks each for what
+`Exchange.apply` walks all of them in one order, that of `exchange.protocol`, and asks each for what
 it has to do at that point of the block. What a feature has no rules for, it leaves out.
 """
 
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.block import EpochInput, Observation, Reported
     from outcry.exchange.types.events import Event
+    from outcry.exchange.types.faults import ActionFault
     from outcry.exchange.types.genesis import ExchangeGenesis, Market
     from outcry.primitives.sections import Form
 
@@ -50,6 +51,11 @@ class Feature:
         """Whether a network that began so has this feature."""
         return True
 
+    @classmethod
+    def refusal(cls) -> ActionFault:
+        """The error for one of its `actions` in a network that does not have it."""
+        raise AssertionError(f"every network has {cls.__name__}")
+
     # ---- what happens in a block, in this order ------------------------------------------------
 
     def begin_epoch(self, epoch: EpochInput) -> None:
@@ -59,13 +65,13 @@ class Feature:
         """Take over what the validator at a place reports."""
 
     def hear_prices(self, reported: Reported) -> None:
-        """Likewise for its prices."""
+        """Take over the prices that a validator reports."""
 
     def begin_block(self) -> None:
         """Do what is due before anybody acts."""
 
     def resume(self) -> None:
-        """Go on with what the block before has left over; signatures were looked at by now."""
+        """Go on with what the block before has left over; signatures are checked by now."""
 
     def act(self, request: ActionContext) -> None:
         """Carry out one of the `actions`.

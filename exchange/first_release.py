@@ -33,6 +33,7 @@ from outcry.exchange.types.network import NodeRecord
 from outcry.features.leases import rules
 from outcry.features.names import rules as names
 from outcry.features.rooms import rules as rooms
+from outcry.features.rooms.types import SetRoom
 from outcry.features.staking.rules import convictions, registry, stakes
 from outcry.primitives import codec
 from outcry.primitives.codec import Record
@@ -75,7 +76,7 @@ def read_first_release(stored: Thing) -> list[Section]:
         "names": _names(owners.names),
         "rooms": rooms.RoomsRecord(
             [
-                (room.account.index, room.since_ms, _record(actions.SetRoom, room.asked))
+                (room.account.index, room.since_ms, _record(SetRoom, room.asked))
                 for room in owners.rooms._open.values()
             ]
         ),

@@ -1,1 +1,68 @@
-"""The capabilities of the exchange beyond accounts, money and spot orders: one folder each."""
+"""The capabilities of the exchange beyond accounts, money and spot orders: one folder each.
+
+    routes = features.declared("service", "ROUTES")
+
+A feature has up to five parts with fixed names, each a module or a package:
+
+types    actions, events, errors, queries and their responses
+rules    its part of the state machine, which a version in `exchange.protocol` lists; no I/O
+service  what a node does for it: `ROUTES`, `CHANNELS`, `ACCOUNT_EVENTS`
+client   its namespace in the SDK: `LoansViewer` and `LoansTrader` for `loans`
+cli      its `COMMANDS`
+
+Each layer loads only its own part. docs/architecture.md walks through adding a feature.
+"""
+
+from collections.abc import Iterator
+from importlib import import_module
+from importlib.util import find_spec
+from types import ModuleType
+from typing import Any, Final, Literal
+
+NAMES: Final = (
+    "perpetuals",
+    "notes",
+    "loans",
+    "listings",
+    "staking",
+    "leases",
+    "names",
+    "rooms",
+)
+
+Part = Literal["types", "rules", "service", "client", "cli"]
+
+
+def load(feature: str, part: Part) -> ModuleType | None:
+    """Import one part of a feature; None if the feature has no such part."""
+    name = f"{__name__}.{feature}.{part}"
+    return None if find_spec(name) is None else import_module(name)
+
+
+def declared(part: Part, name: str) -> list[Any]:
+    """The items of the lists called `name` in this part of all features."""
+    return [item for feature in NAMES for item in getattr(load(feature, part), name, ())]
+
+
+def find_type(name: str) -> Any:
+    """An action, event or error of any feature, or one of their bounds, by its name.
+
+    It is the `__getattr__` of the modules in `exchange.types` that had them in earlier releases.
+    Errors: AttributeError.
+    """
+    if name[:1].isupper():
+        for feature in NAMES:
+            for module in _type_modules(feature):
+                if name in vars(module):
+                    return vars(module)[name]
+    raise AttributeError(f"neither the exchange nor a feature has a type {name!r}")
+
+
+def _type_modules(feature: str) -> Iterator[ModuleType]:
+    from pkgutil import iter_modules
+
+    types = load(feature, "types")
+    if types is not None:
+        yield types
+        for module in iter_modules(getattr(types, "__path__", [])):
+            yield import_module(f"{types.__name__}.{module.name}")

@@ -14,12 +14,15 @@
 docs/examples has more.
 """
 
+import sys
 from typing import TYPE_CHECKING
 
+from outcry import aliases
 from outcry.primitives import lazy_exports
 from outcry.primitives.compiled import prefer_compiled
 
 prefer_compiled()
+sys.meta_path.insert(0, aliases.MovedModules())
 
 if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import *  # noqa: F403

@@ -19,7 +19,7 @@ from typing import Any
 ModuleHooks = tuple[Callable[[str], Any], Callable[[], list[str]]]
 """The `__getattr__` and `__dir__` of a package."""
 
-_EXPORT = re.compile(r"^    from (\S+) import (\w+) as \2$", re.MULTILINE)
+_EXPORT = re.compile(r"^    from (\S+) import (?:\(\s+)?(\w+) as \2\b", re.MULTILINE)
 
 
 def as_imported(package: str) -> ModuleHooks:

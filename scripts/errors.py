@@ -42,6 +42,13 @@ RANGES: dict[str, tuple[str, set[str]]] = {
     "8": ("chat", {"chat"}),
     "9": ("devnet", {"devnet", "testing"}),
 }
+LOADED_BY = {
+    "types": "exchange",
+    "rules": "exchange",
+    "service": "node",
+    "client": "client",
+    "cli": "cli",
+}
 NOT_OF_NODES = ("client", "cli", "devnet", "testing")  # no API answers with their faults
 INTRODUCTION = """\
 # Errors
@@ -76,13 +83,14 @@ def _below(kind: type[Fault]) -> Iterator[type[Fault]]:
 
 
 def package_of(kind: type[Fault]) -> str:
-    """The package in which a fault is written."""
-    return kind.__module__.removeprefix("outcry.").split(".")[0]
+    """The package in which a fault is written; in a feature, the one that loads its part."""
+    package, *inside = kind.__module__.removeprefix("outcry.").split(".")
+    return LOADED_BY[inside[1]] if package == "features" else package
 
 
 def faults(names: list[str]) -> list[type[Fault]]:
     """Every fault of these packages that is raised itself: those with a code of their own."""
-    for name in names:
+    for name in {*names, "features"}:
         load(name)
     kinds = {
         kind

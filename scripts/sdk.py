@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Write what the SDK's classes define: the types of `client.synchronous`, and the reference in
+"""Write what the SDK's classes define: the types of `client.synchronous` and `client._features`,
+and the reference in
 docs/programming/sdk.md. `--check` compares."""
 
 import ast
@@ -15,40 +16,48 @@ from importlib import import_module
 from pathlib import Path
 from textwrap import dedent, indent
 
-from outcry.client import Chain, Stream, Trader, Viewer
+from outcry.client import Chain, Stream, Trader, Viewer, aliases
+from outcry.client._features import NamespaceAttribute, TraderFeatures, ViewerFeatures
+from outcry.client.namespace import Namespace, TraderNamespace
 from outcry.client.private_chat import Private
 from outcry.client.private_chat._listener import Listener
 from outcry.features.notes.client.shielded_wallet import Purse
 
 ROOT = Path(__file__).resolve().parent.parent
 TYPES = ROOT / "client" / "synchronous.pyi"
+FEATURE_TYPES = ROOT / "client" / "_features.pyi"
 PAGE = ROOT / "docs" / "programming" / "sdk.md"
 BEGIN = "<!-- reference: made by scripts/sdk.py -->\n"
 END = "<!-- /reference -->\n"
-CLASSES = [Viewer, Trader, Chain, Private, Purse, Stream, Listener]
+BASES = {Viewer: ViewerFeatures, Trader: TraderFeatures}
+NAMESPACES = {  # each class with the attribute by which programs reach it
+    member.kind: name
+    for base in BASES.values()
+    for name, member in vars(base).items()
+    if isinstance(member, NamespaceAttribute) and member.kind is not Namespace
+}
+CLASSES = [Viewer, Trader, *NAMESPACES, Chain, Private, Purse, Stream, Listener]
 HEADINGS = {  # of the reference, by the class that has the methods
     "Viewer": "Reading: `Viewer` and `Trader`",
     "Listener": "Public chat: `Viewer` and `Trader`",
-    "Futures": "Perpetual markets: `Viewer` and `Trader`",
-    "Pool": "The pool of private notes: `Viewer` and `Trader`",
-    "Loans": "Loans: `Viewer` and `Trader`",
     "Trader": "Connecting and signing: `Trader`",
     "Orders": "Orders",
-    "Positions": "Margin and positions",
     "Outcomes": "Outcomes",
     "Offers": "Private offers",
     "Money": "Deposits and withdrawals",
-    "Owner": "Accounts, names and rooms",
+    "Owner": "Accounts",
     "Renewing": "The trading key",
-    "Listings": "Opening markets",
-    "Bids": "Seized pledges, and exposed positions",
-    "Leases": "Files that validators store",
-    "Operator": "Validators",
+    **{
+        kind.__name__: f"`trader.{name}`"
+        if issubclass(kind, TraderNamespace)
+        else f"`viewer.{name}` and `trader.{name}`"
+        for kind, name in sorted(NAMESPACES.items(), key=lambda item: item[1])
+    },
     "TraderAliases": "Former names",
     "Private": "Private rooms: `Trader.private`",
-    "Purse": "Private payments: `purse`",
-    "Lender": "Lending: `purse`",
-    "Borrower": "Borrowing: `purse`",
+    "Purse": "Private payments: `notes.wallet`",
+    "Lender": "Lending: `notes.wallet`",
+    "Borrower": "Borrowing: `notes.wallet`",
     "Chain": "The EVM chain: `Trader.chain`",
     "Stream": "Streams: `stream`",
 }
@@ -61,7 +70,7 @@ BLOCKING = {
     "AsyncIterator": "Iterator",
     "AbstractAsyncContextManager": "AbstractContextManager",
 }
-PRELUDE = '''"""Types of `client.synchronous`, made by scripts/sdk.py of the classes behind it."""
+PRELUDE = '''"""Types of `client.{}`, made by scripts/sdk.py of the classes behind it."""
 
 # mypy: disable-error-code="override"
 
@@ -89,7 +98,9 @@ def methods(real: type, beside: type = object) -> Iterator[Method]:
         if owner in beside.__mro__ or not owner.__module__.startswith("outcry."):
             continue
         for name, member in vars(owner).items():
-            if name in seen | INSIDE or (name.startswith("_") and name != "__anext__"):
+            if name in seen | INSIDE or (
+                name.startswith("_") and name not in ("__anext__", "__call__")
+            ):
                 continue
             member = member.fget if isinstance(member, property) else member
             member = getattr(member, "__func__", member)
@@ -113,10 +124,46 @@ def stub() -> str:
     """`client/synchronous.pyi`."""
     needed: dict[str, tuple[str, str]] = {}
     bodies = [_class(real, needed) for real in CLASSES]
+    ours = {real.__name__ for real in CLASSES}
+    return _module(TYPES, bodies, {name: needed[name] for name in needed.keys() - ours})
+
+
+def feature_stub() -> str:
+    """`client/_features.pyi`."""
+    needed = {"Any": ("typing", "Any")}
+    bodies = [
+        f"class {base.__name__}:\n" + indent("\n".join(_of_features(base, needed)), "    ")
+        for base in BASES.values()
+    ]
+    others = ["class NamespaceAttribute:\n    kind: type[Any]", "class Alias: ..."]
+    return _module(FEATURE_TYPES, [*others, *bodies], needed)
+
+
+def _of_features(
+    base: type, needed: dict[str, tuple[str, str]], *, is_async: bool = True
+) -> list[str]:
+    """The namespaces of `ViewerFeatures` or `TraderFeatures`, and the released names of methods."""
+    kinds = {
+        name: member.kind
+        for name, member in vars(base).items()
+        if isinstance(member, NamespaceAttribute) and member.kind is not Namespace
+    }
+    needed |= {kind.__name__: (kind.__module__, kind.__name__) for kind in kinds.values()}
+    lines = [f"@property\ndef {name}(self) -> {kind.__name__}: ..." for name, kind in kinds.items()]
+    released = aliases.VIEWER_METHODS if base is ViewerFeatures else aliases.TRADER_METHODS
+    for name, path in released.items():
+        namespace, _, own = path.partition(".")
+        [method] = [item for item in methods(kinds[namespace]) if item.name == own]
+        prefix = "async " if is_async and isinstance(method.node, ast.AsyncFunctionDef) else ""
+        lines.append(prefix + _signature(method, needed).replace(own, name, 1))
+    return lines
+
+
+def _module(path: Path, bodies: list[str], needed: dict[str, tuple[str, str]]) -> str:
     lines = sorted({f"from {module} import {name}" for module, name in needed.values()})
-    made = PRELUDE + "\n".join(lines) + "\n\n" + "\n\n".join(bodies) + "\n"
+    made = PRELUDE.format(path.stem) + "\n".join(lines) + "\n\n" + "\n\n".join(bodies) + "\n"
     for command in (["check", "--fix", "-q", "--select", "I,UP"], ["format", "-q"]):
-        run = [sys.executable, "-m", "ruff", *command, "--stdin-filename", str(TYPES), "-"]
+        run = [sys.executable, "-m", "ruff", *command, "--stdin-filename", str(path), "-"]
         made = subprocess.run(run, input=made, capture_output=True, text=True, check=True).stdout
     return made
 
@@ -131,6 +178,8 @@ def _class(real: type, needed: dict[str, tuple[str, str]]) -> str:
                     given = ast.parse(kind if isinstance(kind, str) else kind.__name__).body[0]
                     lines.append(f"{name}: {_typed(given, owner.__module__, needed)}")
     lines += [_signature(method, needed) for method in methods(real, base)]
+    if real in BASES:
+        lines += _of_features(BASES[real], needed, is_async=False)
     if "__next__" in "".join(lines):
         lines.insert(0, "def __iter__(self) -> Self: ...")
         needed["Self"] = "typing", "Self"
@@ -171,9 +220,8 @@ def _typed(node: ast.AST | None, module: str, needed: dict[str, tuple[str, str]]
     """A part of a signature in blocking terms; the names in it are `needed`."""
     assert node is not None
     text = re.sub("|".join(BLOCKING), lambda found: BLOCKING[found[0]], ast.unparse(node))
-    ours = {real.__name__ for real in CLASSES}
     for name in re.findall(r"\b[A-Z]\w*", text):
-        if name not in ours and (found := _origin(name, module)):
+        if found := _origin(name, module):
             needed[name] = found
     return text
 
@@ -209,10 +257,10 @@ def reference() -> str:
     """
     parts: dict[str, list[list[Method]]] = {name: [] for name in HEADINGS}
     entries: dict[tuple[str, str], list[Method]] = {}
-    for real in (Viewer, Trader, Private, Purse, Chain, Stream):
+    for real in (Viewer, Trader, *NAMESPACES, Private, Purse, Chain, Stream):
         family = "Viewer" if issubclass(real, Viewer) else real.__name__
         for method in methods(real, Viewer if real is Trader else object):
-            if method.name.startswith("_"):
+            if method.name == "__anext__" or (real in NAMESPACES and method.owner is not real):
                 continue
             entry = entries.setdefault((family, method.about), [])
             if not entry:
@@ -244,7 +292,9 @@ def _call(method: Method, given: str) -> str:
     prefix = "await " if isinstance(method.node, ast.AsyncFunctionDef) else ""
     if manager:
         prefix = "async with " if manager[1] else "with "
-    return method.name if "property" in method.marks else f"{prefix}{method.name}({given})"
+    name = ".".join(filter(None, [NAMESPACES.get(method.owner), method.name]))
+    name = name.removesuffix(".__call__")
+    return name if "property" in method.marks else f"{prefix}{name}({given})"
 
 
 def _result(method: Method) -> str:
@@ -298,7 +348,8 @@ def page_with_reference(text: str) -> str:
 
 
 def main() -> int:
-    wanted = {TYPES: stub(), PAGE: page_with_reference(PAGE.read_text())}
+    wanted = {TYPES: stub(), FEATURE_TYPES: feature_stub()}
+    wanted[PAGE] = page_with_reference(PAGE.read_text())
     stale = [path for path, text in wanted.items() if not path.exists() or path.read_text() != text]
     if "--check" in sys.argv[1:]:
         for path in stale:

@@ -203,7 +203,10 @@ def broad_except(_path: Path, source: str) -> Iterator[str]:
 
 
 def printing(path: Path, source: str) -> Iterator[str]:
-    if path.parts[0] in {"cli", "benchmarks"}:
+    if path.parts[0] in {"cli", "benchmarks"} or path.with_suffix("").parts[:3:2] == (
+        "features",
+        "cli",
+    ):
         return
     for node in nodes(source):
         if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "print":

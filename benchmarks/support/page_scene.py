@@ -42,7 +42,7 @@ class Scene:
 
     def price(self, ppm: int) -> str:
         """The price so far from the mark."""
-        mark = self.trader.perpetual(MARKET).mark or 0
+        mark = self.trader.perpetuals.market(MARKET).mark or 0
         return str(self.trader.grid(MARKET).price_text(mark + mark * ppm // _PPM))
 
     def take_position(self, exit_ppm: int = EXIT_PPM) -> None:
@@ -50,7 +50,7 @@ class Scene:
         trader = self.trader
         trader.confirm(trader.buy(MARKET, POSITION))
         exits = {"take_profit": self.price(exit_ppm), "stop_loss": self.price(-exit_ppm)}
-        trader.confirm(trader.protect(MARKET, **exits))
+        trader.confirm(trader.perpetuals.protect(MARKET, **exits))
         bid = trader.order(MARKET, "buy", SIZE, self.price(-exit_ppm // 2))
         ask = trader.order(MARKET, "sell", SIZE, self.price(exit_ppm // 2))
         trader.confirm(trader.batch([bid, ask]))
@@ -81,6 +81,6 @@ def open_scene(cluster: Cluster, build: Path | None = None) -> Iterator[Scene]:
         stack.enter_context(busy_market(last, MARKET, maker.secret, taker.secret))
         trader = stack.enter_context(Trader.connect(first, Wallet.from_hex(own.secret)))
         trader.confirm(trader.authorize())
-        trader.confirm(trader.add_margin("USD", MARGIN))
+        trader.confirm(trader.perpetuals.add_margin("USD", MARGIN))
         yield Scene(f"{url}#/trade/{MARKET}", trader, own)
         trader.confirm(trader.cancel_all())

@@ -6,8 +6,8 @@ from typing import Any
 import typer
 from typer.core import TyperGroup
 
-from outcry.cli.registry import fill_lines
 from outcry.cli._option_groups import App
+from outcry.cli.registry import fill_lines
 
 _MODULE = "outcry.cli.devnet.commands"
 

@@ -65,7 +65,7 @@ def _observe(node: str) -> "Survey":
     from outcry.features.notes.cli.shielded_wallet import with_viewer
     from outcry.primitives.notes.entries import decode_entry
 
-    log = with_viewer(node, lambda viewer, line: viewer.pool_log(progress=line))
+    log = with_viewer(node, lambda viewer, line: viewer.notes.log(progress=line))
     with counted("entries", len(log)) as seen:
         found = survey([decode_entry(wire) for wire in log], seen)
     if not found.rows:

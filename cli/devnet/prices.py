@@ -134,7 +134,7 @@ async def _steer(cluster: "Cluster", asset: str, told: str) -> list[dict[str, st
         with trio.move_on_after(INDEX_S_MAX) as waiting:
             while view.index != ticks:
                 await trio.sleep(POLL_S)
-                view = await viewer.perpetual(view.symbol)
+                view = await viewer.perpetuals.market(view.symbol)
         if waiting.cancelled_caught:
             say("the index has not followed yet; see why with: outcry oracle status")
         return [_row(viewer, view)]

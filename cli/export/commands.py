@@ -180,7 +180,7 @@ async def _entries(
         for market in viewer.symbols()
     ]
     streams += [private_trades(viewer, address, account) for address, account in known.items()]
-    if viewer.perpetual_symbols():
+    if viewer.perpetuals.symbols():
         streams += [margin_entries(viewer, address, account) for address, account in known.items()]
     if viewer.genesis.exchange.pays_notes and known:
         streams.append(pool_entries(viewer, known))
@@ -196,7 +196,7 @@ async def _entries(
 
 async def _warn_forgotten(viewer: "Viewer", span: Span) -> None:
     """Warn if the node's history begins later than the span."""
-    for market in viewer.symbols() + viewer.perpetual_symbols():
+    for market in viewer.symbols() + viewer.perpetuals.symbols():
         since_ms = await forgotten_until(viewer, market)
         if since_ms is not None and since_ms > span.start_ms:
             say(

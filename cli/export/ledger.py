@@ -89,7 +89,9 @@ async def margin_entries(viewer: "Viewer", address: bytes, account: str) -> Asyn
     """
     before = None
     half: Entry | None = None  # of a sale of collateral, which has two entries
-    while page := await viewer.account_margin_history(address, limit=PAGE_ROWS, before=before):
+    while page := await viewer.perpetuals.account_margin_history(
+        address, limit=PAGE_ROWS, before=before
+    ):
         for item in page:
             if item.kind != "collateral":
                 for entry in _of_margin(viewer, item, account):
@@ -162,8 +164,8 @@ async def pool_entries(viewer: "Viewer", accounts: dict[bytes, str]) -> AsyncIte
     from outcry.client import text
     from outcry.primitives.notes.entries import decode_entry
 
-    pool, tokens = await viewer.pool(), viewer.genesis.exchange.tokens
-    log = await viewer.pool_log() if pool.entries else []
+    pool, tokens = await viewer.notes.pool(), viewer.genesis.exchange.tokens
+    log = await viewer.notes.log() if pool.entries else []
     for number in reversed(range(len(log))):
         item = decode_entry(log[number])
         for kind, address, sides in _pool_moves(item, [one.fee for one in pool.tokens]):

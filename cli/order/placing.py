@@ -96,7 +96,7 @@ def send_placing(
                     more = await placing.tell(told) if placing.tell else []
                 if placing.follow is not None:
                     await placing.follow(told)
-            return told, _lines(told, trader.perpetual_symbols()) + more
+            return told, _lines(told, trader.perpetuals.symbols()) + more
 
     with sending_may_end():
         told, lines = run(send)

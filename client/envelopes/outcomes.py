@@ -4,8 +4,8 @@ An outcome is told as it is. If a node fails while it is asked something about t
 outcome still stands: no fault of that question takes its place.
 """
 
-from abc import abstractmethod
 from contextlib import suppress
+from typing import TYPE_CHECKING, cast
 
 import trio
 
@@ -34,6 +34,9 @@ from outcry.client.transport.polling import poll
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.types.actions import Action
 
+if TYPE_CHECKING:
+    from outcry.client.trader import Trader
+
 EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # likewise, for what has to become old on the EVM chain first
 SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
@@ -49,12 +52,6 @@ class Outcomes(Renewing):
     address: bytes
     _number: int
     _is_insisting: bool
-
-    @abstractmethod
-    async def _explained_by_margin(
-        self, action: Action, code: str, whose: str
-    ) -> tuple[str, str] | None:
-        """As `_explained`, if the refusal is about margin or a position."""
 
     async def confirm(
         self, sent: Submission | bytes, *, deadline_s: float | None = None
@@ -151,7 +148,7 @@ class Outcomes(Renewing):
         whose = subaccount_option(self._number)
         need = need_of(action, self.genesis.exchange, self._known) if code == FUNDS else None
         if need is None:
-            if told := await self._explained_by_margin(action, code, whose):
+            if told := await cast("Trader", self).perpetuals._explain(action, code, whose):
                 return told
             order = order_of(action)
             market = self._known[order.market].symbol if order else ""

@@ -23,7 +23,6 @@ from outcry.exchange.types.actions import (
     Place,
     PlaceUntil,
     Side,
-    TopUp,
     Transfer,
     Twap,
     Withdraw,
@@ -42,6 +41,7 @@ from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.scopes import Scope
 from outcry.features.notes.types.actions import Shield
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate
+from outcry.features.staking.types.actions import TopUp
 
 FUNDS, KEY = InsufficientFunds.code, KeyNotAuthorized.code
 

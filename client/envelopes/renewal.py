@@ -17,10 +17,9 @@ from outcry.client._logs import get_logger
 from outcry.client.envelopes.submission import Submission, Submitter
 from outcry.client.faults import RefusedByNode
 from outcry.client.viewer import Viewer
-from outcry.client.wallet import Wallet
+from outcry.client.wallet import AUTHORIZED_S, Wallet
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.faults import KeyNotAuthorized, UnknownAccount
-from outcry.features.staking.client import AUTHORIZED_S
 
 log = get_logger(__name__)
 

@@ -33,20 +33,12 @@ from outcry.client.views import AccountView, EnvelopeView, Status
 from outcry.client.wallet import Wallet
 from outcry.exchange.admission import check_actions, version_of
 from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
-from outcry.exchange.types.actions import (
-    Action,
-    Fence,
-    Join,
-    Place,
-    PlaceUntil,
-    Reduce,
-    Replace,
-    RotateKeys,
-)
+from outcry.exchange.types.actions import Action, Fence, Place, PlaceUntil, Reduce, Replace
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, check_receipt
 from outcry.features.perpetuals.types.responses import OwnMargins
+from outcry.features.staking.types.actions import Join, RotateKeys
 from outcry.features.staking.types.resolutions import OpenPool
 from outcry.primitives.codec import Malformed
 from outcry.primitives.sealing import Group

@@ -24,6 +24,8 @@ from typing import Any, ClassVar
 
 from anyio.from_thread import BlockingPortal
 
+from outcry.client._features import Alias, NamespaceAttribute
+from outcry.client.namespace import Namespace
 from outcry.client.styles.portal import PORTALS, Body
 
 Work = Callable[[], Awaitable[Any]]
@@ -154,6 +156,19 @@ class Face:
         return sorted({*super().__dir__(), *(n for n in dir(self._real) if n[0] != "_")})
 
 
+class _NamespaceOfFace:
+    """A feature's namespace in a face's style. On the class it is what the real class has."""
+
+    def __init__(self, real: type, name: str) -> None:
+        self._real, self._name = real, name
+
+    def __get__(self, face: Face | None, _owner: type | None = None) -> Any:
+        if face is not None:
+            return face._style.show(getattr(face._real, self._name))
+        member = getattr(self._real, self._name)
+        return _method(self._name, member) if callable(member) else self
+
+
 def _next(face: Face) -> Any:
     try:
         return face._style.wait(lambda: anext(face._real))
@@ -173,7 +188,7 @@ Awaited.steps = {"__aiter__": lambda face: face, "__anext__": _anext}
 def _acts(real: type) -> bool:
     """Whether objects of a class do something that takes time; all else are values."""
     members = inspect.getmembers_static(real, inspect.iscoroutinefunction)
-    return issubclass(real, AsyncIterator) or any(name[0] != "_" for name, _ in members)
+    return issubclass(real, AsyncIterator | Namespace) or any(name[0] != "_" for name, _ in members)
 
 
 @cache
@@ -181,7 +196,7 @@ def face_of(real: type, style: type[Style]) -> type[Face]:
     """The class that shows objects of the class `real` in a style."""
     found: dict[str, Any] = {"__doc__": real.__doc__, "__module__": style.home}
     for name, member in inspect.getmembers_static(real):
-        if not name.startswith("_"):
+        if not name.startswith("_") or name == "__call__":
             found[name] = _shown(real, name, member, style)
     if issubclass(real, AsyncIterator):
         found |= style.steps
@@ -192,6 +207,10 @@ def _shown(real: type, name: str, member: Any, style: type[Style]) -> Any:
     """One member of a class, as its face has it."""
     if isinstance(member, staticmethod):
         return member
+    if isinstance(member, Alias):
+        member = getattr(real, name)
+    if isinstance(member, NamespaceAttribute):
+        return _NamespaceOfFace(real, name)
     if isinstance(member, property):
         return property(
             lambda face: face._style.show(getattr(face._real, name)), doc=member.__doc__
@@ -203,7 +222,10 @@ def _shown(real: type, name: str, member: Any, style: type[Style]) -> Any:
             return style.connecting(lambda: member.__get__(None, real)(*given, **named))
 
         return classmethod(connect)
+    return _method(name, member)
 
+
+def _method(name: str, member: Callable[..., Any]) -> Callable[..., Any]:
     @wraps(member)
     def method(face: Face, *given: Any, **named: Any) -> Any:
         return face._style.show(getattr(face._real, name)(*given, **named))

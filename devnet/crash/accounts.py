@@ -67,7 +67,7 @@ class Accounts:
         """Those of the accounts that were noted, and held a position before or hold one now."""
         found = []
         for address, before in self._before.items():
-            after = (await self._viewer.account_margins(parse_address(address)))[0]
+            after = (await self._viewer.perpetuals.account_margins(parse_address(address)))[0]
             if self._sizes(before) or self._sizes(after):
                 found.append(await self._fate(address, before, after))
         return found
@@ -95,7 +95,7 @@ class Accounts:
         """What has changed an account's margin after the block at `height`."""
         found: list[MarginEntryView] = []
         for _ in range(HISTORY_PAGES_MAX):
-            page = await self._viewer.account_margin_history(
+            page = await self._viewer.perpetuals.account_margin_history(
                 parse_address(address), limit=PAGE_ROWS, before=found[-1].number if found else None
             )
             newer = [entry for entry in page if entry.height > height]
@@ -109,7 +109,7 @@ class Accounts:
         found: list[MarginView] = []
         for address in addresses:
             try:
-                found += await self._viewer.account_margins(parse_address(address))
+                found += await self._viewer.perpetuals.account_margins(parse_address(address))
             except RefusedByNode as fault:
                 if fault.code != _UNKNOWN_ACCOUNT:
                     raise

@@ -28,7 +28,9 @@ async def count_now(viewer: Viewer) -> InsuranceView:
     Errors: those of `client`.
     """
     height, until = (await viewer.status()).height, trio.current_time() + COUNT_S_MAX
-    while (funds := await viewer.insurance()).height < height and trio.current_time() < until:
+    while (
+        funds := await viewer.perpetuals.insurance()
+    ).height < height and trio.current_time() < until:
         await trio.sleep(POLL_S)
     return funds
 

@@ -158,7 +158,7 @@ class _Crowd:
 
     async def _trade(self, wanted: Sequence[Holder]) -> bool:
         """Let all meet at the mark with the lots that they lack; whether one side has all."""
-        self._view = await self._viewer.perpetual(self._view.symbol)
+        self._view = await self._viewer.perpetuals.market(self._view.symbol)
         if self._view.state != "good":
             return False
         lacking = await self._lacking(wanted)
@@ -180,7 +180,7 @@ class _Crowd:
 
     async def _close(self) -> None:
         """Close positions against each other, in whichever market they are."""
-        margins = {name: await trader.margin() for name, trader in self._members.items()}
+        margins = {name: await trader.perpetuals.margin() for name, trader in self._members.items()}
         for view in await self._viewer.perpetuals():
             if view.id == self._view.id:
                 self._view = view

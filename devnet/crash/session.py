@@ -313,7 +313,9 @@ class _Crash:
         found: list[LiquidationView] = []
         for _ in range(LIQUIDATION_PAGES_MAX):
             before = found[-1].number if found else None
-            page = await self._viewer.liquidations(market, limit=PAGE_ROWS, before=before)
+            page = await self._viewer.perpetuals.liquidations(
+                market, limit=PAGE_ROWS, before=before
+            )
             new = [
                 row
                 for row in page

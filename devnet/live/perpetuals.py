@@ -50,7 +50,7 @@ async def fill_margin(trader: Trader, view: PerpetualView, dollars: int = MARGIN
     token = view.quote_token
     wanted = dollars * 10 ** trader.genesis.exchange.tokens[token].decimals
     free = sum(item.free for item in await trader.balances() if item.token == token)
-    units = min(free, wanted - (await trader.margin()).value)
+    units = min(free, wanted - (await trader.perpetuals.margin()).value)
     if units > 0:
         await trader.confirm(await trader.batch([AddMargin(token, units)]))
 
@@ -72,8 +72,8 @@ class PerpetualMaker(Maker):
 
     async def look(self) -> None:
         """Learn the index, and what the account holds. Errors: those of `Trader.margin`."""
-        margin = await self._trader.margin()
-        self._index.view = await self._trader.perpetual(self._grid.symbol)
+        margin = await self._trader.perpetuals.margin()
+        self._index.view = await self._trader.perpetuals.market(self._grid.symbol)
         if self._first_value is None:
             self._first_value = margin.value
         self.excess = lots_held(margin, self._grid.symbol)
@@ -100,6 +100,6 @@ class PerpetualTaker(Taker):
         order = await super()._wanted(tokens * TAKEN_TIMES, coin) if self._index.is_good else None
         if order is None:
             return None
-        position = lots_held(await self._trader.margin(), self._grid.symbol)
+        position = lots_held(await self._trader.perpetuals.margin(), self._grid.symbol)
         side = side_within(order.side, order.size, position, self._lots(POSITION_DOLLARS_MAX))
         return self._order(side, limit_taken(side, self._price()), order.size, Lifetime.IOC)

@@ -67,7 +67,7 @@ class Cheat:
             self._forfeits += [event for event in forfeits if event.reason == "proof"]
 
     async def _spend(self, proof: bytes) -> Spend:
-        pool = await self._trader.pool()
+        pool = await self._trader.notes.pool()
         fee = pool.tokens[self._token].fee
         return Spend(
             root=bytes.fromhex(pool.root.removeprefix("0x")),

@@ -86,7 +86,7 @@ async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress)
     names = [f"private payer {number}" for number in range(size)]
     async with AsyncExitStack() as stack:
         viewer = await stack.enter_async_context(Viewer.connect(carriers))
-        if not (await viewer.pool()).is_open:
+        if not (await viewer.notes.pool()).is_open:
             raise NoPool
         funded = open_traders(cluster, dict.fromkeys(names, (DOLLAR_TOKEN,)), progress)
         traders = await stack.enter_async_context(funded)
@@ -101,7 +101,7 @@ async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress)
         paying = _Paying(scenario, people, cheat, progress)
         seconds = await paying.run()
         checks = [*await paying.check(), await _check_nodes(cluster, viewer, len(running))]
-        carried = _carried(cluster, await viewer.pool_log(), people)
+        carried = _carried(cluster, await viewer.notes.log(), people)
     return ScenarioReport(
         payments=len(paying.took_s),
         seconds=round(seconds, 1),

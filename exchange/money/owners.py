@@ -27,12 +27,13 @@ from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.action_context import ActionContext, Handler
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.switches import Switches
-from outcry.exchange.types.actions import CancelAfter, CloseAccount, Leave, Withdraw
+from outcry.exchange.types.actions import CancelAfter, CloseAccount, Withdraw
 from outcry.exchange.types.block import Entry, EntryKind
 from outcry.exchange.types.events import AccountClosed, Authorized
 from outcry.exchange.types.faults import AccountBound, StateCorrupt
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.staking.rules.stakes import Staking
+from outcry.features.staking.types.actions import Leave
 
 
 class Owners(Feature):

@@ -3,7 +3,7 @@
     NEWEST                       # the highest that this program knows
     VERSIONS[1].digest           # 32 bytes that name the rules of version 2
 
-A network goes over to a version with an epoch, and every block is executed by the rules of its
+A network upgrades to a version with an epoch, and every block is executed by the rules of its
 time. A file says what its version changes, and nothing else says so.
 """
 
@@ -30,3 +30,11 @@ VERSIONS: Final[tuple[Rules, ...]] = (
 """All that this program knows, ascending from 1 without a gap."""
 
 NEWEST: Final = len(VERSIONS)
+
+FEATURE_OF: Final = {
+    action: feature
+    for rules in VERSIONS
+    for feature in rules.features
+    for action in feature.actions
+}
+"""The feature that carries out each kind of action."""

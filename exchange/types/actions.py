@@ -1,19 +1,18 @@
-"""What traders and operators can ask for. An envelope carries a list of these, done in order.
+"""The actions on accounts, money and spot orders. An envelope carries a list of actions.
 
 Prices are in ticks, sizes in lots, amounts in units of the token (see `genesis.Market`).
 """
 
 from enum import IntEnum
-from typing import Annotated, ClassVar
+from typing import TYPE_CHECKING, Annotated, ClassVar
 
 import msgspec
 
+from outcry import features
 from outcry.exchange.types.genesis import MARKETS_ITEMS_MAX, Units
-from outcry.exchange.types.registration import ValidatorKeys, check_keys
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.subaccounts import AccountNumber
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.ipfs.cid import CID_BYTES
 
 ACTIONS_ITEMS_MAX = 64  # more in one envelope: refused with E101
 CLIENT_ID_CHARS_MAX = 36  # longer client order ids: refused with E101
@@ -23,14 +22,9 @@ SWITCH_MS_MAX = 24 * 3_600_000  # a longer silence: refused with E101
 SPAN_MS_MAX = 24 * 3_600_000  # an order that is to be worked off for longer: refused with E101
 EXITS_ITEMS_MAX = 2  # more exits of one entry: refused with E101
 SLICES_MAX = 1_000  # an order in more slices: refused with E101
-LEASE_BYTES_MAX = 2**30  # a larger file to be kept by validators: refused with E101
 RATE_PPM_MAX = 500_000  # a larger part of a market's volume: refused with E101
-ABOUT_CHARS_MAX = 200  # a longer text about a room: refused with E101
-SLOW_MS_MAX = 3_600_000  # a longer pause between two messages of an account: refused with E101
-KEEP_HOURS_MAX = 87_600  # ten years; to keep messages for longer: refused with E101
 MARKETS_EVER_ITEMS_MAX = 4_096  # of one network, closed ones included; an action that names another
 #                                 market is refused with E101
-MODERATORS_ITEMS_MAX = 16  # more moderators of a room: refused with E101
 
 MarketId = Annotated[int, msgspec.Meta(ge=0, lt=MARKETS_EVER_ITEMS_MAX)]
 TokenId = Annotated[int, msgspec.Meta(ge=0, lt=16)]
@@ -39,17 +33,6 @@ PositivePrice = Annotated[int, msgspec.Meta(ge=1, le=PRICE_TICKS_MAX)]
 Size = Annotated[int, msgspec.Meta(ge=1, le=SIZE_LOTS_MAX)]
 SpanMs = Annotated[int, msgspec.Meta(ge=1_000, le=SPAN_MS_MAX)]
 ClientId = Annotated[str, msgspec.Meta(max_length=CLIENT_ID_CHARS_MAX, pattern=r"^[\x21-\x7e]*$")]
-# ASCII alone, so that nobody looks like somebody else; "$" would let a line feed at the end pass.
-PersonName = Annotated[str, msgspec.Meta(pattern=r"^([a-z][a-z0-9_]{2,19})?\Z")]
-RoomName = Annotated[str, msgspec.Meta(pattern=r"^[a-z][a-z0-9-]{2,19}\Z")]
-# Neither control characters and line breaks, nor signs that turn the direction of what follows.
-About = Annotated[
-    str,
-    msgspec.Meta(
-        max_length=ABOUT_CHARS_MAX,
-        pattern=r"^[^\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]*\Z",
-    ),
-]
 
 
 class Action(Record):
@@ -157,53 +140,6 @@ class Withdraw(Action, tag=5):
     units: Units
     recipient: Bytes20
     fee: Unsigned = 0
-
-
-class Join(Action, tag=6):
-    """Register a validator with these keys, and bond `stake` free units of the stake token."""
-
-    scope = Scope.STAKE
-    is_slow = True
-
-    keys: ValidatorKeys
-    stake: Units
-
-    def prove(self, account: bytes, network: bytes) -> None:
-        """Errors: `BadKeys`."""
-        check_keys(self.keys, account, network)
-
-
-class TopUp(Action, tag=7):
-    """Bond `units` more."""
-
-    scope = Scope.STAKE
-
-    units: Units
-
-
-class Leave(Action, tag=8):
-    """End the registration: the stake is free some epochs after the validator is in no set."""
-
-    scope = Scope.STAKE
-
-
-class Unjail(Action, tag=9):
-    """Ask to be released from jail; granted at the end of an epoch, once the time is served."""
-
-    scope = Scope.STAKE
-
-
-class RotateKeys(Action, tag=10):
-    """Replace the validator's keys, name and address; in force with the next set."""
-
-    scope = Scope.STAKE
-    is_slow = True
-
-    keys: ValidatorKeys
-
-    def prove(self, account: bytes, network: bytes) -> None:
-        """Errors: `BadKeys`."""
-        check_keys(self.keys, account, network)
 
 
 class Commit(Action, tag=11):
@@ -417,59 +353,6 @@ class CloseAccount(Action, tag=23):
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
 
 
-class Lease(Action, tag=42):
-    """Have validators keep the file `cid` of `size` bytes for so many epochs more, after the one
-    that runs. `pieces` is the root of the tree over its pieces. See `features.leases.rules`."""
-
-    scope = Scope.TRANSFER | Scope.CHAT
-
-    cid: Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
-    size: Annotated[int, msgspec.Meta(ge=1, le=LEASE_BYTES_MAX)]
-    pieces: Bytes32
-    epochs: Annotated[int, msgspec.Meta(ge=1, le=2**32)]
-
-
-class EndLease(Action, tag=43):
-    """Have the file `cid` kept no more."""
-
-    scope = Scope.TRANSFER | Scope.CHAT
-
-    cid: Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
-
-
-class TakeName(Action, tag=45):
-    """Call the owner `name` from now on, or nothing if it is empty. See `features.names.rules`."""
-
-    scope = Scope.TRANSFER | Scope.CHAT
-
-    name: PersonName
-
-
-class SetRoom(Action, tag=46):
-    """Open a community room, or change one's own. See `features.rooms.rules`.
-
-    `about` says what it is for. An account waits `slow_ms` between two messages there, and what is
-    said is deleted after `keep_hours`; 0 is as late as possible. So no pause is longer than what
-    the room remembers. The `moderators` look after it, beside the owner.
-    """
-
-    scope = Scope.TRANSFER | Scope.CHAT
-
-    name: RoomName
-    about: About
-    slow_ms: Annotated[int, msgspec.Meta(ge=0, le=SLOW_MS_MAX)]
-    keep_hours: Annotated[int, msgspec.Meta(ge=0, le=KEEP_HOURS_MAX)]
-    moderators: Annotated[list[Bytes20], msgspec.Meta(max_length=MODERATORS_ITEMS_MAX)]
-
-
-class CloseRoom(Action, tag=47):
-    """End a community room of one's own."""
-
-    scope = Scope.TRANSFER | Scope.CHAT
-
-    name: RoomName
-
-
 def market_of(action: Action) -> int | None:
     """The market that an action names, itself or by its order; None if it names none."""
     order = getattr(action, "order", None) or getattr(action, "entry", None)
@@ -488,3 +371,7 @@ def needs_wide_markets(action: Action) -> bool:
     return (named is not None and named >= MARKETS_ITEMS_MAX) or any(
         needs_wide_markets(item) for item in inner if isinstance(item, Action)
     )
+
+
+if not TYPE_CHECKING:  # released programs import the features' types from here
+    __getattr__ = features.find_type

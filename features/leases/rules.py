@@ -18,14 +18,19 @@ from dataclasses import dataclass
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.actions import EndLease, Lease
 from outcry.exchange.types.block import EpochInput
-from outcry.exchange.types.events.leases import Leased, LeaseEnded
-from outcry.exchange.types.genesis import ExchangeGenesis
-from outcry.features.leases.types import LeaseDiffers, LeasesFull, UnknownLease
+from outcry.features.leases.types import (
+    EndLease,
+    Lease,
+    Leased,
+    LeaseDiffers,
+    LeaseEnded,
+    LeasesFull,
+    UnknownLease,
+)
+from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
@@ -94,7 +99,7 @@ class LeasesRecord(Record):
     ending: list[tuple[Unsigned, list[Unsigned]]]
 
 
-class Leases(Feature):
+class Leases(StakedFeature):
     """All leases of an exchange in epoch `epoch`. What is paid goes from the free balance of token
     `token` to the pool of the validators' rewards."""
 
@@ -117,11 +122,6 @@ class Leases(Feature):
         self._ending: dict[int, dict[int, LeasedFile]] = {}  # by their last epoch
         self._without_key: dict[int, LeasedFile] = {}
         self._bytes = self._free_files = self._free_bytes = 0
-
-    @classmethod
-    def is_in(cls, genesis: ExchangeGenesis) -> bool:
-        """Validators who stake nothing would lose nothing by keeping nothing."""
-        return genesis.staking is not None
 
     def __len__(self) -> int:
         return len(self._all)

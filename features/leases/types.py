@@ -1,12 +1,18 @@
-"""Why validators do not store a file.
+"""The actions, events, errors and queries of leases."""
 
-ActionFault
-  LeasesFull        E270
-  UnknownLease      E271
-  LeaseDiffers      E272
-"""
+from typing import Annotated
 
+import msgspec
+
+from outcry.answers.parameters import GivenCid, GivenHex20
+from outcry.answers.queries import Query
+from outcry.answers.texts import Cid, Hex20, Number
+from outcry.exchange.types.actions import Action
+from outcry.exchange.types.events.base import Event
 from outcry.exchange.types.faults.orders import ActionFault
+from outcry.exchange.types.scopes import Scope
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
+from outcry.primitives.ipfs.cid import CID_BYTES
 
 
 class LeasesFull(ActionFault, code="E270"):
@@ -28,3 +34,112 @@ class LeaseDiffers(ActionFault, code="E272"):
     """The account has leased this file with another size or other pieces."""
 
     advice = "lease the identical file, or end the old lease: outcry file end-lease"
+
+
+class Leased(Event, tag=72, gc=False):
+    """Lease `lease` of the file `cid` runs up to and including the epoch `last`.
+
+    It is a new one, or one that runs for longer now; `units` of the stake token were paid.
+    """
+
+    source: Bytes32
+    account: Bytes20
+    lease: Unsigned
+    cid: bytes
+    size: Unsigned
+    pieces: Bytes32
+    last: Unsigned
+    units: Unsigned
+
+
+class LeaseEnded(Event, tag=73, gc=False):
+    """Validators keep the file no more: its time is over, or its owner has said so."""
+
+    lease: Unsigned
+    account: Bytes20
+    cid: bytes
+
+
+LEASE_BYTES_MAX = 2**30  # a larger file to be kept by validators: refused with E101
+
+
+class Lease(Action, tag=42):
+    """Have validators keep the file `cid` of `size` bytes for so many epochs more, after the one
+    that runs. `pieces` is the root of the tree over its pieces. See `features.leases.rules`."""
+
+    scope = Scope.TRANSFER | Scope.CHAT
+
+    cid: Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
+    size: Annotated[int, msgspec.Meta(ge=1, le=LEASE_BYTES_MAX)]
+    pieces: Bytes32
+    epochs: Annotated[int, msgspec.Meta(ge=1, le=2**32)]
+
+
+class EndLease(Action, tag=43):
+    """Have the file `cid` kept no more."""
+
+    scope = Scope.TRANSFER | Scope.CHAT
+
+    cid: Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
+
+
+class LeaseView(msgspec.Struct, frozen=True):
+    """A lease: validators store a file of `size` bytes until the epoch `last` ends, at about
+    `until_ms`.
+
+    `keepers` are the names of these validators. They are drawn within an epoch; until then it is
+    empty.
+    """
+
+    cid: Cid
+    account: Hex20
+    size: Number
+    last: Number
+    until_ms: Number
+    is_free: bool
+    keepers: list[str]
+
+
+class LeasesOfAccount(msgspec.Struct, frozen=True):
+    """The leases of an account, oldest first, and what leases cost. An epoch has `epoch_ms`.
+
+    An owner leases `free_bytes` without charge, and uses `free_bytes_used` of them. More costs
+    `units_per_gib` units of `token` for each GiB and epoch; if that is 0, no more is sold.
+    """
+
+    account: Hex20
+    leases: list[LeaseView]
+    epoch_ms: Number
+    free_bytes: Number
+    free_bytes_used: Number
+    token: str
+    units_per_gib: Number
+
+
+class LeasesOfFile(msgspec.Struct, frozen=True):
+    """The leases of a file, by the addresses of their accounts. If `next` is not null, there are
+    more: ask again with `after` = `next`."""
+
+    leases: list[LeaseView]
+    next: Hex20 | None = None
+
+
+class AccountQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    account: GivenHex20
+
+
+class FileQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    cid: GivenCid
+    after: GivenHex20 | None = None
+
+
+LEASES = Query(
+    "/v1/leases", "The leases of an account, and what leases cost", LeasesOfAccount, AccountQuery
+)
+FILE_LEASES = Query(
+    "/v1/leases/{cid}",
+    "Which validators store a leased file, and until when",
+    LeasesOfFile,
+    FileQuery,
+)
+QUERIES = [LEASES, FILE_LEASES]

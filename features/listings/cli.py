@@ -52,7 +52,7 @@ def open_market(
     """
 
     async def work(trader: "Trader") -> "Submission":
-        return await trader.open_market(
+        return await trader.listings.open_market(
             market,
             price_step=price_step,
             size_step=size_step,
@@ -73,4 +73,4 @@ def close(
     A market is idle if nobody has traded there for as long as a stake takes to be released.
     """
     done = f"{market.upper()} is closed"
-    send(lambda trader: trader.close_market(market), done, options)
+    send(lambda trader: trader.listings.close_market(market), done, options)

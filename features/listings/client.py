@@ -3,17 +3,17 @@
 from string import digits
 
 from outcry.client import amounts
-from outcry.client._owner import Owner
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.genesis import find_token
 from outcry.client.markets.words import market_symbol
+from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.listings.types import CloseMarket, MarketRefused, OpenMarket, check_terms
 
 
-class Listings(Owner):
+class ListingsTrader(TraderNamespace):
     """A wallet that lets others trade what nobody could trade for each other."""
 
     async def open_market(
@@ -28,12 +28,12 @@ class Listings(Owner):
         """Open a market, such as XOM-USD. Errors: `MarketRefused`; `InsufficientFunds` for the
         bond.
         """
-        symbol, tokens = market_symbol(market), self.genesis.exchange.tokens
+        symbol, tokens = market_symbol(market), self._client.genesis.exchange.tokens
         base, _, quote = symbol.partition("-")
         if quote not in [token.symbol for token in tokens]:
             quote = quote.rstrip(digits)
         (base_id, lots), (quote_id, ticks) = [
-            find_token(self.genesis, name) for name in (base, quote)
+            find_token(self._client.genesis, name) for name in (base, quote)
         ]
         lot_units = amounts.units(size_step, lots)
         step = amounts.number(price_step, "price step") * amounts.number(size_step, "size step")
@@ -44,27 +44,28 @@ class Listings(Owner):
                 f"a step of {price_step} for {size_step} {lots.symbol} is {amounts.plain(step)} "
                 f"{ticks.symbol}, which cannot be paid exactly; take larger steps"
             ) from None
-        first = self.genesis.exchange.markets[0]
+        first = self._client.genesis.exchange.markets[0]
         fees = _ppm(maker_percent, first.maker_ppm), _ppm(taker_percent, first.taker_ppm)
         action = OpenMarket(symbol, base_id, quote_id, lot_units, tick_units, *fees)
-        check_terms(action, self.genesis.exchange)
-        await self.markets()
-        if symbol in self._known:
+        check_terms(action, self._client.genesis.exchange)
+        await self._client.markets()
+        if symbol in self._client._known:
             raise MarketRefused(
                 f"there is, or was, a market {symbol}; add another number to the name"
             )
-        bond = self.staking.stake_min
-        free = (await self.account(self.address)).free(self.staking.token)
+        bond = self._client.staking.stake_min
+        free = (await self._client.account(self._client.address)).free(self._client.staking.token)
         if free < bond:
             raise InsufficientFunds(
-                f"a market takes a bond of {self.stake_text(bond)}, {self.stake_text(free)} are "
+                f"a market takes a bond of {self._client.stake_text(bond)}, "
+                f"{self._client.stake_text(free)} are "
                 "free; deposit more"
             )
-        return await self.batch([action])
+        return await self._client.batch([action])
 
     async def close_market(self, market: str) -> Submission:
         """Close a market that anyone has opened: cancel its orders, and release its bond."""
-        return await self.batch([CloseMarket(self.grid(market).market)])
+        return await self._client.batch([CloseMarket(self._client.grid(market).market)])
 
 
 def _ppm(percent: Amount | None, usual: int) -> int:

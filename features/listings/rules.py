@@ -21,7 +21,6 @@ from dataclasses import dataclass
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.feature import Feature
 from outcry.exchange.loops import endless
 from outcry.exchange.matching.book import Book
 from outcry.exchange.money.accounts import Account
@@ -29,7 +28,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX, CancelAll
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.genesis import ExchangeGenesis, Market, MarketRules
+from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.features.listings.types import (
     CloseMarket,
     MarketBondFreed,
@@ -41,6 +40,7 @@ from outcry.features.listings.types import (
     check_terms,
 )
 from outcry.features.names.types import NotMainAccount
+from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
@@ -80,7 +80,7 @@ class ListingsRecord(Record):
     clearing: list[Unsigned]
 
 
-class Listings(Feature):
+class Listings(StakedFeature):
     """The markets that are not in the genesis. `bond` units are reserved for each open one."""
 
     actions = (OpenMarket, CloseMarket)
@@ -98,10 +98,6 @@ class Listings(Feature):
         self._open: dict[int, Listing] = {}
         self._closed: list[int] = []
         self._clearing: list[int] = []
-
-    @classmethod
-    def is_in(cls, genesis: ExchangeGenesis) -> bool:
-        return genesis.staking is not None
 
     def open_market(self, _number: int, market: Market) -> None:
         self._names.add(market.symbol)

@@ -18,10 +18,8 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.actions import TakeName
-from outcry.exchange.types.events.names import Named
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.features.names.types import NamesResting, NameTaken, NotMainAccount
+from outcry.features.names.types import Named, NamesResting, NameTaken, NotMainAccount, TakeName
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

@@ -1,29 +1,19 @@
 """Routes about names: whose one is, and what owners are called."""
 
-from typing import Annotated
-
-import msgspec
-
-from outcry.answers.accounts import NAMES_ITEMS_MAX, Names, NameView
+from outcry.answers.account_events import (
+    NamedView,
+)
+from outcry.answers.accounts import Names, NameView
+from outcry.answers.queries import Nothing
+from outcry.features.names import types
+from outcry.features.names.types import AccountsQuery, Named, NameQuery
+from outcry.node.api.channels.event_table import (
+    Entry,
+    to_account,
+)
 from outcry.node.api.faults import UnknownName
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed, unhexed
-
-GivenName = Annotated[str, msgspec.Meta(pattern="^[A-Za-z0-9_-]{1,20}$")]
-GivenAccounts = Annotated[
-    str,
-    msgspec.Meta(pattern=f"^0x[0-9a-fA-F]{{40}}(,0x[0-9a-fA-F]{{40}}){{0,{NAMES_ITEMS_MAX - 1}}}$"),
-]
-
-
-class NameQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    name: GivenName
-
-
-class AccountsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Addresses with a comma between them."""
-
-    accounts: GivenAccounts
 
 
 async def read_name(call: Call[NameQuery, Nothing]) -> NameView:
@@ -42,9 +32,13 @@ async def list_names(call: Call[AccountsQuery, Nothing]) -> Names:
     return Names([NameView(hexed(account), name_of(account)) for account in found])
 
 
-NAME_ROUTES = [
-    Route(
-        "GET", "/v1/names", "The names of the owners of accounts", list_names, Names, AccountsQuery
-    ),
-    Route("GET", "/v1/names/{name}", "The owner with this name", read_name, NameView, NameQuery),
+ROUTES = [Route.of(types.NAMES, list_names), Route.of(types.NAME, read_name)]
+
+
+def _named(event: Named, _: object) -> NamedView:
+    return NamedView(hexed(event.source), event.name, event.left, event.until_ms)
+
+
+ACCOUNT_EVENTS: list[Entry] = [
+    to_account(Named, _named),
 ]

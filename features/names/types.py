@@ -1,12 +1,16 @@
-"""Why an owner does not get a name.
+"""The actions, events, errors and queries of names."""
 
-ActionFault
-  NameTaken           E282
-  NamesResting        E283
-  NotMainAccount      E284
-"""
+from typing import Annotated
 
+import msgspec
+
+from outcry.answers.accounts import NAMES_ITEMS_MAX, Names, NameView
+from outcry.answers.queries import Query
+from outcry.exchange.types.actions import Action
+from outcry.exchange.types.events.base import Event
 from outcry.exchange.types.faults.orders import ActionFault
+from outcry.exchange.types.scopes import Scope
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
 class NameTaken(ActionFault, code="E282"):
@@ -25,3 +29,51 @@ class NotMainAccount(ActionFault, code="E284"):
     """Only a main account can take a name, or open a room or market."""
 
     advice = "repeat it without --subaccount, with a key for the main account"
+
+
+class Named(Event, tag=75, gc=False):
+    """An owner is called `name` from now on, or nothing if that is empty.
+
+    Nobody else can have the name that he `left` before block time `until_ms`; empty and 0 where he
+    had none.
+    """
+
+    source: Bytes32
+    account: Bytes20
+    name: str
+    left: str
+    until_ms: Unsigned
+
+
+# ASCII alone, so that nobody looks like somebody else; "$" would let a line feed at the end pass.
+PersonName = Annotated[str, msgspec.Meta(pattern=r"^([a-z][a-z0-9_]{2,19})?\Z")]
+
+
+class TakeName(Action, tag=45):
+    """Call the owner `name` from now on, or nothing if it is empty. See `features.names.rules`."""
+
+    scope = Scope.TRANSFER | Scope.CHAT
+
+    name: PersonName
+
+
+GivenName = Annotated[str, msgspec.Meta(pattern="^[A-Za-z0-9_-]{1,20}$")]
+GivenAccounts = Annotated[
+    str,
+    msgspec.Meta(pattern=f"^0x[0-9a-fA-F]{{40}}(,0x[0-9a-fA-F]{{40}}){{0,{NAMES_ITEMS_MAX - 1}}}$"),
+]
+
+
+class NameQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    name: GivenName
+
+
+class AccountsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """Addresses with a comma between them."""
+
+    accounts: GivenAccounts
+
+
+NAMES = Query("/v1/names", "The names of the owners of accounts", Names, AccountsQuery)
+NAME = Query("/v1/names/{name}", "The owner with this name", NameView, NameQuery)
+QUERIES = [NAMES, NAME]

@@ -10,6 +10,7 @@ from outcry.cli._options import (
     span,
 )
 from outcry.cli._output import person, print_json, print_table, who_text
+from outcry.cli.registry import Command, Heading
 
 if TYPE_CHECKING:
     from outcry.client import RoomView, Submission, Trader
@@ -19,6 +20,7 @@ app = App(
     no_args_is_help=True,
     epilog="Example: outcry room list",
 )
+COMMANDS = [Command("room", Heading.CHAT, __name__, through_vault=True)]
 
 _NOBODY = "-"
 _HOUR_S = 3_600
@@ -116,7 +118,7 @@ def open_room(
             )
         await _check_bond(trader)
         moderators = await _accounts(trader, moderator)
-        return await trader.set_room(
+        return await trader.rooms.set_room(
             name, about or "", slow_s=slow_s, keep_hours=keep_hours, moderators=moderators
         )
 
@@ -159,7 +161,7 @@ def change(
             raise NotYourRoom(f"{_sign(name)} is not a room of this wallet; see: outcry room list")
         present = await _accounts(trader, room.moderators)
         leaving = await _accounts(trader, remove)
-        return await trader.set_room(
+        return await trader.rooms.set_room(
             name,
             room.about if about is None else about,
             slow_s=room.slow_ms / 1_000 if slow_s is None else slow_s,
@@ -174,7 +176,7 @@ def change(
 def close(options: OwnerSendOptions, name: NameArgument) -> None:
     """Close your room, and get its bond back. Others can then use its name."""
     done = f"{_sign(name)} is closed, and its bond is free"
-    send(lambda trader: trader.close_room(name), done, options)
+    send(lambda trader: trader.rooms.close_room(name), done, options)
 
 
 def _hours(text: str) -> int:
@@ -222,4 +224,4 @@ async def _accounts(trader: "Trader", people: list[str] | None) -> set[bytes]:
 
     Errors: `InvalidKey`; `RefusedByNode` (E474) for an unknown name.
     """
-    return {await trader.account_of(who) for who in people or []}
+    return {await trader.names.account_of(who) for who in people or []}

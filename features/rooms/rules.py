@@ -20,10 +20,15 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.actions import CloseRoom, SetRoom
-from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.features.names.types import NotMainAccount
-from outcry.features.rooms.types import NotYourRoom, RoomsFull
+from outcry.features.rooms.types import (
+    CloseRoom,
+    NotYourRoom,
+    RoomClosed,
+    RoomSet,
+    RoomsFull,
+    SetRoom,
+)
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.errors import NoStaking
 from outcry.primitives.codec import Record, Unsigned

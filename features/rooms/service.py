@@ -1,11 +1,17 @@
 """The route about the rooms of the chat: those of the markets, and those of communities."""
 
-from outcry.answers.account_events import RoomClosedView, RoomSetView
+from outcry.answers.account_events import (
+    RoomClosedView,
+    RoomSetView,
+)
 from outcry.answers.chat import Rooms, RoomView
+from outcry.answers.queries import Nothing
 from outcry.exchange import RoomView as Open
-from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
+from outcry.features.rooms import types
 from outcry.features.rooms.rules import chat_name
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.features.rooms.types import RoomClosed, RoomSet
+from outcry.node.api.channels.event_table import Entry, to_account
+from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 from outcry.node.chat.speakers import market_rooms
 
@@ -44,4 +50,10 @@ async def list_rooms(call: Call[Nothing, Nothing]) -> Rooms:
     )
 
 
-ROOM_ROUTES = [Route("GET", "/v1/rooms", "The rooms of the chat", list_rooms, Rooms)]
+ROUTES = [Route.of(types.ROOMS, list_rooms)]
+
+
+ACCOUNT_EVENTS: list[Entry] = [
+    to_account(RoomSet, lambda event, _: room_event(event)),
+    to_account(RoomClosed, lambda event, _: room_event(event)),
+]

@@ -15,18 +15,10 @@ from starlette.routing import Route as StarletteRoute
 from starlette.routing import WebSocketRoute
 from starlette.types import Receive, Scope, Send
 
-from outcry.features.leases.service.routes import LEASE_ROUTES
-from outcry.features.loans.service.routes import LOAN_ROUTES
-from outcry.features.names.service import NAME_ROUTES
-from outcry.features.notes.service.routes import POOL_ROUTES
-from outcry.features.perpetuals.service.margin_routes import MARGIN_ROUTES
-from outcry.features.perpetuals.service.market_routes import PERPETUAL_ROUTES
-from outcry.features.perpetuals.service.oracle_routes import ORACLE_ROUTES
-from outcry.features.rooms.service import ROOM_ROUTES
-from outcry.features.staking.service.resolution_routes import RESOLUTION_ROUTES
-from outcry.features.staking.service.routes import VALIDATOR_ROUTES
+from outcry import features
+from outcry.answers.queries import Nothing
 from outcry.node.api.allowance import Allowance
-from outcry.node.api.channels import make_channels
+from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.connection import UNREAD_BYTES_MAX
 from outcry.node.api.hub import Hub
 from outcry.node.api.middleware import BODIES_BYTES_MAX, Middleware
@@ -35,7 +27,7 @@ from outcry.node.api.openapi import openapi_document
 from outcry.node.api.page import Start, installed_page
 from outcry.node.api.posts import Posts
 from outcry.node.api.proxies import Proxies
-from outcry.node.api.route import QUERY_THREADS_MAX, Call, Nothing, Route, Services
+from outcry.node.api.route import QUERY_THREADS_MAX, Call, Route, Services
 from outcry.node.api.routes.accounts import ACCOUNT_ROUTES
 from outcry.node.api.routes.blocks import BLOCK_ROUTES
 from outcry.node.api.routes.chat import CHAT_ROUTES
@@ -94,21 +86,12 @@ ROUTES: Final[tuple[Route, ...]] = (
     *ACCOUNT_ROUTES,
     *RISK_ROUTES,
     *WORTH_ROUTES,
-    *PERPETUAL_ROUTES,
-    *ORACLE_ROUTES,
-    *MARGIN_ROUTES,
     *ENVELOPE_ROUTES,
-    *POOL_ROUTES,
-    *LOAN_ROUTES,
     *BLOCK_ROUTES,
     *SETTLEMENT_ROUTES,
-    *VALIDATOR_ROUTES,
-    *RESOLUTION_ROUTES,
-    *NAME_ROUTES,
-    *ROOM_ROUTES,
     *CHAT_ROUTES,
     *FILE_ROUTES,
-    *LEASE_ROUTES,
+    *features.declared("service", "ROUTES"),
 )
 DOCUMENT: Final = openapi_document(ROUTES)
 

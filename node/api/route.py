@@ -17,6 +17,7 @@ import msgspec
 import trio
 from starlette.responses import Response
 
+from outcry.answers.queries import Nothing, Query
 from outcry.features.perpetuals.types.responses import InsuranceView
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
@@ -39,10 +40,6 @@ MSGPACK: Final = "application/msgpack"
 P = TypeVar("P")
 B = TypeVar("B")
 T = TypeVar("T")
-
-
-class Nothing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """No parameters, or no body."""
 
 
 NOTHING: Final = Nothing()
@@ -109,6 +106,18 @@ class Route:
     body: Mapping[str, Any] | Media | None = None
     body_bytes_max: int = 0
     deadline_s: float | None = None
+
+    @classmethod
+    def of(
+        cls,
+        query: Query[T],
+        handler: Callable[[Call[Any, Nothing]], Awaitable[T]],
+        *,
+        deadline_s: float | None = None,
+    ) -> "Route":
+        """The route by which `handler` answers a feature's query."""
+        shapes = query.response, query.parameters
+        return cls("GET", query.path, query.summary, handler, *shapes, deadline_s=deadline_s)
 
     @property
     def path_names(self) -> list[str]:

@@ -1,33 +1,10 @@
-"""How clients write bytes, ids and numbers, as types of what routes take; and how to read them.
-
-`answers.texts` has the types of what is answered.
-"""
+"""Reading the parameters of requests (`answers.parameters`), and writing bytes as hex."""
 
 import binascii
-from typing import Annotated, Final
-
-import msgspec
 
 from outcry.node.faults import BadRequest
-from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ipfs import cid
 from outcry.primitives.text.times import read_time
-
-CID_CHARS_MAX: Final = 128  # longer texts of a CID: refused with E401
-TIME_CHARS_MAX: Final = 64  # likewise longer texts of a time
-HEX_CHARS_MAX: Final = 65_538  # longer hex in a request is refused with E401
-
-GivenHex = Annotated[  # `unhexed` checks the digits: that costs a twentieth of the pattern
-    str,
-    msgspec.Meta(max_length=HEX_CHARS_MAX, extra_json_schema={"pattern": "^0x([0-9a-fA-F]{2})+$"}),
-]
-GivenHex20 = Annotated[str, msgspec.Meta(pattern="^0x[0-9a-fA-F]{40}$")]
-GivenHex32 = Annotated[str, msgspec.Meta(pattern="^0x[0-9a-fA-F]{64}$")]
-GivenCid = Annotated[str, msgspec.Meta(max_length=CID_CHARS_MAX)]  # the rest: `cid_bytes`
-GivenNumber = Annotated[int, msgspec.Meta(ge=0, le=AMOUNT_MAX)]
-GivenTime = GivenNumber | Annotated[str, msgspec.Meta(max_length=TIME_CHARS_MAX)]  # see `moment`
-GivenSymbol = Annotated[str, msgspec.Meta(pattern="^[A-Za-z0-9-]{1,25}$")]
-GivenRoom = Annotated[str, msgspec.Meta(pattern="^#?[A-Za-z0-9-]{1,24}$")]
 
 
 def hexed(data: bytes) -> str:

@@ -14,12 +14,12 @@ import msgspec
 from outcry.answers.markets import Interval
 from outcry.answers.node import Refusal
 from outcry.answers.orders import Result
+from outcry.answers.parameters import GivenHex, GivenHex20, GivenSymbol
 from outcry.answers.texts import Number
 from outcry.exchange import Exchange
 from outcry.exchange.types.actions import PRICE_TICKS_MAX
 from outcry.features.perpetuals.service.market_routes import perpetual_id
 from outcry.node.api.routes.markets import market_id
-from outcry.node.api.texts import GivenHex, GivenHex20, GivenSymbol
 from outcry.node.faults import BadRequest
 from outcry.primitives.codec import UNDECODABLE
 

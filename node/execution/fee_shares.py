@@ -51,7 +51,7 @@ def fee_shares(
             found[account, token] += units - old[token]
     for event in events:
         if type(event) in _COMING:
-            to = event.recipient if isinstance(event, Transferred) else event.account  # type: ignore[union-attr]
+            to = event.recipient if isinstance(event, Transferred) else event.account  # type: ignore[attr-defined]
             if to == fee_collector.address:
-                found[genesis.fee_account, event.token] += event.units  # type: ignore[union-attr]
+                found[genesis.fee_account, event.token] += event.units  # type: ignore[attr-defined]
     return tuple(FeeShare(*key, units) for key, units in found.items() if units)

@@ -17,7 +17,6 @@ from outcry.exchange.types.events import (
     Rejected,
     Resized,
 )
-from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.features.perpetuals.service.margin_history import (
@@ -28,8 +27,9 @@ from outcry.features.perpetuals.service.margin_history import (
 )
 from outcry.features.perpetuals.types.events import Funded, PositionChanged
 from outcry.features.rooms.rules import chat_name
+from outcry.features.rooms.types import RoomClosed, RoomSet
 from outcry.node.execution.batch import Batch
-from outcry.node.execution.flows import FLOWS, flow_rows
+from outcry.node.execution.flows import flow_rows, has_postings
 from outcry.node.execution.history import offer_fills, order_ends, order_rows
 from outcry.node.settlement.signers import encode_signers, signers_in
 from outcry.primitives import codec
@@ -141,7 +141,7 @@ def chain_record(
         opening_balances=[OpeningBalanceRow(day_ms, *item) for item in result.opening_balances],
         marks=_marks(block),
         flows=[]
-        if FLOWS.isdisjoint(events)
+        if not any(map(has_postings, events))
         else flow_rows(result.events, stake_token, insurance_address(network), day_ms, height),
         margin_entries=entry_rows(result.events, height, time_ms) if has_entries else [],
         instalments=instalment_rows(events[Funded], height, time_ms),

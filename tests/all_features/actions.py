@@ -19,11 +19,15 @@ from outcry.exchange.orders.offers import Offers
 from outcry.exchange.types import actions as core
 from outcry.exchange.types.actions import Action, Lifetime, Side, Trigger
 from outcry.exchange.types.registration import ValidatorKeys
+from outcry.features.leases.types import EndLease, Lease
 from outcry.features.listings import types
 from outcry.features.loans.types import actions
+from outcry.features.names.types import TakeName
 from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.types import actions as perpetuals
+from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.features.staking.types import resolutions
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ipfs.cid import cid_of
@@ -269,21 +273,21 @@ def _pay(draw: Draw) -> Action:
 
 generates(core.Refer, "money", 1, "owner")(lambda draw: core.Refer(draw.address()))
 generates(core.CloseAccount, "money", 0.3)(lambda _: core.CloseAccount())
-generates(core.TakeName, "people")(lambda draw: core.TakeName(draw.one("", "ann", "bob", "cyd")))
-generates(core.CloseRoom, "people")(lambda draw: core.CloseRoom(draw.one("pit", "ring")))
-generates(core.EndLease, "people")(lambda draw: core.EndLease(cid_of(draw.one(b"a", b"b"))))
+generates(TakeName, "people")(lambda draw: TakeName(draw.one("", "ann", "bob", "cyd")))
+generates(CloseRoom, "people")(lambda draw: CloseRoom(draw.one("pit", "ring")))
+generates(EndLease, "people")(lambda draw: EndLease(cid_of(draw.one(b"a", b"b"))))
 
 
-@generates(core.SetRoom, "people")
+@generates(SetRoom, "people")
 def _set_room(draw: Draw) -> Action:
     moderators = [draw.address() for _ in range(draw.one(0, 1, 3))]
-    return core.SetRoom(draw.one("pit", "ring"), "A room", draw.one(0, 1_000), 24, moderators)
+    return SetRoom(draw.one("pit", "ring"), "A room", draw.one(0, 1_000), 24, moderators)
 
 
-@generates(core.Lease, "people")
+@generates(Lease, "people")
 def _lease(draw: Draw) -> Action:
     content, size = draw.one((b"a", 100), (b"b", 2**25))
-    return core.Lease(cid_of(content), size, bytes(32), draw.one(1, 3))
+    return Lease(cid_of(content), size, bytes(32), draw.one(1, 3))
 
 
 # ---- validators -------------------------------------------------------------------------------
@@ -293,11 +297,11 @@ def _keys(draw: Draw) -> ValidatorKeys:
     return replace(unproved(draw.randrange(10, 40)), evm=draw.account.address)
 
 
-generates(core.Join, "staking", 1, "owner")(lambda draw: core.Join(_keys(draw), 5 * STAKE_MIN))
-generates(core.RotateKeys, "staking", 1, "owner")(lambda draw: core.RotateKeys(_keys(draw)))
-generates(core.TopUp, "staking", 1, "owner")(lambda draw: core.TopUp(draw.units(XOM)))
-generates(core.Leave, "staking", 0.2, "owner")(lambda _: core.Leave())
-generates(core.Unjail, "staking", 1, "owner")(lambda _: core.Unjail())
+generates(Join, "staking", 1, "owner")(lambda draw: Join(_keys(draw), 5 * STAKE_MIN))
+generates(RotateKeys, "staking", 1, "owner")(lambda draw: RotateKeys(_keys(draw)))
+generates(TopUp, "staking", 1, "owner")(lambda draw: TopUp(draw.units(XOM)))
+generates(Leave, "staking", 0.2, "owner")(lambda _: Leave())
+generates(Unjail, "staking", 1, "owner")(lambda _: Unjail())
 generates(resolutions.Abstain, "resolutions", 1, "owner")(lambda _: resolutions.Abstain())
 
 

@@ -17,9 +17,9 @@ from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, Verdic
 from outcry.exchange.context import fee_collector_address
 from outcry.exchange.types import events
 from outcry.exchange.types.actions import Place, Side
-from outcry.exchange.types.events.leases import Leased
 from outcry.exchange.types.genesis import PPM
-from outcry.features.loans.types import actions
+from outcry.features.leases.types import Leased
+from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.features.perpetuals.rules.margin import SCALE
 from outcry.features.perpetuals.rules.terms import insurance_address, margin_token
@@ -318,23 +318,23 @@ def _shielded(ledger: Ledger, event: Shielded) -> None:
     ledger.add(event.account, WALLET, event.token, -event.units - event.fee)
 
 
-@rule(actions.BidSet)
-def _bid_set(ledger: Ledger, event: actions.BidSet) -> None:
+@rule(BidSet)
+def _bid_set(ledger: Ledger, event: BidSet) -> None:
     if event.units:
         purpose = "bid", event.token, event.discount_ppm
         ledger.mandates.use(event.source, event.account, event.units, purpose)
     ledger.bids[event.account, event.token] = event.units
 
 
-@rule(actions.PledgesBought)
-def _collateral_bought(ledger: Ledger, event: actions.PledgesBought) -> None:
+@rule(PledgesBought)
+def _collateral_bought(ledger: Ledger, event: PledgesBought) -> None:
     ledger.bids[event.account, event.token] -= event.paid
     require(ledger.bids[event.account, event.token] >= 0, "it costs more than was bid")
     ledger.add(event.account, WALLET, event.paid_in, -event.paid)
     ledger.add(event.account, WALLET, event.token, event.units)
 
 
-@rule(events.FeeShared, Carried, Unshielded, actions.FinderRewarded)
+@rule(events.FeeShared, Carried, Unshielded, FinderRewarded)
 def _received(ledger: Ledger, event: events.FeeShared) -> None:
     require(event.units >= 0, "it is negative")
     ledger.add(event.account, WALLET, event.token, event.units)

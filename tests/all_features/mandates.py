@@ -22,10 +22,12 @@ from outcry.exchange.types.events import Authorized, Rejected
 from outcry.exchange.types.faults import SealedWrongly
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
+from outcry.features.leases.types import Lease
 from outcry.features.loans.types import actions as loans
 from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.rules.terms import margin_token
 from outcry.features.perpetuals.types import actions as perpetuals
+from outcry.features.staking.types.actions import Join, TopUp
 from outcry.primitives.faults import RemoteFault
 from tests.all_features.findings import Violation, require
 
@@ -180,9 +182,9 @@ class Mandates:
                 for token in range(len(genesis.tokens)):
                     yield ("transfer", token), ALL
                     yield ("withdraw", token, self.owner_of(sender)), ALL
-            case core.Join(stake=units) | core.TopUp(units=units):
+            case Join(stake=units) | TopUp(units=units):
                 yield ("stake",), units
-            case core.Lease():
+            case Lease():
                 rent = action.size * action.epochs * genesis.storage.units_per_gib
                 yield ("lease", action.cid), -(-rent // 2**30)
             case perpetuals.AddMargin():

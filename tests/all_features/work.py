@@ -1,4 +1,4 @@
-"""The work of a block, counted in steps: the turns of all loops in `outcry.exchange`.
+"""The work of a block, counted in steps: the turns of all loops in the state machine.
 
     with counting_steps():
         result, steps = measured(exchange.apply, block)
@@ -10,6 +10,7 @@ comprehension calls `_step`. `sys.settrace` would triple the time of a block.
 
 import ast
 import inspect
+import re
 import sys
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -29,6 +30,7 @@ ORDER_STEPS = 8  # and these for each order of one account, which limited work t
 COSTLY_BLOCKS_MAX = 6  # more among the last `RECENT_BLOCKS` are a finding: one may clean up
 RECENT_BLOCKS = 30
 
+_STATE_MACHINE = re.compile(r"outcry\.(exchange\.|features\.\w+\.(types|rules))")
 _STEP = "_count_step"
 _left = inf
 
@@ -83,7 +85,7 @@ class Proportion:
 
 def exchange_modules() -> list[ModuleType]:
     """All loaded modules of the state machine, by name."""
-    names = sorted(name for name in sys.modules if name.startswith("outcry.exchange."))
+    names = sorted(name for name in sys.modules if _STATE_MACHINE.match(name))
     return [sys.modules[name] for name in names]
 
 

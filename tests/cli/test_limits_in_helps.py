@@ -13,16 +13,14 @@ from outcry.exchange.orders.commitments import BOND_RATIO
 from outcry.exchange.orders.parents import SLICE_MS_MIN
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import (
-    ABOUT_CHARS_MAX,
     CLIENT_ID_CHARS_MAX,
-    MODERATORS_ITEMS_MAX,
     RATE_PPM_MAX,
     SLICES_MAX,
-    SLOW_MS_MAX,
     SPAN_MS_MAX,
     SWITCH_MS_MAX,
 )
 from outcry.features.names.rules import REST_MS
+from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, SLOW_MS_MAX
 
 NUMBERS = {1: "one", 10: "ten"}
 LIMITS = [

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from outcry.client import NodeMisbehaved
 from outcry.features.loans.client import viewer as _loans
 from outcry.features.loans.service import routes
+from outcry.features.loans.types.queries import BidsQuery
 from outcry.features.loans.types.responses import (
     BidsView,
     BidView,
@@ -77,7 +78,7 @@ async def test_all_bids_are_read_page_by_page(monkeypatch):
         world.bidder(ETH_TOKEN, 100, percent)
 
     async def get(_path, _shape, **query):
-        call = SimpleNamespace(node=world, parameters=routes.BidsQuery(**query))
+        call = SimpleNamespace(node=world, parameters=BidsQuery(**query))
         return await routes.list_bids(call)
 
     viewer = _loans.Loans()

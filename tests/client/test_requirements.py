@@ -35,8 +35,11 @@ sys.meta_path.insert(0, NotInstalled())
 """
 SDK = """
 import outcry, outcry.talk
-from outcry.client import aio, synchronous, private, _socket, phrase
-from outcry.features.notes.client import checks, purse
+from outcry.client import aio, synchronous, private_chat, phrase
+from outcry.client.transport import websocket
+from outcry.features.notes.client import checks, shielded_wallet
+for feature in outcry.features.NAMES:
+    outcry.features.load(feature, "client")
 wallet = outcry.Wallet.create()
 fields = {"type": 2, "chainId": 1, "nonce": 0, "to": bytes(20), "data": b"", "value": 0, "gas": 1}
 assert wallet.sign_transaction(fields | {"maxFeePerGas": 1, "maxPriorityFeePerGas": 1})

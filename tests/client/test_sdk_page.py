@@ -10,12 +10,8 @@ from outcry.client.orders.placing import SLICE_S_DEFAULT
 from outcry.client.private_chat import Private
 from outcry.client.transport.http import ANSWER_BYTES_MAX
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
-from outcry.exchange.types.actions import (
-    ACTIONS_ITEMS_MAX,
-    LEASE_BYTES_MAX,
-    SPAN_MS_MAX,
-    SWITCH_MS_MAX,
-)
+from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SPAN_MS_MAX, SWITCH_MS_MAX
+from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.features.notes.client.shielded_wallet import Purse
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT

@@ -29,15 +29,10 @@ from outcry.exchange.types.actions import (
     CancelAll,
     CancelClient,
     CloseAccount,
-    CloseRoom,
     Commit,
     Conditional,
-    EndLease,
     Fence,
     Iceberg,
-    Join,
-    Lease,
-    Leave,
     Lifetime,
     Offer,
     Participate,
@@ -48,17 +43,12 @@ from outcry.exchange.types.actions import (
     Refer,
     Replace,
     Reveal,
-    RotateKeys,
     SelfTrade,
-    SetRoom,
     Side,
-    TakeName,
     Together,
-    TopUp,
     Transfer,
     Trigger,
     Twap,
-    Unjail,
     Withdraw,
 )
 from outcry.exchange.types.events import (
@@ -72,7 +62,6 @@ from outcry.exchange.types.events import (
     Transferred,
     Withdrawn,
 )
-from outcry.exchange.types.events.leases import Leased
 from outcry.exchange.types.genesis import (
     FeeRules,
     FeeTier,
@@ -81,7 +70,11 @@ from outcry.exchange.types.genesis import (
     StorageRules,
     Token,
 )
+from outcry.features.leases.types import EndLease, Lease, Leased
+from outcry.features.names.types import TakeName
+from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.events import Rewarded, Slashed
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.ipfs.cid import RAW, cid_of

@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from outcry.exchange.envelope import Void
-from outcry.exchange.types.actions import CloseAccount, CloseRoom, SetRoom, TakeName, Together
+from outcry.exchange.types.actions import CloseAccount, Together
 from outcry.exchange.types.events import (
     AccountClosed,
     ActionRejected,
@@ -18,10 +18,10 @@ from outcry.exchange.types.events import (
     Transferred,
     Withdrawn,
 )
-from outcry.exchange.types.events.names import Named
-from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.faults import EnvelopeFault
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.names.types import Named, TakeName
+from outcry.features.rooms.types import CloseRoom, RoomClosed, RoomSet, SetRoom
 from tests.exchange.everything import BROKER, COMPANY, POOLS, UNTOLD, Everything, key_of
 
 BLOCKS = 60

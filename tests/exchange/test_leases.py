@@ -5,10 +5,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from outcry.exchange.envelope import Scope
-from outcry.exchange.types.actions import EndLease, Lease, Transfer
-from outcry.exchange.types.events.leases import Leased, LeaseEnded
+from outcry.exchange.types.actions import Transfer
 from outcry.exchange.types.genesis import StorageRules
 from outcry.features.leases import rules
+from outcry.features.leases.types import EndLease, Lease, Leased, LeaseEnded
 from tests.exchange.lease_world import MIB, RULES, LeaseWorld, file, live
 from tests.exchange.world import BASE, World, codes
 

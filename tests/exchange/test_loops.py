@@ -1,56 +1,54 @@
 """Every loop of the state machine ends: by a bound in steps, or for a reason that is given here."""
 
 import ast
-from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
 
-import outcry.exchange
 from outcry.exchange import BlockInput
 from outcry.exchange.orders import all_or_none, percentage_of_volume, twaps
 from outcry.exchange.types.actions import AllOrNone, Lifetime, Participate, Twap
 from outcry.exchange.types.events import ChildPlaced
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules
+from tests.exchange.sources import FILES
 from tests.exchange.test_bounds import steps
 from tests.exchange.world import World, buy, sell
 
-PACKAGE = Path(outcry.exchange.__file__).parent
 IOC = Lifetime.IOC
 BANDED = MarketRules(band_ppm=50_000, halt_ms=1_000)
 WHY_IT_ENDS = {
-    "first_release.py _resting": "walks a list that was read from finite bytes",
-    "loans/watch.py begin_block": "each step deletes an applicant",
-    "matching/auctions.py clear": "each step uses up a level of one side",
-    "matching/book.py orders": "walks a queue, to which nobody adds meanwhile",
-    "matching/book.py best_keys": "counts down",
-    "matching/engine.py _match": "each step trades lots or ends an own order, or raises",
-    "matching/engine.py _step_over_own": "each step ends an own order, or raises",
-    "matching/engine.py part_from_own": "each step ends an own order, or raises",
-    "matching/engine.py _trade_all": "each step fills an order whole",
-    "matching/listings.py owners_in": "raises if a step leaves the first order there",
-    "money/inbox.py agreed": "each step consumes a reported entry",
-    "money/volumes.py _forget": "each step removes a volume or a day",
-    "money/withdrawals.py take": "counts up to a bound",
-    "orders/together.py best_key": "each step advances an iterator over a book",
-    "orders/triggers.py follow": "each step takes a due order; only counted steps add any",
-    "orders/waiting.py reached": "each step takes an order out",
-    "recovery.py _needed": "each step shortens the list of candidates",
-    "views.py merged_depth": "each step adds a level, up to the depth",
+    "exchange/first_release.py _resting": "walks a list that was read from finite bytes",
+    "features/loans/rules/watch.py begin_block": "each step deletes an applicant",
+    "exchange/matching/auctions.py clear": "each step uses up a level of one side",
+    "exchange/matching/book.py orders": "walks a queue, to which nobody adds meanwhile",
+    "exchange/matching/book.py best_keys": "counts down",
+    "exchange/matching/engine.py _match": "each step trades lots or ends an own order, or raises",
+    "exchange/matching/engine.py _step_over_own": "each step ends an own order, or raises",
+    "exchange/matching/engine.py part_from_own": "each step ends an own order, or raises",
+    "exchange/matching/engine.py _trade_all": "each step fills an order whole",
+    "features/listings/rules.py owners_in": "raises if a step leaves the first order there",
+    "exchange/money/inbox.py agreed": "each step consumes a reported entry",
+    "exchange/money/volumes.py _forget": "each step removes a volume or a day",
+    "exchange/money/withdrawals.py take": "counts up to a bound",
+    "exchange/orders/together.py best_key": "each step advances an iterator over a book",
+    "exchange/orders/triggers.py follow": "each step takes a due order; only counted steps add any",
+    "exchange/orders/waiting.py reached": "each step takes an order out",
+    "exchange/recovery.py _needed": "each step shortens the list of candidates",
+    "exchange/views.py merged_depth": "each step adds a level, up to the depth",
 }
 
 
-def while_loops(module):
-    for function in ast.walk(ast.parse(module.read_text())):
+def while_loops(name):
+    for function in ast.walk(ast.parse(FILES[name].read_text())):
         is_function = isinstance(function, ast.FunctionDef)
         if is_function and any(isinstance(node, ast.While) for node in ast.walk(function)):
-            yield f"{module.relative_to(PACKAGE)} {function.name}"
+            yield f"{name} {function.name}"
 
 
 @pytest.mark.long
 def test_a_new_while_loop_needs_a_reason_or_becomes_one_over_steps():
-    found = {loop for module in PACKAGE.rglob("*.py") for loop in while_loops(module)}
+    found = {loop for name in FILES for loop in while_loops(name)}
     assert found == set(WHY_IT_ENDS)
 
 

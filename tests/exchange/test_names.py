@@ -3,10 +3,10 @@
 import pytest
 
 from outcry.exchange.envelope import Scope
-from outcry.exchange.types.actions import CloseAccount, TakeName, Transfer
-from outcry.exchange.types.events.names import Named
+from outcry.exchange.types.actions import CloseAccount, Transfer
 from outcry.exchange.types.faults import MalformedEnvelope, StateCorrupt
 from outcry.features.names.rules import REST_MS, Names
+from outcry.features.names.types import Named, TakeName
 from tests.exchange.world import ALL, QUOTE, Trader, World, codes, restored
 
 SPEAKING = ALL | Scope.CHAT

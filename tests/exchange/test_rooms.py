@@ -4,12 +4,12 @@ import pytest
 
 from outcry.exchange import EntryKind, RoomView
 from outcry.exchange.envelope import Scope
-from outcry.exchange.types.actions import CloseAccount, CloseRoom, SetRoom, Transfer, Withdraw
+from outcry.exchange.types.actions import CloseAccount, Transfer, Withdraw
 from outcry.exchange.types.events import Withdrawn
-from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.types.faults import MalformedEnvelope, StateCorrupt
 from outcry.features.rooms import rules
 from outcry.features.rooms.rules import Rooms
+from outcry.features.rooms.types import CloseRoom, RoomClosed, RoomSet, SetRoom
 from tests.exchange.staking.staking_world import FUNDS, STAKE_MIN, StakingWorld
 from tests.exchange.world import ALL, BASE, World, buy, codes, sell
 

@@ -9,10 +9,11 @@ from outcry.exchange import Admitted, Void, admit, unsealed
 from outcry.exchange.envelope import Scope, seal_envelope
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.money.accounts import UNDER_WAY_MS_MAX
-from outcry.exchange.types.actions import CancelAll, Join
+from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.events import Forfeited, Placed, Rejected
 from outcry.exchange.types.faults import BadSignature, KeyNotAuthorized, VoidBondMissing
 from outcry.exchange.types.genesis import Token
+from outcry.features.staking.types.actions import Join
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.sealing import BadBox, Group, allocate, open_box, open_sealed

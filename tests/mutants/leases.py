@@ -12,8 +12,8 @@ from types import SimpleNamespace
 
 from msgspec import structs
 
-from outcry.exchange.types.actions import Lease
 from outcry.features.leases.rules import GIB, Leases
+from outcry.features.leases.types import Lease
 from outcry.features.staking.service.challenges import Answer, Challenges
 from outcry.primitives import codec
 from outcry.primitives.ipfs.pieces import PIECE_BYTES

@@ -8,9 +8,11 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
 from outcry.exchange.envelope import Scope
-from outcry.exchange.types.actions import CloseAccount, SetRoom, TakeName
+from outcry.exchange.types.actions import CloseAccount
 from outcry.features.names.rules import REST_MS, Names
+from outcry.features.names.types import TakeName
 from outcry.features.rooms.rules import Rooms
+from outcry.features.rooms.types import SetRoom
 from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import ALL, BASE, codes
 from tests.mutants.engines import BySeed, Finding

@@ -13,10 +13,10 @@ import random
 from dataclasses import dataclass
 
 from outcry.exchange import BlockInput
-from outcry.exchange.types.actions import Leave
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.actions import Leave
 from outcry.features.staking.types.events import EpochClosed, Rewarded, StakeChanged
 from tests.exchange.staking.staking_world import FUNDS, YEAR_MS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, Trader, buy, observed, sell

@@ -9,7 +9,8 @@ import trio
 import outcry.node.sync.snapshots.history
 import outcry.node.sync.snapshots.joining
 from outcry.consensus import Committee
-from outcry.exchange.types.actions import AllOrNone, CloseAccount, CloseRoom, Lifetime, SetRoom
+from outcry.exchange.types.actions import AllOrNone, CloseAccount, Lifetime
+from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.features.staking.service.directory import Validators
 from outcry.node.faults import StorageMismatch
 from outcry.node.sync.snapshots.contents import newest_state

@@ -2,7 +2,8 @@
 
 from outcry.answers.account_events import ForfeitedView
 from outcry.features.notes.types.event_views import ProofCarriedView, ShieldedView, UnshieldedView
-from outcry.node.api.channels.account_events import Names, tell_block
+from outcry.node.api.channels.account_events import tell_block
+from outcry.node.api.channels.event_table import Names
 from outcry.node.api.texts import hexed
 from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
 from outcry.node.execution.flows import flow_rows

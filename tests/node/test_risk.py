@@ -11,7 +11,7 @@ from outcry.exchange import Event
 from outcry.exchange.types.actions import CancelAll
 from outcry.features.staking.rules.rewards import reserve_address
 from outcry.features.staking.types.events import Rewarded
-from outcry.node.execution.flows import FLOWS
+from outcry.node.execution.flows import has_postings
 from outcry.node.keys import create_keys
 from outcry.node.risk import Holder, Measure, assess, usual_reference
 from outcry.node.risk.measures import maximum_drawdown, sharpe_ratio, value_at_risk
@@ -270,7 +270,7 @@ def test_money_moves_only_by_events_that_were_judged():
     moving = {kind for kind in Event.__subclasses__() if "units" in kind.__struct_fields__}
     judged = {"FeeShared", "Forfeited", "Leased", "Slashed"}
     judged |= {"FundingSettled", "DebtCancelled", "LossShared"}  # within margin, which is left out
-    assert {kind.__name__ for kind in moving - FLOWS} == judged
+    assert {kind.__name__ for kind in moving if not has_postings(kind)} == judged
 
 
 def test_one_day_in_twenty_is_as_bad_as_the_value_at_risk():

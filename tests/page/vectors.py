@@ -28,10 +28,13 @@ from outcry.exchange.types import actions as a
 from outcry.exchange.types.genesis import PoolTerms, Token
 from outcry.exchange.types.network import TokenContract, group_of
 from outcry.exchange.types.receipt import sign_receipt
+from outcry.features.leases.types import EndLease, Lease
 from outcry.features.listings import types
 from outcry.features.loans.types import actions
+from outcry.features.names.types import TakeName
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types import actions as perpetuals
+from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.node.keys import NodeKeys
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
@@ -94,11 +97,11 @@ ACTIONS = {
     "pay": a.Pay(2, 1_000, SOMEBODY),
     "closeAccount": a.CloseAccount(),
     "refer": a.Refer(SOMEBODY),
-    "takeName": a.TakeName("alice"),
-    "setRoom": a.SetRoom("lounge", "Grüße 🌍", 2_000, 24, [SOMEBODY]),
-    "closeRoom": a.CloseRoom("lounge"),
-    "lease": a.Lease(CID, 4_096, HASH, 3),
-    "endLease": a.EndLease(CID),
+    "takeName": TakeName("alice"),
+    "setRoom": SetRoom("lounge", "Grüße 🌍", 2_000, 24, [SOMEBODY]),
+    "closeRoom": CloseRoom("lounge"),
+    "lease": Lease(CID, 4_096, HASH, 3),
+    "endLease": EndLease(CID),
     "openMarket": types.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500),
     "closeMarket": types.CloseMarket(300),
     "bidForPledges": actions.Bid(2, 35_000, LARGE),

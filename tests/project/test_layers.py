@@ -4,9 +4,12 @@ import subprocess
 import sys
 import tomllib
 from pathlib import Path
+from typing import get_args
 
 import pytest
 from importlinter.cli import lint_imports
+
+from outcry import features
 
 pytestmark = pytest.mark.lint
 
@@ -31,6 +34,10 @@ def lint_skeleton(folder: Path, extra: dict[str, str]) -> subprocess.CompletedPr
     for package in WHEEL["sources"]:
         (folder / "outcry" / package).mkdir()
         (folder / "outcry" / package / "__init__.py").write_text(extra.get(package, ""))
+    (folder / "outcry" / "features" / "sample").mkdir()
+    for part in ("__init__", *get_args(features.Part)):
+        source = extra.get(f"sample.{part}", "")
+        (folder / "outcry" / "features" / "sample" / f"{part}.py").write_text(source)
     (folder / "pyproject.toml").write_text(PYPROJECT.read_text())
     program = "from importlinter.cli import lint_imports; exit(lint_imports(no_cache=True))"
     return subprocess.run(
@@ -62,6 +69,14 @@ def test_imports_from_lower_layers_pass(tmp_path: Path) -> None:
         ("client", "from outcry import node"),
         ("node", "import outcry.devnet"),
         ("talk", "import outcry.devnet"),
+        ("exchange", "import outcry.answers"),
+        ("sample.types", "import outcry.features.sample.rules"),
+        ("sample.rules", "import outcry.storage"),
+        ("sample.rules", "import outcry.features.sample.service"),
+        ("sample.service", "import outcry.client"),
+        ("sample.client", "import outcry.node"),
+        ("sample.client", "import outcry.storage"),
+        ("sample.client", "import outcry.features.sample.service"),
     ],
 )
 def test_an_import_from_a_higher_layer_is_refused(tmp_path: Path, package: str, line: str) -> None:

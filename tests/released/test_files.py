@@ -15,12 +15,12 @@ from outcry.chat.faults import DeviceDamaged
 from outcry.chat.private import Device
 from outcry.cli.faults import EvidenceInvalid
 from outcry.cli.operating.deploy import _begun
-from outcry.features.staking.cli.evidence_file import check, read_file
 from outcry.client.private_chat._keeper import Notes
 from outcry.devnet.faults import FailureUnreadable, NoCluster, TwinsFileUnreadable
 from outcry.devnet.lab.simulation.failure import read_failure
 from outcry.devnet.lab.simulation.twins.search import load_failure
 from outcry.devnet.layout import Layout
+from outcry.features.staking.cli.evidence_file import check, read_file
 from outcry.node.config import load_config
 from outcry.node.faults import ConfigInvalid, GenesisInvalid
 from outcry.node.founding.genesis import load_genesis

@@ -91,7 +91,9 @@ class Desk:
         Errors: those of `Viewer.account` and `Trader.preview`.
         """
         if self._grid.is_perpetual:
-            return self._margin(await trader.preview(trader.order(self.market, side, size, price)))
+            return self._margin(
+                await trader.perpetuals.preview(trader.order(self.market, side, size, price))
+            )
         is_buying = side == "buy"
         if is_buying and price is None:
             return ""

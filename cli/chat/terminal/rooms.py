@@ -193,7 +193,7 @@ async def check_room(room: Room) -> None:
     """Errors: BadParameter for an unknown public room, and for a conversation with yourself."""
     if is_private(room.name):
         who = room.name.removeprefix("@")
-        if who != room.name and await room.viewer.account_of(who) == speaker(room).address:
+        if who != room.name and await room.viewer.names.account_of(who) == speaker(room).address:
             raise BadParameter("you cannot chat with yourself; name another account")
         return
     rooms = [one.name for one in await room.viewer.rooms()]

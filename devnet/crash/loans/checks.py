@@ -66,7 +66,7 @@ async def count(viewer: Viewer, people: People) -> Count:
 
     await for_each(people.all, ask)
     units[loans.token] += loans.lenders.cash
-    entries = list(map(decode_entry, await viewer.pool_log()))
+    entries = list(map(decode_entry, await viewer.notes.log()))
     lent = (await people.lender.purse.lent()).shares * loans.lenders.value
     return Count(loans, entries, units, positions, liquidated, lent // max(1, loans.lenders.supply))
 

@@ -85,7 +85,7 @@ async def gather(
             viewer = await stack.enter_async_context(
                 Viewer.connect(_dice.sample(nodes, len(nodes)))
             )
-            people.append(Person(trader, viewer.purse(trader.wallet)))
+            people.append(Person(trader, viewer.notes.wallet(trader.wallet)))
         yield People(people[0], people[1 : 1 + borrowers], people[1 + borrowers :])
 
 
@@ -110,7 +110,7 @@ async def _lend(person: Person, symbol: str, dollars: int) -> None:
 async def _bid(person: Person, loans: LoansView, dollars: int, discount: int) -> None:
     for pledge in loans.pledges:
         trader = person.trader
-        await trader.confirm(await trader.bid_for_pledges(pledge.symbol, dollars, discount))
+        await trader.confirm(await trader.loans.bid(pledge.symbol, dollars, discount))
 
 
 async def _shield(person: Person, loans: LoansView) -> None:

@@ -111,9 +111,9 @@ class LoanScenario:
         first, before, people = self._first, self._before, self._people
         last = await count(self._viewer, people)
         self._logs.read()
-        views = await self._viewer.loan_rounds(limit=ROUNDS_PAGE_ITEMS)
+        views = await self._viewer.loans.rounds(limit=ROUNDS_PAGE_ITEMS)
         rounds = [self._held(view) for view in reversed(views) if view.number > before.loans.rounds]
-        fees = [one.fee for one in (await self._viewer.pool()).tokens]
+        fees = [one.fee for one in (await self._viewer.notes.pool()).tokens]
         found = [
             checks.conserved(first, last, people, fees, self._money),
             checks.taken_by_the_rules(before, last),

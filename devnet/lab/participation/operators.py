@@ -13,9 +13,10 @@ from dataclasses import dataclass
 
 from outcry.devnet.lab.simulation.standin import StandInKey
 from outcry.exchange.envelope import Scope, sign_authorization, sign_envelope
-from outcry.exchange.types.actions import Action, Join
+from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NodeRecord, ValidatorGenesis
 from outcry.exchange.types.registration import prove_keys
+from outcry.features.staking.types.actions import Join
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.evm.eip712 import Domain

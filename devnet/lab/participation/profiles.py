@@ -15,8 +15,9 @@ from dataclasses import dataclass
 from outcry.consensus import Committee, Kind, decode_block
 from outcry.consensus.certificate import Vote, sign_vote
 from outcry.devnet.lab.participation.operators import Operator
-from outcry.exchange.types.actions import Action, Leave, TopUp, Unjail
+from outcry.exchange.types.actions import Action
 from outcry.exchange.types.registration import RegistrationView
+from outcry.features.staking.types.actions import Leave, TopUp, Unjail
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
 

@@ -4,6 +4,9 @@ Events are canonical records; each begins with an integer tag. `source` is the i
 transaction that caused it; rewards name what they were paid from instead.
 """
 
+from typing import TYPE_CHECKING
+
+from outcry import features
 from outcry.exchange.types.actions import Action, AtMarket, Bracket, CancelClient, Iceberg, Place
 from outcry.exchange.types.events.account_event import AccountEvent as AccountEvent
 from outcry.exchange.types.events.accounts import AccountClosed as AccountClosed
@@ -57,3 +60,7 @@ def rejected(
     if isinstance(order, str):
         client_id = order
     return ActionRejected(source, position, account, code, client_id)
+
+
+if not TYPE_CHECKING:  # released programs import the features' types from here
+    __getattr__ = features.find_type

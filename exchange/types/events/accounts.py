@@ -1,6 +1,6 @@
 """What happens between accounts, and to them."""
 
-from outcry.exchange.types.events.base import Event
+from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
@@ -12,6 +12,9 @@ class Transferred(Event, tag=40, gc=False):
     recipient: Bytes20
     token: Unsigned
     units: Unsigned
+
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.account, self.token, -self.units), (self.recipient, self.token, self.units)]
 
 
 class AccountClosed(Event, tag=41, gc=False):

@@ -1,6 +1,6 @@
 """Money that came, went, or was lost."""
 
-from outcry.exchange.types.events.base import Event
+from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
@@ -12,6 +12,9 @@ class Deposited(Event, tag=4, gc=False):
     token: Unsigned
     units: Unsigned
 
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.account, self.token, self.units)]
+
 
 class Withdrawn(Event, tag=8, gc=False):
     """A withdrawal was taken from the free balance and waits for the next rollup block."""
@@ -21,6 +24,9 @@ class Withdrawn(Event, tag=8, gc=False):
     token: Unsigned
     units: Unsigned
     recipient: Bytes20
+
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.account, self.token, -self.units)]
 
 
 class RollupCut(Event, tag=9, gc=False):

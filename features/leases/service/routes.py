@@ -2,26 +2,23 @@
 
 from typing import Any, Final
 
-import msgspec
-
-from outcry.answers.files import LeasesOfAccount, LeasesOfFile, LeaseView
+from outcry.answers.queries import Nothing
+from outcry.features.leases import types
 from outcry.features.leases.rules import LeasedFile, Leases
+from outcry.features.leases.types import (
+    AccountQuery,
+    FileQuery,
+    LeasesOfAccount,
+    LeasesOfFile,
+    LeaseView,
+)
 from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.node_interface import NodeFace
-from outcry.node.api.route import Call, Nothing, Route
-from outcry.node.api.texts import GivenCid, GivenHex20, cid_bytes, hexed, unhexed
+from outcry.node.api.route import Call, Route
+from outcry.node.api.texts import cid_bytes, hexed, unhexed
 from outcry.primitives.ipfs.cid import to_text
 
 LEASES_OF_FILE_ITEMS_MAX: Final = 100  # more are on the next page
-
-
-class AccountQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    account: GivenHex20
-
-
-class FileQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    cid: GivenCid
-    after: GivenHex20 | None = None
 
 
 async def list_leases(call: Call[AccountQuery, Nothing]) -> LeasesOfAccount:
@@ -77,21 +74,4 @@ async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[Leas
     return await call.services.read(lambda: list(map(view, found)))
 
 
-LEASE_ROUTES = [
-    Route(
-        "GET",
-        "/v1/leases",
-        "The leases of an account, and what leases cost",
-        list_leases,
-        LeasesOfAccount,
-        AccountQuery,
-    ),
-    Route(
-        "GET",
-        "/v1/leases/{cid}",
-        "Which validators store a leased file, and until when",
-        read_leases,
-        LeasesOfFile,
-        FileQuery,
-    ),
-]
+ROUTES = [Route.of(types.LEASES, list_leases), Route.of(types.FILE_LEASES, read_leases)]

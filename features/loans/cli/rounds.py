@@ -38,7 +38,7 @@ def rounds(
     """
 
     async def work(viewer: "Viewer") -> tuple[str, list[dict[str, Any]]]:
-        loans, found = await viewer.loans(), await viewer.loan_rounds(limit=limit, before=before)
+        loans, found = await viewer.loans(), await viewer.loans.rounds(limit=limit, before=before)
         return loans.symbol, [_round_row(viewer, loans.token, one) for one in found]
 
     symbol, rows = ask(options.node, work)
@@ -116,7 +116,7 @@ def bid(
     done = f"bid of {amount} for {token.upper()} at {percent}% off"
 
     def work(trader: "Trader") -> "Awaitable[Submission]":
-        return trader.bid_for_pledges(token, amount, percent)
+        return trader.loans.bid(token, amount, percent)
 
     send(work, done, options)
 
@@ -139,7 +139,7 @@ def bids(options: QueryOptions) -> None:
                 "amount": amount_of(viewer, loans.token, one.units),
                 "account": one.account,
             }
-            for one in await viewer.loan_bids()
+            for one in await viewer.loans.bids()
         ]
 
     symbol, rows = ask(options.node, work)
@@ -164,7 +164,7 @@ def liquidate(options: OwnerOptions, keys: KeysOption = None) -> None:
     async def work() -> int:
         async with open_trader(options.node, opened) as trader:
             with status_line() as line:
-                return await trader.liquidate_exposed(keys=keys, progress=line)
+                return await trader.loans.liquidate_exposed(keys=keys, progress=line)
 
     count = run(work)
     if options.as_json:

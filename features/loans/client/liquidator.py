@@ -16,11 +16,11 @@ from outcry.privacy.loans.watcher import Watcher
 from outcry.privacy.statements import LIQUIDATION
 
 if TYPE_CHECKING:
-    from outcry.features.loans.client.trader import Bids
+    from outcry.client.trader import Trader
 
 
 async def liquidate_exposed(
-    trader: "Bids", nodes: Nodes, keys: Path | None, progress: Stages
+    trader: "Trader", nodes: Nodes, keys: Path | None, progress: Stages
 ) -> int:
     """How many it has liquidated. Each round is made for the prices of its own moment."""
     await trader.loans()

@@ -4,37 +4,36 @@ import re
 from pathlib import Path
 
 from outcry.client import amounts
-from outcry.client._owner import Owner
 from outcry.client.amounts import Amount
-from outcry.client.envelopes.outcomes import Outcomes
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import UnknownSymbol
 from outcry.client.genesis import find_token
+from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.loans.client.viewer import terms_or_refusal
+from outcry.features.loans.client.viewer import LoansViewer, terms_or_refusal
 from outcry.features.loans.types.actions import DISCOUNT_PPM_MAX, Bid
 from outcry.features.notes.client.progress import Stages, silent
 
 _ZERO = re.compile(r"0+(\.0*)?")
 
 
-class Bids(Owner, Outcomes):
+class LoansTrader(LoansViewer, TraderNamespace):
     """An account that takes part in the liquidation of private positions."""
 
-    async def bid_for_pledges(self, token: str, amount: Amount, discount: Amount) -> Submission:
+    async def bid(self, token: str, amount: Amount, discount: Amount) -> Submission:
         """Set an amount of the lent token aside to buy seized pledges, at `discount` percent below
         the index or cheaper. It replaces your bid for that token, and stands until it is filled.
 
         Errors: `NoLoans`, `UnknownSymbol`, `AmountOffGrid`.
         """
-        money = self.genesis.exchange.tokens[terms_or_refusal(self.genesis).token]
+        money = self._client.genesis.exchange.tokens[terms_or_refusal(self._client.genesis).token]
         ppm = 0 if _ZERO.fullmatch(str(discount)) else amounts.ppm(discount, DISCOUNT_PPM_MAX)
-        bid = Bid(find_pledge(self.genesis, token), ppm, amounts.units(amount, money))
-        return await self.batch([bid])
+        bid = Bid(find_pledge(self._client.genesis, token), ppm, amounts.units(amount, money))
+        return await self._client.batch([bid])
 
     async def end_bid(self, token: str) -> Submission:
         """Free what is left of your bid for seized pledges of a token."""
-        return await self.batch([Bid(find_pledge(self.genesis, token), 0, 0)])
+        return await self._client.batch([Bid(find_pledge(self._client.genesis, token), 0, 0)])
 
     async def liquidate_exposed(
         self, *, keys: str | Path | None = None, progress: Stages = silent
@@ -47,7 +46,7 @@ class Bids(Owner, Outcomes):
         from outcry.features.loans.client.liquidator import liquidate_exposed
 
         file = None if keys is None else Path(keys)
-        return await liquidate_exposed(self, self._nodes, file, progress)
+        return await liquidate_exposed(self._client, self._client._nodes, file, progress)
 
 
 def find_pledge(genesis: NetworkGenesis, symbol: str) -> int:

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Final
 from msgspec.structs import astuple
 
 from outcry.client.faults import NodeMisbehaved
+from outcry.client.namespace import Namespace
+from outcry.features.loans.types import queries
 from outcry.features.loans.types.responses import (
-    BidsView,
     BidView,
     LoansView,
-    RoundsView,
     RoundView,
 )
 from outcry.primitives.notes.cover import ONE
@@ -21,7 +21,6 @@ from outcry.primitives.notes.deeds import Quote, by_slot
 if TYPE_CHECKING:
     from msgspec import Struct
 
-    from outcry.client.transport.http import Nodes
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.features.loans.rules.terms import LoanTerms
 
@@ -31,44 +30,47 @@ _NUMBERS: Final = range(1 << 63)
 _TIMES_MS: Final = range(1 << 47)  # a later one has no date
 
 
-class Loans:
+class LoansViewer(Namespace):
     """One network's loans. docs/trading/loans.md has their rules."""
 
-    _nodes: Nodes
-    genesis: NetworkGenesis
-
-    async def loans(self) -> LoansView:
+    async def __call__(self) -> LoansView:
         """What lenders own and earn, the prices of pledges, and what is on sale.
         Errors: `NoLoans`.
         """
-        terms = terms_or_refusal(self.genesis)
-        told = await self._nodes.get("/v1/loans", LoansView)
+        terms = terms_or_refusal(self._client.genesis)
+        told = await self._client.query(queries.LOANS)
         if not _makes_sense(told, terms):
-            raise NodeMisbehaved(self._nodes.endpoints[0], "loans that this network cannot have")
+            raise NodeMisbehaved(
+                self._client._nodes.endpoints[0], "loans that this network cannot have"
+            )
         return told
 
-    async def loan_rounds(
+    async def rounds(
         self, *, limit: int = ROUNDS_DEFAULT, before: int | None = None
     ) -> list[RoundView]:
         """Liquidation rounds with their sums, newest first; `before` is the number of one."""
-        terms = terms_or_refusal(self.genesis)
-        told = await self._nodes.get("/v1/loans/rounds", RoundsView, limit=limit, before=before)
+        terms = terms_or_refusal(self._client.genesis)
+        told = await self._client.query(queries.ROUNDS, limit=limit, before=before)
         if not all(_is_round(one, terms) for one in told.rounds):
-            raise NodeMisbehaved(self._nodes.endpoints[0], "rounds that this network cannot have")
+            raise NodeMisbehaved(
+                self._client._nodes.endpoints[0], "rounds that this network cannot have"
+            )
         return told.rounds
 
-    async def loan_bids(self) -> list[BidView]:
+    async def bids(self) -> list[BidView]:
         """Everybody's bids for seized pledges, in the order in which they are filled."""
-        terms = terms_or_refusal(self.genesis)
-        page = await self._nodes.get("/v1/loans/bids", BidsView)
+        terms = terms_or_refusal(self._client.genesis)
+        page = await self._client.query(queries.BIDS)
         bids = list(page.bids)
         for _ in range(BID_PAGES_MAX):
             if page.next is not None:
-                page = await self._nodes.get("/v1/loans/bids", BidsView, after=page.next)
+                page = await self._client.query(queries.BIDS, after=page.next)
                 bids += page.bids
         is_possible = all(one.token in terms.pledged and _has_numbers(one) for one in bids)
         if page.next is not None or not is_possible:
-            raise NodeMisbehaved(self._nodes.endpoints[0], "bids that this network cannot have")
+            raise NodeMisbehaved(
+                self._client._nodes.endpoints[0], "bids that this network cannot have"
+            )
         return sorted(bids, key=lambda one: terms.pledged.index(one.token))
 
 

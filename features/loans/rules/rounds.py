@@ -19,8 +19,9 @@ from outcry.features.loans.rules.quotes import Quotes
 from outcry.features.loans.rules.sale import Sale
 from outcry.features.loans.rules.terms import LoanTerms
 from outcry.features.loans.rules.watch import Watch
-from outcry.features.loans.types.actions import Liquidate, RoundHeld
+from outcry.features.loans.types.actions import Liquidate
 from outcry.features.loans.types.errors import PricesMoved, RoundMalformed
+from outcry.features.loans.types.events import RoundHeld
 from outcry.features.notes.rules import Check
 from outcry.features.notes.rules.feature import Notes, check_scalars
 from outcry.features.notes.rules.limits import Rate

@@ -22,14 +22,9 @@ from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.loans.rules.lenders import Lenders
 from outcry.features.loans.rules.quotes import Quotes
 from outcry.features.loans.rules.terms import LoanFeature, LoanTerms
-from outcry.features.loans.types.actions import (
-    DISCOUNT_PPM_MAX,
-    Bid,
-    BidSet,
-    FinderRewarded,
-    PledgesBought,
-)
+from outcry.features.loans.types.actions import DISCOUNT_PPM_MAX, Bid
 from outcry.features.loans.types.errors import BidRefused
+from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
 from outcry.features.notes.rules import Notes
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.notes.cover import ONE, PENALTY_PERCENT, up

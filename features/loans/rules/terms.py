@@ -8,7 +8,9 @@ from dataclasses import dataclass
 from typing import Final
 
 from outcry.exchange.feature import Feature
+from outcry.exchange.types.faults import ActionFault
 from outcry.exchange.types.genesis import ExchangeGenesis, Token
+from outcry.features.loans.types.errors import NoLoans
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.features.perpetuals.rules.terms import Terms, margin_token, terms_of
 from outcry.primitives.codec import AMOUNT_MAX
@@ -67,6 +69,10 @@ class LoanFeature(Feature):
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
         return loan_terms(genesis) is not None
+
+    @classmethod
+    def refusal(cls) -> ActionFault:
+        return NoLoans()
 
 
 def note_tokens(genesis: ExchangeGenesis) -> list[Token]:

@@ -7,3 +7,12 @@ keeping    its watch keys in a file, for the time after the end
 proposing  discovery, and its own rounds
 provers    the proofs of a round, on all cores
 """
+
+from typing import TYPE_CHECKING
+
+from outcry.primitives import lazy_exports
+
+if TYPE_CHECKING:
+    from outcry.features.loans.service.routes import ROUTES as ROUTES
+else:
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -1,13 +1,16 @@
 """Routes about loans. Owners read their positions from the pool's log, and ask for none here."""
 
 from bisect import bisect
-from typing import Annotated, Final
+from typing import Final
 
 import msgspec
 
+from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
 from outcry.features.loans.rules import Loans
+from outcry.features.loans.types import queries
 from outcry.features.loans.types.errors import NoLoans
+from outcry.features.loans.types.queries import BidsQuery, RoundsQuery
 from outcry.features.loans.types.responses import (
     BidsView,
     BidView,
@@ -20,25 +23,12 @@ from outcry.features.loans.types.responses import (
     SeizedView,
 )
 from outcry.features.notes.service.relayer import open_pool
-from outcry.node.api.route import Call, Nothing, Route
-from outcry.node.api.texts import GivenNumber, hexed
+from outcry.node.api.route import Call, Route
+from outcry.node.api.texts import hexed
 from outcry.primitives.notes.cover import debt_units
 from outcry.primitives.notes.entries import Round, Sold, decode_entry
 
-ROUNDS_ITEMS_MAX: Final = 200  # in one answer; more: refused with E401
-ROUNDS_USUAL_ITEMS: Final = 50
 BIDS_PER_TOKEN_ITEMS_MAX: Final = 1_000  # in one answer; more are on the next page
-
-
-class RoundsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    limit: Annotated[int, msgspec.Meta(ge=1, le=ROUNDS_ITEMS_MAX)] = ROUNDS_USUAL_ITEMS
-    before: GivenNumber | None = None
-
-
-class BidsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The page begins `after` so many bids of each token."""
-
-    after: GivenNumber = 0
 
 
 def _loans_of(exchange: Exchange) -> Loans:
@@ -140,15 +130,8 @@ async def list_bids(call: Call[BidsQuery, Nothing]) -> BidsView:
     )
 
 
-LOAN_ROUTES = [
-    Route("GET", "/v1/loans", "The lenders, and the prices of pledges", read_loans, LoansView),
-    Route(
-        "GET",
-        "/v1/loans/rounds",
-        "Liquidation rounds with their sums, newest first",
-        list_rounds,
-        RoundsView,
-        RoundsQuery,
-    ),
-    Route("GET", "/v1/loans/bids", "The bids for seized pledges", list_bids, BidsView, BidsQuery),
+ROUTES = [
+    Route.of(queries.LOANS, read_loans),
+    Route.of(queries.ROUNDS, list_rounds),
+    Route.of(queries.BIDS, list_bids),
 ]

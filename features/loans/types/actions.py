@@ -9,7 +9,6 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry.exchange.types.actions import Action, TokenId
-from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.scopes import Scope
 from outcry.features.notes.types.actions import Spend
@@ -149,34 +148,3 @@ class Expose(Action, tag=71):
     scope = Scope.TRANSFER
 
     secrets: _Names
-
-
-class RoundHeld(AccountEvent, tag=130):
-    """An account has liquidated so many `positions`, as `entry` of the pool's log."""
-
-    positions: Unsigned
-    entry: Unsigned
-
-
-class BidSet(AccountEvent, tag=131):
-    """An account's bid for a token has so many `units` set aside now; none if it has ended."""
-
-    token: Unsigned
-    discount_ppm: Unsigned
-    units: Unsigned
-
-
-class PledgesBought(AccountEvent, tag=132):
-    """An account's bid has bought `units` of a token, for `paid` units of the token `paid_in`."""
-
-    token: Unsigned
-    units: Unsigned
-    paid_in: Unsigned
-    paid: Unsigned
-
-
-class FinderRewarded(AccountEvent, tag=133):
-    """An account got `units` of a token from the sale of what its rounds had taken."""
-
-    token: Unsigned
-    units: Unsigned

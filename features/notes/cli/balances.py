@@ -134,7 +134,7 @@ def receive(
 
     async def work(viewer: "Viewer", line: StatusLine) -> list[dict[str, Any]]:
         # By its mere word for the length, a node could pass an old payment off as the next one.
-        purse, last = viewer.purse(key), len(await viewer.pool_log(progress=line)) - 1
+        purse, last = viewer.notes.wallet(key), len(await viewer.notes.log(progress=line)) - 1
         line.clear()
         typer.echo(address, err=options.as_json)
         say("waiting for a payment; Ctrl-C stops, and payments arrive all the same")
@@ -178,7 +178,7 @@ def pool(options: QueryOptions) -> None:
     from outcry.features.notes.client.faults import NoPool
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        told = await viewer.pool()
+        told = await viewer.notes.pool()
         if told.keys is None:
             raise NoPool
         rows = []

@@ -61,7 +61,7 @@ def check(options: QueryOptions, proof: ProofArgument) -> None:
     text = text_of(proof)
 
     async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
-        paid = await viewer.check_payment(text, progress=line)
+        paid = await viewer.notes.check_payment(text, progress=line)
         told = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
         return _entry_of(viewer, paid) | told
 
@@ -109,7 +109,7 @@ def check_origin(options: QueryOptions, proof: ProofArgument, listed: ListArgume
     text, accounts = text_of(proof), _accounts_in(listed)
 
     async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
-        taken = await viewer.check_origin(text, accounts, progress=line)
+        taken = await viewer.notes.check_origin(text, accounts, progress=line)
         told = {"account": checksum_address(taken.account), "listed": len(accounts.accounts)}
         return _entry_of(viewer, taken) | told
 

@@ -82,10 +82,10 @@ def shield(
 
 async def _keep_proving_keys(trader: "Trader") -> None:
     """Those of a ceremony, as a purse does at its first look. The note may need them to leave."""
-    keys = (await trader.pool()).keys
+    keys = (await trader.notes.pool()).keys
     if keys is not None and keys.ceremony is not None:
         with status_line() as line:
-            await trader.purse(trader.wallet, progress=line).balances()
+            await trader.notes.wallet(trader.wallet, progress=line).balances()
 
 
 async def _all_but_the_fee(trader: "Trader", token: str) -> str:
@@ -94,7 +94,7 @@ async def _all_but_the_fee(trader: "Trader", token: str) -> str:
     from outcry.features.notes.client.faults import NoPool
 
     number, parameters = find_token(trader.genesis, token)
-    pool = await trader.pool()
+    pool = await trader.notes.pool()
     if not pool.is_open:
         raise NoPool
     free = sum(held.free for held in await trader.balances() if held.token == number)

@@ -152,7 +152,8 @@ def with_purse(
     """Likewise, for `work` that reads the notes of a key."""
     with money_may_be_left():
         return with_viewer(
-            node, lambda viewer, line: work(viewer, viewer.purse(key, keys=keys, progress=line))
+            node,
+            lambda viewer, line: work(viewer, viewer.notes.wallet(key, keys=keys, progress=line)),
         )
 
 
@@ -175,7 +176,7 @@ def with_sending_purse(
     async def sending() -> T:
         async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
             with status_line() as line:
-                purse = viewer.purse(wallet, keys=keys, progress=line)
+                purse = viewer.notes.wallet(wallet, keys=keys, progress=line)
                 return await work(viewer, purse.through_account() if own else purse, line)
 
     with waiting_may_end("the same command, which pays only once"):

@@ -1,7 +1,7 @@
 """Private payments and loans: notes and positions whose holder and amount nobody sees.
 
     await trader.confirm(await trader.shield("USD", "100"))
-    purse = viewer.purse(wallet)
+    purse = viewer.notes.wallet(wallet)
     await purse.pay("USD", "12.5", address, memo="invoice 17")
     await purse.withdraw("USD", "50", account)
 
@@ -18,3 +18,12 @@ _told       what a node says without proof
 keys        the proving keys
 _shelf      what is cached of all that
 """
+
+from typing import TYPE_CHECKING
+
+from outcry.primitives import lazy_exports
+
+if TYPE_CHECKING:
+    from outcry.features.notes.client.viewer import NotesViewer as NotesViewer
+else:
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

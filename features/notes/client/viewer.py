@@ -4,42 +4,36 @@ used."""
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING
 
+from outcry.client.namespace import Namespace
 from outcry.features.notes.client.progress import Stages, silent
 from outcry.features.notes.types.responses import PoolView
 
 if TYPE_CHECKING:
-    from outcry.client.transport.http import Nodes
-    from outcry.client.viewer import Viewer
     from outcry.client.wallet import Wallet
-    from outcry.exchange.types.network import NetworkGenesis
     from outcry.features.notes.client.checks import ShownOrigin, ShownPayment
     from outcry.features.notes.client.log import ProvenLog
     from outcry.features.notes.client.shielded_wallet import Purse
     from outcry.privacy.wallet.association import AssociationSet
 
 
-class Pool:
+class NotesViewer(Namespace):
     """One network's private payments. docs/trading/private-payments.md has their rules."""
-
-    _nodes: Nodes
-    genesis: NetworkGenesis
-    network: bytes
 
     async def pool(self) -> PoolView:
         """The sums in the pool of private notes, its fees, and the node's offer to carry proofs.
         Errors: `NoPool` if the network's vault cannot pay notes.
         """
-        if not self.genesis.exchange.pays_notes:  # its nodes may not know the question
+        if not self._client.genesis.exchange.pays_notes:  # its nodes may not know the question
             from outcry.features.notes.client.faults import NoPool
 
             raise NoPool
         from outcry.features.notes.client.unproven import pool_of
 
-        return await pool_of(self._nodes, len(self.genesis.exchange.tokens))
+        return await pool_of(self._client._nodes, len(self._client.genesis.exchange.tokens))
 
-    async def pool_log(self, *, progress: Stages = silent) -> list[bytes]:
+    async def log(self, *, progress: Stages = silent) -> list[bytes]:
         """All that is public of private payments, as validators have signed it: the entries for
         `primitives.notes.entries.decode_entry`, the oldest first. Errors: `NoPool`, `LogUnproven`.
         """
@@ -47,7 +41,7 @@ class Pool:
         await log.catch_up()
         return log.entries
 
-    def purse(
+    def wallet(
         self, key: Wallet | str, *, keys: str | Path | None = None, progress: Stages = silent
     ) -> Purse:
         """The private notes of a wallet, which needs no account; with the text of a viewing key,
@@ -59,7 +53,7 @@ class Pool:
         from outcry.features.notes.client.shielded_wallet import Purse
 
         file = None if keys is None else Path(keys)
-        return Purse(cast("Viewer", self), self._nodes, key, file, progress)
+        return Purse(self._client, self._client._nodes, key, file, progress)
 
     async def check_payment(self, proof: str, *, progress: Stages = silent) -> ShownPayment:
         """The payment that `Purse.show` has proved. Errors: `Mistyped`, `NoSuchEntry`,
@@ -77,9 +71,9 @@ class Pool:
         """
         from outcry.features.notes.client.checks import check_origin
 
-        return await check_origin(self._log(progress), self.network, proof, accounts)
+        return await check_origin(self._log(progress), self._client.network, proof, accounts)
 
     def _log(self, progress: Stages) -> ProvenLog:
         from outcry.features.notes.client.log import ProvenLog
 
-        return ProvenLog(cast("Viewer", self), self._nodes, progress)
+        return ProvenLog(self._client, self._client._nodes, progress)

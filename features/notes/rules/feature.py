@@ -24,7 +24,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.faults import StateCorrupt, UnknownRecipient, UnknownToken
+from outcry.exchange.types.faults import ActionFault, StateCorrupt, UnknownRecipient, UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, PoolTerms
 from outcry.exchange.views import PoolView
 from outcry.features.notes.rules.limits import Day, Rate, exempt
@@ -100,6 +100,10 @@ class Notes(Feature):
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
         return genesis.pays_notes
+
+    @classmethod
+    def refusal(cls) -> ActionFault:
+        return PoolClosed("this network's vault cannot pay private notes; pay in public")
 
     @property
     def entries(self) -> list[bytes]:

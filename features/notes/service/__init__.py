@@ -7,3 +7,13 @@ account   the node's own account, which sends them
 key_file  the proving keys that wallets download
 settings  `[pool]` in node.toml
 """
+
+from typing import TYPE_CHECKING
+
+from outcry.primitives import lazy_exports
+
+if TYPE_CHECKING:
+    from outcry.features.notes.service.account_events import ACCOUNT_EVENTS as ACCOUNT_EVENTS
+    from outcry.features.notes.service.routes import ROUTES as ROUTES
+else:
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -10,13 +10,16 @@ from typing import Annotated, Any, Final
 import msgspec
 from starlette.responses import Response
 
+from outcry.answers.parameters import GivenHex, GivenNumber
+from outcry.answers.queries import Nothing
 from outcry.features.loans.types.actions import Deal
+from outcry.features.notes.types import queries
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.responses import CarriedView, PoolView
-from outcry.node.api.route import JSON, MSGPACK, Call, Media, Nothing, Route
+from outcry.node.api.route import JSON, MSGPACK, Call, Media, Route
 from outcry.node.api.routes.files import BYTES_MEDIA
 from outcry.node.api.sending import LongAnswer
-from outcry.node.api.texts import GivenHex, GivenNumber, unhexed
+from outcry.node.api.texts import unhexed
 from outcry.node.faults import BadRequest
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed
@@ -73,14 +76,8 @@ async def read_keys(call: Call[Nothing, Nothing]) -> Response:
         return LongAnswer(file.pieces(), file.size, held.pop_all(), BYTES_MEDIA, KEYS_NAME)
 
 
-POOL_ROUTES = [
-    Route(
-        "GET",
-        "/v1/pool",
-        "The pool of private notes, and this node's carrier",
-        read_pool,
-        PoolView,
-    ),
+ROUTES = [
+    Route.of(queries.POOL, read_pool),
     Route(
         "GET",
         "/v1/pool/entries",

@@ -4,7 +4,7 @@
 pool's log, from 0.
 """
 
-from outcry.exchange.types.events.base import Event
+from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
 
@@ -19,6 +19,9 @@ class Shielded(Event, tag=100, gc=False):
     fee: Unsigned
     entry: Unsigned
 
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.account, self.token, -self.units)]
+
 
 class Carried(Event, tag=101, gc=False):
     """An account brought a right proof, and got `units`: what the network left of its fee."""
@@ -30,6 +33,9 @@ class Carried(Event, tag=101, gc=False):
     units: Unsigned
     entry: Unsigned
 
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.account, self.token, self.units)]
+
 
 class Unshielded(Event, tag=102, gc=False):
     """An account got `units` out of somebody's notes."""
@@ -40,3 +46,6 @@ class Unshielded(Event, tag=102, gc=False):
     token: Unsigned
     units: Unsigned
     entry: Unsigned
+
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.account, self.token, self.units)]

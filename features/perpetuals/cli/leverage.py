@@ -105,16 +105,16 @@ class Leverage:
         if self.times is None or self.isolated is not None:
             return told
         symbol = trader.symbol_of(order)
-        if (await trader.margin()).leverage.get(symbol) != self.times:
+        if (await trader.perpetuals.margin()).leverage.get(symbol) != self.times:
             if told and told["refusal"]:
                 raise RefusedByNode(*told["refusal"].values())
-            await trader.confirm(await trader.set_leverage(symbol, self.times))
+            await trader.confirm(await trader.perpetuals.set_leverage(symbol, self.times))
         return told
 
     async def _foreseen(self, trader: "Trader", order: "Place") -> dict[str, Any]:
         from outcry.client import text
 
-        found = await trader.preview(order, self.times, self.isolated)
+        found = await trader.perpetuals.preview(order, self.times, self.isolated)
         grid, after, refusal = trader.grid(trader.symbol_of(order)), found.after, found.refusal
         held = [
             position_row(trader, after, it) for it in after.positions if it.market == grid.symbol
@@ -172,7 +172,7 @@ async def isolate(
         await _check_exits(trader, grid, order, exits)
 
     async def tell(told: dict[str, Any]) -> list[str]:
-        holders = [await trader.isolated(grid.symbol)]
+        holders = [await trader.perpetuals.isolated(grid.symbol)]
         if holders == [None]:  # it has not traded, and its subaccount is free again
             holders = [trader.subaccount(it.subaccount) for it in (await trader.accounts())[1:]]
         for holder in filter(None, holders):
@@ -184,16 +184,16 @@ async def isolate(
 
     async def protect(told: dict[str, Any]) -> None:
         try:
-            holder = await trader.isolated(grid.symbol)
-            if holder is None or await holder.position(grid.symbol) is None:
+            holder = await trader.perpetuals.isolated(grid.symbol)
+            if holder is None or await holder.perpetuals.position(grid.symbol) is None:
                 return
-            done = await holder.confirm(await holder.protect(grid.symbol, *exits))
+            done = await holder.confirm(await holder.perpetuals.protect(grid.symbol, *exits))
         except Fault:
             say("the order was executed, but its exits are not set; see: outcry position list")
             raise
         told["orders"] += await placed_rows(holder, done.id)
 
-    sent = await trader.isolate(order, chosen.isolated, chosen.times)
+    sent = await trader.perpetuals.isolate(order, chosen.isolated, chosen.times)
     return Placing(sent, trader, tell, protect if any(exits) else None)
 
 
@@ -210,7 +210,7 @@ async def _check_exits(
     """Refuse exits that would be refused when the position is open. Errors: BadParameter."""
     from outcry.client import Side
 
-    mark = (await trader.perpetual(grid.symbol)).mark or 0
+    mark = (await trader.perpetuals.market(grid.symbol)).mark or 0
     low, high = exits[::-1] if order.side is Side.BUY else exits
     if (low and grid.price(low) >= mark) or (high and grid.price(high) <= mark):
         raise typer.BadParameter(

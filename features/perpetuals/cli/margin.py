@@ -86,7 +86,9 @@ def status(options: TraderOptions, who: ShownArgument = None) -> None:
             }
             for item in _collateral(viewer)
         ]
-        margins = [margin_row(viewer, item) for item in await viewer.account_margins(address)]
+        margins = [
+            margin_row(viewer, item) for item in await viewer.perpetuals.account_margins(address)
+        ]
         return {"margins": margins, "accepted": accepted}
 
     told = ask_about(who, options, work)
@@ -111,7 +113,7 @@ def _which(row: dict[str, Any]) -> str:
 
 
 def _collateral(viewer: "Viewer") -> "list[Collateral]":
-    found = [viewer.terms(symbol).collateral for symbol in viewer.perpetual_symbols()]
+    found = [viewer.perpetuals.terms(symbol).collateral for symbol in viewer.perpetuals.symbols()]
     return [item for item in found if item is not None]
 
 
@@ -133,9 +135,9 @@ def add(
         wanted = _most(trader, token, wanted) if is_all(amount) else wanted
         holder = trader if market is None else await _isolated(trader, market)
         if holder is not trader:
-            number = (await holder.margin()).subaccount
+            number = (await holder.perpetuals.margin()).subaccount
             await trader.confirm(await trader.transfer(token, wanted, number))
-        return await holder.add_margin(token, wanted)
+        return await holder.perpetuals.add_margin(token, wanted)
 
     done = f"{amount} {token.upper()} added to the margin"
     send(work, done, options)
@@ -157,7 +159,7 @@ def _most(viewer: "Viewer", token: str, amount: str) -> str:
 
 async def _isolated(trader: "Trader", market: str) -> "Trader":
     """Errors: BadParameter, exit code 2."""
-    found = await trader.isolated(market)
+    found = await trader.perpetuals.isolated(market)
     if found is None:
         raise typer.BadParameter(
             f"there is no isolated position in {market.upper()}; leave out --market to use the "
@@ -180,7 +182,7 @@ def remove(
     async def work(trader: "Trader") -> "Submission":
         check_has_perpetuals(trader)
         holder = trader if market is None else await _isolated(trader, market)
-        sent = await holder.remove_margin(token, None if is_all(amount) else amount)
+        sent = await holder.perpetuals.remove_margin(token, None if is_all(amount) else amount)
         if holder is trader:
             return sent
         await holder.confirm(sent)
@@ -205,7 +207,7 @@ def history(
     """
 
     async def work(viewer: "Viewer", address: bytes) -> tuple[list[dict[str, Any]], list[int]]:
-        found = await viewer.account_margin_history(
+        found = await viewer.perpetuals.account_margin_history(
             address, market=market, limit=limit, before=before
         )
         others = [] if options.as_json else await _others_with_history(viewer, address, market)
@@ -231,7 +233,9 @@ async def _others_with_history(viewer: "Viewer", address: bytes, market: str | N
     return [
         other.subaccount
         for other in (await viewer.accounts_of(address))[1:]
-        if await viewer.account_margin_history(parse_address(other.address), market=market, limit=1)
+        if await viewer.perpetuals.account_margin_history(
+            parse_address(other.address), market=market, limit=1
+        )
     ]
 
 

@@ -57,7 +57,7 @@ def perpetuals(options: QueryOptions) -> None:
     """
 
     async def work(viewer: "Viewer") -> list[dict[str, Any]]:
-        found = await viewer.perpetuals() if viewer.perpetual_symbols() else []
+        found = await viewer.perpetuals() if viewer.perpetuals.symbols() else []
         return [_market_row(viewer, item) for item in found]
 
     rows = ask(options.node, work)
@@ -104,7 +104,7 @@ def _market_row(viewer: "Viewer", found: "PerpetualView") -> dict[str, Any]:
         "size_step": grid.size_text(1),
         "maker_percent": ppm_percent(rate.maker_ppm),
         "taker_percent": ppm_percent(rate.taker_ppm),
-        "leverage_max": viewer.terms(found.symbol).leverage_max,
+        "leverage_max": viewer.perpetuals.terms(found.symbol).leverage_max,
     }
 
 
@@ -121,7 +121,7 @@ def funding(
     """
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        found = await viewer.funding(market, limit=limit, before=before)
+        found = await viewer.perpetuals.funding(market, limit=limit, before=before)
         grid = viewer.grid(market)
         rows = [
             {
@@ -155,7 +155,7 @@ def liquidations(
     """
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        found = await viewer.liquidations(market, limit=limit, before=before)
+        found = await viewer.perpetuals.liquidations(market, limit=limit, before=before)
         grid = viewer.grid(market)
         rows = [
             {
@@ -194,9 +194,12 @@ def insurance(options: QueryOptions) -> None:
         from outcry.features.perpetuals.rules.terms import insurance_address
         from outcry.primitives.secp256k1 import checksum_address
 
-        if not viewer.perpetual_symbols():
+        if not viewer.perpetuals.symbols():
             return None
-        found, token = await viewer.insurance(), viewer.grid(viewer.perpetual_symbols()[0]).quote
+        found, token = (
+            await viewer.perpetuals.insurance(),
+            viewer.grid(viewer.perpetuals.symbols()[0]).quote,
+        )
         counts = {"has": found.units, "paid": found.paid, "shared": found.shared}
         counts |= {"margins": found.margins, "funding_under_way": found.pots, "held": found.held}
         bought = {

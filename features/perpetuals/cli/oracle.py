@@ -54,12 +54,15 @@ def status(
     """
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        wanted = viewer.perpetual_symbols()
+        wanted = viewer.perpetuals.symbols()
         if market is not None:
-            wanted = [viewer.terms(market).market.symbol]
+            wanted = [viewer.perpetuals.terms(market).market.symbol]
         if not wanted:
             return {"markets": [], "sources": []}
-        found, grids = await viewer.oracle(), {symbol: viewer.grid(symbol) for symbol in wanted}
+        found, grids = (
+            await viewer.perpetuals.oracle(),
+            {symbol: viewer.grid(symbol) for symbol in wanted},
+        )
         markets = [_market(grids[it.market], it) for it in found.markets if it.market in grids]
         sources = [
             {

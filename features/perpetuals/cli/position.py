@@ -83,7 +83,7 @@ def _margin_text(row: dict[str, Any]) -> str:
 async def _positions(viewer: "Viewer", address: bytes) -> dict[str, Any]:
     from outcry.client import parse_address
 
-    margins, markets = await viewer.account_margins(address), viewer.perpetual_symbols()
+    margins, markets = await viewer.perpetuals.account_margins(address), viewer.perpetuals.symbols()
     stops = [
         waiting_row(viewer, order) | {"subaccount": margin.subaccount}
         for margin in margins
@@ -153,13 +153,13 @@ def close(
     """
 
     async def work(trader: "Trader") -> Placing:
-        holder = await trader.holder_of(market)
+        holder = await trader.perpetuals.holder_of(market)
 
         async def tell(told: dict[str, Any]) -> list[str]:
             told |= await _closed(trader, holder, market, told)
             return _closed_lines(told)
 
-        return Placing(await holder.close_position(market, size, price), holder, tell)
+        return Placing(await holder.perpetuals.close_position(market, size, price), holder, tell)
 
     send_placing(work, options)
 
@@ -172,7 +172,7 @@ async def _closed(
 
     grid = trader.grid(market)
     sells = any(order["side"] == "sell" for order in told["orders"])
-    entries = await holder.margin_history(market, limit=ENTRIES_ITEMS_MAX)
+    entries = await holder.perpetuals.margin_history(market, limit=ENTRIES_ITEMS_MAX)
     trades = [
         entry
         for entry in entries
@@ -180,7 +180,7 @@ async def _closed(
     ]
     left = [
         position_row(trader, margin, held)
-        for margin in await trader.account_margins(trader.address)
+        for margin in await trader.perpetuals.account_margins(trader.address)
         for held in margin.positions
         if held.market == grid.symbol and parse_address(margin.address) == holder.address
     ]
@@ -245,8 +245,10 @@ def protect(
         raise typer.BadParameter("a price is missing; give --take-profit, --stop-loss, or both")
 
     async def work(trader: "Trader") -> Placing:
-        holder = await trader.holder_of(market)
-        return Placing(await holder.protect(market, take_profit, stop_loss, size), holder)
+        holder = await trader.perpetuals.holder_of(market)
+        return Placing(
+            await holder.perpetuals.protect(market, take_profit, stop_loss, size), holder
+        )
 
     send_placing(work, options)
 
@@ -265,7 +267,7 @@ def leverage(
     position, name its --subaccount.
     """
     send(
-        lambda trader: trader.set_leverage(market, times),
+        lambda trader: trader.perpetuals.set_leverage(market, times),
         f"the account's leverage in {market} is {times}",
         options,
     )
@@ -286,14 +288,14 @@ def backstop(
 
     async def work(trader: "Trader") -> Placing:
         async def tell(told: dict[str, Any]) -> list[str]:
-            margin = await trader.margin()
+            margin = await trader.perpetuals.margin()
             rows = [_backstop_row(trader, margin, offer) for offer in margin.backstops]
             told["backstops"] = [row for row in rows if row["envelope"] == told["envelope"]]
             told["orders"] = []
             line = "order {order} waits for liquidations: {side} up to {size} {market} at "
             return [line.format(**row) + _limit(row["price"]) for row in told["backstops"]]
 
-        return Placing(await trader.backstop(market, side, size, price), trader, tell)
+        return Placing(await trader.perpetuals.backstop(market, side, size, price), trader, tell)
 
     send_placing(work, options)
 

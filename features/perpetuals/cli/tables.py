@@ -39,7 +39,7 @@ def ask_about(
 
 def check_has_perpetuals(viewer: "Viewer") -> None:
     """Errors: BadParameter, exit code 2."""
-    if not viewer.perpetual_symbols():
+    if not viewer.perpetuals.symbols():
         raise typer.BadParameter(NONE_YET)
 
 
@@ -48,7 +48,7 @@ def margin_row(viewer: "Viewer", margin: "MarginView") -> dict[str, Any]:
     from outcry.client import text
     from outcry.client.genesis import find_token
 
-    dollars = viewer.grid(viewer.perpetual_symbols()[0]).quote
+    dollars = viewer.grid(viewer.perpetuals.symbols()[0]).quote
     collateral = []
     for item in margin.collateral:
         token = find_token(viewer.genesis, item.symbol)[1]
@@ -122,7 +122,9 @@ async def margins_or_none(viewer: "Viewer", address: bytes) -> "list[MarginView]
     from outcry.client import RefusedByNode
 
     try:
-        return await viewer.account_margins(address) if viewer.perpetual_symbols() else []
+        return (
+            await viewer.perpetuals.account_margins(address) if viewer.perpetuals.symbols() else []
+        )
     except RefusedByNode:
         return []
 
@@ -132,7 +134,7 @@ async def margin_remark(viewer: "Viewer", address: bytes) -> str:
     margins = await margins_or_none(viewer, address)
     if not any(margin.equity or margin.collateral for margin in margins):
         return ""
-    grid = viewer.grid(viewer.perpetual_symbols()[0])
+    grid = viewer.grid(viewer.perpetuals.symbols()[0])
     equity = grid.money_text(sum(margin.equity for margin in margins))
     return f"besides, the margin is worth {equity}: outcry margin status"
 

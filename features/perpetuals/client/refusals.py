@@ -25,7 +25,7 @@ from outcry.features.perpetuals.types.errors import (
 from outcry.features.perpetuals.types.responses import MarginView, PreviewView
 
 if TYPE_CHECKING:
-    from outcry.features.perpetuals.client.trader import Positions
+    from outcry.client.trader import Trader
 
 Preview = Callable[[Place, int | None, int | None], Awaitable[PreviewView]]
 """That of an order, with a leverage and isolated units."""
@@ -33,7 +33,7 @@ Told = tuple[str, str]
 
 
 async def explain_margin(
-    trader: "Positions",
+    trader: "Trader",
     known: KnownMarkets,
     preview: Preview,
     action: Action,
@@ -45,11 +45,11 @@ async def explain_margin(
     `whose` are the options that name the account in a command.
     """
     if isinstance(action, RemoveMargin) and code == MarginBound.code:
-        return _bound(trader, await trader.margin(), action, whose)
+        return _bound(trader, await trader.perpetuals.margin(), action, whose)
     if isinstance(action, AddMargin) and code == CollateralRefused.code:
         return _collateral(trader, known, action)
     if isinstance(action, SetLeverage) and code == MarginShort.code:
-        grid, margin = trader.grid(known[action.market].symbol), await trader.margin()
+        grid, margin = trader.grid(known[action.market].symbol), await trader.perpetuals.margin()
         told = (
             f"at {action.leverage}x the position and orders in {grid.symbol} need more margin, and "
             f"{grid.money_text(max(margin.free, 0))} are free"
@@ -66,7 +66,7 @@ async def explain_margin(
         return short_text(grid, await preview(order, action.leverage, action.units), action.units)
     if code == MarginShort.code:
         return short_text(grid, await preview(order, None, None), 0, whose)
-    if code == PriceUncertain.code and (note := (await trader.perpetual(grid.symbol)).note):
+    if code == PriceUncertain.code and (note := (await trader.perpetuals.market(grid.symbol)).note):
         return f"{grid.symbol} has no good price: {note}", PriceUncertain.advice
     if code == NoLiquidity.code and isinstance(order, Reduce):
         return (
@@ -81,7 +81,11 @@ async def explain_margin(
             f"PRICE{whose}; the index is in: outcry market perpetuals",
         )
     if code == NoPosition.code:
-        size = sum(it.size for it in (await trader.margin()).positions if it.market == grid.symbol)
+        size = sum(
+            it.size
+            for it in (await trader.perpetuals.margin()).positions
+            if it.market == grid.symbol
+        )
         held = f"is {grid.position_text(size)}" if size else "has no position"
         told = (
             f"a reduce-only order to {order.side.name.lower()} reduces nothing: the account {held}"
@@ -125,7 +129,7 @@ def _see(whose: str) -> str:
     return f"see: outcry margin status{whose}"
 
 
-def _bound(trader: "Positions", margin: MarginView, action: RemoveMargin, whose: str) -> Told:
+def _bound(trader: "Trader", margin: MarginView, action: RemoveMargin, whose: str) -> Told:
     token = trader.genesis.exchange.tokens[action.token]
     may_leave = sum(item.withdrawable for item in margin.collateral if item.token == action.token)
     if action.token == margin.token:
@@ -140,7 +144,7 @@ def _bound(trader: "Positions", margin: MarginView, action: RemoveMargin, whose:
     return told, f"close positions and cancel orders first; {_see(whose)}"
 
 
-def _collateral(trader: "Positions", known: KnownMarkets, action: AddMargin) -> Told | None:
+def _collateral(trader: "Trader", known: KnownMarkets, action: AddMargin) -> Told | None:
     tokens = trader.genesis.exchange.tokens
     token = tokens[action.token]
     for symbol in known.perpetual_symbols():

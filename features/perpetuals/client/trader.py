@@ -1,17 +1,19 @@
 """A trader's margin and positions in perpetual markets."""
 
-from abc import abstractmethod
+from __future__ import annotations
+
 from decimal import Decimal
 from secrets import token_hex
-from typing import Self
+from typing import TYPE_CHECKING
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount, Grid
 from outcry.client.envelopes.refusals import subaccount_option
-from outcry.client.envelopes.submission import Submission, Submitter
+from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.genesis import find_token
-from outcry.client.orders.placing import Orders, exits_by_mark
+from outcry.client.namespace import TraderNamespace
+from outcry.client.orders.placing import exits_by_mark
 from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.types.actions import (
     SIZE_LOTS_MAX,
@@ -27,7 +29,9 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.faults import InvalidOrder, TriggerReached
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.features.perpetuals.client.refusals import explain_margin, in_words
+from outcry.features.perpetuals.client.viewer import PerpetualsViewer
 from outcry.features.perpetuals.rules.terms import Terms
+from outcry.features.perpetuals.types import queries
 from outcry.features.perpetuals.types.actions import (
     AddMargin,
     Backstop,
@@ -44,46 +48,41 @@ from outcry.features.perpetuals.types.responses import (
 )
 from outcry.primitives.secp256k1 import checksum_address
 
+if TYPE_CHECKING:
+    from outcry.client.trader import Trader
+
 _WHOLE = "position"  # the exits of a whole position are "position-profit" and "position-stop"
 
 
-class Positions(Orders):
+class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     """A wallet that trades with leverage. docs/trading/perpetuals.md has the rules."""
-
-    _submitter: Submitter
-    _number: int
-    _is_insisting: bool
-
-    @abstractmethod
-    def _beside(self, address: bytes, holder: bytes, number: int) -> Self:
-        """A trader for another account, whose keys `holder` lists."""
 
     async def add_margin(self, token: str, amount: Amount) -> Submission:
         """Move free tokens into the account's margin: dollars, or whole lots of collateral."""
-        number, parameters = find_token(self.genesis, token)
-        return await self.batch([AddMargin(number, amounts.units(amount, parameters))])
+        number, parameters = find_token(self._client.genesis, token)
+        return await self._client.batch([AddMargin(number, amounts.units(amount, parameters))])
 
     async def remove_margin(self, token: str, amount: Amount | None = None) -> Submission:
         """Move tokens from the margin to the free balance; by default all that may leave."""
-        number, parameters = find_token(self.genesis, token)
+        number, parameters = find_token(self._client.genesis, token)
         units = 0 if amount is None else amounts.units(amount, parameters)
-        return await self.batch([RemoveMargin(number, units)])
+        return await self._client.batch([RemoveMargin(number, units)])
 
     async def margin(self) -> MarginView:
         """The account's margin, without isolated positions."""
-        return (await self.account_margins(self.address))[0]
+        return (await self.account_margins(self._client.address))[0]
 
     async def margin_history(
         self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[MarginEntryView]:
         """All that has changed an account's margin, newest first: trades, funding, liquidations."""
         return await self.account_margin_history(
-            self.address, market=market, limit=limit, before=before
+            self._client.address, market=market, limit=limit, before=before
         )
 
     async def positions(self) -> list[PositionView]:
         """The account's positions, then the isolated ones. A size below 0 is short."""
-        margins = await self.account_margins(self.address)
+        margins = await self.account_margins(self._client.address)
         return [position for margin in margins for position in margin.positions]
 
     async def position(self, market: str) -> PositionView | None:
@@ -91,24 +90,24 @@ class Positions(Orders):
         symbol = self.terms(market).market.symbol
         return next((item for item in await self.positions() if item.market == symbol), None)
 
-    async def holder_of(self, market: str) -> Self:
+    async def holder_of(self, market: str) -> Trader:
         """The trader that has the `position`: this one, or that of an isolated subaccount. Errors:
         `NoPosition`.
         """
         return (await self._held(market))[0]
 
-    async def isolated(self, market: str) -> Self | None:
+    async def isolated(self, market: str) -> Trader | None:
         """A trader for the account's isolated subaccount in a market, if there is one."""
         symbol = self.terms(market).market.symbol
-        margins = await self.account_margins(self.address)
+        margins = await self.account_margins(self._client.address)
         return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)
 
     async def set_leverage(self, market: str, leverage: int) -> Submission:
         """Let the account's position and orders in a market need at least their value divided by
         `leverage` as margin. Errors: `LeverageTooHigh`.
         """
-        number, terms = self._known.find_perpetual(market)
-        return await self.batch([SetLeverage(number, _allowed(terms, leverage))])
+        number, terms = self._client._known.find_perpetual(market)
+        return await self._client.batch([SetLeverage(number, _allowed(terms, leverage))])
 
     async def close_position(
         self, market: str, size: Amount | None = None, price: Amount | None = None
@@ -118,7 +117,7 @@ class Positions(Orders):
         open. Errors: `NoPosition`.
         """
         holder, position = await self._held(market)
-        grid = self.grid(market)
+        grid = self._client.grid(market)
         ticks = 0 if price is None else grid.price(price)
         return await holder.batch([_closing(grid, position, size, ticks)])
 
@@ -139,7 +138,7 @@ class Positions(Orders):
         if take_profit is None and stop_loss is None:
             raise InvalidOrder("nothing protects the position; give a take-profit or a stop-loss")
         holder, position = await self._held(market)
-        grid = self.grid(market)
+        grid = self._client.grid(market)
         name = _WHOLE if size is None else token_hex(4)
         closing = _closing(grid, position, size, 0)
         exits = exits_by_mark(grid, closing, name, take_profit, stop_loss)
@@ -166,13 +165,15 @@ class Positions(Orders):
         `leverage` is by default that of the isolated position in this market, or else of the main
         account. Errors: `LeverageTooHigh`.
         """
-        terms = self.terms(self.symbol_of(order))
+        terms = self.terms(self._client.symbol_of(order))
         if isinstance(order, Reduce):
             raise InvalidOrder(
                 "an isolated order cannot be reduce-only; close the position instead"
             )
-        units = amounts.units(margin, self.grid(terms.market.symbol).quote)
-        return await self.batch([Isolate(order, units, await self._isolating(terms, leverage))])
+        units = amounts.units(margin, self._client.grid(terms.market.symbol).quote)
+        return await self._client.batch(
+            [Isolate(order, units, await self._isolating(terms, leverage))]
+        )
 
     async def backstop(
         self, market: str, side: Side | str, size: Amount, price: Amount | None = None
@@ -181,7 +182,9 @@ class Positions(Orders):
         discount, but at no worse than `price`. `margin` lists the offer, and `cancel` ends it.
         """
         symbol = self.terms(market).market.symbol
-        return await self.batch([Backstop(self.order(symbol, side, size, price, Lifetime.GTC))])
+        return await self._client.batch(
+            [Backstop(self._client.order(symbol, side, size, price, Lifetime.GTC))]
+        )
 
     async def preview(
         self, order: Place, leverage: int | None = None, isolated: Amount | None = None
@@ -189,21 +192,21 @@ class Positions(Orders):
         """The margin and the liquidation price if `order` were filled, with another `leverage`, or
         with `isolated` dollars as by `isolate`. Nothing is sent. Errors: `LeverageTooHigh`.
         """
-        terms = self.terms(self.symbol_of(order))
+        terms = self.terms(self._client.symbol_of(order))
         units = None
         if isolated is not None:
-            units = amounts.units(isolated, self.grid(terms.market.symbol).quote)
+            units = amounts.units(isolated, self._client.grid(terms.market.symbol).quote)
             leverage = await self._isolating(terms, leverage)
         times = None if leverage is None else _allowed(terms, leverage)
-        whose = subaccount_option(self._number)
+        whose = subaccount_option(self._client._number)
         found = await self._preview(order, times, units)
-        return in_words(self.grid(terms.market.symbol), found, units or 0, whose)
+        return in_words(self._client.grid(terms.market.symbol), found, units or 0, whose)
 
     async def _preview(self, order: Place, leverage: int | None, units: int | None) -> PreviewView:
-        return await self._nodes.get(
-            f"/v1/accounts/{checksum_address(self.address)}/margin/preview",
-            PreviewView,
-            market=self.symbol_of(order),
+        return await self._client.query(
+            queries.PREVIEW,
+            address=checksum_address(self._client.address),
+            market=self._client.symbol_of(order),
             side=order.side.name.lower(),
             size=order.size,
             price=order.price or None,
@@ -212,40 +215,40 @@ class Positions(Orders):
             reduce_only="true" if isinstance(order, Reduce) else None,
         )
 
-    async def _explained_by_margin(
-        self, action: Action, code: str, whose: str
-    ) -> tuple[str, str] | None:
-        return await explain_margin(self, self._known, self._preview, action, code, whose)
+    async def _explain(self, action: Action, code: str, whose: str) -> tuple[str, str] | None:
+        """Why an action about margin was refused, and the next step."""
+        client = self._client
+        return await explain_margin(client, client._known, self._preview, action, code, whose)
 
     async def _isolating(self, terms: Terms, leverage: int | None) -> int:
         """The leverage of an isolated order."""
         if leverage is None:
-            symbol, margins = terms.market.symbol, await self.account_margins(self.address)
+            symbol, margins = terms.market.symbol, await self.account_margins(self._client.address)
             own = next((item for item in margins if item.isolated == symbol), margins[0])
             leverage = own.leverage.get(symbol, terms.leverage_default)
         return _allowed(terms, leverage)
 
-    async def _held(self, market: str) -> tuple[Self, PositionView]:
+    async def _held(self, market: str) -> tuple[Trader, PositionView]:
         """The position that `position` finds, and who has it."""
         symbol = self.terms(market).market.symbol
-        for margin in await self.account_margins(self.address):
+        for margin in await self.account_margins(self._client.address):
             for position in margin.positions:
                 if position.market == symbol:
                     return self._of(margin), position
         raise NoPosition(f"the account has no position in {symbol}; {NoPosition.advice}")
 
-    def _of(self, margin: MarginView) -> Self:
+    def _of(self, margin: MarginView) -> Trader:
         """The trader for this account, or for one of its isolated subaccounts."""
-        if margin.address.lower() == "0x" + self.address.hex():
-            return self
-        if self._is_insisting:
+        if margin.address.lower() == "0x" + self._client.address.hex():
+            return self._client
+        if self._client._is_insisting:
             raise IsolationRefused(
                 f"the position is in subaccount {margin.subaccount}, and the vault speaks for the "
                 "main account only; send this through a node"
             )
-        holder = self._submitter.holder
-        address = subaccount_address(self.network, holder, margin.subaccount)
-        return self._beside(address, holder, margin.subaccount)
+        holder = self._client._submitter.holder
+        address = subaccount_address(self._client.network, holder, margin.subaccount)
+        return self._client._beside(address, holder, margin.subaccount)
 
 
 def _allowed(terms: Terms, leverage: int) -> int:

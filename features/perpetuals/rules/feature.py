@@ -26,7 +26,7 @@ from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.events import Event, RollupCut
-from outcry.exchange.types.faults import AccountBound, StateCorrupt
+from outcry.exchange.types.faults import AccountBound, ActionFault, StateCorrupt
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis, Market
 from outcry.features.perpetuals.rules import records
 from outcry.features.perpetuals.rules.alarms import Alarms, slack_of
@@ -59,7 +59,7 @@ from outcry.features.perpetuals.types.actions import (
     RemoveMargin,
     SetLeverage,
 )
-from outcry.features.perpetuals.types.errors import MarginShort
+from outcry.features.perpetuals.types.errors import MarginShort, NotPerpetual
 from outcry.features.perpetuals.types.events import LeverageSet
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.sections import Form
@@ -98,6 +98,12 @@ class Perpetuals(PerpetualQueries, Custodian):
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
         return margin_token(genesis) is not None
+
+    @classmethod
+    def refusal(cls) -> ActionFault:
+        return NotPerpetual(
+            "this network has no dollar token, and so no perpetual markets; trade in spot markets"
+        )
 
     def open_market(self, number: int, market: Market) -> None:
         if not market.is_perpetual:

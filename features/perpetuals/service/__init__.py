@@ -1,1 +1,12 @@
 """A node's part in perpetual futures: routes, channels, history, and the oracle's sources."""
+
+from typing import TYPE_CHECKING
+
+from outcry.primitives import lazy_exports
+
+if TYPE_CHECKING:
+    from outcry.features.perpetuals.service.account_events import ACCOUNT_EVENTS as ACCOUNT_EVENTS
+    from outcry.features.perpetuals.service.channels import CHANNELS as CHANNELS
+    from outcry.features.perpetuals.service.routes import ROUTES as ROUTES
+else:
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

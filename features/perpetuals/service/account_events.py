@@ -1,7 +1,9 @@
-"""What channel `account` says of margin and positions; `telling` has these in its table.
+"""What channel `account` says of margin and positions.
 
 `symbols` are those of the markets, by id.
 """
+
+from typing import get_args
 
 from outcry.features.perpetuals.service.margin_routes import backstop_view
 from outcry.features.perpetuals.types.event_views import (
@@ -22,6 +24,7 @@ from outcry.features.perpetuals.types.events import (
     BackstopPlaced,
     CollateralSold,
     DebtCancelled,
+    Funded,
     FundingSettled,
     InsurancePaid,
     Isolated,
@@ -30,6 +33,13 @@ from outcry.features.perpetuals.types.events import (
     LossShared,
     MarginMoved,
     PositionChanged,
+    PriceStateChanged,
+)
+from outcry.node.api.channels.event_table import (
+    Entry,
+    to_account,
+    to_nobody,
+    to_several,
 )
 from outcry.node.api.routes.markets import side_text
 from outcry.node.api.texts import hexed
@@ -91,3 +101,15 @@ def collateral_sold(
     """The account is told, and the insurance, whose balances have changed."""
     view = CollateralSoldView(hexed(event.account), event.token, event.units, event.proceeds)
     return [(event.account, view), (insurance, view)]
+
+
+ACCOUNT_EVENTS: list[Entry] = [
+    *(
+        to_account(kind, lambda event, names: own_event(event, names.markets))
+        for kind in get_args(OwnEvent)
+    ),
+    to_several(Isolated, lambda event, names: isolated(event, names.markets)),
+    to_several(CollateralSold, lambda event, names: collateral_sold(event, names.insurance)),
+    to_nobody(Funded, "`funding_settled` tells each account its part"),
+    to_nobody(PriceStateChanged, "channel `perpetual` tells it to all who watch the market"),
+]

@@ -1,15 +1,12 @@
 """Routes about an account's margin: its positions, its history, and what an order would need."""
 
-from typing import Annotated, Final, Literal
-
-import msgspec
+from typing import Final
 
 from outcry.answers.node import Refusal
-from outcry.answers.texts import SideText
+from outcry.answers.parameters import AccountQuery
+from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
 from outcry.exchange.types.actions import (
-    PRICE_TICKS_MAX,
-    SIZE_LOTS_MAX,
     Lifetime,
     Place,
     Reduce,
@@ -20,9 +17,10 @@ from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subacco
 from outcry.features.perpetuals.rules.terms import margin_token
 from outcry.features.perpetuals.rules.views import MarginView as Margin
 from outcry.features.perpetuals.rules.views import PositionView as Position
-from outcry.features.perpetuals.service.market_routes import ROWS, perpetual_id, perpetuals_of
-from outcry.features.perpetuals.types.actions import Leverage
+from outcry.features.perpetuals.service.market_routes import perpetual_id, perpetuals_of
+from outcry.features.perpetuals.types import queries
 from outcry.features.perpetuals.types.errors import PositionTooLarge
+from outcry.features.perpetuals.types.queries import MarginHistoryQuery, PreviewQuery
 from outcry.features.perpetuals.types.responses import (
     BackstopView,
     MarginEntryView,
@@ -34,35 +32,13 @@ from outcry.features.perpetuals.types.responses import (
     PreviewView,
 )
 from outcry.node.api.refusals import action_refusal
-from outcry.node.api.route import Call, Nothing, Route
-from outcry.node.api.routes.accounts import AccountQuery
-from outcry.node.api.routes.markets import Limit, side_text
-from outcry.node.api.texts import GivenHex20, GivenNumber, GivenSymbol, hexed, unhexed
+from outcry.node.api.route import Call, Route
+from outcry.node.api.routes.markets import side_text
+from outcry.node.api.texts import hexed, unhexed
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import MARGIN_TOKEN, MarginEntryRow
 
 _SIDES: Final = {"buy": Side.BUY, "sell": Side.SELL}
-
-
-class MarginHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    address: GivenHex20
-    market: GivenSymbol | None = None
-    limit: Limit = ROWS
-    before: GivenNumber | None = None
-
-
-class PreviewQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Without a `price` the order is at the market, and without `leverage` at the account's. With
-    `isolated` units it is in a subaccount that has them as its margin."""
-
-    address: GivenHex20
-    market: GivenSymbol
-    side: SideText
-    size: Annotated[int, msgspec.Meta(ge=1, le=SIZE_LOTS_MAX)]
-    price: Annotated[int, msgspec.Meta(ge=0, le=PRICE_TICKS_MAX)] = 0
-    leverage: Leverage | None = None
-    isolated: GivenNumber = 0
-    reduce_only: Literal["true", "false"] = "false"
 
 
 def own_margins(exchange: Exchange, address: bytes) -> OwnMargins:
@@ -210,30 +186,8 @@ async def read_preview(call: Call[PreviewQuery, Nothing]) -> PreviewView:
     return PreviewView(query.market, found.price, found.fee, found.needed, after, refusal)
 
 
-_MARGIN = "/v1/accounts/{address}/margin"
-MARGIN_ROUTES = [
-    Route(
-        "GET",
-        _MARGIN,
-        "The margin and positions of an account, and of its isolated subaccounts",
-        read_margins,
-        OwnMargins,
-        AccountQuery,
-    ),
-    Route(
-        "GET",
-        _MARGIN + "/history",
-        "All that has changed an account's margin, newest first",
-        list_margin_entries,
-        MarginHistory,
-        MarginHistoryQuery,
-    ),
-    Route(
-        "GET",
-        _MARGIN + "/preview",
-        "The margin and the liquidation price that an account would have after an order",
-        read_preview,
-        PreviewView,
-        PreviewQuery,
-    ),
+ROUTES = [
+    Route.of(queries.MARGINS, read_margins),
+    Route.of(queries.MARGIN_ENTRIES, list_margin_entries),
+    Route.of(queries.PREVIEW, read_preview),
 ]

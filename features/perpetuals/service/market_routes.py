@@ -2,16 +2,16 @@
 
 from decimal import Decimal
 from functools import partial
-from typing import Final
 
-import msgspec
-
+from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
 from outcry.features.perpetuals.rules.feature import Perpetuals as Feature
 from outcry.features.perpetuals.rules.terms import DOLLARS, margin_token
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.price_notes import price_note
+from outcry.features.perpetuals.types import queries
 from outcry.features.perpetuals.types.errors import NotPerpetual
+from outcry.features.perpetuals.types.queries import PerpetualHistoryQuery, PerpetualQuery
 from outcry.features.perpetuals.types.responses import (
     CollateralView,
     Instalments,
@@ -23,22 +23,10 @@ from outcry.features.perpetuals.types.responses import (
     Perpetuals,
     PerpetualView,
 )
-from outcry.node.api.route import Call, Nothing, Route
-from outcry.node.api.routes.markets import Limit, market_id, side_text
-from outcry.node.api.texts import GivenNumber, GivenSymbol, hexed
+from outcry.node.api.route import Call, Route
+from outcry.node.api.routes.markets import market_id, side_text
+from outcry.node.api.texts import hexed
 from outcry.storage import LiquidationRow
-
-ROWS: Final = 100
-
-
-class PerpetualQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    symbol: GivenSymbol
-
-
-class PerpetualHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    symbol: GivenSymbol
-    limit: Limit = ROWS
-    before: GivenNumber | None = None
 
 
 def perpetuals_of(exchange: Exchange) -> Feature:
@@ -174,37 +162,10 @@ async def read_insurance(call: Call[Nothing, Nothing]) -> InsuranceView:
     return call.services.insurance.get(exchange.height, partial(_insurance, exchange))
 
 
-_PERPETUAL = "/v1/perpetuals/{symbol}"
-PERPETUAL_ROUTES = [
-    Route(
-        "GET",
-        "/v1/perpetuals",
-        "All perpetual markets with their terms, prices, funding and open interest",
-        list_perpetuals,
-        Perpetuals,
-    ),
-    Route("GET", _PERPETUAL, "A perpetual market", read_perpetual, PerpetualView, PerpetualQuery),
-    Route(
-        "GET",
-        _PERPETUAL + "/funding",
-        "The instalments of a perpetual market's funding, newest first",
-        list_instalments,
-        Instalments,
-        PerpetualHistoryQuery,
-    ),
-    Route(
-        "GET",
-        _PERPETUAL + "/liquidations",
-        "The liquidations in a perpetual market, newest first",
-        list_liquidations,
-        Liquidations,
-        PerpetualHistoryQuery,
-    ),
-    Route(
-        "GET",
-        "/v1/insurance",
-        "The insurance of perpetual markets, and a count of all margin",
-        read_insurance,
-        InsuranceView,
-    ),
+ROUTES = [
+    Route.of(queries.PERPETUALS, list_perpetuals),
+    Route.of(queries.PERPETUAL, read_perpetual),
+    Route.of(queries.INSTALMENTS, list_instalments),
+    Route.of(queries.LIQUIDATIONS, list_liquidations),
+    Route.of(queries.INSURANCE, read_insurance),
 ]

@@ -2,14 +2,16 @@
 
 from collections.abc import Mapping
 
+from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.market_routes import perpetuals_of
 from outcry.features.perpetuals.service.price_notes import price_note
+from outcry.features.perpetuals.types import queries
 from outcry.features.perpetuals.types.responses import OracleMarketView, OracleView, PriceReportView
 from outcry.node.api.node_interface import NodeFace
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.route import Call, Route
 
 
 async def read_oracle(call: Call[Nothing, Nothing]) -> OracleView:
@@ -64,12 +66,4 @@ def _reports(exchange: Exchange, market: int, names: Mapping[int, str]) -> list[
     return found
 
 
-ORACLE_ROUTES = [
-    Route(
-        "GET",
-        "/v1/oracle",
-        "The prices that each validator has reported, and the sources of this node",
-        read_oracle,
-        OracleView,
-    )
-]
+ROUTES = [Route.of(queries.ORACLE, read_oracle)]

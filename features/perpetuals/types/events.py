@@ -5,7 +5,7 @@ margin. Sizes are lots, below 0 for a short position. `units` without a token ar
 """
 
 from outcry.exchange.types.actions import Side
-from outcry.exchange.types.events.base import Event
+from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.features.perpetuals.types.actions import Backstop
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
@@ -17,6 +17,9 @@ class MarginMoved(Event, tag=83, gc=False):
     account: Bytes20
     token: Unsigned
     units: int
+
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.account, self.token, -self.units)]
 
 
 class LeverageSet(Event, tag=84, gc=False):
@@ -121,6 +124,10 @@ class CollateralSold(Event, tag=92, gc=False):
     units: Unsigned
     proceeds: Unsigned
 
+    def postings(self, context: PostingContext, /) -> list[Posting]:
+        buyer = context.insurance
+        return [(buyer, self.token, self.units), (buyer, context.margin_token, -self.proceeds)]
+
 
 class DebtCancelled(Event, tag=93, gc=False):
     """An account had lost `units` more than it had, mostly in `market`; others pay them."""
@@ -136,6 +143,9 @@ class InsurancePaid(Event, tag=94, gc=False):
     account: Bytes20
     market: Unsigned
     units: Unsigned
+
+    def postings(self, context: PostingContext, /) -> list[Posting]:
+        return [(self.account, context.margin_token, -self.units)]
 
 
 class LossShared(Event, tag=95, gc=False):

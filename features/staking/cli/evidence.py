@@ -12,8 +12,8 @@ from outcry.cli._output import check_target, print_json, print_table
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
 
 if TYPE_CHECKING:
-    from outcry.features.staking.cli.evidence_file import EvidenceFile
     from outcry.client import ContradictionView
+    from outcry.features.staking.cli.evidence_file import EvidenceFile
 
 app = App(
     help="List, export and check proofs that a validator contradicted itself.",
@@ -142,7 +142,7 @@ def _fetch(node: str, limit: int) -> tuple[bytes, "list[ContradictionView]"]:
 
     async def work() -> "tuple[bytes, list[ContradictionView]]":
         async with open_viewer(node) as viewer:
-            return viewer.network, await viewer.evidence(limit=limit)
+            return viewer.network, await viewer.validators.evidence(limit=limit)
 
     return run(work)
 
@@ -175,7 +175,7 @@ def _confirmed(found: "EvidenceFile", api: str) -> str:
 
     async def work() -> "list[ContradictionView]":
         async with open_viewer(",".join(endpoints(api)), found.network) as viewer:
-            return await viewer.evidence(limit=ROWS_MAX)
+            return await viewer.validators.evidence(limit=ROWS_MAX)
 
     for item in run(work):
         same = (item.wire, item.key, item.operator, item.height) == (

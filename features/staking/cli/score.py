@@ -54,7 +54,7 @@ def score(
         return
 
     async def work(viewer: "Viewer") -> "ScoreView":
-        return await viewer.score(validator, epoch)
+        return await viewer.validators.score(validator, epoch)
 
     found = ask(options.node, work)
     if options.as_json:

@@ -109,7 +109,7 @@ def dialled(files: NodeFiles, peer_id: str, given: str) -> str:
 
 async def allow_staking(trader: "Trader") -> None:
     """Let the wallet's trading key stake, if it may not yet."""
-    sent = await trader.authorize_staking()
+    sent = await trader.validators.authorize_staking()
     if sent is not None:
         await finish(trader, sent, wait=True)
         typer.echo("the wallet's trading key may now also stake", err=True)

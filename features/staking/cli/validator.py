@@ -168,13 +168,13 @@ def join(
     keys = files.keys.prove(network, opened.account, name, where)
 
     async def check(trader: "Trader") -> None:
-        await trader.check_stake(stake)
+        await trader.validators.check_stake(stake)
         if not elsewhere:
             height = (await trader.status()).height
             await trio.to_thread.run_sync(shared.check_node_runs, files, config, height)
 
     async def work(trader: "Trader") -> "Submission":
-        return await trader.join(keys, stake)
+        return await trader.validators.join(keys, stake)
 
     told = _act(
         work,
@@ -211,7 +211,7 @@ def leave(
     """
 
     async def work(trader: "Trader") -> "Submission":
-        return await trader.leave()
+        return await trader.validators.leave()
 
     told = _act(work, node, wallet, wait_for="out of the set" if wait else "")
     if as_json:
@@ -232,10 +232,10 @@ def top_up(
     """Add to the stake of the wallet's validator."""
 
     async def check(trader: "Trader") -> None:
-        await trader.check_stake(amount, joins=False)
+        await trader.validators.check_stake(amount, joins=False)
 
     async def work(trader: "Trader") -> "Submission":
-        return await trader.top_up(amount)
+        return await trader.validators.top_up(amount)
 
     told = _act(work, node, wallet, check=check)
     if as_json:
@@ -257,7 +257,7 @@ def unjail(
     """
 
     async def work(trader: "Trader") -> "Submission":
-        return await trader.unjail()
+        return await trader.validators.unjail()
 
     told = _act(work, node, wallet, wait_for="voting" if wait else "")
     if as_json:
@@ -303,7 +303,9 @@ def rotate_keys(
         where = shared.dialled(files, following.peer_id(), given)
         if known and held and (known.name, held.consensus, held.address) == (name, shown, where):
             return None
-        return await trader.rotate_keys(following.prove(network, opened.account, name, where))
+        return await trader.validators.rotate_keys(
+            following.prove(network, opened.account, name, where)
+        )
 
     told = _act(work, node, wallet, files.genesis, wait_for=shown if wait else "", opened=opened)
     told |= {"consensus": shown, "keystore": str(path), "address": where}
@@ -323,7 +325,7 @@ def _check_registered(node: str, owner: "Wallet") -> None:
     """Errors: `RefusedByNode` (E470), before keys are made in vain."""
 
     async def work(viewer: "Viewer") -> None:
-        await viewer.validator("0x" + owner.account.hex())
+        await viewer.validators.get("0x" + owner.account.hex())
 
     ask(node, work)
 
@@ -361,7 +363,7 @@ def status(
     async def look(viewer: "Viewer") -> "tuple[ValidatorsView, Viewer]":
         found = await viewer.validators()
         if name is not None and found.find(name) is None:
-            await viewer.validator(name)  # the node's own words
+            await viewer.validators.get(name)  # the node's own words
         return found, viewer
 
     async def go_on() -> None:

@@ -29,7 +29,7 @@ DAYS_DEFAULT = 90
 @app.command("list", epilog="Example: outcry vote list --json")
 def list_motions(options: QueryOptions) -> None:
     """Show what operators are for, and the successor of this network if there is one."""
-    found = ask(options.node, lambda viewer: viewer.resolutions())
+    found = ask(options.node, lambda viewer: viewer.validators.resolutions())
     if options.as_json:
         print_json(found)
     else:
@@ -170,7 +170,7 @@ def _vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions
             action = await motion(trader)
             await allow_staking(trader)
             told = await finish(trader, await trader.batch([action]), wait=True)
-            return told, await trader.resolutions()
+            return told, await trader.validators.resolutions()
 
     told, found = run(work)
     if options.as_json:

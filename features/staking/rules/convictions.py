@@ -15,10 +15,9 @@ The vault needs these numbers again, so two signatures under them prove nothing.
 from msgspec import field
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.feature import Feature
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
 from outcry.exchange.types.block import EpochInput, Observation
-from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives import later_fields
 from outcry.primitives.codec import Record, Unsigned
@@ -45,7 +44,7 @@ class _ConvictionsForm(Form[ConvictionsRecord]):
         return Section(self.name, self.version, later_fields.encode(record))
 
 
-class Convictions(Feature):
+class Convictions(StakedFeature):
     """What validators say of others' rollup blocks for the vault."""
 
     needs = ("epochs",)
@@ -56,11 +55,6 @@ class Convictions(Feature):
         self._wrong: dict[int, int] = {}
         self._reused: list[tuple[int, int]] = []
         self._epoch = context.the(Staking).epoch
-
-    @classmethod
-    def is_in(cls, genesis: ExchangeGenesis) -> bool:
-        """Without stakes there is nothing to lose."""
-        return genesis.staking is not None
 
     def begin_epoch(self, epoch: EpochInput) -> None:
         """If epochs were skipped, note which rollup numbers the lost blocks may have used.

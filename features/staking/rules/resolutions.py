@@ -18,14 +18,14 @@ from typing import Final
 from msgspec.structs import astuple
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.feature import Feature
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.block import EpochInput
-from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM
 from outcry.features.notes.rules import Notes
+from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.types.resolutions import (
     MOVED,
     NOTICE_DAYS_MIN,
@@ -62,7 +62,7 @@ class Support:
     ppm: int
 
 
-class Resolutions(Feature):
+class Resolutions(StakedFeature):
     """The votes of operators: one of each kind at most."""
 
     actions = (OpenPool, Move, Abstain)
@@ -73,11 +73,6 @@ class Resolutions(Feature):
         super().__init__(context)
         self._votes: dict[tuple[bytes, str], AnyMotion] = {}  # by operator and kind
         self.moving: Moving | None = None
-
-    @classmethod
-    def is_in(cls, genesis: ExchangeGenesis) -> bool:
-        """Without stakes there are no operators."""
-        return genesis.staking is not None
 
     @property
     def ends_ms(self) -> int:
@@ -173,15 +168,11 @@ class Resolutions(Feature):
         self.moving = record.moving
 
 
-class ResumeVotes(Feature):
+class ResumeVotes(StakedFeature):
     """From this feature on operators can also resolve to end a pause."""
 
     actions = (Resume,)
     needs = ("resolutions", "epochs")
-
-    @classmethod
-    def is_in(cls, genesis: ExchangeGenesis) -> bool:
-        return Resolutions.is_in(genesis)
 
     def act(self, request: ActionContext) -> None:
         """Count a vote. Errors: those of `Resolutions.act`."""

@@ -22,19 +22,19 @@ Who is in a set, and who deserves what, is decided elsewhere and comes with `Epo
 from dataclasses import dataclass
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.exchange.types.block import EpochInput, VerdictInput
 from outcry.exchange.types.faults import EpochInvalid, InsufficientFunds, StateCorrupt
-from outcry.exchange.types.genesis import PPM, ExchangeGenesis
+from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.network import FIRST_EPOCH, check_founders
 from outcry.exchange.types.registration import Registration, RegistrationView
 from outcry.features.staking.rules.registry import Registrant, Registry, RegistryRecord, view
 from outcry.features.staking.rules.rewards import Rewards
+from outcry.features.staking.rules.staked_feature import StakedFeature
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.errors import (
     AlreadyRegistered,
     NotJailed,
@@ -85,7 +85,7 @@ class StakingStatistics:
     pool: tuple[int, ...]
 
 
-class Staking(Feature):
+class Staking(StakedFeature):
     """All stakes of an exchange in epoch `epoch`, in units of token `token`; `stake_min` at least.
 
     Errors: `InvalidGenesis` if there are stakes, but not of these validators.
@@ -117,11 +117,6 @@ class Staking(Feature):
             registrant.unbacked = operator.stake
             self._registry.add(registrant)
             context.touched.add(account)
-
-    @classmethod
-    def is_in(cls, genesis: ExchangeGenesis) -> bool:
-        """A genesis may do without: then the set of validators never changes."""
-        return genesis.staking is not None
 
     # ---- what operators ask for ---------------------------------------------------------------
 

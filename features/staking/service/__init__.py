@@ -1,1 +1,11 @@
 """Who decides, what each validator did, and its keys."""
+
+from typing import TYPE_CHECKING
+
+from outcry.primitives import lazy_exports
+
+if TYPE_CHECKING:
+    from outcry.features.staking.service.account_events import ACCOUNT_EVENTS as ACCOUNT_EVENTS
+    from outcry.features.staking.service.routes import ROUTES as ROUTES
+else:
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

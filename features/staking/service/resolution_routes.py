@@ -1,13 +1,15 @@
 """The route about what the operators of validators vote on."""
 
+from outcry.answers.queries import Nothing
 from outcry.features.staking.rules.resolutions import Resolutions, Support
+from outcry.features.staking.types import queries
 from outcry.features.staking.types.resolution_responses import (
     MotionView,
     MovingView,
     ResolutionsView,
 )
 from outcry.features.staking.types.resolutions import AnyMotion, Move, Moving, Resume
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 
 
@@ -40,12 +42,4 @@ async def read_resolutions(call: Call[Nothing, Nothing]) -> ResolutionsView:
     return ResolutionsView([_motion_view(support) for support in found.support()], moving)
 
 
-RESOLUTION_ROUTES = [
-    Route(
-        "GET",
-        "/v1/resolutions",
-        "The votes of operators, and the network that succeeds this one",
-        read_resolutions,
-        ResolutionsView,
-    )
-]
+ROUTES = [Route.of(queries.RESOLUTIONS, read_resolutions)]

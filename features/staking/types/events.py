@@ -1,6 +1,6 @@
 """What happens to validators' registrations, stakes and rewards."""
 
-from outcry.exchange.types.events.base import Event
+from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.exchange.types.network import NodeRecord
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 
@@ -28,6 +28,10 @@ class StakeChanged(Event, tag=11, gc=False):
     units: Unsigned
     change: str
     reason: str
+
+    def postings(self, context: PostingContext, /) -> list[Posting]:
+        sign = {"bonded": -1, "released": 1}.get(self.change, 0)  # else it stays out of the balance
+        return [(self.operator, context.stake_token, sign * self.units)]
 
 
 class LeaveAnnounced(Event, tag=12, gc=False):
@@ -85,6 +89,9 @@ class Rewarded(Event, tag=18, gc=False):
     token: Unsigned
     units: Unsigned
     source: str
+
+    def postings(self, _context: PostingContext, /) -> list[Posting]:
+        return [(self.operator, self.token, self.units)]
 
 
 class EpochClosed(Event, tag=19, gc=False):

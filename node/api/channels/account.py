@@ -8,7 +8,8 @@ from outcry.answers.account_events import (
     AccountUpdate,
     EventView,
 )
-from outcry.node.api.channels.account_events import Names, tell_block, tell_fees
+from outcry.node.api.channels.account_events import tell_block, tell_fees
+from outcry.node.api.channels.event_table import Names
 from outcry.node.api.channels.quiet import Quiet
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.node_interface import NodeFace

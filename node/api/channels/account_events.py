@@ -2,18 +2,18 @@
 
     for address, view in tell(event, names): ...
 
-Every kind of event has one entry in the table at the end, also where no account is told anything:
-without it the module does not load. An event that changes a balance is told to its account.
+Every kind of event has one entry here or in its feature's `ACCOUNT_EVENTS`, also if it concerns no
+account: without one the API does not start. An event that changes a balance is told to its account.
 """
 
 import re
-from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from typing import Any, Final, Protocol, TypeVar, get_args
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
+from typing import Final
 
 from msgspec.structs import replace
 
+from outcry import features
 from outcry.answers.account_events import (
     AccountClosedView,
     ArmedView,
@@ -29,9 +29,6 @@ from outcry.answers.account_events import (
     FencedView,
     FilledView,
     ForfeitedView,
-    LeasedView,
-    LeaseEndedView,
-    NamedView,
     OtherView,
     ParentEndedView,
     ParentStartedView,
@@ -49,54 +46,24 @@ from outcry.answers.account_events import (
     TriggeredView,
     WithdrawnView,
 )
-from outcry.exchange import Exchange, ParentView
+from outcry.exchange import ParentView
 from outcry.exchange.orders.brackets import order_of
 from outcry.exchange.types import events as happened
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.events import Event
-from outcry.exchange.types.events.leases import Leased, LeaseEnded
-from outcry.exchange.types.events.names import Named
-from outcry.exchange.types.events.rooms import RoomClosed, RoomSet
 from outcry.exchange.views import armed_view
-from outcry.features.notes.types.event_views import ProofCarriedView, ShieldedView, UnshieldedView
-from outcry.features.notes.types.events import Carried, Shielded, Unshielded
-from outcry.features.perpetuals.rules.terms import insurance_address
-from outcry.features.perpetuals.service.account_events import (
-    OwnEvent,
-    collateral_sold,
-    isolated,
-    own_event,
-)
-from outcry.features.perpetuals.types.events import (
-    CollateralSold,
-    Funded,
-    Isolated,
-    PriceStateChanged,
-)
-from outcry.features.rooms.service import room_event
 from outcry.features.staking.types.event_views import (
     CollectedFeesView,
-    JailedView,
-    JoinedView,
-    KeysRotatedView,
-    LeavingView,
-    ReleaseAskedView,
-    ReleasedView,
-    RewardedView,
-    SlashedView,
-    StakeChangedView,
 )
-from outcry.features.staking.types.events import (
-    EpochClosed,
-    Jailed,
-    Joined,
-    KeysRotated,
-    LeaveAnnounced,
-    Released,
-    Rewarded,
-    Slashed,
-    StakeChanged,
-    Unjailed,
+from outcry.node.api.channels.event_table import (
+    Entry,
+    Names,
+    Telling,
+    Told,
+    complete,
+    to_account,
+    to_nobody,
+    to_several,
 )
 from outcry.node.api.meanings import meaning_of
 from outcry.node.api.routes.account_state import broker_text, parent_order, waiting_order
@@ -104,37 +71,15 @@ from outcry.node.api.routes.markets import side_text
 from outcry.node.api.routes.offers import offer_events
 from outcry.node.api.texts import hexed
 from outcry.node.execution.fee_shares import FeeShare
-from outcry.primitives.ipfs.cid import to_text
 
 _WORD: Final = re.compile("(?<=[a-z])(?=[A-Z])")  # where the next one begins
 _REFUSALS: Final = (happened.Rejected, happened.ActionRejected)
-
-Told = Iterable[tuple[bytes, EventView]]
-"""Accounts, and what each is told."""
-
-
-@dataclass(frozen=True)
-class Names:
-    """What views need beside an event: the markets' symbols by id, the account that gets lost
-    bonds, and that of the insurance."""
-
-    markets: list[str]
-    fee_account: bytes
-    insurance: bytes
-
-    @classmethod
-    def of(cls, exchange: Exchange) -> "Names":
-        symbols = [market.symbol for market in exchange.markets]
-        return cls(symbols, exchange.genesis.fee_account, insurance_address(exchange.network))
-
-
-Telling = Callable[[Any, Names], Told]
 
 
 def tell(event: Event, names: Names) -> Told:
     """Whom an event concerns, and what it says to them."""
     kind = happened.AccountEvent if isinstance(event, happened.AccountEvent) else type(event)
-    return _TABLE[kind](event, names)
+    return table()[kind](event, names)
 
 
 def tell_block(events: Sequence[Event], refused: Mapping[bytes, bytes], names: Names) -> Told:
@@ -151,44 +96,6 @@ def tell_block(events: Sequence[Event], refused: Mapping[bytes, bytes], names: N
 def tell_fees(share: FeeShare) -> tuple[bytes, EventView]:
     """The account that gets a part of a block's fees, and what it is told."""
     return share.account, CollectedFeesView(share.token, share.units, "fees")
-
-
-# ---- how an entry is made ---------------------------------------------------------------------
-
-
-class _OfAccount(Protocol):
-    @property
-    def account(self) -> bytes: ...
-
-
-class _OfOperator(Protocol):
-    @property
-    def operator(self) -> bytes: ...
-
-
-E = TypeVar("E")
-A = TypeVar("A", bound=_OfAccount)
-V = TypeVar("V", bound=_OfOperator)
-Entry = tuple[type, Telling]
-
-
-def _account(kind: type[A], view: Callable[[A, Names], EventView]) -> Entry:
-    """The account that the event names is told."""
-    return kind, lambda event, names: [(event.account, view(event, names))]
-
-
-def _operator(kind: type[V], view: Callable[[V], EventView]) -> Entry:
-    """The validator's operator is told."""
-    return kind, lambda event, _: [(event.operator, view(event))]
-
-
-def _several(kind: type[E], told: Callable[[E, Names], Told]) -> Entry:
-    return kind, told
-
-
-def _nobody(kind: type, _why: str) -> Entry:
-    """No account is told anything."""
-    return kind, lambda _event, _names: ()
 
 
 # ---- views that take more than a line ---------------------------------------------------------
@@ -265,28 +172,9 @@ def _referred(event: happened.Referred, _: Names) -> Told:
     return [(event.account, view), (event.referrer, view)]
 
 
-def _leased(event: Leased, _: Names) -> LeasedView:
-    cid = to_text(event.cid)
-    return LeasedView(hexed(event.source), cid, event.size, event.last, event.units)
-
-
 def _withdrawn(event: happened.Withdrawn, _: Names) -> WithdrawnView:
     recipient = hexed(event.recipient)
     return WithdrawnView(hexed(event.source), event.token, event.units, recipient)
-
-
-def _shielded(event: Shielded, _: Names) -> ShieldedView:
-    place = hexed(event.source), event.position
-    return ShieldedView(*place, event.token, event.units, event.fee, event.entry)
-
-
-def _out_of_pool(event: Carried | Unshielded, _: Names) -> EventView:
-    view = ProofCarriedView if isinstance(event, Carried) else UnshieldedView
-    return view(hexed(event.source), event.position, event.token, event.units, event.entry)
-
-
-def _named(event: Named, _: Names) -> NamedView:
-    return NamedView(hexed(event.source), event.name, event.left, event.until_ms)
 
 
 def _rejected(event: happened.Rejected | happened.ActionRejected, _: Names) -> RejectedView:
@@ -311,150 +199,107 @@ def _as_it_is(event: happened.AccountEvent, names: Names) -> OtherView:
 
 _ENTRIES: Final[list[Entry]] = [
     # orders
-    _account(happened.Placed, _placed),
-    _several(happened.Filled, _fills),
-    _account(
+    to_account(happened.Placed, _placed),
+    to_several(happened.Filled, _fills),
+    to_account(
         happened.Closed,
         lambda event, names: ClosedView(
             event.order, names.markets[event.market], event.remaining, event.reason
         ),
     ),
-    _account(
+    to_account(
         happened.Resized,
         lambda event, names: ResizedView(
             hexed(event.source), event.order, names.markets[event.market], event.size
         ),
     ),
-    _account(
+    to_account(
         happened.Replaced,
         lambda event, names: ReplacedView(
             hexed(event.source), event.order, event.by, names.markets[event.market], event.filled
         ),
     ),
-    _account(
+    to_account(
         happened.Timed,
         lambda event, names: TimedView(event.order, names.markets[event.market], event.until_ms),
     ),
-    _account(
+    to_account(
         happened.Displayed,
         lambda event, names: DisplayedView(event.order, names.markets[event.market], event.visible),
     ),
-    _account(happened.SwitchSet, lambda event, _: SwitchSetView(hexed(event.source), event.at_ms)),
-    _account(happened.SwitchWorked, lambda *_: SwitchWorkedView()),
-    _account(happened.ActionRejected, _rejected),
-    _nobody(happened.Rejected, "it names no account; `tell_block` knows whose envelope it was"),
+    to_account(
+        happened.SwitchSet, lambda event, _: SwitchSetView(hexed(event.source), event.at_ms)
+    ),
+    to_account(happened.SwitchWorked, lambda *_: SwitchWorkedView()),
+    to_account(happened.ActionRejected, _rejected),
+    to_nobody(happened.Rejected, "it names no account; `tell_block` knows whose envelope it was"),
     # orders that wait, and those that others trade for
-    _account(happened.Armed, _armed),
-    _account(
+    to_account(happened.Armed, _armed),
+    to_account(
         happened.Triggered,
         lambda event, names: TriggeredView(event.order, names.markets[event.market], event.trade),
     ),
-    _account(
+    to_account(
         happened.Disarmed,
         lambda event, names: DisarmedView(event.order, names.markets[event.market], event.reason),
     ),
-    _nobody(happened.Unplaced, "the rejection before it has said so"),
-    _account(happened.ParentStarted, _parent_started),
-    _account(
+    to_nobody(happened.Unplaced, "the rejection before it has said so"),
+    to_account(happened.ParentStarted, _parent_started),
+    to_account(
         happened.ChildPlaced,
         lambda event, names: ChildPlacedView(event.order, event.child, names.markets[event.market]),
     ),
-    _account(
+    to_account(
         happened.ParentEnded,
         lambda event, names: ParentEndedView(
             event.order, names.markets[event.market], event.reason
         ),
     ),
     # hidden orders
-    _account(happened.Committed, _committed),
-    _account(
+    to_account(happened.Committed, _committed),
+    to_account(
         happened.Revealed,
         lambda event, names: RevealedView(
             hexed(event.source), event.position, names.markets[event.market]
         ),
     ),
-    _several(happened.Forfeited, _forfeited),
+    to_several(happened.Forfeited, _forfeited),
     # private offers
-    _several(happened.Offered, lambda event, names: offer_events(event, names.markets)),
-    _several(happened.OfferTaken, lambda event, names: offer_events(event, names.markets)),
-    _several(happened.OfferEnded, lambda event, names: offer_events(event, names.markets)),
+    to_several(happened.Offered, lambda event, names: offer_events(event, names.markets)),
+    to_several(happened.OfferTaken, lambda event, names: offer_events(event, names.markets)),
+    to_several(happened.OfferEnded, lambda event, names: offer_events(event, names.markets)),
     # money
-    _account(
+    to_account(
         happened.Deposited,
         lambda event, _: DepositedView(event.index, event.token, event.units),
     ),
-    _account(happened.Withdrawn, _withdrawn),
-    _several(happened.Transferred, _transferred),
-    _account(happened.TierChanged, lambda event, _: TierChangedView(event.tier)),
-    _account(
+    to_account(happened.Withdrawn, _withdrawn),
+    to_several(happened.Transferred, _transferred),
+    to_account(happened.TierChanged, lambda event, _: TierChangedView(event.tier)),
+    to_account(
         happened.FeeShared,
         lambda event, _: FeeSharedView(event.token, event.units, event.reason),
     ),
-    _several(happened.Referred, _referred),
-    _nobody(happened.RollupCut, "`withdrawn` has told each withdrawal in it"),
-    # private notes
-    _account(Shielded, _shielded),
-    _account(Carried, _out_of_pool),
-    _account(Unshielded, _out_of_pool),
-    # keys, accounts and names
-    _account(happened.Authorized, _authorized),
-    _account(
+    to_several(happened.Referred, _referred),
+    to_nobody(happened.RollupCut, "`withdrawn` has told each withdrawal in it"),
+    # keys and accounts
+    to_account(happened.Authorized, _authorized),
+    to_account(
         happened.Fenced,
         lambda event, _: FencedView(hexed(event.source), hexed(event.key), event.nonce),
     ),
-    _account(happened.AccountClosed, lambda event, _: AccountClosedView(hexed(event.source))),
-    _account(Named, _named),
-    # rooms and files
-    _account(RoomSet, lambda event, _: room_event(event)),
-    _account(RoomClosed, lambda event, _: room_event(event)),
-    _account(Leased, _leased),
-    _account(LeaseEnded, lambda event, _: LeaseEndedView(to_text(event.cid))),
-    # stakes
-    _operator(
-        Joined,
-        lambda event: JoinedView(hexed(event.source), event.node.name, event.stake),
-    ),
-    _operator(
-        StakeChanged,
-        lambda event: StakeChangedView(event.units, event.change, event.reason),
-    ),
-    _operator(Slashed, lambda event: SlashedView(event.units, event.slash_ppm)),
-    _operator(Rewarded, lambda event: RewardedView(event.token, event.units, event.source)),
-    _operator(Jailed, lambda event: JailedView(event.epoch)),
-    _operator(Unjailed, lambda event: ReleaseAskedView(hexed(event.source))),
-    _operator(Released, lambda event: ReleasedView(event.epoch)),
-    _operator(LeaveAnnounced, lambda event: LeavingView(event.reason)),
-    _operator(
-        KeysRotated,
-        lambda event: KeysRotatedView(hexed(event.source), hexed(event.consensus)),
-    ),
-    _nobody(EpochClosed, "`rewarded` has told each operator its part"),
-    # margin and positions
-    *(
-        _account(kind, lambda event, names: own_event(event, names.markets))
-        for kind in get_args(OwnEvent)
-    ),
-    _several(Isolated, lambda event, names: isolated(event, names.markets)),
-    _several(CollateralSold, lambda event, names: collateral_sold(event, names.insurance)),
-    _nobody(Funded, "`funding_settled` tells each account its part"),
-    _nobody(PriceStateChanged, "channel `perpetual` tells it to all who watch the market"),
+    to_account(happened.AccountClosed, lambda event, _: AccountClosedView(hexed(event.source))),
     # what later versions of the protocol add
-    _account(happened.AccountEvent, _as_it_is),
+    to_account(happened.AccountEvent, _as_it_is),
     # markets
-    _nobody(happened.Halted, "the book tells it to all who watch the market"),
-    _nobody(happened.Reopened, "the book tells it to all who watch the market"),
+    to_nobody(happened.Halted, "the book tells it to all who watch the market"),
+    to_nobody(happened.Reopened, "the book tells it to all who watch the market"),
 ]
 
 
-def complete(entries: list[Entry], kinds: Iterable[type]) -> dict[type, Telling]:
-    """The entries by kind of event.
-
-    Errors: `TypeError` unless there is exactly one for each kind.
-    """
-    given = Counter(kind for kind, _ in entries)
-    if wrong := [kind.__name__ for kind in {*kinds, *given} if given[kind] != 1]:
-        raise TypeError(f"say once whom each event concerns: {', '.join(sorted(wrong))}")
-    return dict(entries)
-
-
-_TABLE: Final = complete(_ENTRIES, Event.__subclasses__())
+@cache
+def table() -> dict[type, Telling]:
+    """The entries of the core and of all features. Errors: TypeError if a kind of event has
+    none."""
+    entries = [*_ENTRIES, *features.declared("service", "ACCOUNT_EVENTS")]
+    return complete(entries, Event.__subclasses__())

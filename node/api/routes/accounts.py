@@ -16,11 +16,13 @@ from outcry.answers.orders import (
     PrivateTrades,
     WaitingOrders,
 )
+from outcry.answers.parameters import AccountQuery, GivenHex20, GivenNumber, GivenSymbol, Limit
+from outcry.answers.queries import Nothing
 from outcry.answers.settlement import Claims
 from outcry.exchange import OrderView as OpenOrder
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.account_state import (
     account_proof,
     account_view,
@@ -29,17 +31,13 @@ from outcry.node.api.routes.account_state import (
     signed_proof,
     waiting_orders,
 )
-from outcry.node.api.routes.markets import Limit, market_id, quote_units, side_text
+from outcry.node.api.routes.markets import market_id, quote_units, side_text
 from outcry.node.api.routes.offers import offers, private_trade
-from outcry.node.api.texts import GivenHex20, GivenNumber, GivenSymbol, hexed, unhexed
+from outcry.node.api.texts import hexed, unhexed
 from outcry.node.settlement.claims import WITHDRAWALS_ITEMS_MAX, Page
 from outcry.storage import OrderRow, TradeRow
 
 ORDERS: Final = 100
-
-
-class AccountQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    address: GivenHex20
 
 
 class OrdersQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

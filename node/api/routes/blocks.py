@@ -12,10 +12,11 @@ import trio
 from starlette.responses import Response
 
 from outcry.answers.blocks import BlockDetail, Blocks, BlockView, Outcome, TransactionView
-from outcry.node.api.route import Call, Media, Nothing, Route
-from outcry.node.api.routes.markets import Limit
+from outcry.answers.parameters import GivenCid, GivenNumber, Limit
+from outcry.answers.queries import Nothing
+from outcry.node.api.route import Call, Media, Route
 from outcry.node.api.sending import LongAnswer
-from outcry.node.api.texts import GivenCid, GivenNumber, cid_bytes, hexed
+from outcry.node.api.texts import cid_bytes, hexed
 from outcry.node.faults import BadRequest, NotFound
 from outcry.primitives.ipfs.cid import to_text
 from outcry.storage import BlockRow, Index, TransactionRow, export_heights

@@ -14,21 +14,13 @@ from outcry.answers.chat import (
     SealedMessages,
     SealedView,
 )
+from outcry.answers.parameters import GivenCid, GivenHex, GivenHex32, GivenNumber, GivenRoom
+from outcry.answers.queries import Nothing
 from outcry.chat import PAGE_MESSAGES_MAX, ChatService, KeptMessage, Message, Sealed, wire_of
 from outcry.chat.bodies import described
 from outcry.node.api.refusals import refusal_of
-from outcry.node.api.route import JSON, Call, Nothing, Route
-from outcry.node.api.texts import (
-    GivenCid,
-    GivenHex,
-    GivenHex32,
-    GivenNumber,
-    GivenRoom,
-    cid_bytes,
-    hexed,
-    moment,
-    unhexed,
-)
+from outcry.node.api.route import JSON, Call, Route
+from outcry.node.api.texts import cid_bytes, hexed, moment, unhexed
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import to_text
 

@@ -1,8 +1,9 @@
 """Routes by which a client finds its way: other nodes, the EVM chain, the vault, and refusals."""
 
 from outcry.answers.directory import ChainView, CurrencyView, DirectoryView, Errors, VaultView
+from outcry.answers.queries import Nothing
 from outcry.node.api.meanings import meanings
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 from outcry.settlement import artifacts
 

@@ -11,6 +11,8 @@ import msgspec
 from msgspec import UNSET, UnsetType
 
 from outcry.answers.orders import EnvelopeStatus, ReceiptView, Result, Results
+from outcry.answers.parameters import GivenHex, GivenHex32
+from outcry.answers.queries import Nothing
 from outcry.exchange.admission import ACTIONS
 from outcry.exchange.envelope import (
     ENVELOPE_BYTES_MAX,
@@ -48,8 +50,8 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.receipt import Receipt
 from outcry.node.api.meanings import meaning_of
 from outcry.node.api.refusals import refusal_of
-from outcry.node.api.route import JSON, MSGPACK, Call, Nothing, Route, Services
-from outcry.node.api.texts import GivenHex, GivenHex32, hexed, unhexed
+from outcry.node.api.route import JSON, MSGPACK, Call, Route, Services
+from outcry.node.api.texts import hexed, unhexed
 from outcry.node.faults import BadRequest, NetworkBusy, NotFound, ShareWaits, WrongActions
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Oversized

@@ -6,9 +6,10 @@ import msgspec
 
 from outcry.answers.accounts import StandingView
 from outcry.answers.markets import CollectedView, FeesView, TierView
+from outcry.answers.queries import Nothing
 from outcry.exchange import AccountView as Account
 from outcry.node.api.node_interface import NodeFace
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 
 

@@ -8,16 +8,11 @@ import msgspec
 from starlette.responses import Response
 
 from outcry.answers.files import Files, FileView, Removed
-from outcry.node.api.route import Call, Media, Nothing, Route
+from outcry.answers.parameters import GivenCid, GivenHex, GivenHex20
+from outcry.answers.queries import Nothing
+from outcry.node.api.route import Call, Media, Route
 from outcry.node.api.sending import LongAnswer
-from outcry.node.api.texts import (
-    GivenCid,
-    GivenHex,
-    GivenHex20,
-    cid_bytes,
-    hexed,
-    unhexed,
-)
+from outcry.node.api.texts import cid_bytes, hexed, unhexed
 from outcry.node.files.uploads import KeptFile
 from outcry.primitives.ipfs.cid import to_text
 

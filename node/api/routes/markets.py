@@ -17,6 +17,8 @@ from outcry.answers.markets import (
     Trades,
     TradeView,
 )
+from outcry.answers.parameters import GivenNumber, GivenSymbol, GivenTime, Limit
+from outcry.answers.queries import Nothing
 from outcry.answers.texts import SideText
 from outcry.exchange import Exchange
 from outcry.exchange.matching.auctions import Clearing
@@ -24,19 +26,16 @@ from outcry.exchange.types.actions import PRICE_TICKS_MAX, Side
 from outcry.exchange.types.faults import UnknownMarket
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.api.route import Call, Nothing, Route
-from outcry.node.api.texts import GivenNumber, GivenSymbol, GivenTime, hexed, moment
+from outcry.node.api.route import Call, Route
+from outcry.node.api.texts import hexed, moment
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import CandleRow, TradeRow
 
-ROWS_MAX: Final = 1_000  # more rows in one answer: E401
 BOOK_LEVELS_MAX: Final = 1_000  # deeper books: E401
 BOOK_LEVELS: Final = 100
 PERCENT_PPM: Final = 10_000
 TRADES: Final = 100
 CANDLES: Final = 500
-
-Limit = Annotated[int, msgspec.Meta(ge=1, le=ROWS_MAX)]
 
 
 class BookQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

@@ -6,9 +6,10 @@ from typing import Any
 from starlette.responses import Response
 
 from outcry.answers.node import Alive, Health, Refused, Status
+from outcry.answers.queries import Nothing
 from outcry.node.api.faults import StandsStill
 from outcry.node.api.refusals import refusal_of
-from outcry.node.api.route import Call, Media, Nothing, Route, respond
+from outcry.node.api.route import Call, Media, Route, respond
 from outcry.node.api.starting import LIVE_PATH
 from outcry.node.telemetry.metrics import METRICS_CONTENT_TYPE, exposition
 from outcry.primitives.text import document

@@ -6,11 +6,13 @@ import msgspec
 import trio
 
 from outcry.answers.accounts import AccountDayView, HoldingView, MeasureView, RiskView
+from outcry.answers.parameters import GivenHex20, GivenSymbol
+from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import UnknownToken
 from outcry.features.perpetuals.rules.terms import margin_token
 from outcry.node.api.node_interface import NodeFace
-from outcry.node.api.route import Call, Nothing, Route
-from outcry.node.api.texts import GivenHex20, GivenSymbol, hexed, unhexed
+from outcry.node.api.route import Call, Route
+from outcry.node.api.texts import hexed, unhexed
 from outcry.node.risk import Assessment, Holder, Measure, assess, usual_reference
 from outcry.primitives.codec import AMOUNT_MAX
 

@@ -4,10 +4,12 @@ from typing import Final
 
 import msgspec
 
+from outcry.answers.parameters import GivenNumber, Limit
+from outcry.answers.queries import Nothing
 from outcry.answers.settlement import LeafView, RollupDetail, Rollups, RollupView, SettlementView
-from outcry.node.api.route import Call, Nothing, Route
-from outcry.node.api.routes.markets import Limit, token_views
-from outcry.node.api.texts import GivenNumber, hexed
+from outcry.node.api.route import Call, Route
+from outcry.node.api.routes.markets import token_views
+from outcry.node.api.texts import hexed
 from outcry.node.faults import NotFound
 from outcry.storage import RollupRow
 

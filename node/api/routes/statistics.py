@@ -6,10 +6,11 @@ from typing import Final
 import msgspec
 
 from outcry.answers.markets import AllStatistics, StatisticsView
+from outcry.answers.parameters import GivenSymbol
+from outcry.answers.queries import Nothing
 from outcry.node.api.node_interface import NodeFace
-from outcry.node.api.route import Call, Nothing, Route, Services
+from outcry.node.api.route import Call, Route, Services
 from outcry.node.api.routes.markets import market_id, quote_units
-from outcry.node.api.texts import GivenSymbol
 from outcry.storage import CandleRow, Index, TradeRow, day_start
 
 PPM: Final = 1_000_000

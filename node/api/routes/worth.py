@@ -7,11 +7,13 @@ import trio
 
 from outcry.answers.accounts import ValueHistory, ValuePointView
 from outcry.answers.markets import Interval
+from outcry.answers.parameters import GivenHex20, GivenSymbol
+from outcry.answers.queries import Nothing
 from outcry.features.perpetuals.rules.views import MarginView
 from outcry.node.api.node_interface import NodeFace
-from outcry.node.api.route import Call, Nothing, Route
+from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.risk import RECORDING_INTERVAL_S, holder_of, reference_of
-from outcry.node.api.texts import GivenHex20, GivenSymbol, hexed, unhexed
+from outcry.node.api.texts import hexed, unhexed
 from outcry.node.risk import Amounts, Estate, Lots, worth_over_time
 from outcry.primitives.codec import AMOUNT_MAX
 

@@ -11,6 +11,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
+from outcry.consensus import Evidence, Slot
+from outcry.consensus.evidence import Said, statement
 from outcry.features.staking.cli.evidence_file import (
     FILE_BYTES_MAX,
     EvidenceFile,
@@ -18,8 +20,6 @@ from outcry.features.staking.cli.evidence_file import (
     check,
     read_file,
 )
-from outcry.consensus import Evidence, Slot
-from outcry.consensus.evidence import Said, statement
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from outcry.primitives.text import document

@@ -17,9 +17,9 @@ import pytest
 import trio
 
 from outcry.cli.main import EXIT_INTERRUPTED
-from outcry.features.staking.cli.evidence_file import read_file
 from outcry.client import Wallet
 from outcry.features.staking.cli import shared
+from outcry.features.staking.cli.evidence_file import read_file
 from outcry.node.config import load_config
 from outcry.node.founding.genesis import load_genesis, save_genesis
 from outcry.node.keys import load_keys, next_keystore

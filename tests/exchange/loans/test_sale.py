@@ -7,8 +7,9 @@ import pytest
 from outcry.exchange import EntryKind
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.loans.rules import sale
-from outcry.features.loans.types.actions import Bid, FinderRewarded, PledgesBought
+from outcry.features.loans.types.actions import Bid
 from outcry.features.loans.types.errors import BidRefused
+from outcry.features.loans.types.events import FinderRewarded, PledgesBought
 from outcry.primitives.notes.entries import Purchase, Sold
 from tests.exchange.loan_world import COIN, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN, WALLET, of

@@ -5,11 +5,11 @@ import os
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.types.actions import RotateKeys
 from outcry.exchange.types.scopes import SCOPE_ALL
 from outcry.features.loans.rules.watch import VOUCHING_MS_MAX
 from outcry.features.loans.types.actions import Enlist, Expose, HandKey, Vouch
 from outcry.features.loans.types.errors import NotWatched, NoWatcher
+from outcry.features.staking.types.actions import RotateKeys
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import Dealing, Exposed, Opened
 from outcry.primitives.notes.formulas import position_of

@@ -3,14 +3,13 @@
 import ast
 from pathlib import Path
 
-import outcry.exchange
+from tests.exchange.sources import FILES
 
-ROOM = Path(outcry.exchange.__file__).parent
 MOVERS = {
-    "money/money.py": "the one function that all others call",
-    "money/accounts.py": "an empty wallet",
-    "matching/engine.py": "a call for each fill would cost a tenth of its speed",
-    "core_state.py": "a wallet as it was in a snapshot",
+    "exchange/money/money.py": "the one function that all others call",
+    "exchange/money/accounts.py": "an empty wallet",
+    "exchange/matching/engine.py": "a call for each fill would cost a tenth of its speed",
+    "exchange/core_state.py": "a wallet as it was in a snapshot",
 }
 
 
@@ -28,5 +27,5 @@ def writes_balance(module: Path) -> bool:
 
 
 def test_nobody_else_touches_what_is_free_and_reserved():
-    found = {str(path.relative_to(ROOM)) for path in ROOM.rglob("*.py") if writes_balance(path)}
+    found = {name for name, path in FILES.items() if writes_balance(path)}
     assert found == set(MOVERS)

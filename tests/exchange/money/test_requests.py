@@ -10,8 +10,6 @@ from outcry.exchange.types.actions import (
     CancelAfter,
     CancelAll,
     Conditional,
-    Join,
-    Leave,
     Offer,
     Transfer,
     Trigger,
@@ -20,6 +18,7 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.events import Authorized, Deposited
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.features.listings.types import CloseMarket
+from outcry.features.staking.types.actions import Join, Leave
 from outcry.features.staking.types.events import LeaveAnnounced
 from outcry.primitives import codec
 from tests.exchange.orders.test_commitments import BONDS, RULES, close, commit, run_out

@@ -6,7 +6,7 @@ from msgspec import structs
 from outcry.exchange import Accusation, BlockInput, Observation, SignedRollup
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.snapshots import take
-from outcry.exchange.types.actions import Join, Leave, RotateKeys
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys
 from outcry.primitives import bls, codec, sections
 from outcry.primitives.evm.anchors import rollup_digest
 from tests.exchange.staking.staking_world import (

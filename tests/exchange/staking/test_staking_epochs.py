@@ -11,10 +11,11 @@ from outcry.exchange import (
     VerdictInput,
     WeightInput,
 )
-from outcry.exchange.types.actions import Leave, Withdraw
+from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.events import Filled, RollupCut
 from outcry.exchange.types.faults import EntryMismatch, EpochInvalid
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.actions import Leave
 from outcry.features.staking.types.events import (
     EpochClosed,
     Jailed,

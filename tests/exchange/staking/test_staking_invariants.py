@@ -9,17 +9,10 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 
 from outcry.exchange import BlockInput, BlockResult
-from outcry.exchange.types.actions import (
-    CancelAll,
-    Join,
-    Leave,
-    RotateKeys,
-    TopUp,
-    Unjail,
-    Withdraw,
-)
+from outcry.exchange.types.actions import CancelAll, Withdraw
 from outcry.exchange.types.events import Deposited, Filled, Withdrawn
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.events import (
     EpochClosed,
     Jailed,

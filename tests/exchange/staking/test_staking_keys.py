@@ -5,11 +5,11 @@ import pytest
 
 from outcry.exchange import Refused, admit, judge
 from outcry.exchange.envelope import sign_envelope
-from outcry.exchange.types.actions import Join, Leave, RotateKeys
 from outcry.exchange.types.faults import BadKeys, MalformedEnvelope
 from outcry.exchange.types.network import ADDRESS_CHARS_MAX, NODE_RECORD_BYTES_MAX, NodeRecord
 from outcry.exchange.types.registration import check_keys
 from outcry.features.staking.rules.registry import KEYS_RESERVED_EPOCHS
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys
 from outcry.features.staking.types.events import KeysRotated
 from outcry.primitives import codec
 from tests.exchange.staking.staking_world import (

@@ -13,7 +13,9 @@ from typing import Any
 
 import trio
 
-from outcry.exchange.types.actions import Lease, SetRoom, TakeName
+from outcry.features.leases.types import Lease
+from outcry.features.names.types import TakeName
+from outcry.features.rooms.types import SetRoom
 from outcry.node.api.server import serve_api
 from tests.node.api.api_world import (
     STAKE_MIN,

@@ -13,7 +13,7 @@ from outcry.exchange import BlockInput, BlockResult
 from outcry.exchange.types.events import Event, Filled, Halted
 from outcry.features.staking.types import event_views as staked
 from outcry.node.api.channels.account import AccountChannel
-from outcry.node.api.channels.account_events import complete
+from outcry.node.api.channels.event_table import complete
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
 from outcry.node.execution.fee_shares import fee_shares, fee_totals

@@ -19,18 +19,14 @@ from outcry.exchange import queries
 from outcry.exchange.admission import SINCE
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
-from outcry.exchange.types.actions import (
-    ACTIONS_ITEMS_MAX,
-    MARKETS_EVER_ITEMS_MAX,
-    MODERATORS_ITEMS_MAX,
-    Lease,
-    Offer,
-)
+from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, MARKETS_EVER_ITEMS_MAX, Offer
 from outcry.exchange.types.genesis import TIERS_ITEMS_MAX, TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
+from outcry.features.leases.types import Lease
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.features.staking.service.scores import MISSES_ITEMS_MAX

@@ -16,9 +16,9 @@ import trio
 
 from outcry.consensus import Answered, ValidatorSet
 from outcry.consensus.participation import keepers
-from outcry.exchange.types.actions import Lease
 from outcry.features.leases.rules import LeasedFile
 from outcry.features.leases.service.keeping import KEPT_PINS, Keeping
+from outcry.features.leases.types import Lease
 from outcry.features.staking.service.challenges import Challenges
 from outcry.node.files.downloads import Downloads
 from outcry.primitives.ipfs.pieces import PieceTree

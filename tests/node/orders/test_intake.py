@@ -5,9 +5,10 @@ import pytest
 from outcry.exchange.envelope import envelope_id, seal_envelope
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.types import actions
-from outcry.exchange.types.actions import CancelAll, Join
+from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.network import group_of
 from outcry.exchange.types.receipt import Receipt
+from outcry.features.staking.types.actions import Join
 from outcry.node.faults import ReceiptMissing
 from outcry.node.keys import create_keys
 from outcry.node.orders import intake as module

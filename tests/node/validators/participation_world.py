@@ -22,9 +22,9 @@ from outcry.devnet.lab.participation import short_cast
 from outcry.devnet.lab.participation.run import BLOCKS_MIN
 from outcry.devnet.lab.participation.world import World
 from outcry.exchange import Registration
-from outcry.exchange.types.actions import Lease
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.leases.rules import Leases
+from outcry.features.leases.types import Lease
 from outcry.features.staking.service.challenges import Answer
 from outcry.features.staking.service.participation import Participation
 from outcry.features.staking.service.remembered import ParticipationRecord

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.consensus import ValidatorSet
-from outcry.exchange.types.actions import Lease
+from outcry.features.leases.types import Lease
 from outcry.features.staking.service.challenges import Answer, Challenges, Shown
 from outcry.primitives import codec
 from outcry.primitives.ipfs.pieces import PIECE_BYTES

@@ -1,5 +1,6 @@
 """Limits and defaults of docs/programming/api.md."""
 
+from outcry.answers.parameters import ROWS_MAX
 from outcry.chat._retention import LANE
 from outcry.client.markets.book import CHECKSUM_LEVELS
 from outcry.client.transport.http import BUSY_S
@@ -8,7 +9,7 @@ from outcry.exchange.views import MERGED_LEVELS_MAX
 from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
 from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQUIDATIONS
-from outcry.features.perpetuals.service.market_routes import ROWS
+from outcry.features.perpetuals.types.queries import ROWS
 from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.node.api.allowance import (
     _V6_PREFIX_BITS,
@@ -25,7 +26,7 @@ from outcry.node.api.hub import PART_BYTES_MAX
 from outcry.node.api.recent import KEPT_S_MIN
 from outcry.node.api.routes.chat import POSTS_ITEMS_MAX
 from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
-from outcry.node.api.routes.markets import BOOK_LEVELS, BOOK_LEVELS_MAX, ROWS_MAX
+from outcry.node.api.routes.markets import BOOK_LEVELS, BOOK_LEVELS_MAX
 from outcry.node.api.server import MESSAGE_BYTES_MAX
 from outcry.node.api.stream import (
     FAULTS_MAX,

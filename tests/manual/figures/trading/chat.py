@@ -7,9 +7,10 @@ from outcry.chat._rates import POSTS_BURST_MAX
 from outcry.chat._retention import DECISIONS, TALK
 from outcry.cli.chat.terminal.commands import COMMANDS
 from outcry.cli.chat.terminal.pictures import FORMATS, PICTURE_BYTES_MAX
-from outcry.exchange.types import actions
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
+from outcry.features.names.types import PersonName
 from outcry.features.rooms.rules import BOND_RATIO, ROOMS_ITEMS_MAX
+from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, SLOW_MS_MAX, RoomName
 from outcry.node.chat.speakers import POSTS_PER_MINUTE, POSTS_PER_MINUTE_KNOWN
 from outcry.node.risk.assessment import DAYS_MAX
 
@@ -17,8 +18,8 @@ _WORDS = {2: "two"}
 _SPANS = {60_000: "a minute", 3_600_000: "an hour"}
 _PARTS = {10: "a tenth"}
 _NAME = re.compile("[a-z][a-z0-9_]{2,19}")
-assert _NAME.pattern in str(actions.PersonName.__metadata__[0].pattern)
-assert _NAME.pattern.replace("_", "-") in str(actions.RoomName.__metadata__[0].pattern)
+assert _NAME.pattern in str(PersonName.__metadata__[0].pattern)
+assert _NAME.pattern.replace("_", "-") in str(RoomName.__metadata__[0].pattern)
 assert DAYS_MAX == 365
 assert TALK.per_minute == POSTS_PER_MINUTE_KNOWN
 
@@ -37,9 +38,9 @@ FIGURES = [
     "A name has 3 to 20 characters: small letters, digits and `_`, with a letter first",
     f"stays reserved for you for {REST_MS // 86_400_000} days",
     f"You can have {_WORDS[NAMES_PER_OWNER_ITEMS_MAX]} names, reserved ones included",
-    f"describes the room in up to {actions.ABOUT_CHARS_MAX} characters",
-    f"two messages of one account, up to {_SPANS[actions.SLOW_MS_MAX]}",
-    f"change the moderators, up to {actions.MODERATORS_ITEMS_MAX}. ",
+    f"describes the room in up to {ABOUT_CHARS_MAX} characters",
+    f"two messages of one account, up to {_SPANS[SLOW_MS_MAX]}",
+    f"change the moderators, up to {MODERATORS_ITEMS_MAX}. ",
     f"It is {_PARTS[BOND_RATIO]} of the least stake of a validator",
     f"There can be {ROOMS_ITEMS_MAX} rooms",
     f"{POSTS_PER_MINUTE_KNOWN} a minute if the owner has traded or has a stake, "

@@ -1,6 +1,5 @@
 """Limits and defaults in docs/trading/files.md."""
 
-from outcry.exchange.types.actions import LEASE_BYTES_MAX
 from outcry.exchange.types.file_request import FILE_NAME_CHARS_MAX
 from outcry.exchange.types.genesis import StorageRules
 from outcry.features.leases.rules import (
@@ -8,6 +7,7 @@ from outcry.features.leases.rules import (
     LEASES_PER_OWNER_ITEMS_MAX,
     OWNER_PARTS,
 )
+from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.node.config import StorageSection
 from outcry.node.files.downloads import FETCHED_BYTES_MAX
 from outcry.node.files.uploads import DISK_SPARE_BYTES, FILES_PER_ACCOUNT_MAX

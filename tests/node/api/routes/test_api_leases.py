@@ -3,8 +3,7 @@
 import httpx
 import pytest
 
-from outcry.exchange.types.actions import EndLease, Lease
-from outcry.features.leases.types import LeasesFull
+from outcry.features.leases.types import EndLease, Lease, LeasesFull
 from outcry.node.api.server import serve_api
 from outcry.primitives.ipfs.cid import to_text
 from tests.exchange.lease_world import file

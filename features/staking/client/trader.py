@@ -1,54 +1,33 @@
 """The actions of a validator's operator: stake, leave, return from jail, rotate keys."""
 
-from abc import abstractmethod
 from collections.abc import Sequence
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
-from outcry.client.viewer import Viewer
-from outcry.client.wallet import Wallet
+from outcry.client.envelopes.submission import Submission
+from outcry.client.namespace import TraderNamespace
+from outcry.client.wallet import AUTHORIZED_S, SCOPE_DEFAULT
 from outcry.exchange.envelope import Scope
-from outcry.exchange.types.actions import Action, Join, Leave, RotateKeys, TopUp, Unjail
+from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.exchange.types.registration import ValidatorKeys
+from outcry.features.staking.client.viewer import StakingViewer
+from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.errors import AlreadyRegistered
 
-AUTHORIZED_S = 30 * 24 * 3_600  # how long a trading key is good for unless told
-SCOPE_DEFAULT = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW | Scope.CHAT
 
-
-class Operator(Viewer):
+class StakingTrader(StakingViewer, TraderNamespace):
     """A wallet that may stand behind a validator."""
-
-    wallet: Wallet
-    address: bytes
-    _is_insisting = False  # what goes through the vault needs no authorized key
-
-    @abstractmethod
-    async def batch(
-        self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
-    ) -> Submission:
-        """Have actions accepted in one envelope."""
-
-    @abstractmethod
-    async def authorize(
-        self,
-        scope: Scope = SCOPE_DEFAULT,
-        valid_s: float = AUTHORIZED_S,
-        key: bytes | None = None,
-    ) -> Submission:
-        """Let a trading key act."""
 
     async def join(self, keys: ValidatorKeys, stake: Amount) -> Submission:
         """Register a validator with `keys`, made by `prove_keys`. The trading key needs the scope
         STAKE.
         """
-        return await self.batch([Join(keys, await self.check_stake(stake))])
+        return await self._client.batch([Join(keys, await self.check_stake(stake))])
 
     async def top_up(self, amount: Amount) -> Submission:
         """Add to the validator's stake."""
-        return await self.batch([TopUp(await self.check_stake(amount, joins=False))])
+        return await self._client.batch([TopUp(await self.check_stake(amount, joins=False))])
 
     async def check_stake(self, stake: Amount, *, joins: bool = True) -> int:
         """The units of a stake, after checking that the account has them free and, if it `joins`,
@@ -56,23 +35,25 @@ class Operator(Viewer):
 
         Errors: `AlreadyRegistered`, `StakeTooSmall`, `InsufficientFunds`.
         """
-        units = amounts.units(stake, self.stake_token)
+        units = amounts.units(stake, self._client.stake_token)
         if joins:
             await self._check_unregistered()
             await self.check_joining(units)
-        held = await self.account(self.address)
-        free = held.free(self.staking.token)
+        held = await self._client.account(self._client.address)
+        free = held.free(self._client.staking.token)
         if free < units:
-            short = amounts.text(units - free, self.stake_token)
+            short = amounts.text(units - free, self._client.stake_token)
             raise InsufficientFunds(
-                f"{self.stake_text(units)} were to be staked and {self.stake_text(free)} are "
-                f"free; outcry wallet deposit {self.stake_token.symbol} {short}, then repeat this"
+                f"{self._client.stake_text(units)} were to be staked and "
+                f"{self._client.stake_text(free)} are "
+                f"free; outcry wallet deposit {self._client.stake_token.symbol} {short}, then "
+                "repeat this"
             )
         return units
 
     async def _check_unregistered(self) -> None:
         """Errors: `AlreadyRegistered`."""
-        known = (await self.validators()).find("0x" + self.address.hex())
+        known = (await self()).find("0x" + self._client.address.hex())
         if known is not None:
             raise AlreadyRegistered(
                 f"the account has a validator, {known.name}, which is {known.status}; "
@@ -93,18 +74,20 @@ class Operator(Viewer):
 
     async def _staked(self, actions: Sequence[Action]) -> Submission:
         """Errors: `NoStaking`, before anything is signed."""
-        _ = self.staking
-        return await self.batch(actions)
+        _ = self._client.staking
+        return await self._client.batch(actions)
 
     async def authorize_staking(self, valid_s: float = AUTHORIZED_S) -> Submission | None:
         """Give the wallet's trading key the scope STAKE; None if it has that already."""
-        _ = self.staking
-        if self._is_insisting:
+        _ = self._client.staking
+        if self._client._is_insisting:
             return None
-        time_ms = (await self.status()).time_ms
-        known = (await self.account(self.address)).key(self.wallet.trading.public)
+        time_ms = (await self._client.status()).time_ms
+        known = (await self._client.account(self._client.address)).key(
+            self._client.wallet.trading.public
+        )
         if known is None or known.expires_ms <= time_ms or not known.scope:
-            return await self.authorize(SCOPE_DEFAULT | Scope.STAKE, valid_s)
+            return await self._client.authorize(SCOPE_DEFAULT | Scope.STAKE, valid_s)
         if known.scope & Scope.STAKE:
             return None
-        return await self.authorize(Scope(known.scope) | Scope.STAKE, valid_s)
+        return await self._client.authorize(Scope(known.scope) | Scope.STAKE, valid_s)

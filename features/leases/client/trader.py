@@ -4,17 +4,21 @@ from pathlib import Path
 
 import trio
 
-from outcry.client._owner import Owner
 from outcry.client.envelopes.submission import Submission
 from outcry.client.files import measure
+from outcry.client.namespace import TraderNamespace
 from outcry.client.views import LeasesView
-from outcry.exchange.types.actions import LEASE_BYTES_MAX, EndLease, Lease
-from outcry.features.leases.types import LeasesFull
+from outcry.features.leases.client.viewer import LeasesViewer
+from outcry.features.leases.types import LEASE_BYTES_MAX, EndLease, Lease, LeasesFull
 from outcry.primitives.ipfs.cid import from_text
 
 
-class Leases(Owner):
+class LeasesTrader(LeasesViewer, TraderNamespace):
     """A wallet that leases room for its files."""
+
+    async def __call__(self) -> LeasesView:
+        """An account's files that validators store, where they are, and the price of more."""
+        return await self.of(self._client.address)
 
     async def lease_file(self, path: str | Path, seconds: float) -> Submission:
         """Have validators store a file for at least so many seconds, or for so much longer. Put it
@@ -23,16 +27,12 @@ class Leases(Owner):
         Errors: OSError; `LeasesFull` for an empty file or above 1 GiB.
         """
         cid, size, pieces = await trio.to_thread.run_sync(_measure, Path(path))
-        epochs = max(1, -int(-seconds * 1_000 // self.genesis.epoch_ms))
-        return await self.batch([Lease(cid, size, pieces, epochs)])
+        epochs = max(1, -int(-seconds * 1_000 // self._client.genesis.epoch_ms))
+        return await self._client.batch([Lease(cid, size, pieces, epochs)])
 
     async def end_lease(self, cid: str) -> Submission:
         """Have validators delete a file. Nothing is paid back."""
-        return await self.batch([EndLease(from_text(cid))])
-
-    async def leases(self) -> LeasesView:
-        """An account's files that validators store, where they are, and the price of more."""
-        return await self.leases_of(self.address)
+        return await self._client.batch([EndLease(from_text(cid))])
 
 
 def _measure(path: Path) -> tuple[bytes, int, bytes]:

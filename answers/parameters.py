@@ -1,0 +1,29 @@
+"""The types of the API's parameters: bytes, ids and numbers as clients write them."""
+
+from typing import Annotated, Final
+
+import msgspec
+
+from outcry.primitives.codec import AMOUNT_MAX
+
+ROWS_MAX: Final = 1_000  # more rows in one answer: E401
+CID_CHARS_MAX: Final = 128  # longer texts of a CID: refused with E401
+TIME_CHARS_MAX: Final = 64  # likewise longer texts of a time
+HEX_CHARS_MAX: Final = 65_538  # longer hex in a request is refused with E401
+GivenHex = Annotated[  # `unhexed` checks the digits: that costs a twentieth of the pattern
+    str,
+    msgspec.Meta(max_length=HEX_CHARS_MAX, extra_json_schema={"pattern": "^0x([0-9a-fA-F]{2})+$"}),
+]
+GivenHex20 = Annotated[str, msgspec.Meta(pattern="^0x[0-9a-fA-F]{40}$")]
+GivenHex32 = Annotated[str, msgspec.Meta(pattern="^0x[0-9a-fA-F]{64}$")]
+GivenCid = Annotated[str, msgspec.Meta(max_length=CID_CHARS_MAX)]  # the rest: `cid_bytes`
+GivenNumber = Annotated[int, msgspec.Meta(ge=0, le=AMOUNT_MAX)]
+GivenTime = GivenNumber | Annotated[str, msgspec.Meta(max_length=TIME_CHARS_MAX)]  # see `moment`
+GivenSymbol = Annotated[str, msgspec.Meta(pattern="^[A-Za-z0-9-]{1,25}$")]
+GivenRoom = Annotated[str, msgspec.Meta(pattern="^#?[A-Za-z0-9-]{1,24}$")]
+
+Limit = Annotated[int, msgspec.Meta(ge=1, le=ROWS_MAX)]
+
+
+class AccountQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    address: GivenHex20

@@ -1,0 +1,18 @@
+"""Reading about the files that validators store."""
+
+from msgspec.structs import astuple
+
+from outcry.client.namespace import Namespace
+from outcry.client.views import (
+    LeasesView,
+)
+from outcry.features.leases import types
+
+
+class LeasesViewer(Namespace):
+    """A network's leases. docs/trading/files.md has their rules."""
+
+    async def of(self, account: bytes) -> LeasesView:
+        """An account's files that validators store, where they are, and the price of more."""
+        found = await self._client.query(types.LEASES, account="0x" + account.hex())
+        return LeasesView(*astuple(found))

@@ -1,0 +1,34 @@
+"""Taking and releasing an owner's name."""
+
+from datetime import UTC, datetime
+
+from outcry.client.envelopes.submission import Submission
+from outcry.client.namespace import TraderNamespace
+from outcry.features.names.client.viewer import NamesViewer
+from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.names.types import NamesResting, TakeName
+
+
+class NamesTrader(NamesViewer, TraderNamespace):
+    """The name of a wallet's accounts."""
+
+    async def take(self, name: str) -> Submission:
+        """Take a name for all accounts of the wallet, or release it with an empty one.
+
+        Errors: `NamesResting` for a third name while two are yours; on execution E282 if it is
+        taken.
+        """
+        self._check(
+            TakeName(name),
+            f"{name!r} cannot be a name; use 3 to 20 lowercase letters, digits and _, a letter "
+            "first",
+        )
+        held = await self._client.account(self._client.address)
+        kept = {item.name: item.until_ms for item in held.resting_names}
+        if len({name, held.name, *kept} - {""}) > NAMES_PER_OWNER_ITEMS_MAX:
+            until = datetime.fromtimestamp(min(kept.values()) / 1_000, UTC)
+            raise NamesResting(
+                f"you can still take back {' and '.join(kept)}, so a third name has to wait; "
+                f"do that, or repeat this after {until:%Y-%m-%d %H:%M} UTC"
+            )
+        return await self._client.batch([TakeName(name)])

@@ -1,0 +1,33 @@
+"""Finding owners by their names, and names by their owners."""
+
+from collections.abc import Iterable
+
+from outcry.answers.accounts import NAMES_ITEMS_MAX
+from outcry.client.namespace import Namespace
+from outcry.features.names import types
+
+
+class NamesViewer(Namespace):
+    """The names of a network's owners."""
+
+    async def __call__(self, accounts: Iterable[str]) -> dict[str, str]:
+        """The owners' names of these accounts, by address, without those that have none."""
+        asked = list(dict.fromkeys(accounts))
+        found: dict[str, str] = {}
+        for start in range(0, len(asked), NAMES_ITEMS_MAX):
+            some = asked[start : start + NAMES_ITEMS_MAX]
+            told = await self._client.query(types.NAMES, accounts=",".join(some))
+            named = zip(some, told.names, strict=False)
+            found |= {account: item.name for account, item in named if item.name}
+        return found
+
+    async def account_of(self, who: str) -> bytes:
+        """The main account of the owner with this name, or the account at a "0x…" address. Errors:
+        `InvalidKey`, and E474 for an unknown name.
+        """
+        from outcry.client.wallet import parse_address
+
+        if who.startswith("0x"):
+            return parse_address(who)
+        found = await self._client.query(types.NAME, name=who)
+        return bytes.fromhex(found.account.removeprefix("0x"))

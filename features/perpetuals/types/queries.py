@@ -1,0 +1,115 @@
+"""The API's queries about perpetuals, and their parameters."""
+
+from typing import Annotated, Final, Literal
+
+import msgspec
+
+from outcry.answers.parameters import AccountQuery, GivenHex20, GivenNumber, GivenSymbol, Limit
+from outcry.answers.queries import Query
+from outcry.answers.texts import SideText
+from outcry.exchange.types.actions import (
+    PRICE_TICKS_MAX,
+    SIZE_LOTS_MAX,
+)
+from outcry.features.perpetuals.types.actions import Leverage
+from outcry.features.perpetuals.types.responses import (
+    Instalments,
+    InsuranceView,
+    Liquidations,
+    MarginHistory,
+    OracleView,
+    OwnMargins,
+    Perpetuals,
+    PerpetualView,
+    PreviewView,
+)
+
+ROWS: Final = 100
+
+
+class PerpetualQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: GivenSymbol
+
+
+class PerpetualHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: GivenSymbol
+    limit: Limit = ROWS
+    before: GivenNumber | None = None
+
+
+class MarginHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    address: GivenHex20
+    market: GivenSymbol | None = None
+    limit: Limit = ROWS
+    before: GivenNumber | None = None
+
+
+class PreviewQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """Without a `price` the order is at the market, and without `leverage` at the account's. With
+    `isolated` units it is in a subaccount that has them as its margin."""
+
+    address: GivenHex20
+    market: GivenSymbol
+    side: SideText
+    size: Annotated[int, msgspec.Meta(ge=1, le=SIZE_LOTS_MAX)]
+    price: Annotated[int, msgspec.Meta(ge=0, le=PRICE_TICKS_MAX)] = 0
+    leverage: Leverage | None = None
+    isolated: GivenNumber = 0
+    reduce_only: Literal["true", "false"] = "false"
+
+
+PERPETUALS = Query(
+    "/v1/perpetuals",
+    "All perpetual markets with their terms, prices, funding and open interest",
+    Perpetuals,
+)
+PERPETUAL = Query("/v1/perpetuals/{symbol}", "A perpetual market", PerpetualView, PerpetualQuery)
+INSTALMENTS = Query(
+    "/v1/perpetuals/{symbol}/funding",
+    "The instalments of a perpetual market's funding, newest first",
+    Instalments,
+    PerpetualHistoryQuery,
+)
+LIQUIDATIONS = Query(
+    "/v1/perpetuals/{symbol}/liquidations",
+    "The liquidations in a perpetual market, newest first",
+    Liquidations,
+    PerpetualHistoryQuery,
+)
+INSURANCE = Query(
+    "/v1/insurance", "The insurance of perpetual markets, and a count of all margin", InsuranceView
+)
+ORACLE = Query(
+    "/v1/oracle",
+    "The prices that each validator has reported, and the sources of this node",
+    OracleView,
+)
+MARGINS = Query(
+    "/v1/accounts/{address}/margin",
+    "The margin and positions of an account, and of its isolated subaccounts",
+    OwnMargins,
+    AccountQuery,
+)
+MARGIN_ENTRIES = Query(
+    "/v1/accounts/{address}/margin/history",
+    "All that has changed an account's margin, newest first",
+    MarginHistory,
+    MarginHistoryQuery,
+)
+PREVIEW = Query(
+    "/v1/accounts/{address}/margin/preview",
+    "The margin and the liquidation price that an account would have after an order",
+    PreviewView,
+    PreviewQuery,
+)
+QUERIES = [
+    PERPETUALS,
+    PERPETUAL,
+    INSTALMENTS,
+    LIQUIDATIONS,
+    INSURANCE,
+    ORACLE,
+    MARGINS,
+    MARGIN_ENTRIES,
+    PREVIEW,
+]

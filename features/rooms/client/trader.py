@@ -1,0 +1,50 @@
+"""Opening, changing and closing community rooms."""
+
+from collections.abc import Iterable
+
+from outcry.client.envelopes.submission import Submission
+from outcry.client.namespace import TraderNamespace
+from outcry.features.rooms.client.viewer import RoomsViewer
+from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, CloseRoom, SetRoom
+
+
+class RoomsTrader(RoomsViewer, TraderNamespace):
+    """The community rooms of a wallet."""
+
+    async def set_room(
+        self,
+        name: str,
+        about: str = "",
+        *,
+        slow_s: float = 0,
+        keep_hours: int = 0,
+        moderators: Iterable[bytes] = (),
+    ) -> Submission:
+        """Open a community room, `#name` in the chat, or change all settings of your own. `slow_s`
+        is the time between two messages of an account. Nodes delete messages after `keep_hours`,
+        unless that is 0.
+        """
+        name = self._room(name)
+        action = SetRoom(name, about, round(slow_s * 1_000), keep_hours, list(moderators))
+        self._check(
+            action,
+            "these settings are not possible; describe the room in one line of up to "
+            f"{ABOUT_CHARS_MAX} characters, with up to {MODERATORS_ITEMS_MAX} moderators, a pause "
+            "of up to an hour, and messages kept for up to ten years",
+        )
+        return await self._client.batch([action])
+
+    async def close_room(self, name: str) -> Submission:
+        """Close a community room, and release its bond."""
+        return await self._client.batch([CloseRoom(self._room(name))])
+
+    def _room(self, name: str) -> str:
+        """A community room as the exchange calls it. Errors: `NoStaking`, `MalformedEnvelope`."""
+        _ = self._client.staking
+        room = name.removeprefix("#")
+        self._check(
+            CloseRoom(room),
+            f"{name!r} cannot be a room's name; use 3 to 20 lowercase letters, digits and -, a "
+            "letter first",
+        )
+        return room

@@ -1,0 +1,13 @@
+"""Reading the list of chat rooms."""
+
+from outcry.answers.chat import RoomView
+from outcry.client.namespace import Namespace
+from outcry.features.rooms import types
+
+
+class RoomsViewer(Namespace):
+    """A network's public chat rooms."""
+
+    async def __call__(self) -> list[RoomView]:
+        """All public chat rooms."""
+        return (await self._client.query(types.ROOMS)).rooms

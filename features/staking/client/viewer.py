@@ -1,0 +1,52 @@
+"""Reading about validators: their stakes, scores and resolutions."""
+
+from msgspec.structs import astuple
+
+from outcry.client.namespace import Namespace
+from outcry.client.viewer import ROWS_DEFAULT
+from outcry.client.views import (
+    ValidatorsView,
+)
+from outcry.features.staking.types import queries
+from outcry.features.staking.types.errors import StakeTooSmall
+from outcry.features.staking.types.resolution_responses import ResolutionsView
+from outcry.features.staking.types.responses import (
+    ContradictionView,
+    ScoreView,
+    ValidatorView,
+)
+
+
+class StakingViewer(Namespace):
+    """A network's validators. docs/operations/validating.md has their rules."""
+
+    async def __call__(self) -> ValidatorsView:
+        """All registered validators."""
+        found = await self._client.query(queries.VALIDATORS)
+        return ValidatorsView(*astuple(found))
+
+    async def get(self, who: str) -> ValidatorView:
+        """One validator, by its name or its operator's address."""
+        return await self._client.query(queries.VALIDATOR, who=who)
+
+    async def score(self, who: str, epoch: int | None = None) -> ScoreView:
+        """A validator's work in an epoch, by default the last complete one."""
+        return await self._client.query(queries.SCORE, who=who, epoch=epoch)
+
+    async def evidence(self, *, limit: int = ROWS_DEFAULT) -> list[ContradictionView]:
+        """Contradictory signatures of validators that blocks prove, newest first."""
+        return (await self._client.query(queries.EVIDENCE, limit=limit)).proofs
+
+    async def resolutions(self) -> ResolutionsView:
+        """What operators vote on, and the successor of this network as the node tells it."""
+        return await self._client.query(queries.RESOLUTIONS)
+
+    async def check_joining(self, units: int) -> None:
+        """Raise `StakeTooSmall` if a stake of `units` is not enough to join now."""
+        wanted = max(self._client.staking.stake_min, (await self()).stake_wanted)
+        if units < wanted:
+            raise StakeTooSmall(
+                f"a stake of {self._client.stake_text(units)} is too small: a validator needs "
+                f"{self._client.stake_text(wanted)} at present; stake "
+                f"{self._client.stake_text(wanted)} or more"
+            )

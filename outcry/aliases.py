@@ -1,0 +1,108 @@
+"""The released modules of the SDK and of its types that have moved, under their released names."""
+
+import sys
+from collections.abc import Sequence
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+from typing import Final
+
+MOVED: Final = {
+    "answers.loans": "features.loans.types.responses",
+    "answers.margin_events": "features.perpetuals.types.event_views",
+    "answers.perpetuals": "features.perpetuals.types.responses",
+    "answers.pool": "features.notes.types.responses",
+    "answers.pool_events": "features.notes.types.event_views",
+    "answers.resolutions": "features.staking.types.resolution_responses",
+    "answers.stake_events": "features.staking.types.event_views",
+    "answers.validators": "features.staking.types.responses",
+    "client.book": "client.markets.book",
+    "client.chain": "client.evm.chain",
+    "client.known_markets": "client.markets.known_markets",
+    "client.meanings": "client.envelopes.meanings",
+    "client.moves": "client.evm.moves",
+    "client.nonces": "client.envelopes.nonces",
+    "client.notes": "features.notes.client",
+    "client.notes.borrower": "features.loans.client.borrower",
+    "client.notes.checks": "features.notes.client.checks",
+    "client.notes.faults": "features.notes.client.faults",
+    "client.notes.finder": "features.loans.client.liquidator",
+    "client.notes.keys": "features.notes.client.keys",
+    "client.notes.lender": "features.loans.client.lender",
+    "client.notes.progress": "features.notes.client.progress",
+    "client.notes.purse": "features.notes.client.shielded_wallet",
+    "client.operator": "features.staking.client",
+    "client.private": "client.private_chat",
+    "client.private.private": "client.private_chat.private",
+    "client.rates": "client.markets.rates",
+    "client.tape": "client.markets.tape",
+    "client.words": "client.markets.words",
+    "exchange.types.events.leases": "features.leases.types",
+    "exchange.types.events.names": "features.names.types",
+    "exchange.types.events.notes": "features.notes.types.events",
+    "exchange.types.events.perpetuals": "features.perpetuals.types.events",
+    "exchange.types.events.rooms": "features.rooms.types",
+    "exchange.types.events.staking": "features.staking.types.events",
+    "exchange.types.faults.leases": "features.leases.types",
+    "exchange.types.faults.loans": "features.loans.types.errors",
+    "exchange.types.faults.names": "features.names.types",
+    "exchange.types.faults.notes": "features.notes.types.errors",
+    "exchange.types.faults.perpetuals": "features.perpetuals.types.errors",
+    "exchange.types.faults.rooms": "features.rooms.types",
+    "exchange.types.faults.staking": "features.staking.types.errors",
+    "exchange.types.listings": "features.listings.types",
+    "exchange.types.loans": "features.loans.types.actions",
+    "exchange.types.notes": "features.notes.types.actions",
+    "exchange.types.perpetuals": "features.perpetuals.types.actions",
+    "exchange.types.resolutions": "features.staking.types.resolutions",
+    "primitives.anchors": "primitives.evm.anchors",
+    "primitives.annex": "primitives.evm.annex",
+    "primitives.balances": "primitives.evm.balances",
+    "primitives.calldata": "primitives.evm.calldata",
+    "primitives.cid": "primitives.ipfs.cid",
+    "primitives.closing": "primitives.runtime.closing",
+    "primitives.collector": "primitives.runtime.collector",
+    "primitives.dagcbor": "primitives.ipfs.dagcbor",
+    "primitives.dagpb": "primitives.ipfs.dagpb",
+    "primitives.document": "primitives.text.document",
+    "primitives.durable": "primitives.runtime.durable",
+    "primitives.eip712": "primitives.evm.eip712",
+    "primitives.endpoints": "primitives.evm.endpoints",
+    "primitives.evm_refusals": "primitives.evm.refusals",
+    "primitives.human_text": "primitives.text.human_text",
+    "primitives.keccak_tree": "primitives.evm.keccak_tree",
+    "primitives.locking": "primitives.runtime.locking",
+    "primitives.log_search": "primitives.evm.log_search",
+    "primitives.log_spans": "primitives.evm.log_spans",
+    "primitives.mismatch": "primitives.text.mismatch",
+    "primitives.peer_id": "primitives.ipfs.peer_id",
+    "primitives.pieces": "primitives.ipfs.pieces",
+    "primitives.protobuf": "primitives.ipfs.protobuf",
+    "primitives.tables": "primitives.text.tables",
+    "primitives.text_files": "primitives.text.text_files",
+    "primitives.times": "primitives.text.times",
+    "primitives.unixfs": "primitives.ipfs.unixfs",
+    "primitives.varint": "primitives.ipfs.varint",
+    "primitives.worker": "primitives.runtime.worker",
+}
+_PREFIX: Final = "outcry."
+
+
+class MovedModules:
+    """Finds and loads a moved module by its released name (see `sys.meta_path`)."""
+
+    def find_spec(
+        self, name: str, _path: Sequence[str] | None, _target: ModuleType | None = None, /
+    ) -> ModuleSpec | None:
+        """None for all other modules."""
+        if name.startswith(_PREFIX) and name.removeprefix(_PREFIX) in MOVED:
+            return ModuleSpec(name, self)  # type: ignore[arg-type]  # importlib.abc loads slowly
+        return None
+
+    def create_module(self, _spec: ModuleSpec) -> None:
+        """Let Python make a placeholder."""
+
+    def exec_module(self, placeholder: ModuleType) -> None:
+        """Replace the placeholder by the module itself, so that its classes exist only once."""
+        name = placeholder.__name__
+        sys.modules[name] = import_module(_PREFIX + MOVED[name.removeprefix(_PREFIX)])

@@ -1,0 +1,10 @@
+"""The source files of the state machine: the exchange, and the types and rules of all features."""
+
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+PATTERNS = (
+    "exchange/**/*.py",
+    *(f"features/*/{part}{rest}.py" for part in ("types", "rules") for rest in ("", "/*")),
+)
+FILES = {str(path.relative_to(ROOT)): path for each in PATTERNS for path in ROOT.glob(each)}
