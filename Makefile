@@ -6,7 +6,7 @@ SHELL := /bin/bash
 MAKEFLAGS += --no-builtin-rules --no-print-directory
 
 ARGS ?=
-BUILDS := build-compile build-kernel build-page
+BUILDS := build-compile build-kernel build-generate build-page
 # Processes that share the tests. Many tests wait, so two cores need more than two.
 TEST_WORKERS ?= $(if $(filter test,$@),4,3)
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
@@ -28,6 +28,8 @@ setup-run:
 
 $(BUILDS): build-%:
 	@.venv/bin/python scripts/$*
+
+build-page: build-generate
 
 compile: setup  # `make setup` compiles; scripts may still ask for it by this name
 
@@ -63,6 +65,7 @@ model: ## check the model of the agreement in docs/model; brings quint by npm in
 	@scripts/model $(ARGS)
 
 lint: tools ## ruff, mypy strict, the layers of imports, and the project's own rules
+	@$(MAKE) build-generate
 	@scripts/lint
 
 bench: setup ## the engine and the cluster beside others, a market of a million orders: one table, a plot

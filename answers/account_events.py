@@ -354,11 +354,12 @@ class RoomClosedView(msgspec.Struct, frozen=True, tag_field="type", tag="room_cl
 
 class OtherView(msgspec.Struct, frozen=True, tag_field="type", tag="other"):
     """An event that a later version of the protocol has added: its `name`, such as "market_opened",
-    and its `fields`."""
+    and its `fields`. `record` is the event in the canonical encoding."""
 
     envelope: Hex32
     name: str
     fields: dict[str, Number | str | bool]
+    record: str = ""
 
 
 EventView = (

@@ -12,22 +12,32 @@ with `is_snapshot`, after which all that it knew before is to be forgotten.
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import msgspec
 import trio
 
-from outcry.answers.account_events import EVENT_KINDS, EventView
+from outcry.answers.account_events import EVENT_KINDS, EventView, OtherView
 from outcry.answers.markets import BookData, BookView
 from outcry.client._beside import beside
 from outcry.client._logs import get_logger
-from outcry.client.faults import BookDiverged, ClientFault, RefusedByNode, StreamBroken
+from outcry.client.faults import (
+    BookDiverged,
+    ClientFault,
+    NodeMisbehaved,
+    RefusedByNode,
+    StreamBroken,
+)
 from outcry.client.markets.book import LocalBook
 from outcry.client.transport.http import Nodes
+from outcry.primitives import codec
 from outcry.primitives.codec import UNDECODABLE
 
 if TYPE_CHECKING:
     from outcry.client.transport.websocket import Socket
+    from outcry.exchange.types.events import AccountEvent
+
+E = TypeVar("E", bound="AccountEvent")
 
 log = get_logger(__name__)
 
@@ -60,6 +70,18 @@ class Update:
     book: BookView | None = None
     events: tuple[EventView, ...] = ()
     more: bool = False
+
+    def events_of(self, kind: type[E]) -> list[E]:
+        """Those `events` of type `other` that are of a feature's class, such as `BidSet`, as
+        instances of it. Errors: `NodeMisbehaved`, also if the node is older than release 0.3.0.
+        """
+        name = kind.stream_name()
+        found = [one for one in self.events if isinstance(one, OtherView) and one.name == name]
+        try:
+            records = [bytes.fromhex(one.record.removeprefix("0x")) for one in found]
+            return [codec.decode(kind, record, bytes_max=len(record)) for record in records]
+        except (ValueError, codec.Malformed):
+            raise NodeMisbehaved("the node", f"an event {name} without a valid record") from None
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@
 
 All that `outcry` shows has the same names and arguments here; only these classes come from this
 module. Several threads may use one of them. Functions that you pass, such as `progress`, are called
-in the SDK's own thread. The types are in `synchronous.pyi`, which `python scripts/sdk.py` writes.
+in the SDK's own thread. The types are in `synchronous.pyi`, which `make setup` writes.
 """
 
 from outcry.client import trader, viewer

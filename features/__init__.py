@@ -52,13 +52,14 @@ def find_type(name: str) -> Any:
     """
     if name[:1].isupper():
         for feature in NAMES:
-            for module in _type_modules(feature):
+            for module in type_modules(feature):
                 if name in vars(module):
                     return vars(module)[name]
     raise AttributeError(f"neither the exchange nor a feature has a type {name!r}")
 
 
-def _type_modules(feature: str) -> Iterator[ModuleType]:
+def type_modules(feature: str) -> Iterator[ModuleType]:
+    """Import all modules of a feature's types."""
     from pkgutil import iter_modules
 
     types = load(feature, "types")

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Write what the SDK's classes define: the types of `client.synchronous` and `client._features`,
-and the reference in
-docs/programming/sdk.md. `--check` compares."""
+"""Write the reference in docs/programming/sdk.md from the SDK's classes.
+
+With `--types`, which `scripts/generate` gives, write the stubs in `client/` instead.
+"""
 
 import ast
 import inspect
 import re
-import subprocess
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -161,11 +161,7 @@ def _of_features(
 
 def _module(path: Path, bodies: list[str], needed: dict[str, tuple[str, str]]) -> str:
     lines = sorted({f"from {module} import {name}" for module, name in needed.values()})
-    made = PRELUDE.format(path.stem) + "\n".join(lines) + "\n\n" + "\n\n".join(bodies) + "\n"
-    for command in (["check", "--fix", "-q", "--select", "I,UP"], ["format", "-q"]):
-        run = [sys.executable, "-m", "ruff", *command, "--stdin-filename", str(path), "-"]
-        made = subprocess.run(run, input=made, capture_output=True, text=True, check=True).stdout
-    return made
+    return PRELUDE.format(path.stem) + "\n".join(lines) + "\n\n" + "\n\n".join(bodies) + "\n"
 
 
 def _class(real: type, needed: dict[str, tuple[str, str]]) -> str:
@@ -347,18 +343,17 @@ def page_with_reference(text: str) -> str:
     return f"{before}{BEGIN}\n{reference()}\n\n{END}{after}"
 
 
-def main() -> int:
-    wanted = {TYPES: stub(), FEATURE_TYPES: feature_stub()}
-    wanted[PAGE] = page_with_reference(PAGE.read_text())
-    stale = [path for path, text in wanted.items() if not path.exists() or path.read_text() != text]
-    if "--check" in sys.argv[1:]:
-        for path in stale:
-            print(f"{path.relative_to(ROOT)} is out of date; run: python scripts/sdk.py")
-        return int(bool(stale))
-    for path in stale:
-        path.write_text(wanted[path])
-    return 0
+def write_types() -> None:
+    TYPES.write_text(stub())
+    FEATURE_TYPES.write_text(feature_stub())
+
+
+def main() -> None:
+    if "--types" in sys.argv[1:]:
+        write_types()
+    else:
+        PAGE.write_text(page_with_reference(PAGE.read_text()))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,33 +1,40 @@
-"""Write the TypeScript types of the API's answers, web/protocol/src/views/, from answers/*.py.
+"""Writes the TypeScript that follows from the Python types, into web/protocol/src/views/.
 
-.venv/bin/python scripts/views.py
+responses.ts  the API's responses, and the events of an account's stream
+queries.ts    a function for each query that a feature declares
+encoders.ts   the tag of each action, and a function that encodes it
+
+`scripts/generate` runs this.
 """
 
-import importlib
-import inspect
 import re
-import textwrap
 import types
+from collections.abc import Iterator
+from importlib import import_module
 from pathlib import Path
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
 import msgspec
+from msgspec import inspect
 
-from outcry.answers.account_events import EventView
+from outcry import features
+from outcry.answers import account_events
+from outcry.answers.queries import Query
+from outcry.exchange.protocol import FEATURE_OF
+from outcry.exchange.types.actions import Action
+from outcry.exchange.types.events import AccountEvent
 
 FOLDER = Path(__file__).resolve().parent.parent / "web" / "protocol" / "src" / "views"
-LINE_CHARS_MAX = 100
-MODULES = (
-    "account_events", "accounts", "blocks", "chat", "directory", "loans", "margin_events",
-    "markets", "node", "orders", "perpetuals", "pool_events", "settlement", "stake_events",
-    "validators",
+HEAD = "// Written by scripts/views.py from the Python types, which explain the fields.\n\n"
+# `AMOUNTS` and `EXCEPTIONS` were checked against these. All integers of other modules are `Units`.
+CLASSIFIED = (
+    "answers.account_events", "answers.accounts", "answers.blocks", "answers.chat",
+    "answers.directory", "answers.markets", "answers.node", "answers.orders", "answers.settlement",
+    "features.loans.types.responses", "features.notes.types.event_views",
+    "features.perpetuals.types.event_views", "features.perpetuals.types.responses",
+    "features.staking.types.event_views", "features.staking.types.responses",
 )  # fmt: skip
-UNIONS = {
-    "account_events": "EventView",
-    "margin_events": "MarginEventView",
-    "pool_events": "PoolEventView",
-    "stake_events": "StakeEventView",
-}
+UNIONS = ("EventView", "MarginEventView", "PoolEventView", "StakeEventView")
 # Python has one type for all integers. These can pass 2^53, and come as text then.
 AMOUNTS = frozenset(
     """absent bond bond_units bonded bonds bought cash closing collected company cost equity
@@ -54,7 +61,7 @@ PLAIN = {str: "string", bool: "boolean", float: "number", type(None): "null", An
 def spelled(shape: Any, integer: str, used: set[type]) -> str:
     """A Python type in TypeScript, with `integer` for `int`; the records in it go to `used`."""
     origin, parts = get_origin(shape), get_args(shape)
-    if shape == list[EventView]:
+    if shape == list[account_events.EventView]:
         return "EventView[]"
     if origin is Annotated:
         for meta in parts[1:]:
@@ -80,74 +87,145 @@ def spelled(shape: Any, integer: str, used: set[type]) -> str:
     return str(shape.__name__)
 
 
-def alternatives(head: str, text: str, indent: str) -> list[str]:
-    """`head` and a type on one line, or with one line for each alternative."""
-    if len(line := f"{indent}{head} {text};") <= LINE_CHARS_MAX:
-        return [line]
-    lines = [indent + head, *(f"{indent}  | {part}" for part in text.split(" | "))]
-    return [*lines[:-1], lines[-1] + ";"]
+def comment(text: str | None) -> str:
+    """The first sentence of a docstring, as a line of JSDoc."""
+    sentence = re.split(r"(?<=\.) ", " ".join((text or "").split()))[0]
+    return f"/** {sentence} */\n" if sentence else ""
 
 
-def comment(record: type) -> list[str]:
-    """The first sentence of its documentation."""
-    text = " ".join((record.__doc__ or "").split())
-    lines = textwrap.wrap(re.split(r"(?<=\.) ", text)[0], LINE_CHARS_MAX - 7)
-    if len(lines) <= 1:
-        return [f"/** {line} */" for line in lines]
-    return ["/**", *(f" * {line}" for line in lines), " */"]
+def camel_case(name: str) -> str:
+    """A name in capitals with underscores, or that of a class, as that of a function."""
+    name = name.title().replace("_", "") if name.isupper() else name
+    return name[0].lower() + name[1:]
 
 
-def interface(record: type[msgspec.Struct], used: set[type]) -> list[str]:
-    lines = [*comment(record), f"export interface {record.__name__} {{"]
-    config = record.__struct_config__
-    if config.tag is not None:
-        lines.append(f'  {config.tag_field}: "{config.tag}";')
+def fields(record: type[msgspec.Struct]) -> Iterator[tuple[msgspec.structs.FieldInfo, Any]]:
+    """The fields of a record, each with its full type."""
     hints = get_type_hints(record, include_extras=True)
-    for field in msgspec.structs.fields(record):
+    return ((field, hints[field.name]) for field in msgspec.structs.fields(record))
+
+
+def interface(record: type[msgspec.Struct], used: set[type]) -> str:
+    config, lines = record.__struct_config__, []
+    is_classified = record.__module__.removeprefix("outcry.") in CLASSIFIED
+    if config.tag is not None:
+        lines.append(f'  {config.tag_field}: "{config.tag}";\n')
+    for field, hint in fields(record):
         is_amount = (field.name in AMOUNTS) != ((record.__name__, field.name) in EXCEPTIONS)
-        text = spelled(hints[field.name], "Units" if is_amount else "number", used)
+        text = spelled(hint, "Units" if is_amount or not is_classified else "number", used)
         may_lack = field.default is msgspec.UNSET or (config.omit_defaults and not field.required)
-        lines += alternatives(f"{field.encode_name}{'?' if may_lack else ''}:", text, "  ")
-    return [*lines, "}", ""]
+        lines.append(f"  {field.encode_name}{'?' * may_lack}: {text};\n")
+    return f"{comment(record.__doc__)}export interface {record.__name__} {{\n{''.join(lines)}}}\n"
 
 
-def imports(name: str, used: set[type]) -> list[str]:
+def event_fields() -> str:
+    """The `fields` of the events that the stream publishes as `other`, by their `name`."""
     lines = []
-    for other in MODULES:
-        names = sorted(item.__name__ for item in used if item.__module__.endswith(f".{other}"))
-        if other == name or not names:
-            continue
-        end = f'}} from "./{other}.ts";'
-        if len(line := f"import type {{ {', '.join(names)} {end}") <= LINE_CHARS_MAX:
-            lines.append(line)
-        else:
-            lines += ["import type {", *(f"  {item}," for item in names), end]
-    return lines
+    for name, kind in sorted(AccountEvent.kinds().items()):
+        texts = [
+            f"{field.name}: {published(field)}"
+            for field in inspect.type_info(kind).fields
+            if field.name not in AccountEvent.__struct_fields__
+        ]
+        lines.append(f"{comment(kind.__doc__)}{name}: {{ {'; '.join(texts)} }};\n")
+    return f"export interface EventFields {{\n{''.join(lines)}}}\n"
 
 
-def module_text(name: str) -> str:
-    """The TypeScript of one module of `answers`."""
-    module = importlib.import_module(f"outcry.answers.{name}")
-    used: set[type] = set()
-    body: list[str] = []
-    for record in vars(module).values():
-        is_own = inspect.isclass(record) and record.__module__ == module.__name__
-        if is_own and issubclass(record, msgspec.Struct) and record.__name__ != "Refused":
-            body += interface(record, used)
-    if name in UNIONS:
-        kinds = spelled(getattr(module, UNIONS[name]), "number", used)
-        body += alternatives(f"export type {UNIONS[name]} =", kinds, "")
-    head = imports(name, used)
-    if any(re.search(r":.*\bUnits\b", line) for line in body):
-        head.insert(0, 'import type { Units } from "../amounts.ts";')
-    origin = f"// Written by scripts/views.py from answers/{name}.py, which explains the fields."
-    parts = [origin, "\n".join(head), "\n".join(body).strip()]
-    return "\n\n".join(part for part in parts if part) + "\n"
+def published(field: inspect.Field) -> str:
+    """The type of an event's field on the stream: a market is its symbol, and bytes are hex."""
+    kinds = {inspect.IntType: "Units", inspect.BoolType: "boolean"}
+    return "string" if field.name == "market" else kinds.get(type(field.type), "string")
+
+
+def declared_queries() -> list[tuple[str, str, Query[Any]]]:
+    """Each query with its feature and its name."""
+    found = {
+        query: (feature, name)
+        for feature in features.NAMES
+        for module in features.type_modules(feature)
+        for name, query in vars(module).items()
+        if isinstance(query, Query)
+    }
+    return [(*names, query) for query, names in found.items()]
+
+
+def responses() -> str:
+    wanted = {query.response for *_, query in declared_queries()}
+    unions = {}
+    for module in (import_module(f"outcry.{name}") for name in CLASSIFIED):
+        own = [item for item in vars(module).values() if isinstance(item, msgspec.StructMeta)]
+        wanted |= {item for item in own if item.__module__ == module.__name__}
+        unions |= {name: vars(module)[name] for name in UNIONS if name in vars(module)}
+    texts: dict[type, str] = {}
+    while missing := wanted - texts.keys():
+        texts |= {record: interface(record, wanted) for record in missing}
+    parts = sorted(text for record, text in texts.items() if record.__name__ != "Refused")
+    parts += [f"export type {name} = {spelled(unions[name], '', set())};\n" for name in UNIONS]
+    return "\n".join(['import type { Units } from "../amounts.ts";\n', *parts, event_fields()])
+
+
+def queries() -> str:
+    by_feature: dict[str, list[str]] = {}
+    for feature, name, query in declared_queries():
+        given = [
+            f"{field.encode_name}{'?' * (not field.required)}: {spelled(hint, 'Units', set())}"
+            for field, hint in fields(query.parameters)
+        ]
+        is_needed = any(field.required for field, _ in fields(query.parameters))
+        parameters = f"{{ {'; '.join(given)} }}{'' if is_needed else ' = {}'}"
+        call = f'query<views.{query.response.__name__}>(api, "{query.path}", parameters)'
+        by_feature.setdefault(feature, []).append(
+            f"{comment(query.summary)}{camel_case(name)}: "
+            f"(api: Api, parameters: {parameters}) => {call},\n"
+        )
+    imports = """import type { Units } from "../amounts.ts";
+import type { Api } from "../api.ts";
+import { query } from "../features.ts";
+import type * as views from "./responses.ts";
+"""
+    parts = [f"export const {name} = {{\n{''.join(rows)}}};\n" for name, rows in by_feature.items()]
+    return "\n".join([imports, *parts])
+
+
+def encoded(kind: inspect.Type) -> str:
+    """The type of an action's field, as the codec takes it."""
+    if isinstance(kind, inspect.Metadata):
+        return encoded(kind.type)
+    if isinstance(kind, inspect.UnionType):
+        return " | ".join(dict.fromkeys(map(encoded, kind.types)))
+    if isinstance(kind, inspect.ListType):
+        return f"readonly ({encoded(kind.item_type)})[]"
+    return {
+        inspect.IntType: "number | bigint",
+        inspect.EnumType: "number",
+        inspect.StrType: "string",
+        inspect.BytesType: "Uint8Array",
+        inspect.BoolType: "boolean",
+        inspect.NoneType: "null",
+    }.get(type(kind), "readonly Value[]")
+
+
+def encoder(action: type[Action]) -> str:
+    own = inspect.type_info(action).fields
+    parameters = ", ".join(f"{field.name}_: {encoded(field.type)}" for field in own)
+    values = ", ".join([str(action.__struct_config__.tag), *(f"{field.name}_" for field in own)])
+    name = camel_case(action.__name__)
+    function = f"export const {name} = ({parameters}): readonly Value[] => [{values}];\n"
+    return comment(action.__doc__) + function
+
+
+def encoders() -> str:
+    tags = [f"  {camel_case(one.__name__)}: {one.__struct_config__.tag},\n" for one in FEATURE_OF]
+    kinds = f"export const KIND = {{\n{''.join(tags)}}} as const;\n"
+    return "\n".join(
+        ['import type { Value } from "../codec.ts";\n', kinds, *map(encoder, FEATURE_OF)]
+    )
 
 
 def files() -> dict[Path, str]:
     """What each file has to say."""
-    return {FOLDER / f"{name}.ts": module_text(name) for name in MODULES}
+    parts = (responses, queries, encoders)
+    return {FOLDER / f"{part.__name__}.ts": HEAD + part() for part in parts}
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Puts into a package what is made, not written: the trading page, the kernel, compiled modules.
+"""Puts into a package what is made, not written: types, the page, the kernel, compiled modules.
 
 The page and the kernel for private payments are built here if they are not current; see
 `scripts/page` and `scripts/kernel`. A wheel gets the compiled modules if `make setup` has made them
@@ -23,12 +23,16 @@ class MadeFiles(BuildHookInterface[Any]):
 
     def dependencies(self) -> list[str]:
         """What hatchling installs for this build alone."""
-        return [] if self._script("scripts/page")["is_current"]() else [NODE]
+        if self._script("scripts/generate")["is_current"]():
+            return [] if self._script("scripts/page")["is_current"]() else [NODE]
+        lines = Path(self.root, "client", "requirements.txt").read_text().splitlines()
+        return [NODE, *(line for line in lines if not line.startswith("#"))]
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Called by hatchling before it collects the files."""
         if version == "editable":  # `make setup` makes both, where people see what it says
             return
+        self._script("scripts/generate")["refresh"]()
         self._add_page(build_data)
         rules = self._script("primitives/compiled.py")
         if self.target_name == "wheel" and not os.environ.get(rules["SWITCH"]):

@@ -46,7 +46,7 @@ def test_a_style_has_every_public_method_with_its_arguments(style: Any, name: st
 
 
 def test_the_types_of_the_synchronous_classes_are_fresh(sdk_script: Any) -> None:
-    assert sdk_script.TYPES.read_text() == sdk_script.stub(), "run: python scripts/sdk.py"
+    assert sdk_script.TYPES.read_text() == sdk_script.stub(), "run: make setup"
 
 
 async def test_plain_code_trades_and_follows_a_stream(serve_node: Serve) -> None:

@@ -43,4 +43,4 @@ def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vect
 def test_the_types_of_answers_are_current():
     files = runpy.run_path(str(VIEWS))["files"]()
     stale = [path.name for path, text in files.items() if path.read_text() != text]
-    assert stale == [], "run: python scripts/views.py"
+    assert stale == [], "run: make setup"

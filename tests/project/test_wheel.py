@@ -18,7 +18,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 PACKAGES: dict[str, str] = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
 STEP_TIMEOUT_S = 240
-SHIPPED = {".py", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
+SHIPPED = {".py", ".pyi", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
 OFFLINE = {"npm_config_offline": "true"}  # as on a machine that reaches no registry
 
 
@@ -76,7 +76,7 @@ def test_the_wheel_holds_the_packages_and_nothing_else(contents: set[str]) -> No
     top = {name.split("/")[0] for name in contents if ".dist-info/" not in name}
     assert top == {"outcry"}
     inside = {name.split("/")[1] for name in contents if name.startswith("outcry/")}
-    assert inside == {"__init__.py", "talk.py", "py.typed", *PACKAGES}
+    assert inside == {"__init__.py", "aliases.py", "talk.py", "py.typed", *PACKAGES}
 
 
 def test_the_wheel_holds_every_file_that_a_package_needs(contents: set[str]) -> None:

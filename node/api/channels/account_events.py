@@ -6,7 +6,6 @@ Every kind of event has one entry here or in its feature's `ACCOUNT_EVENTS`, als
 account: without one the API does not start. An event that changes a balance is told to its account.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from typing import Final
@@ -71,8 +70,8 @@ from outcry.node.api.routes.markets import side_text
 from outcry.node.api.routes.offers import offer_events
 from outcry.node.api.texts import hexed
 from outcry.node.execution.fee_shares import FeeShare
+from outcry.primitives import codec
 
-_WORD: Final = re.compile("(?<=[a-z])(?=[A-Z])")  # where the next one begins
 _REFUSALS: Final = (happened.Rejected, happened.ActionRejected)
 
 
@@ -192,7 +191,7 @@ def _as_it_is(event: happened.AccountEvent, names: Names) -> OtherView:
     if "market" in told:
         told["market"] = names.markets[told["market"]]
     fields = {name: hexed(item) if type(item) is bytes else item for name, item in told.items()}
-    return OtherView(hexed(source), _WORD.sub("_", type(event).__name__).lower(), fields)
+    return OtherView(hexed(source), event.stream_name(), fields, hexed(codec.encode(event)))
 
 
 # ---- the table --------------------------------------------------------------------------------

@@ -5,7 +5,7 @@
 
 import type { Units } from "./amounts.ts";
 import { unhex, type Value } from "./codec.ts";
-import { KIND } from "./kinds.ts";
+import * as encode from "./views/encoders.ts";
 
 export type Action = readonly Value[];
 export type OrderName = number | string;
@@ -37,22 +37,24 @@ export interface Order {
 export function place(order: Order): Action {
   const { market, side, price, size, selfTrade = "resting", clientId = "" } = order;
   const lifetime = LIFETIMES[order.lifetime ?? (price ? "gtc" : "ioc")];
-  const kind = order.reduceOnly ? KIND.reduce : KIND.place;
-  return [kind, market, SIDES[side], price, size, lifetime, SELF_TRADES[selfTrade], clientId];
+  const encoder = order.reduceOnly ? encode.reduce : encode.place;
+  return encoder(market, SIDES[side], price, size, lifetime, SELF_TRADES[selfTrade], clientId);
 }
 
 export function cancel(market: number, order: OrderName): Action {
-  return [typeof order === "number" ? KIND.cancel : KIND.cancelClient, market, order];
+  return typeof order === "number"
+    ? encode.cancel(market, order)
+    : encode.cancelClient(market, order);
 }
 
 /** In one market, or in all. */
-export const cancelAll = (market: number | null = null): Action => [KIND.cancelAll, market];
+export const cancelAll = (market: number | null = null): Action => encode.cancelAll(market);
 /** Cancel everything if `ms` pass without this being sent again; 0 switches it off. */
-export const cancelAfter = (ms: number): Action => [KIND.cancelAfter, ms];
+export const cancelAfter = (ms: number): Action => encode.cancelAfter(ms);
 /** Cancel all orders, and all that this key has signed before. */
-export const fence = (): Action => [KIND.fence];
+export const fence = (): Action => encode.fence();
 /** Carry out all actions of the envelope, or none. */
-export const together = (): Action => [KIND.together];
+export const together = (): Action => encode.together();
 
 export interface Replacement {
   market: number;
@@ -66,7 +68,7 @@ export interface Replacement {
 
 export function replace(asked: Replacement): Action {
   const { market, order, price, size, postOnly = false, selfTrade = "resting" } = asked;
-  return [KIND.replace, market, order, price, size, postOnly, SELF_TRADES[selfTrade]];
+  return encode.replace(market, order, price, size, postOnly, SELF_TRADES[selfTrade]);
 }
 
 export interface Condition {
@@ -83,7 +85,7 @@ export interface Condition {
 /** Place `order` when the market reaches the trigger. */
 export function conditional(order: Order, condition: Condition): Action {
   const { when, trigger, trail = 0, other = "", instead = 0 } = condition;
-  return [KIND.conditional, place(order), TRIGGERS[when], trigger, trail, other, instead];
+  return encode.conditional(place(order), TRIGGERS[when], trigger, trail, other, instead);
 }
 
 /** Buy when the price rises to the trigger, or sell when it falls to it. */
@@ -97,82 +99,67 @@ export function takeProfit(order: Order, condition: Omit<Condition, "when">): Ac
 }
 
 /** `entry` is from `place` or `placeUntil`; the one or two `exits` may also be conditional. */
-export const bracket = (entry: Action, exits: readonly Action[]): Action => [
-  KIND.bracket,
-  entry,
-  exits,
-];
-export const placeUntil = (order: Order, untilMs: number): Action => [
-  KIND.placeUntil,
-  place(order),
-  untilMs,
-];
+export const bracket = (entry: Action, exits: readonly Action[]): Action =>
+  encode.bracket(entry, exits);
+export const placeUntil = (order: Order, untilMs: number): Action =>
+  encode.placeUntil(place(order), untilMs);
 /** `entry` is from `place` or `placeUntil`. */
-export const iceberg = (entry: Action, visible: number): Action => [KIND.iceberg, entry, visible];
-export const allOrNone = (order: Order): Action => [KIND.allOrNone, place(order)];
+export const iceberg = (entry: Action, visible: number): Action => encode.iceberg(entry, visible);
+export const allOrNone = (order: Order): Action => encode.allOrNone(place(order));
 
 export function twap(order: Order, slices: number, spanMs: number): Action {
-  return [KIND.twap, place(order), slices, spanMs];
+  return encode.twap(place(order), slices, spanMs);
 }
 
 export function participate(order: Order, ratePpm: number, spanMs: number): Action {
-  return [KIND.participate, place(order), ratePpm, spanMs];
+  return encode.participate(place(order), ratePpm, spanMs);
 }
 
 export function commit(market: number, hash: Uint8Array, bonds: [Amount, Amount]): Action {
-  return [KIND.commit, market, hash, bonds.map(BigInt)];
+  return encode.commit(market, hash, bonds.map(BigInt));
 }
 
-export const reveal = (order: Order, salt: Uint8Array): Action => [KIND.reveal, place(order), salt];
+export const reveal = (order: Order, salt: Uint8Array): Action => encode.reveal(place(order), salt);
 
 export function offer(order: Order, to: string, untilMs = 0): Action {
-  return [KIND.offer, place(order), addressBytes(to), untilMs];
+  return encode.offer(place(order), addressBytes(to), untilMs);
 }
 
 export function accept(market: number, number: number, size: number): Action {
-  return [KIND.accept, market, number, size];
+  return encode.accept(market, number, size);
 }
 
-export const addMargin = (token: number, units: Amount): Action => [
-  KIND.addMargin,
-  token,
-  BigInt(units),
-];
+export const addMargin = (token: number, units: Amount): Action =>
+  encode.addMargin(token, BigInt(units));
 /** With 0 units, all that may leave. */
-export const removeMargin = (token: number, units: Amount): Action => [
-  KIND.removeMargin,
-  token,
-  BigInt(units),
-];
-export const setLeverage = (market: number, leverage: number): Action => [
-  KIND.setLeverage,
-  market,
-  leverage,
-];
-export const backstop = (order: Order): Action => [KIND.backstop, place(order)];
+export const removeMargin = (token: number, units: Amount): Action =>
+  encode.removeMargin(token, BigInt(units));
+export const setLeverage = (market: number, leverage: number): Action =>
+  encode.setLeverage(market, leverage);
+export const backstop = (order: Order): Action => encode.backstop(place(order));
 
 /** Place `order` in a subaccount that risks `units` and no more. */
 export function isolate(order: Order, units: Amount, leverage: number): Action {
-  return [KIND.isolate, place(order), BigInt(units), leverage];
+  return encode.isolate(place(order), BigInt(units), leverage);
 }
 
 /** `fee` of the `units` go to whoever has the vault pay the rest. */
 export function withdraw(token: number, units: Amount, recipient: string, fee: Amount = 0): Action {
-  return [KIND.withdraw, token, BigInt(units), addressBytes(recipient), BigInt(fee)];
+  return encode.withdraw(token, BigInt(units), addressBytes(recipient), BigInt(fee));
 }
 
 /** To another account of the same owner, by its number. */
 export function transfer(token: number, units: Amount, to: number): Action {
-  return [KIND.transfer, token, BigInt(units), to];
+  return encode.transfer(token, BigInt(units), to);
 }
 
 export function pay(token: number, units: Amount, to: string): Action {
-  return [KIND.pay, token, BigInt(units), addressBytes(to)];
+  return encode.pay(token, BigInt(units), addressBytes(to));
 }
 
-export const closeAccount = (): Action => [KIND.closeAccount];
-export const refer = (referrer: string): Action => [KIND.refer, addressBytes(referrer)];
-export const takeName = (name: string): Action => [KIND.takeName, name];
+export const closeAccount = (): Action => encode.closeAccount();
+export const refer = (referrer: string): Action => encode.refer(addressBytes(referrer));
+export const takeName = (name: string): Action => encode.takeName(name);
 
 export interface Room {
   /** Without the #. */
@@ -185,16 +172,16 @@ export interface Room {
 
 export function setRoom(room: Room): Action {
   const { name, about = "", slowMs = 0, keepHours = 0, moderators = [] } = room;
-  return [KIND.setRoom, name, about, slowMs, keepHours, moderators.map(addressBytes)];
+  return encode.setRoom(name, about, slowMs, keepHours, moderators.map(addressBytes));
 }
 
-export const closeRoom = (name: string): Action => [KIND.closeRoom, name];
+export const closeRoom = (name: string): Action => encode.closeRoom(name);
 
 export function lease(cid: Uint8Array, size: number, pieces: Uint8Array, epochs: number): Action {
-  return [KIND.lease, cid, size, pieces, epochs];
+  return encode.lease(cid, size, pieces, epochs);
 }
 
-export const endLease = (cid: Uint8Array): Action => [KIND.endLease, cid];
+export const endLease = (cid: Uint8Array): Action => encode.endLease(cid);
 
 export interface Listing {
   symbol: string;
@@ -208,17 +195,17 @@ export interface Listing {
 
 export function openMarket(listing: Listing): Action {
   const { symbol, base, quote, lotUnits, tickUnits, makerPpm, takerPpm } = listing;
-  return [KIND.openMarket, symbol, base, quote, lotUnits, tickUnits, makerPpm, takerPpm];
+  return encode.openMarket(symbol, base, quote, lotUnits, tickUnits, makerPpm, takerPpm);
 }
 
-export const closeMarket = (market: number): Action => [KIND.closeMarket, market];
+export const closeMarket = (market: number): Action => encode.closeMarket(market);
 
 /**
  * Set `units` of the lent token aside to buy seized pledges of `token`, at so much below their price
  * or cheaper. It replaces the account's bid for that token; with 0 units there is none.
  */
 export function bidForPledges(token: number, discountPpm: number, units: Amount): Action {
-  return [KIND.bidForPledges, token, discountPpm, BigInt(units)];
+  return encode.bid(token, discountPpm, BigInt(units));
 }
 
 export function addressBytes(address: string): Uint8Array {

@@ -4,9 +4,9 @@
 import type { Action } from "./actions.ts";
 import { STEPS_MAX } from "./amounts.ts";
 import { hex } from "./codec.ts";
-import { KIND } from "./kinds.ts";
 import type { Network } from "./network.ts";
 import { Refused } from "./refused.ts";
+import { KIND } from "./views/encoders.ts";
 
 export const DISCOUNT_PPM_MAX = 990_000; // of a bid for seized pledges
 const ACTIONS_MAX = 64;
@@ -51,7 +51,7 @@ function check(action: Action, network: Network): void {
   } else if (kind === KIND.withdraw || kind === KIND.pay) {
     need((second as bigint) > 0n, "an amount above 0");
     checkReceiver(hex(third as Uint8Array), network);
-  } else if (kind === KIND.bidForPledges) {
+  } else if (kind === KIND.bid) {
     need(isSteps(second, 0) && (second as number) <= DISCOUNT_PPM_MAX, "a discount of 0 to 99%");
   } else if (Array.isArray(first)) {
     if (kind === KIND.conditional) need(isSteps(third, 1), "a trigger above 0");

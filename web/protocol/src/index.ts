@@ -16,6 +16,7 @@ export {
   sealEnvelope,
   signEnvelope,
 } from "./envelope.ts";
+export { eventsOf } from "./features.ts";
 export { type Genesis, readGenesis } from "./genesis.ts";
 export { digest } from "./hashing.ts";
 export type { Market, PerpetualMarket, SpotMarket, Token } from "./markets.ts";
@@ -27,6 +28,8 @@ export { provenSet } from "./seals.ts";
 export { Stream, type Topic } from "./stream.ts";
 export { type Eip1193, type Grant, Trader } from "./trader.ts";
 export { firstSet, isSigned, type Member, type ValidatorSet } from "./validators.ts";
+export * as encoders from "./views/encoders.ts";
+export * as queries from "./views/queries.ts";
 export type * from "./views.ts";
 export { every, pause } from "./waiting.ts";
 export {

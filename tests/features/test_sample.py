@@ -1,0 +1,58 @@
+"""A new feature needs its folder, a line in the list of features, and a protocol version."""
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from outcry.exchange.protocol import NEWEST
+
+ROOT = Path(__file__).resolve().parents[2]
+RUN_S_MAX = 240
+
+
+def insert(path, before, line):
+    text = path.read_text()
+    assert text.count(before) == 1
+    path.write_text(text.replace(before, f"{line}\n{before}"))
+
+
+def checkout_with_mottos(folder):
+    """The steps of docs/architecture.md, in a copy of the package and of the TypeScript client."""
+    package = shutil.copytree(ROOT / "outcry", folder / "outcry")
+    shutil.copytree(ROOT / "docs" / "examples" / "mottos", package / "features" / "mottos")
+    insert(package / "features" / "__init__.py", ")\n\nPart =", '    "mottos",')
+    version = package / "exchange" / "protocol" / f"version_{NEWEST}.py"
+    insert(version, "\nRULES: ", "from outcry.features.mottos.rules import Mottos")
+    insert(version, "    ),\n    is_fix", "        Mottos,")
+    shutil.copytree(ROOT / "web" / "protocol" / "src", folder / "web" / "protocol" / "src")
+    (folder / "web" / "node_modules").symlink_to(ROOT / "web" / "node_modules")
+    (folder / "scripts").mkdir()
+    for name in ("package.json", "tsconfig.json"):
+        shutil.copy(ROOT / "web" / name, folder / "web")
+    shutil.copy(ROOT / "scripts" / "views.py", folder / "scripts")
+    shutil.copy(Path(__file__).with_name("mottos.ts"), folder / "web" / "protocol")
+    shutil.copy(Path(__file__).with_name("using_mottos.py"), folder / "test_mottos.py")
+
+
+@pytest.mark.process
+def test_the_sample_works_by_sdk_command_http_stream_and_typescript(tmp_path):
+    checkout_with_mottos(tmp_path)
+    for words in (
+        ["scripts/views.py"],
+        ["-m", "pytest", "-q", "-p", "outcry.testing", "test_mottos.py"],
+    ):
+        done = subprocess.run(
+            [sys.executable, *words],
+            cwd=tmp_path,
+            env=os.environ | {"PYTHONPATH": str(tmp_path), "PYTHONSAFEPATH": "1"},
+            capture_output=True,
+            text=True,
+            timeout=RUN_S_MAX,
+            check=False,
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
+    assert "5 passed" in done.stdout
