@@ -163,6 +163,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.features.notes.client.shielded_wallet import PrivateBalance as PrivateBalance
     from outcry.features.notes.client.shielded_wallet import Purse as Purse
     from outcry.features.notes.client.shielded_wallet import Sent as Sent
+    from outcry.features.notes.client.shielded_wallet import ShieldedWallet as ShieldedWallet
     from outcry.features.notes.types.responses import PoolView as PoolView
     from outcry.features.perpetuals.types.actions import AddMargin as AddMargin
     from outcry.features.perpetuals.types.actions import Backstop as Backstop

@@ -25,8 +25,8 @@ if TYPE_CHECKING:
 else:
     from outcry.client import trader, viewer
     from outcry.client.evm import chain
-    from outcry.client.styles.wrappers import Awaited, face_of
+    from outcry.client.styles.wrappers import Awaited, wrapper_of
 
-    Chain = face_of(chain.Chain, Awaited)
-    Viewer = face_of(viewer.Viewer, Awaited)
-    Trader = face_of(trader.Trader, Awaited)
+    Chain = wrapper_of(chain.Chain, Awaited)
+    Viewer = wrapper_of(viewer.Viewer, Awaited)
+    Trader = wrapper_of(trader.Trader, Awaited)

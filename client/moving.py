@@ -107,7 +107,8 @@ async def successor(viewer: Viewer) -> Moving | None:
 
 
 async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
-    """What a wallet has lent or pledged. Errors: those of `Viewer.loans` and of a `Purse`."""
+    """What a wallet has lent or pledged. Errors: those of `Viewer.loans` and of a
+    `ShieldedWallet`."""
     from outcry.features.loans.rules.terms import loan_terms
     from outcry.features.loans.types.errors import NoLoans
     from outcry.features.notes.client.faults import NoPool

@@ -15,8 +15,8 @@ in the SDK's own thread. The types are in `synchronous.pyi`, which `make setup` 
 
 from outcry.client import trader, viewer
 from outcry.client.evm import chain
-from outcry.client.styles.wrappers import Blocking, face_of
+from outcry.client.styles.wrappers import Blocking, wrapper_of
 
-Chain = face_of(chain.Chain, Blocking)
-Viewer = face_of(viewer.Viewer, Blocking)
-Trader = face_of(trader.Trader, Blocking)
+Chain = wrapper_of(chain.Chain, Blocking)
+Viewer = wrapper_of(viewer.Viewer, Blocking)
+Trader = wrapper_of(trader.Trader, Blocking)

@@ -66,7 +66,7 @@ from outcry.node.orders.status import envelope_status
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.claims import Page, claims_of
-from outcry.node.settlement.gas_account import Purse
+from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.sync.requests import Sync
@@ -97,7 +97,7 @@ class Node:
     observer: Observer | None = None
     keeping: Keeping | None = None
     prices: PriceReporter | None = None
-    purse: Purse | None = None
+    gas_account: GasAccount | None = None
     rotation: Rotation | None = None
     signer: KeptElsewhere | None = None
     _nursery: trio.Nursery | None = None
@@ -298,7 +298,9 @@ class Node:
     async def _start_execution(self, nursery: trio.Nursery, driver: Driver) -> None:
         """What needs the exchange as storage left it."""
         if self.config.evm.endpoints:  # `outcry.testing` can do without a chain
-            self.anchor, self.observer, self.purse = await open_bridge(self, self._keys, nursery)
+            self.anchor, self.observer, self.gas_account = await open_bridge(
+                self, self._keys, nursery
+            )
         await nursery.start(self.pool.run)
         self._recovered = True
         await self.talk.open()
@@ -319,7 +321,7 @@ class Node:
                 self._pruning.litter,
             )
             nursery.start_soon(self.keeping.run, driver.post)
-        for service in (self._mirror, self.observer, self.anchor, self.purse):
+        for service in (self._mirror, self.observer, self.anchor, self.gas_account):
             if service is not None:
                 nursery.start_soon(service.run)
         if self.prices is not None:
@@ -474,7 +476,7 @@ class Node:
             "observer": self.observer,
             "rollups": self.rollups,
             "anchor": self.anchor,
-            "gas": self.purse,
+            "gas": self.gas_account,
             "signer": self.signer,
             "oracle": self.prices,
             **self.pool.parts(),

@@ -159,7 +159,7 @@ async def chain_entries(
 
 
 async def pool_entries(viewer: "Viewer", accounts: dict[bytes, str]) -> AsyncIterator[Entry]:
-    """What these accounts have shielded, got out of notes, earned as carriers and finders, and
+    """What these accounts have shielded, got out of notes, earned as relayers and liquidators, and
     bought of seized pledges; newest first."""
     from outcry.client import text
     from outcry.primitives.notes.entries import decode_entry

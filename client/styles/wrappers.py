@@ -1,10 +1,10 @@
 """The SDK for programs that do not run on trio: the same classes, methods and arguments.
 
-    Trader = face_of(client.Trader, Blocking)       # `client.synchronous`
-    Trader = face_of(client.Trader, Awaited)        # `client.aio`
+    Trader = wrapper_of(client.Trader, Blocking)       # `client.synchronous`
+    Trader = wrapper_of(client.Trader, Awaited)        # `client.aio`
 
-A face has every public method of the class behind it, because it is made from that class. Results
-are shown likewise: a coroutine is awaited in the SDK's own thread (`client.styles.portal`),
+A wrapper has every public method of the class behind it, because it is made from that class.
+Results are shown likewise: a coroutine is awaited in the SDK's own thread (`client.styles.portal`),
 context managers and iterators become those of the program's style, and values are what they are.
 """
 
@@ -63,7 +63,7 @@ class Style(ABC):
         if isinstance(value, AbstractContextManager):
             return self._within(value)
         kind: Any = type(value)
-        return face_of(kind, type(self))(value, self) if _acts(kind) else value
+        return wrapper_of(kind, type(self))(value, self) if _acts(kind) else value
 
     @contextmanager
     def _within(self, manager: AbstractContextManager[Any]) -> Iterator[Any]:
@@ -139,7 +139,7 @@ class Awaited(Style):
             await self.wait(partial(body.leave, None))
 
 
-class Face:
+class Wrapper:
     """An object of the SDK in another style. Made by `connect`, or by another one."""
 
     def __init__(self, real: Any, style: Style) -> None:
@@ -156,32 +156,32 @@ class Face:
         return sorted({*super().__dir__(), *(n for n in dir(self._real) if n[0] != "_")})
 
 
-class _NamespaceOfFace:
-    """A feature's namespace in a face's style. On the class it is what the real class has."""
+class _WrappedNamespace:
+    """A feature's namespace in a wrapper's style. On the class it is what the real class has."""
 
     def __init__(self, real: type, name: str) -> None:
         self._real, self._name = real, name
 
-    def __get__(self, face: Face | None, _owner: type | None = None) -> Any:
-        if face is not None:
-            return face._style.show(getattr(face._real, self._name))
+    def __get__(self, wrapper: Wrapper | None, _owner: type | None = None) -> Any:
+        if wrapper is not None:
+            return wrapper._style.show(getattr(wrapper._real, self._name))
         member = getattr(self._real, self._name)
         return _method(self._name, member) if callable(member) else self
 
 
-def _next(face: Face) -> Any:
+def _next(wrapper: Wrapper) -> Any:
     try:
-        return face._style.wait(lambda: anext(face._real))
+        return wrapper._style.wait(lambda: anext(wrapper._real))
     except StopAsyncIteration:
         raise StopIteration from None
 
 
-async def _anext(face: Face) -> Any:
-    return await face._style.wait(lambda: anext(face._real))
+async def _anext(wrapper: Wrapper) -> Any:
+    return await wrapper._style.wait(lambda: anext(wrapper._real))
 
 
-Blocking.steps = {"__iter__": lambda face: face, "__next__": _next}
-Awaited.steps = {"__aiter__": lambda face: face, "__anext__": _anext}
+Blocking.steps = {"__iter__": lambda wrapper: wrapper, "__next__": _next}
+Awaited.steps = {"__aiter__": lambda wrapper: wrapper, "__anext__": _anext}
 
 
 @cache
@@ -192,7 +192,7 @@ def _acts(real: type) -> bool:
 
 
 @cache
-def face_of(real: type, style: type[Style]) -> type[Face]:
+def wrapper_of(real: type, style: type[Style]) -> type[Wrapper]:
     """The class that shows objects of the class `real` in a style."""
     found: dict[str, Any] = {"__doc__": real.__doc__, "__module__": style.home}
     for name, member in inspect.getmembers_static(real):
@@ -200,25 +200,25 @@ def face_of(real: type, style: type[Style]) -> type[Face]:
             found[name] = _shown(real, name, member, style)
     if issubclass(real, AsyncIterator):
         found |= style.steps
-    return type(real.__name__, (Face,), found)
+    return type(real.__name__, (Wrapper,), found)
 
 
 def _shown(real: type, name: str, member: Any, style: type[Style]) -> Any:
-    """One member of a class, as its face has it."""
+    """One member of a class, as its wrapper has it."""
     if isinstance(member, staticmethod):
         return member
     if isinstance(member, Alias):
         member = getattr(real, name)
     if isinstance(member, NamespaceAttribute):
-        return _NamespaceOfFace(real, name)
+        return _WrappedNamespace(real, name)
     if isinstance(member, property):
         return property(
-            lambda face: face._style.show(getattr(face._real, name)), doc=member.__doc__
+            lambda wrapper: wrapper._style.show(getattr(wrapper._real, name)), doc=member.__doc__
         )
     if isinstance(member, classmethod):
 
         @wraps(member.__func__)
-        def connect(_: type[Face], *given: Any, **named: Any) -> Any:
+        def connect(_: type[Wrapper], *given: Any, **named: Any) -> Any:
             return style.connecting(lambda: member.__get__(None, real)(*given, **named))
 
         return classmethod(connect)
@@ -227,7 +227,7 @@ def _shown(real: type, name: str, member: Any, style: type[Style]) -> Any:
 
 def _method(name: str, member: Callable[..., Any]) -> Callable[..., Any]:
     @wraps(member)
-    def method(face: Face, *given: Any, **named: Any) -> Any:
-        return face._style.show(getattr(face._real, name)(*given, **named))
+    def method(wrapper: Wrapper, *given: Any, **named: Any) -> Any:
+        return wrapper._style.show(getattr(wrapper._real, name)(*given, **named))
 
     return method

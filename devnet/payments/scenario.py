@@ -28,7 +28,7 @@ from outcry.devnet.layout import NodeState
 from outcry.devnet.payments.cheat import Cheat, cheating
 from outcry.devnet.traders import open_traders, running_nodes
 from outcry.features.notes.client.faults import NoPool
-from outcry.features.notes.client.shielded_wallet import Purse
+from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from outcry.features.notes.types.errors import ProofWrong
 from outcry.primitives.notes.entries import Spending, decode_entry
 from outcry.primitives.secp256k1 import checksum_address
@@ -69,7 +69,7 @@ class ScenarioReport(msgspec.Struct, frozen=True):
 class _Person:
     """The notes `should_hold` so many units; `awaited` are the units received, by entry."""
 
-    purse: Purse
+    purse: ShieldedWallet
     should_hold: int = 0
     awaited: dict[int, int] = field(default_factory=dict)
 
@@ -218,7 +218,7 @@ def punished(wrong: int, outcomes: Counter[str], losses: Sequence[ForfeitedView]
     ]
 
 
-async def _held(purse: Purse) -> int:
+async def _held(purse: ShieldedWallet) -> int:
     return sum(one.units for one in await purse.balances() if one.token == DOLLAR_TOKEN)
 
 

@@ -22,7 +22,7 @@ from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.connection import UNREAD_BYTES_MAX
 from outcry.node.api.hub import Hub
 from outcry.node.api.middleware import BODIES_BYTES_MAX, Middleware
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.openapi import openapi_document
 from outcry.node.api.page import Start, installed_page
 from outcry.node.api.posts import Posts
@@ -99,7 +99,7 @@ DOCUMENT: Final = openapi_document(ROUTES)
 class Application:
     """See the module. `sources` give the numbers that /metrics shows beside the node's."""
 
-    def __init__(self, node: NodeFace, directory: Directory = EMPTY) -> None:
+    def __init__(self, node: NodeInterface, directory: Directory = EMPTY) -> None:
         api = node.config.api
         self._validators = node.validators
         self.sources: list[Source] = [self._metrics]
@@ -169,6 +169,6 @@ def _by_path(routes: Sequence[Route]) -> dict[str, dict[str, Route]]:
     return paths
 
 
-def build_application(node: NodeFace, directory: Directory = EMPTY) -> Application:
+def build_application(node: NodeInterface, directory: Directory = EMPTY) -> Application:
     """The ASGI application that serves `node`."""
     return Application(node, directory)

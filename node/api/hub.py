@@ -18,7 +18,7 @@ from msgspec.structs import replace
 
 from outcry.node.api.faults import FeedLost, TooSlow
 from outcry.node.api.integers import Integers, written
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.outbox import LargeUpdate
 from outcry.node.api.topics import RequestId, SnapshotMessage, Topic, UpdateMessage
 from outcry.node.execution.feed import Update
@@ -201,7 +201,7 @@ class HubStatistics:
 class Hub:
     """All topics of a node and who is subscribed to them."""
 
-    def __init__(self, node: NodeFace, channels: Mapping[str, Channel]) -> None:
+    def __init__(self, node: NodeInterface, channels: Mapping[str, Channel]) -> None:
         self._node = node
         self._channels = channels
         self._topics: dict[str, dict[Topic, set[Subscription]]] = {name: {} for name in channels}

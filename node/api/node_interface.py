@@ -24,7 +24,7 @@ from outcry.primitives.faults import RemoteFault
 from outcry.storage import Index
 
 
-class NodeFace(Protocol):
+class NodeInterface(Protocol):
     """A node, as its API sees it."""
 
     @property

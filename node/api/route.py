@@ -21,7 +21,7 @@ from outcry.answers.queries import Nothing, Query
 from outcry.features.perpetuals.types.responses import InsuranceView
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.recent import Recent
 from outcry.node.api.sending import Places
 from outcry.node.api.shares import Shares
@@ -49,7 +49,7 @@ NOTHING: Final = Nothing()
 class Services:
     """What all requests share beside the node."""
 
-    node: NodeFace
+    node: NodeInterface
     allowance: Allowance
     threads: trio.CapacityLimiter
     bodies: Shares
@@ -77,7 +77,7 @@ class Call(Generic[P, B]):
     client: str
 
     @property
-    def node(self) -> NodeFace:
+    def node(self) -> NodeInterface:
         return self.services.node
 
 

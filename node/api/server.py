@@ -33,7 +33,7 @@ from outcry.node.api.allowance import client_key
 from outcry.node.api.application import build_application
 from outcry.node.api.connection import CONNECTION_KEY, UNREAD_BYTES_MAX, Connection
 from outcry.node.api.listening import EXHAUSTED, Arrival, Listener, open_listeners
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.origins import SHARING
 from outcry.node.api.posts import Posts, Shortcut
 from outcry.node.api.proxies import Proxies
@@ -357,7 +357,9 @@ class Port:
             yield scope
             scope.cancel()
 
-    async def serve(self, node: NodeFace, *, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
+    async def serve(
+        self, node: NodeInterface, *, task_status: Any = trio.TASK_STATUS_IGNORED
+    ) -> None:
         """Serve the API of `node` until cancelled; reports the URL."""
         application = build_application(node, self._directory)
         server = Server(
@@ -390,7 +392,7 @@ async def open_port(host: str, port: int, directory: Directory = EMPTY) -> Async
 
 
 async def serve_api(
-    node: NodeFace,
+    node: NodeInterface,
     host: str,
     port: int,
     directory: Directory = EMPTY,

@@ -17,7 +17,7 @@ import trio
 from outcry.exchange import Accusation
 from outcry.features.staking.rules.convictions import Convictions
 from outcry.node.keys import NodeKeys
-from outcry.node.settlement.gas_account import Purse
+from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
@@ -27,11 +27,11 @@ if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
 
 
 class Bridge(NamedTuple):
-    """`purse` is what pays for sending; a gateway has none."""
+    """`gas_account` is what pays for sending; a gateway has none."""
 
     anchor: "Anchor"
     observer: Observer
-    purse: Purse | None
+    gas_account: GasAccount | None
 
 
 async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Bridge:
@@ -59,7 +59,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         turn_ms=evm.turn_ms,
         may_send=votes,
     )
-    return Bridge(anchor, observer, Purse(chain, chain.address) if votes else None)
+    return Bridge(anchor, observer, GasAccount(chain, chain.address) if votes else None)
 
 
 async def _close_when_cancelled(chain: "Chain") -> None:

@@ -1,8 +1,8 @@
 """What a validator has to pay gas with.
 
-    purse = Purse(chain, chain.address)
-    await purse.run()
-    purse.statistics().rollups      # how many rollup blocks it can still bring to the vault
+    gas_account = GasAccount(chain, chain.address)
+    await gas_account.run()
+    gas_account.statistics().rollups      # how many rollup blocks it can still bring to the vault
 
 A validator without gas trades on as if nothing was wrong, and misses its turns at the vault: the
 others wait for each of them, and pay in its place.
@@ -40,7 +40,7 @@ def rollups_paid(balance_wei: int, price_wei: int) -> int:
 
 
 @dataclass(frozen=True)
-class PurseStatistics:
+class GasAccountStatistics:
     """This validator's account on the EVM chain.
 
     coins      coins of the chain on this account
@@ -51,7 +51,7 @@ class PurseStatistics:
     rollups: int | None
 
 
-class Purse:
+class GasAccount:
     """The balance of one account, looked at now and then."""
 
     def __init__(self, chain: "Chain", account: bytes) -> None:
@@ -88,7 +88,7 @@ class Purse:
                 next="send coins of the chain to this account: it pays for rollup blocks",
             )
 
-    def statistics(self) -> PurseStatistics:
+    def statistics(self) -> GasAccountStatistics:
         if self._seen is None:
-            return PurseStatistics(None, None)
-        return PurseStatistics(self._seen.coins, self._seen.rollups)
+            return GasAccountStatistics(None, None)
+        return GasAccountStatistics(self._seen.coins, self._seen.rollups)

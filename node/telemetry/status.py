@@ -80,7 +80,7 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
         protocol=_protocol_of(node, replica.epoch),
         own=node.own(),
         pool=node.pool.status(),
-        gas=None if node.purse is None else node.purse.seen,
+        gas=None if node.gas_account is None else node.gas_account.seen,
         clock_ahead_ms=replica.clock_ahead_ms,
         stalled_s=node.stalled_s,
         asking=node.replica.is_asking,

@@ -118,7 +118,7 @@ class Purchase(Record, tag=6):
 
 
 class Reward(Record, tag=7):
-    """A finder got `units` from the sale of what its rounds had taken."""
+    """A liquidator got `units` from the sale of what its rounds had taken."""
 
     time_ms: Unsigned
     account: Bytes20
@@ -129,8 +129,8 @@ class Reward(Record, tag=7):
 class Sold(Record, tag=8):
     """All that rounds had taken is sold, for `proceeds` where lenders had a `claim`.
 
-    Of what was left over, finders got `rewards` and the reserve the rest. Of what was missing, the
-    reserve bore `reserve_loss` and all lenders the rest.
+    Of what was left over, liquidators got `rewards` and the reserve the rest. Of what was missing,
+    the reserve bore `reserve_loss` and all lenders the rest.
     """
 
     time_ms: Unsigned

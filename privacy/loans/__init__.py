@@ -1,4 +1,4 @@
-"""What validators and finders do about private positions, without I/O.
+"""What validators and liquidators do about private positions, without I/O.
 
     actions = keeper.duties(loans.watch)               # after each block
     watcher.read(next_entries)

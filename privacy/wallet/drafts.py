@@ -75,7 +75,7 @@ class Draft:
     deed: Deed | None = None
 
     def spend(self, proof: bytes) -> Spend:
-        """The action for the carrier."""
+        """The action for the relayer."""
         claim = self.claim
         spend = Spend(
             root=to_word(claim.root),

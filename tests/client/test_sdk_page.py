@@ -12,7 +12,7 @@ from outcry.client.transport.http import ANSWER_BYTES_MAX
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SPAN_MS_MAX, SWITCH_MS_MAX
 from outcry.features.leases.types import LEASE_BYTES_MAX
-from outcry.features.notes.client.shielded_wallet import Purse
+from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT
 
@@ -23,7 +23,7 @@ def test_the_reference_is_fresh(sdk_script) -> None:
     assert sdk_script.page_with_reference(PAGE) == PAGE, "run: python scripts/sdk.py"
 
 
-@pytest.mark.parametrize("real", [Trader, Chain, Private, Purse])
+@pytest.mark.parametrize("real", [Trader, Chain, Private, ShieldedWallet])
 def test_the_reference_has_every_public_method(real: type) -> None:
     public = {name for name in dir(real) if not name.startswith("_")}
     entries = " ".join(line for line in PAGE.splitlines() if line.startswith("- `"))

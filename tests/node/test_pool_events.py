@@ -2,7 +2,7 @@
 
 from outcry.answers.account_events import ForfeitedView
 from outcry.features.notes.types.event_views import ProofCarriedView, ShieldedView, UnshieldedView
-from outcry.node.api.channels.account_events import tell_block
+from outcry.node.api.channels.account_events import notify_block
 from outcry.node.api.channels.event_table import Names
 from outcry.node.api.texts import hexed
 from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
@@ -20,7 +20,7 @@ def test_each_account_hears_its_part():
     world = filled()
     events = busy_block(world)
     shielding, carrying = (hexed(item.id) for item in world.blocks[-1].transactions)
-    assert list(tell_block(events, {}, Names.of(world.exchange)))[:4] == [
+    assert list(notify_block(events, {}, Names.of(world.exchange)))[:4] == [
         (world.alice.address, ShieldedView(shielding, 0, BASE, 500, FEE, 1)),
         (world.bob.address, ProofCarriedView(carrying, 0, BASE, 3, 2)),
         (STRANGER, UnshieldedView(carrying, 0, BASE, 700, 2)),

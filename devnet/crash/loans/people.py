@@ -12,7 +12,7 @@ from typing import Final, TypeVar
 
 import trio
 
-from outcry.client import Purse, Trader, Viewer, text
+from outcry.client import ShieldedWallet, Trader, Viewer, text
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.traders import open_traders, running_nodes
 from outcry.features.loans.types.responses import LoansView
@@ -35,7 +35,7 @@ class Person:
     """An account, and the purse of its wallet."""
 
     trader: Trader
-    purse: Purse
+    purse: ShieldedWallet
 
 
 @dataclass(frozen=True)

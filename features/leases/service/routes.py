@@ -13,7 +13,7 @@ from outcry.features.leases.types import (
     LeaseView,
 )
 from outcry.features.staking.types.errors import NoStaking
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import cid_bytes, hexed, unhexed
 from outcry.primitives.ipfs.cid import to_text
@@ -48,7 +48,7 @@ async def read_leases(call: Call[FileQuery, Nothing]) -> LeasesOfFile:
     return LeasesOfFile(await _views(call, page), following)
 
 
-def _leases(node: NodeFace) -> Leases:
+def _leases(node: NodeInterface) -> Leases:
     """Errors: `NoStaking`."""
     if node.exchange.leases is None:
         raise NoStaking

@@ -23,7 +23,7 @@ from outcry.features.notes.cli.shielded_wallet import (
 )
 
 if TYPE_CHECKING:
-    from outcry.client import LoansView, Purse, Viewer
+    from outcry.client import LoansView, ShieldedWallet, Viewer
 
 _USUAL = "add"
 _HELP = "--help"
@@ -64,7 +64,7 @@ def add(
     the amount. If the command stops early, repeat it: it lends only once.
     """
 
-    async def work(viewer: "Viewer", purse: "Purse", _line: object) -> dict[str, Any]:
+    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
         return dealt_row(viewer, await purse.lend(amount, fee_max=fee_max))
 
     told = with_sending_purse(
@@ -83,7 +83,7 @@ def redeem(
 ) -> None:
     """Turn shares into notes again, as far as their money is free. The fee comes out of it."""
 
-    async def work(viewer: "Viewer", purse: "Purse", _line: object) -> dict[str, Any]:
+    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
         return dealt_row(viewer, await purse.redeem(amount, fee_max=fee_max))
 
     told = with_sending_purse(
@@ -104,7 +104,7 @@ def status(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
     async def public(viewer: "Viewer") -> dict[str, Any]:
         return _status(viewer, await viewer.loans())
 
-    async def with_own(viewer: "Viewer", purse: "Purse") -> dict[str, Any]:
+    async def with_own(viewer: "Viewer", purse: "ShieldedWallet") -> dict[str, Any]:
         own, loans = await purse.lent(), await viewer.loans()
         return _status(viewer, loans) | {"yours": amount_of(viewer, loans.token, own.units)}
 

@@ -1,4 +1,5 @@
-"""What `outcry lend` and `outcry loan` share: a purse that sends, and what it has done."""
+"""What `outcry lend` and `outcry loan` share: a shielded wallet that sends, and what it has
+done."""
 
 from typing import TYPE_CHECKING, Any
 

@@ -21,7 +21,7 @@ from outcry.features.notes.cli.shielded_wallet import (
 )
 
 if TYPE_CHECKING:
-    from outcry.client import Dealt, Purse, Viewer
+    from outcry.client import Dealt, ShieldedWallet, Viewer
 
 WARNING_HEALTH_PERCENT = 110  # a position with less gets a warning
 
@@ -56,7 +56,7 @@ def open_(
 ) -> None:
     """Open an empty position; a note pays the fee. Validators can read it, but not whose it is."""
 
-    async def work(viewer: "Viewer", purse: "Purse", _line: object) -> dict[str, Any]:
+    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
         opened = await purse.open_position(fee_token=fee_token, fee_max=fee_max)
         return position_row(viewer, (await viewer.loans()).token, opened)
 
@@ -85,7 +85,7 @@ def add(
     so pledge a smaller, round one.
     """
 
-    def change(purse: "Purse") -> "Awaitable[Dealt]":
+    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
         return purse.pledge(token, amount, position=position, fee_max=fee_max)
 
     _change(change, options, keys, own=through_account)
@@ -106,7 +106,7 @@ def borrow(
     it: it borrows only what is left.
     """
 
-    def change(purse: "Purse") -> "Awaitable[Dealt]":
+    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
         return purse.borrow(amount, position=position, fee_max=fee_max)
 
     _change(change, options, keys, own=through_account)
@@ -122,7 +122,7 @@ def repay(
 ) -> None:
     """Repay a debt from your notes; rounded and sent like a loan. The fees come on top."""
 
-    def change(purse: "Purse") -> "Awaitable[Dealt]":
+    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
         return purse.repay(amount, position=position, fee_max=fee_max)
 
     _change(change, options, keys, own=through_account)
@@ -139,14 +139,14 @@ def take_out(
 ) -> None:
     """Turn a pledge into a note again, as far as the debt allows. The fee comes out of it."""
 
-    def change(purse: "Purse") -> "Awaitable[Dealt]":
+    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
         return purse.take_out(token, amount, position=position, fee_max=fee_max)
 
     _change(change, options, keys, own=through_account)
 
 
 def _change(
-    change: "Callable[[Purse], Awaitable[Dealt]]",
+    change: "Callable[[ShieldedWallet], Awaitable[Dealt]]",
     options: OwnerOptions,
     keys: Path | None,
     *,
@@ -154,7 +154,7 @@ def _change(
 ) -> None:
     """Make a change, and show the position after it."""
 
-    async def work(viewer: "Viewer", purse: "Purse", _line: object) -> dict[str, Any]:
+    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
         dealt = await change(purse)
         after = (await _positions(viewer, purse))[dealt.movements[-1].position - 1]
         return dealt_row(viewer, dealt) | {"position": after}
@@ -169,7 +169,7 @@ def _change(
         _print_positions([told["position"]])
 
 
-async def _positions(viewer: "Viewer", purse: "Purse") -> list[dict[str, Any]]:
+async def _positions(viewer: "Viewer", purse: "ShieldedWallet") -> list[dict[str, Any]]:
     lent = (await viewer.loans()).token
     return [position_row(viewer, lent, one) for one in await purse.positions()]
 

@@ -33,8 +33,8 @@ def rounds(
     """Show liquidation rounds, newest first: how many positions, their sums, and the sale.
 
     The sums of a round with one position are that position's. Health is 100% at the limit; the
-    finder states it, and no proof covers it. A sale is named by its entry in the pool's log. Its
-    claim is the debts, rewards go to finders, and a surplus to the reserve.
+    liquidator states it, and no proof covers it. A sale is named by its entry in the pool's log.
+    Its claim is the debts, rewards go to liquidators, and a surplus to the reserve.
     """
 
     async def work(viewer: "Viewer") -> tuple[str, list[dict[str, Any]]]:

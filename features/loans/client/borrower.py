@@ -1,4 +1,5 @@
-"""A purse as a borrower: it opens positions, pledges notes to them, borrows, repays, takes out."""
+"""A shielded wallet as a borrower: it opens positions, pledges notes to them, borrows, repays,
+takes out."""
 
 import os
 from dataclasses import dataclass, replace
@@ -55,7 +56,7 @@ class LoanPosition:
 
 
 class Borrower(Pursuer):
-    """What a `Purse` does with positions. If `position` is left out, the wallet must have one only.
+    """A shielded wallet's positions: it adds collateral, borrows and repays.
 
     All changes are safe to repeat. They raise the errors of `pay`, and `NoLoans`, `NoSuchPosition`,
     `AmountUnfit`, `NotCovered` and `Overtaken`. If the tree of notes is full, the fee for `pledge`

@@ -1,4 +1,4 @@
-"""A purse as a lender: it turns notes of the lent token into shares, and back."""
+"""A shielded wallet as a lender: it turns notes of the lent token into shares, and back."""
 
 from dataclasses import dataclass
 
@@ -24,7 +24,7 @@ class LentBalance:
 
 
 class Lender(Pursuer):
-    """What a `Purse` does with the lenders."""
+    """What a `ShieldedWallet` does with the lenders."""
 
     async def lent(self) -> LentBalance:
         """The wallet's shares, and what they are worth with their interest. Errors: `NoLoans`."""

@@ -87,7 +87,7 @@ class Deals:
     def carry_out(self, request: ActionContext, deal: Deal) -> None:
         """Replace notes and a position as a proof says, and do its deed.
 
-        From: an envelope of the carrier with scope TRANSFER; the owner is nobody here.
+        From: an envelope of the relayer with scope TRANSFER; the owner is nobody here.
         Checks: those of `_check` and of `Notes.check`, then the proof.
         Effects: `Carried`; an entry, with its nullifiers and leaves.
         Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
@@ -104,7 +104,7 @@ class Deals:
         notes.pay_fee(request, token, deal.fee, entry, surcharge)
 
     def fee_token(self, deal: Deal) -> int:
-        """The token in which network and carrier are paid: never the lenders' shares."""
+        """The token in which network and relayer are paid: never the lenders' shares."""
         return self._terms.token if deal.token == self._terms.shares else deal.token
 
     def surcharge(self, deal: Deal) -> int:

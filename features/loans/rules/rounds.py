@@ -2,7 +2,7 @@
 
 Each proof shows that one position is in the tree, is weak, and loses what the formula says; and it
 adds that to hidden running sums, of which the round opens the last. So nobody chooses what is
-taken, and a position that two finders bring goes to the first in the sequence.
+taken, and a position that two liquidators bring goes to the first in the sequence.
 
 Neither a flood of payments nor a full tree keeps a round out: validators have a rate of their own,
 and there is at most one liquidation for each loan.
@@ -58,7 +58,7 @@ class Rounds:
     def hold(self, request: ActionContext, round_: Liquidate) -> None:
         """Take from weak positions what is due, and put it on sale.
 
-        From: an envelope of any account with scope TRANSFER, the finder.
+        From: an envelope of any account with scope TRANSFER, the liquidator.
         Checks: those of `_check` and of `Verifier.check`, then all proofs.
         Effects: `RoundHeld`; an entry, with a nullifier and a leaf for each position.
         Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.

@@ -3,8 +3,8 @@
 Bids stand, and name a discount on the index: nobody could answer a round in time, and a fixed price
 would be old in a crash. All that are filled in an auction pay the price of the lowest of them.
 
-When all is sold, the proceeds go to the lenders up to their claim, then to the finders up to the
-penalty on theirs, in the order in which they came, then to the reserve. A negligible rest
+When all is sold, the proceeds go to the lenders up to their claim, then to the liquidators up to
+the penalty on theirs, in the order in which they came, then to the reserve. A negligible rest
 without a good price keeps nobody waiting: it is sold later, with the next sale or for the reserve.
 """
 

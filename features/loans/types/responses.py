@@ -89,8 +89,8 @@ class SeizedView(msgspec.Struct, frozen=True):
 class SaleView(msgspec.Struct, frozen=True):
     """How the sale ended that had a round's pledges, and maybe those of other rounds.
 
-    It brought `proceeds` for a `claim`. Finders got `rewards` and the reserve a `surplus`; or the
-    reserve bore a `reserve_loss`, and all lenders the `lenders_loss`.
+    It brought `proceeds` for a `claim`. Liquidators got `rewards` and the reserve a `surplus`; or
+    the reserve bore a `reserve_loss`, and all lenders the `lenders_loss`.
     """
 
     entry: Number
@@ -108,7 +108,7 @@ class RoundView(msgspec.Struct, frozen=True):
 
     The account `finder` liquidated so many `positions`, which owed `debt` together. If it
     `is_single`, these sums are those of one position. Their mean `health_percent`, 100 at the
-    limit, is the finder's word. `sale` is null while that runs.
+    limit, is the liquidator's word. `sale` is null while that runs.
     """
 
     number: Number

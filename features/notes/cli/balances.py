@@ -27,7 +27,7 @@ from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
-    from outcry.features.notes.client.shielded_wallet import Purse
+    from outcry.features.notes.client.shielded_wallet import ShieldedWallet
     from outcry.privacy.wallet.records import Movement
 
 ROWS_DEFAULT = 50
@@ -37,7 +37,7 @@ _SHOWN_SIGNS = 8  # of each end of a private address in a table, after its prefi
 def balance(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
     """Show what your private notes hold. The node does not learn whose they are."""
 
-    async def work(viewer: "Viewer", purse: "Purse") -> list[dict[str, Any]]:
+    async def work(viewer: "Viewer", purse: "ShieldedWallet") -> list[dict[str, Any]]:
         held = await purse.balances()
         return [money(viewer, one.token, one.units) | {"notes": one.notes} for one in held]
 
@@ -62,7 +62,7 @@ def history(
 ) -> None:
     """Show what you shielded, received, paid, withdrew, lent and borrowed, newest first."""
 
-    async def work(viewer: "Viewer", purse: "Purse") -> list[dict[str, Any]]:
+    async def work(viewer: "Viewer", purse: "ShieldedWallet") -> list[dict[str, Any]]:
         found = await purse.history()
         return [row_of(viewer, one) for one in found if before is None or one.entry < before]
 

@@ -37,7 +37,7 @@ from outcry.features.notes.cli.shielded_wallet import (
 
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer, Wallet
-    from outcry.features.notes.client.shielded_wallet import Purse, Sent
+    from outcry.features.notes.client.shielded_wallet import Sent, ShieldedWallet
     from outcry.privacy.habits import Assessment
 
 _OWN = "me"  # too short for a name
@@ -81,7 +81,8 @@ def shield(
 
 
 async def _keep_proving_keys(trader: "Trader") -> None:
-    """Those of a ceremony, as a purse does at its first look. The note may need them to leave."""
+    """Those of a ceremony, as a shielded wallet does at its first look. The note may need them to
+    leave."""
     keys = (await trader.notes.pool()).keys
     if keys is not None and keys.ceremony is not None:
         with status_line() as line:
@@ -132,7 +133,7 @@ def pay(
         )
     payee = PrivateAddress.parse(written).text()
 
-    async def work(_: "Viewer", purse: "Purse", _line: StatusLine) -> "Sent":
+    async def work(_: "Viewer", purse: "ShieldedWallet", _line: StatusLine) -> "Sent":
         return await purse.pay(token, amount, payee, memo=memo, fee_max=fee_max)
 
     told = _send(
@@ -176,7 +177,7 @@ def withdraw(
     opened = open_wallet(options.wallet)
     assessed: dict[str, Any] = {}
 
-    async def work(viewer: "Viewer", purse: "Purse", line: StatusLine) -> "Sent":
+    async def work(viewer: "Viewer", purse: "ShieldedWallet", line: StatusLine) -> "Sent":
         from outcry.client.genesis import find_token
 
         def approve(units: int, assessment: "Assessment") -> None:
@@ -214,14 +215,16 @@ def _send(
     node: str,
     wallet: "Wallet",
     keys: Path | None,
-    work: "Callable[[Viewer, Purse, StatusLine], Awaitable[Sent]]",
+    work: "Callable[[Viewer, ShieldedWallet, StatusLine], Awaitable[Sent]]",
     what: str,
     *,
     own: bool,
 ) -> dict[str, Any]:
     """What `work` has sent, for programs."""
 
-    async def sending(viewer: "Viewer", purse: "Purse", line: StatusLine) -> dict[str, Any]:
+    async def sending(
+        viewer: "Viewer", purse: "ShieldedWallet", line: StatusLine
+    ) -> dict[str, Any]:
         sent = await work(viewer, purse, line)
         fees = money(viewer, sent.movement.token, sent.fees)["amount"]
         return row_of(viewer, sent.movement) | {"fees": fees, "begun_ms": sent.begun_ms}

@@ -1,4 +1,4 @@
-"""From the options of `outcry private` to a purse, and its progress on the terminal."""
+"""From the options of `outcry private` to a shielded wallet, and its progress on the terminal."""
 
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -19,7 +19,7 @@ from outcry.cli._output import LINE_S, say, waiting_may_end
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
-    from outcry.features.notes.client.shielded_wallet import Purse
+    from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 
 TEXT_BYTES_MAX = 8_192  # a longer file holds no address, key or proof: wrong use
 
@@ -59,7 +59,8 @@ ThroughAccountOption = Annotated[
 
 
 class StatusLine:
-    """Says what a purse does at present: in one line of a terminal, else in a line now and then."""
+    """Says what a shielded wallet does at present: in one line of a terminal, else in a line now
+    and then."""
 
     def __init__(self) -> None:
         from rich.console import Console
@@ -146,7 +147,7 @@ def with_viewer(node: str, work: "Callable[[Viewer, StatusLine], Awaitable[T]]")
 def with_purse(
     node: str,
     key: "Wallet | str",
-    work: "Callable[[Viewer, Purse], Awaitable[T]]",
+    work: "Callable[[Viewer, ShieldedWallet], Awaitable[T]]",
     keys: Path | None = None,
 ) -> T:
     """Likewise, for `work` that reads the notes of a key."""
@@ -161,7 +162,7 @@ def with_sending_purse(
     node: str,
     wallet: "Wallet",
     keys: Path | None,
-    work: "Callable[[Viewer, Purse, StatusLine], Awaitable[T]]",
+    work: "Callable[[Viewer, ShieldedWallet, StatusLine], Awaitable[T]]",
     what: str,
     *,
     own: bool,

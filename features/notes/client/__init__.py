@@ -5,8 +5,8 @@
     await purse.pay("USD", "12.5", address, memo="invoice 17")
     await purse.withdraw("USD", "50", account)
 
-A purse needs no account, and names none to a node. `docs/trading/private-payments.md` says what
-that promises. Only a program that uses it loads the prover.
+A shielded wallet needs no account, and names none to a node. `docs/trading/private-payments.md`
+says what that promises. Only a program that uses it loads the prover.
 
 purse       what owners do; as a `lender` and a `borrower` too, on what `_spender` has for all
 _goals      takes several proofs to one end, once

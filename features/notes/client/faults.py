@@ -1,4 +1,4 @@
-"""What can go wrong between a purse and the nodes. `privacy.wallet.faults` has the rest.
+"""What can go wrong between a shielded wallet and the nodes. `privacy.wallet.faults` has the rest.
 
 ClientFault
   Overtaken         E169  a liquidation or another program has changed what was being changed
@@ -63,7 +63,7 @@ class NoCarrier(ClientFault, code="E184"):
 
 
 class CarrierTooDear(ClientFault, code="E185"):
-    """The cheapest carrier asks for a higher fee than you allow."""
+    """The cheapest relayer asks for a higher fee than you allow."""
 
     def __init__(self, asked: str, allowed: str, surcharge: str = "") -> None:
         part = surcharge and f", with the network's surcharge of {surcharge} for a full tree"

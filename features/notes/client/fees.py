@@ -1,4 +1,4 @@
-"""How much a carrier may take. A node names its own fee, and could name all that a note holds."""
+"""How much a relayer may take. A node names its own fee, and could name all that a note holds."""
 
 from typing import Final
 

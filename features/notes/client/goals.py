@@ -18,8 +18,8 @@ from outcry.features.loans.types.errors import PricesMoved
 from outcry.features.loans.types.responses import LoansView
 from outcry.features.notes.client.faults import Overtaken
 from outcry.features.notes.client.pending import Begun
-from outcry.features.notes.client.relayers import Carrier
-from outcry.features.notes.client.spender import Carriers, Spender
+from outcry.features.notes.client.relayers import Relayer
+from outcry.features.notes.client.spender import Relayers, Spender
 from outcry.features.notes.client.spending import RECENT_S, Stepping
 from outcry.features.notes.types.errors import PoolFeeWrong
 from outcry.primitives.codec import Record
@@ -86,7 +86,7 @@ class Pursuit:
     """
 
     aim: Aim
-    carriers: Carriers
+    carriers: Relayers
     loans: Callable[[], Awaitable[LoansView]]
     size: Callable[[Sight], int]
     step: Callable[[Sight, int], Plan | None]
@@ -122,11 +122,11 @@ class _Goal(Record):
 class _Next(NamedTuple):
     goal: _Goal
     planned: Plan
-    carriers: list[Carrier]
+    carriers: list[Relayer]
 
 
 class Pursuer(Spender):
-    """A purse that has goals."""
+    """A shielded wallet that has goals."""
 
     async def _pursue(self, pursuit: Pursuit) -> Dealt:
         """Errors: those of the `pursuit` and of `Stepping.take`; `Overtaken`."""

@@ -1,4 +1,4 @@
-"""How a purse tells what takes its time."""
+"""How a shielded wallet tells what takes its time."""
 
 from collections.abc import Callable
 from typing import Final

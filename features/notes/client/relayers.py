@@ -28,7 +28,7 @@ _REJECTED: Final = "rejected"
 _NOT_FOUND: Final = 404
 
 
-class Carrier(Protocol):
+class Relayer(Protocol):
     """The `account` that a proof is made for, and the whole `fee` that it takes for one."""
 
     @property
@@ -123,7 +123,7 @@ async def offering(nodes: Nodes, token: int, tokens: int) -> list[NodeCarrier]:
 
 
 async def _ended(node: Nodes, carried: CarriedView) -> EnvelopeView | None:
-    """The carrier's envelope, once it has had its turn. Errors: `Unanswered`."""
+    """The relayer's envelope, once it has had its turn. Errors: `Unanswered`."""
     try:
         found = await node.get(f"/v1/envelopes/{carried.envelope}", EnvelopeView)
     except (NodeUnreachable, RefusedByNode) as fault:

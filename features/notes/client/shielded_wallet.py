@@ -51,8 +51,8 @@ class PrivateBalance:
     notes: int
 
 
-class Purse(Lender, Borrower):
-    """The private notes, shares and positions of one wallet. Made by `Viewer.purse`.
+class ShieldedWallet(Lender, Borrower):
+    """The private notes, shares and positions of one wallet. Made by `viewer.notes.wallet`.
 
     Each call first reads what the pool's log has gained. It raises `NoPool` or `LogUnproven` if no
     node proves that. The first one on a machine also fetches the proving keys: without them, notes
@@ -160,8 +160,8 @@ class Purse(Lender, Borrower):
         return await self._assess(number, units, fee, to)
 
     def through_account(self) -> Self:
-        """A purse that needs no carrier: its account brings the proofs, and everybody sees that.
-        If a `Trader` made this purse, it is the trader's account.
+        """A shielded wallet that needs no relayer: its account brings the proofs, and everybody
+        sees that. If a `Trader` made this shielded wallet, it is the trader's account.
         """
         other, viewer = copy(self), self._viewer
         other._carrying = (
@@ -242,3 +242,7 @@ def _check_account(to: object) -> None:
         raise InvalidKey(
             f"an account is given as {ADDRESS_BYTES} bytes; convert its text with parse_address"
         )
+
+
+Purse = ShieldedWallet
+"""Its name in release 0.2.0."""

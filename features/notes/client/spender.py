@@ -1,4 +1,4 @@
-"""What a purse needs for all that it sends: its notes, a prover, and carriers."""
+"""What a shielded wallet needs for all that it sends: its notes, a prover, and relayers."""
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
@@ -29,7 +29,7 @@ from outcry.features.notes.client.keys import Prover
 from outcry.features.notes.client.log import ProvenLog
 from outcry.features.notes.client.pending import Begun
 from outcry.features.notes.client.progress import Stages
-from outcry.features.notes.client.relayers import Carrier, OwnCarrier, offering
+from outcry.features.notes.client.relayers import OwnCarrier, Relayer, offering
 from outcry.features.notes.client.spending import RECENT_S, Sending, Sent, Wish
 from outcry.primitives import codec
 from outcry.privacy.wallet.keys import SpendingKey, ViewingKey
@@ -41,12 +41,12 @@ log = get_logger(__name__)
 _ALL: Final = "all"
 _KEYS_MISSING: Final = "get their file from a validator: no note leaves the vault without it"
 
-Carriers = Callable[[], Awaitable[list[Carrier]]]
+Relayers = Callable[[], Awaitable[list[Relayer]]]
 Surcharge = Callable[[], Awaitable[int]]
 
 
 class Spender:
-    """The parts of a `Purse`. Only who has its `_turn` sends."""
+    """The parts of a `ShieldedWallet`. Only who has its `_turn` sends."""
 
     def __init__(
         self, viewer: Viewer, nodes: Nodes, key: Wallet | str, keys: Path | None, progress: Stages
@@ -89,8 +89,8 @@ class Spender:
 
     def _carriers_for(
         self, token: int, fee_max: Amount | None, surcharge: Surcharge | None = None
-    ) -> Carriers:
-        """What finds the carriers for a fee in this token. Errors: `AmountOffGrid`.
+    ) -> Relayers:
+        """What finds the relayers for a fee in this token. Errors: `AmountOffGrid`.
 
         A `surcharge` is a node's word: it adds to their fees, and never to what is allowed.
         """
@@ -100,13 +100,13 @@ class Spender:
 
     async def _carriers(
         self, token: int, allowed: int | None, surcharge: Surcharge | None
-    ) -> list[Carrier]:
+    ) -> list[Relayer]:
         """Errors: `NoCarrier`, `CarrierTooDear`."""
         exchange = self._viewer.genesis.exchange
         if allowed is None:
             allowed = fee_allowed(exchange.tokens[token], await self._pool.network_fee(token))
         extra = await surcharge() if surcharge else 0
-        found: list[Carrier]
+        found: list[Relayer]
         if self._carrying is None:
             offers = await offering(self._nodes, token, len(exchange.tokens))
             found = [replace(offer, fee=offer.fee + extra) for offer in offers]

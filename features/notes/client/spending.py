@@ -1,6 +1,6 @@
-"""Carries a transfer out, once: merges notes, proves, finds a carrier, and waits for the log.
+"""Carries a transfer out, once: merges notes, proves, finds a relayer, and waits for the log.
 
-What a carrier answers only says what to try next. A transfer is done if the proven log shows it,
+What a relayer answers only says what to try next. A transfer is done if the proven log shows it,
 and is planned anew only if the log shows that its notes went to something else.
 """
 
@@ -19,7 +19,7 @@ from outcry.features.notes.client.holdings import Holdings
 from outcry.features.notes.client.keys import Prover
 from outcry.features.notes.client.pending import Begun, T
 from outcry.features.notes.client.progress import CARRYING, MERGING, Stages
-from outcry.features.notes.client.relayers import Carrier
+from outcry.features.notes.client.relayers import Relayer
 from outcry.features.notes.types.errors import NoteSpent
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
@@ -58,7 +58,7 @@ class Wish:
     transfer  says how much, given the fee of a proof; may raise to stop everything
     """
 
-    carriers: Callable[[], Awaitable[list[Carrier]]]
+    carriers: Callable[[], Awaitable[list[Relayer]]]
     transfer: Callable[[int], Awaitable[Transfer]]
 
 
@@ -83,10 +83,10 @@ class Stepping(Generic[T]):
         self._leaves: set[bytes] = set()  # the first one of each attempt of this call
         self.fees = self._merges = 0
 
-    async def take(self, planned: Plan, carriers: list[Carrier]) -> Movement:
+    async def take(self, planned: Plan, carriers: list[Relayer]) -> Movement:
         """What has spent a leaf of a plan's next step, be it this call or anything else.
 
-        Errors: the first carrier's refusal if all have refused, else `Unsettled`.
+        Errors: the first relayer's refusal if all have refused, else `Unsettled`.
         """
         if planned.proofs > 1:
             self._progress(MERGING, self._merges, self._merges + planned.proofs - 1)
@@ -99,7 +99,7 @@ class Stepping(Generic[T]):
         entry = self._holdings.pool.entry(moved.entry)
         return isinstance(entry, Spending) and entry.leaves[0] in self._leaves
 
-    async def _carry(self, step: Step, carriers: list[Carrier]) -> Movement:
+    async def _carry(self, step: Step, carriers: list[Relayer]) -> Movement:
         await self._prover.ready()
         await self._holdings.hash_tree()
         faults: list[ClientFault] = []
@@ -116,8 +116,8 @@ class Stepping(Generic[T]):
             raise faults[0]
         raise self._unsettled()
 
-    async def _draft(self, step: Step, carrier: Carrier) -> Draft | None:
-        """A new attempt; None if a note is spent, or the notes cannot pay a dearer carrier."""
+    async def _draft(self, step: Step, carrier: Relayer) -> Draft | None:
+        """A new attempt; None if a note is spent, or the notes cannot pay a dearer relayer."""
         async with self._holdings.newest(RECENT_S) as wallet:
             if _spender(wallet, step) or carrier.fee > max(step.fee, _fee_room(wallet, step)):
                 return None
@@ -125,8 +125,8 @@ class Stepping(Generic[T]):
             paying = msgspec.structs.replace(step, fee=carrier.fee)
             return await trio.to_thread.run_sync(draft, wallet, self._key, paying, carriage)
 
-    async def _attempt(self, step: Step, made: Draft, carrier: Carrier) -> Movement:
-        """Errors: `Unsettled`; those of `Carrier.carry`."""
+    async def _attempt(self, step: Step, made: Draft, carrier: Relayer) -> Movement:
+        """Errors: `Unsettled`; those of `Relayer.carry`."""
         spend = made.spend(await self._prover.prove(TRANSACTION, made.claim, made.secrets))
         self._leaves.add(spend.leaves[0])
         self._progress(CARRYING, 0, 0)
@@ -162,7 +162,7 @@ class Sending(Stepping[Step]):
     """One call that sends a transfer."""
 
     async def send(self, wish: Wish) -> Sent:
-        """Errors: `Unsettled`; `NotEnough`; those of `wish`, of a carrier and of the log."""
+        """Errors: `Unsettled`; `NotEnough`; those of `wish`, of a relayer and of the log."""
         async with self._holdings.newest() as wallet:
             moved = self._begun.step and _spender(wallet, self._begun.step)
         if moved and (sent := self._settle(moved)):

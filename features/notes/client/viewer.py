@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from outcry.client.wallet import Wallet
     from outcry.features.notes.client.checks import ShownOrigin, ShownPayment
     from outcry.features.notes.client.log import ProvenLog
-    from outcry.features.notes.client.shielded_wallet import Purse
+    from outcry.features.notes.client.shielded_wallet import ShieldedWallet
     from outcry.privacy.wallet.association import AssociationSet
 
 
@@ -43,20 +43,20 @@ class NotesViewer(Namespace):
 
     def wallet(
         self, key: Wallet | str, *, keys: str | Path | None = None, progress: Stages = silent
-    ) -> Purse:
+    ) -> ShieldedWallet:
         """The private notes of a wallet, which needs no account; with the text of a viewing key,
         only to read. `keys` names a file with the proving keys, if no node serves them.
 
         `progress` is called with what goes on, how much is done, and how much there is or 0.
         Errors: `Mistyped`, `KernelMissing`.
         """
-        from outcry.features.notes.client.shielded_wallet import Purse
+        from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 
         file = None if keys is None else Path(keys)
-        return Purse(self._client, self._client._nodes, key, file, progress)
+        return ShieldedWallet(self._client, self._client._nodes, key, file, progress)
 
     async def check_payment(self, proof: str, *, progress: Stages = silent) -> ShownPayment:
-        """The payment that `Purse.show` has proved. Errors: `Mistyped`, `NoSuchEntry`,
+        """The payment that `ShieldedWallet.show` has proved. Errors: `Mistyped`, `NoSuchEntry`,
         `FalseDisclosure`, `NoPool`, `LogUnproven`.
         """
         from outcry.features.notes.client.checks import check_payment
@@ -66,7 +66,8 @@ class NotesViewer(Namespace):
     async def check_origin(
         self, proof: str, accounts: AssociationSet, *, progress: Stages = silent
     ) -> ShownOrigin:
-        """The withdrawal that `Purse.show_origin` has proved to come from one of these accounts.
+        """The withdrawal that `ShieldedWallet.show_origin` has proved to come from one of these
+        accounts.
         Errors: those of `check_payment`.
         """
         from outcry.features.notes.client.checks import check_origin

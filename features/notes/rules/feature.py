@@ -5,7 +5,7 @@
     notes.check(spend, carrier.address, height)      # what a carrier asks before it sends one
 
 `hidden` falls only by public amounts, and never below 0: so a forged proof takes no money from
-accounts. All that is cheap is checked before a proof, and a wrong proof costs its carrier a bond.
+accounts. All that is cheap is checked before a proof, and a wrong proof costs its relayer a bond.
 The network's fee goes where the fees of trades go.
 
 A proof may speak of any root that the tree has had: one that comes through the vault's inbox can be
@@ -205,7 +205,7 @@ class Notes(Feature):
     def _spend(self, request: ActionContext, spend: Spend) -> None:
         """Replace notes by others as a proof says, and pay what it makes public.
 
-        From: an envelope of the carrier with scope TRANSFER; the owner of the notes is nobody here.
+        From: an envelope of the relayer with scope TRANSFER; the owner of the notes is nobody here.
         Checks: those of `check`, then the proof.
         Effects: `Carried`, and `Unshielded` if there is a recipient, who gets an account if need
             be; an entry, with its nullifiers and leaves.
@@ -223,7 +223,7 @@ class Notes(Feature):
     def pay_fee(
         self, request: ActionContext, token: int, fee: int, entry: int, surcharge: int = 0
     ) -> None:
-        """Divide a fee that has left the pool between network and carrier. Effects: `Carried`.
+        """Divide a fee that has left the pool between network and relayer. Effects: `Carried`.
 
         A `surcharge` is the network's. It counts for the daily limit, which a forger could else
         get around by raising it.
@@ -256,7 +256,7 @@ class Notes(Feature):
         return case
 
     def _check_spend(self, spend: Spend, carrier: bytes, height: int) -> Case:
-        """All that does not depend on the carrier's means, and on the time."""
+        """All that does not depend on the relayer's means, and on the time."""
         network_fee = self.network_fee(spend.token)
         check_form(spend, height)
         if not network_fee <= spend.fee <= spend.out:

@@ -36,7 +36,7 @@ class Rate:
 
 def exempt(fee: int, network_fee: int) -> int:
     """The units of a spend's fee that take no room of the day, so that payments go on without any:
-    the network's, and as many of the carrier's."""
+    the network's, and as many of the relayer's."""
     return min(fee, 2 * network_fee)
 
 

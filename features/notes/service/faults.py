@@ -70,7 +70,7 @@ class SpendUnderWay(RequestFault, code="E164"):
 
 
 class ProofRefused(RequestFault, code="E165"):
-    """The proof of a spend does not hold for this node as its carrier."""
+    """The proof of a spend does not hold for this node as its relayer."""
 
     def __init__(self, carrier: bytes) -> None:
         super().__init__(

@@ -1,9 +1,9 @@
-"""A node as the carrier of private payments: it brings the proofs of owners who have no account.
+"""A node as the relayer of private payments: it brings the proofs of owners who have no account.
 
     nursery.start_soon(carrier.run)
     carried = await carrier.carry(spend)
 
-A wrong proof costs its carrier a bond, and nothing else does: so the node checks each one itself.
+A wrong proof costs its relayer a bond, and nothing else does: so the node checks each one itself.
 It keeps nothing on disk, and nothing about who has asked. If it loses a spend, the wallet sends it
 again: notes are spent once.
 """
@@ -47,7 +47,7 @@ GATHER_MS: Final = 20  # spends that come within this time share envelopes
 
 
 @dataclass(frozen=True)
-class CarrierStatistics:
+class RelayerStatistics:
     """Private payments that this node carries for others.
 
     ready        1 while this node carries private payments
@@ -80,7 +80,7 @@ def open_pool(exchange: Exchange) -> tuple[Notes, PoolTerms]:
     return notes, notes.terms
 
 
-class Carrier:
+class Relayer:
     """Carries with `account`, for the units that `fees` names by token, unless `closed` says why
     the node takes no envelopes."""
 
@@ -250,7 +250,7 @@ class Carrier:
         held = self._by_nullifier.items()
         self._by_nullifier = {name: parcel for name, parcel in held if parcel in self._parcels}
 
-    def statistics(self) -> CarrierStatistics:
+    def statistics(self) -> RelayerStatistics:
         under_way = sum(not self._is_over(parcel) for parcel in self._parcels)
         is_ready = self.offer() is not None
-        return CarrierStatistics(is_ready, self._sent, under_way, dict(self._refused))
+        return RelayerStatistics(is_ready, self._sent, under_way, dict(self._refused))

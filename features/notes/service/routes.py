@@ -36,7 +36,7 @@ class EntriesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class OneSpend(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`spend`: a `Spend` or `Deal` whose proof names this node's carrier, its bytes in hex."""
+    """`spend`: a `Spend` or `Deal` whose proof names this node's relayer, its bytes in hex."""
 
     spend: GivenHex
 
@@ -57,7 +57,7 @@ async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
 
 async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
     """Errors: `BadRequest`, `TooManyRequests`, and those of
-    `features.notes.service.relayer.Carrier.carry`."""
+    `features.notes.service.relayer.Relayer.carry`."""
     try:
         spend: Spend = codec.decode(_CARRIED, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
     except Malformed as fault:

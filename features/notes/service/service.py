@@ -22,7 +22,7 @@ from outcry.features.notes.service.account import CarryingAccount
 from outcry.features.notes.service.faults import NotCarrying
 from outcry.features.notes.service.key_file import KeyFile
 from outcry.features.notes.service.proofs import Proofs
-from outcry.features.notes.service.relayer import Carrier, open_pool
+from outcry.features.notes.service.relayer import Relayer, open_pool
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.responses import (
     CarriedView,
@@ -118,7 +118,7 @@ class Pool:
         self._tokens = node.genesis.exchange.tokens
         self._proofs = proofs
         self._key_file: KeyFile | None = None
-        self.carrier: Carrier | None = None
+        self.carrier: Relayer | None = None
         settings = node.config.pool
         self._why_not = _KEY_ELSEWHERE if settings.carry else _SWITCHED_OFF
         fees = carrier_fees(settings.fees, self._tokens)
@@ -127,7 +127,7 @@ class Pool:
             domain = node.genesis.domain()
             self.account = CarryingAccount(keys.evm_key(), domain, exchange, groups, node.submit)
             if settings.carry:
-                self.carrier = Carrier(self.account, exchange, proofs, fees, node.closed)
+                self.carrier = Relayer(self.account, exchange, proofs, fees, node.closed)
 
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Check proofs and carry until cancelled. Errors: `ConfigInvalid`, before `started`."""
@@ -182,7 +182,7 @@ class Pool:
         return PoolPage(first, len(entries), entries[first : first + limit])
 
     async def carry(self, spend: Spend) -> CarriedView:
-        """See `Carrier.carry`."""
+        """See `Relayer.carry`."""
         if self.carrier is None:
             raise NotCarrying(self._why_not)
         return await self.carrier.carry(spend)

@@ -87,7 +87,7 @@ class PoolBusy(ActionFault, code="E130"):
 
 
 class ProofWrong(ActionFault, code="E131"):
-    """The proof does not show what the payment says, and its carrier has lost a bond."""
+    """The proof does not show what the payment says, and its relayer has lost a bond."""
 
     advice = "prove with this network's keys, and check each proof before you carry it"
 

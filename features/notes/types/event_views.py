@@ -27,7 +27,7 @@ class ProofCarriedView(msgspec.Struct, frozen=True, tag_field="type", tag="carri
 
 
 class UnshieldedView(msgspec.Struct, frozen=True, tag_field="type", tag="unshielded"):
-    """The account got `units` out of somebody's private notes. The envelope is the carrier's."""
+    """The account got `units` out of somebody's private notes. The envelope is the relayer's."""
 
     envelope: Hex32
     position: Number

@@ -10,7 +10,7 @@ from outcry.features.perpetuals.service.market_routes import perpetuals_of
 from outcry.features.perpetuals.service.price_notes import price_note
 from outcry.features.perpetuals.types import queries
 from outcry.features.perpetuals.types.responses import OracleMarketView, OracleView, PriceReportView
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 
 
@@ -24,7 +24,7 @@ async def read_oracle(call: Call[Nothing, Nothing]) -> OracleView:
     return OracleView(exchange.height, exchange.time_ms, markets, node.price_sources())
 
 
-async def _names(node: NodeFace) -> dict[int, str]:
+async def _names(node: NodeInterface) -> dict[int, str]:
     """Those of the validators in force, by place."""
     if node.exchange.staking is None:
         return {place: item.name for place, item in enumerate(node.genesis.validators)}

@@ -8,11 +8,11 @@ from outcry.answers.account_events import (
     AccountUpdate,
     EventView,
 )
-from outcry.node.api.channels.account_events import tell_block, tell_fees
+from outcry.node.api.channels.account_events import notify_block, notify_fees
 from outcry.node.api.channels.event_table import Names
 from outcry.node.api.channels.quiet import Quiet
 from outcry.node.api.hub import Change, Publish, Snapshot
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.account_state import (
     account_view,
     balances,
@@ -27,7 +27,7 @@ from outcry.node.execution.feed import BlockUpdate, Update
 
 
 class AccountChannel(Quiet):
-    def __init__(self, node: NodeFace) -> None:
+    def __init__(self, node: NodeInterface) -> None:
         self._node = node
 
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
@@ -50,8 +50,8 @@ class AccountChannel(Quiet):
             return
         found: dict[bytes, list[EventView]] = {_address(topic): [] for topic in topics}
         names = Names.of(self._node.exchange)
-        told = tell_block(update.events, update.refused, names)
-        for address, view in chain(told, map(tell_fees, update.fees)):
+        told = notify_block(update.events, update.refused, names)
+        for address, view in chain(told, map(notify_fees, update.fees)):
             if address in found:
                 found[address].append(view)
         for address, views in found.items():

@@ -1,6 +1,6 @@
 """Which accounts each event of the exchange concerns, and what channel `account` says to them.
 
-    for address, view in tell(event, names): ...
+    for address, view in notify(event, names): ...
 
 Every kind of event has one entry here or in its feature's `ACCOUNT_EVENTS`, also if it concerns no
 account: without one the API does not start. An event that changes a balance is told to its account.
@@ -57,8 +57,8 @@ from outcry.features.staking.types.event_views import (
 from outcry.node.api.channels.event_table import (
     Entry,
     Names,
-    Telling,
-    Told,
+    Notifications,
+    Notifier,
     complete,
     to_account,
     to_nobody,
@@ -75,24 +75,26 @@ from outcry.primitives import codec
 _REFUSALS: Final = (happened.Rejected, happened.ActionRejected)
 
 
-def tell(event: Event, names: Names) -> Told:
+def notify(event: Event, names: Names) -> Notifications:
     """Whom an event concerns, and what it says to them."""
     kind = happened.AccountEvent if isinstance(event, happened.AccountEvent) else type(event)
     return table()[kind](event, names)
 
 
-def tell_block(events: Sequence[Event], refused: Mapping[bytes, bytes], names: Names) -> Told:
-    """`tell` for all events of a block. `refused` are the accounts of the envelopes that it refused
-    whole, by id: each hears of that once, also where an action is named as the reason."""
+def notify_block(
+    events: Sequence[Event], refused: Mapping[bytes, bytes], names: Names
+) -> Notifications:
+    """`notify` for all events of a block. `refused` are the accounts of the envelopes that it
+    refused whole, by id: each hears of that once, also where an action is named as the reason."""
     untold = dict(refused)
     for event in events:
         if untold and isinstance(event, _REFUSALS) and event.source in untold:
             yield untold.pop(event.source), replace(_rejected(event, names), whole=True)
         else:
-            yield from tell(event, names)
+            yield from notify(event, names)
 
 
-def tell_fees(share: FeeShare) -> tuple[bytes, EventView]:
+def notify_fees(share: FeeShare) -> tuple[bytes, EventView]:
     """The account that gets a part of a block's fees, and what it is told."""
     return share.account, CollectedFeesView(share.token, share.units, "fees")
 
@@ -149,13 +151,13 @@ def _committed(event: happened.Committed, names: Names) -> CommittedView:
     return CommittedView(hexed(event.source), event.position, market, name, event.bonds)
 
 
-def _forfeited(event: happened.Forfeited, names: Names) -> Told:
+def _forfeited(event: happened.Forfeited, names: Names) -> Notifications:
     place = hexed(event.source), event.position
     yield event.account, ForfeitedView(*place, event.token, event.units, event.reason)
     yield names.fee_account, CollectedFeesView(event.token, event.units, "bond")
 
 
-def _transferred(event: happened.Transferred, _: Names) -> Told:
+def _transferred(event: happened.Transferred, _: Names) -> Notifications:
     names = hexed(event.account), hexed(event.recipient)
     view = TransferredView(hexed(event.source), *names, event.token, event.units)
     return [(event.account, view), (event.recipient, view)]
@@ -166,7 +168,7 @@ def _authorized(event: happened.Authorized, _: Names) -> AuthorizedView:
     return AuthorizedView(hexed(event.source), *may, event.subaccount, broker_text(event.broker))
 
 
-def _referred(event: happened.Referred, _: Names) -> Told:
+def _referred(event: happened.Referred, _: Names) -> Notifications:
     view = ReferredView(hexed(event.source), hexed(event.account), hexed(event.referrer))
     return [(event.account, view), (event.referrer, view)]
 
@@ -231,7 +233,7 @@ _ENTRIES: Final[list[Entry]] = [
     ),
     to_account(happened.SwitchWorked, lambda *_: SwitchWorkedView()),
     to_account(happened.ActionRejected, _rejected),
-    to_nobody(happened.Rejected, "it names no account; `tell_block` knows whose envelope it was"),
+    to_nobody(happened.Rejected, "it names no account; `notify_block` knows whose envelope it was"),
     # orders that wait, and those that others trade for
     to_account(happened.Armed, _armed),
     to_account(
@@ -297,7 +299,7 @@ _ENTRIES: Final[list[Entry]] = [
 
 
 @cache
-def table() -> dict[type, Telling]:
+def table() -> dict[type, Notifier]:
     """The entries of the core and of all features. Errors: TypeError if a kind of event has
     none."""
     entries = [*_ENTRIES, *features.declared("service", "ACCOUNT_EVENTS")]

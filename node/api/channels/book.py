@@ -19,7 +19,7 @@ from outcry.answers.markets import BookData, Level
 from outcry.exchange import BookView as Book
 from outcry.exchange.views import book_checksum
 from outcry.node.api.hub import Change, Publish, Snapshot
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.markets import auction_view, market_id
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
@@ -30,7 +30,7 @@ GROUPED_REST: Final = 9  # times as long as a grouped book took: all get a tenth
 
 
 class BookChannel:
-    def __init__(self, node: NodeFace) -> None:
+    def __init__(self, node: NodeInterface) -> None:
         self._node = node
         self._bases: dict[Topic, tuple[int, Book]] = {}
         self._behind: set[Topic] = set()  # grouped ones that have not seen the newest block

@@ -11,7 +11,7 @@ from outcry.answers.account_events import (
 from outcry.exchange import Exchange
 from outcry.features.perpetuals.rules.terms import insurance_address
 
-Told = Iterable[tuple[bytes, EventView]]
+Notifications = Iterable[tuple[bytes, EventView]]
 """Accounts, and what each is told."""
 
 
@@ -30,7 +30,7 @@ class Names:
         return cls(symbols, exchange.genesis.fee_account, insurance_address(exchange.network))
 
 
-Telling = Callable[[Any, Names], Told]
+Notifier = Callable[[Any, Names], Notifications]
 
 
 class _OfAccount(Protocol):
@@ -46,7 +46,7 @@ class _OfOperator(Protocol):
 E = TypeVar("E")
 A = TypeVar("A", bound=_OfAccount)
 V = TypeVar("V", bound=_OfOperator)
-Entry = tuple[type, Telling]
+Entry = tuple[type, Notifier]
 
 
 def to_account(kind: type[A], view: Callable[[A, Names], EventView]) -> Entry:
@@ -59,7 +59,7 @@ def to_operator(kind: type[V], view: Callable[[V], EventView]) -> Entry:
     return kind, lambda event, _: [(event.operator, view(event))]
 
 
-def to_several(kind: type[E], told: Callable[[E, Names], Told]) -> Entry:
+def to_several(kind: type[E], told: Callable[[E, Names], Notifications]) -> Entry:
     return kind, told
 
 
@@ -68,7 +68,7 @@ def to_nobody(kind: type, _why: str) -> Entry:
     return kind, lambda _event, _names: ()
 
 
-def complete(entries: list[Entry], kinds: Iterable[type]) -> dict[type, Telling]:
+def complete(entries: list[Entry], kinds: Iterable[type]) -> dict[type, Notifier]:
     """The entries by kind of event.
 
     Errors: `TypeError` unless there is exactly one for each kind.

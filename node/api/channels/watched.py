@@ -12,7 +12,7 @@ import structlog
 import trio
 
 from outcry.node.api.hub import Change, Publish, Snapshot
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 
@@ -27,7 +27,7 @@ _UNKNOWN: Final = object()  # subscribers know different states: the next one is
 class Watched(ABC):
     """Tells each topic that has changed, at most once per `LOOK_INTERVAL_S`."""
 
-    def __init__(self, node: NodeFace) -> None:
+    def __init__(self, node: NodeInterface) -> None:
         self._node = node
         self._told: dict[Topic, object] = {}
         self._wake = trio.Event()

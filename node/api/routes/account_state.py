@@ -35,7 +35,7 @@ from outcry.exchange.types.actions import (
     Twap,
 )
 from outcry.exchange.types.faults import UnknownAccount
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.fees import standing_view
 from outcry.node.api.routes.markets import side_text
 from outcry.node.api.texts import hexed
@@ -51,7 +51,7 @@ def broker_text(broker: bytes) -> Hex20 | None:
     return None if broker == NOBODY else hexed(broker)
 
 
-def balances(node: NodeFace, account: Account) -> list[BalanceView]:
+def balances(node: NodeInterface, account: Account) -> list[BalanceView]:
     """All tokens, also those of which the account has none."""
     tokens = node.genesis.exchange.tokens
     return [
@@ -60,7 +60,7 @@ def balances(node: NodeFace, account: Account) -> list[BalanceView]:
     ]
 
 
-def account_view(node: NodeFace, account: Account) -> AccountView:
+def account_view(node: NodeInterface, account: Account) -> AccountView:
     """The account after the newest executed block."""
     return AccountView(
         address=hexed(account.address),
@@ -94,7 +94,7 @@ def account_view(node: NodeFace, account: Account) -> AccountView:
     )
 
 
-def known_account(node: NodeFace, address: bytes) -> AccountView:
+def known_account(node: NodeInterface, address: bytes) -> AccountView:
     """Errors: `UnknownAccount`."""
     account = node.exchange.account(address)
     if account is None:
@@ -104,7 +104,7 @@ def known_account(node: NodeFace, address: bytes) -> AccountView:
     return account_view(node, account)
 
 
-def open_orders(node: NodeFace, address: bytes) -> list[OpenOrderView]:
+def open_orders(node: NodeInterface, address: bytes) -> list[OpenOrderView]:
     """The account's orders in the books, oldest first; their number is bounded by the engine.
 
     Errors: `UnknownAccount`.
@@ -130,7 +130,7 @@ def _open_order(order: OpenOrder, symbol: str) -> OpenOrderView:
     )
 
 
-def waiting_orders(node: NodeFace, account: Account) -> list[WaitingOrderView]:
+def waiting_orders(node: NodeInterface, account: Account) -> list[WaitingOrderView]:
     """The account's orders that wait for a price or for their entry, oldest first; the exchange
     bounds them."""
     markets = node.exchange.markets
@@ -164,7 +164,7 @@ def waiting_order(waiting: WaitingOrder, symbol: str) -> WaitingOrderView:
     )
 
 
-def parent_orders(node: NodeFace, account: Account) -> list[ParentOrderView]:
+def parent_orders(node: NodeInterface, account: Account) -> list[ParentOrderView]:
     """The account's orders that others trade for, oldest first; the exchange bounds them."""
     markets = node.exchange.markets
     return [
@@ -192,7 +192,7 @@ def parent_order(parent: ParentOrder, symbol: str) -> ParentOrderView:
     )
 
 
-def account_proof(node: NodeFace, address: bytes) -> ProofView:
+def account_proof(node: NodeInterface, address: bytes) -> ProofView:
     """Errors: `UnknownAccount`."""
     exchange = node.exchange
     index, leaf, path = exchange.account_proof(address)
@@ -210,7 +210,7 @@ def account_proof(node: NodeFace, address: bytes) -> ProofView:
     )
 
 
-async def signed_proof(node: NodeFace, address: bytes) -> SignedProofView:
+async def signed_proof(node: NodeInterface, address: bytes) -> SignedProofView:
     """As of the next state that validators sign, which they do every few heights.
 
     Errors: `UnknownAccount`.

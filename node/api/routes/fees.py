@@ -8,12 +8,12 @@ from outcry.answers.accounts import StandingView
 from outcry.answers.markets import CollectedView, FeesView, TierView
 from outcry.answers.queries import Nothing
 from outcry.exchange import AccountView as Account
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 
 
-def standing_view(node: NodeFace, account: Account) -> StandingView:
+def standing_view(node: NodeInterface, account: Account) -> StandingView:
     found, tiers = account.fees, node.genesis.exchange.fees.tiers
     following = tiers[bisect_right([tier.volume for tier in tiers], found.volume) :]
     return StandingView(

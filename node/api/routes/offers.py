@@ -7,7 +7,7 @@ from outcry.answers.orders import OfferList, OfferView, PrivateTradeView
 from outcry.exchange import OfferView as Held
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Offered, OfferEnded, OfferTaken
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.markets import side_text
 from outcry.node.api.texts import hexed
 from outcry.storage import PrivateTradeRow
@@ -31,7 +31,7 @@ def private_trade(row: PrivateTradeRow, symbol: str, address: bytes) -> PrivateT
     )
 
 
-def offers(node: NodeFace, address: bytes, before: int | None = None) -> OfferList:
+def offers(node: NodeInterface, address: bytes, before: int | None = None) -> OfferList:
     """What an account offers and the newest offers to it, or those to it below number `before`."""
     exchange, markets = node.exchange, node.exchange.markets
     held = exchange.offers(address, before)

@@ -10,7 +10,7 @@ from outcry.answers.parameters import GivenHex20, GivenSymbol
 from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import UnknownToken
 from outcry.features.perpetuals.rules.terms import margin_token
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed, unhexed
 from outcry.node.risk import Assessment, Holder, Measure, assess, usual_reference
@@ -40,7 +40,7 @@ async def read_risk(call: Call[RiskQuery, Nothing]) -> RiskView:
         await trio.sleep(RECORDING_INTERVAL_S)
 
 
-def reference_of(node: NodeFace, symbol: str | None) -> int:
+def reference_of(node: NodeInterface, symbol: str | None) -> int:
     """Errors: `UnknownToken`."""
     if symbol is None:
         return usual_reference(node.genesis.exchange.markets)
@@ -50,7 +50,7 @@ def reference_of(node: NodeFace, symbol: str | None) -> int:
     raise UnknownToken(f"there is no token {symbol}; see /v1/tokens")
 
 
-def holder_of(node: NodeFace, address: bytes) -> Holder:
+def holder_of(node: NodeInterface, address: bytes) -> Holder:
     """Errors: `UnknownAccount`."""
     exchange = node.exchange
     wallets = exchange.accounts.known(address).wallets
@@ -60,7 +60,7 @@ def holder_of(node: NodeFace, address: bytes) -> Holder:
     )
 
 
-def _view(node: NodeFace, holder: Holder, found: Assessment, reference: int) -> RiskView:
+def _view(node: NodeInterface, holder: Holder, found: Assessment, reference: int) -> RiskView:
     tokens = node.genesis.exchange.tokens
     return RiskView(
         address=hexed(holder.address),

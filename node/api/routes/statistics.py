@@ -8,7 +8,7 @@ import msgspec
 from outcry.answers.markets import AllStatistics, StatisticsView
 from outcry.answers.parameters import GivenSymbol
 from outcry.answers.queries import Nothing
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route, Services
 from outcry.node.api.routes.markets import market_id, quote_units
 from outcry.storage import CandleRow, Index, TradeRow, day_start
@@ -48,7 +48,7 @@ def _traded(
 
 
 def _view(
-    node: NodeFace, market: int, from_ms: int, day: CandleRow | TradeRow | None
+    node: NodeInterface, market: int, from_ms: int, day: CandleRow | TradeRow | None
 ) -> StatisticsView:
     parameters, book = node.exchange.markets[market], node.exchange.book(market, 1)
     bid, ask = (levels[0] if levels else None for levels in (book.bids, book.asks))

@@ -10,7 +10,7 @@ from outcry.answers.markets import Interval
 from outcry.answers.parameters import GivenHex20, GivenSymbol
 from outcry.answers.queries import Nothing
 from outcry.features.perpetuals.rules.views import MarginView
-from outcry.node.api.node_interface import NodeFace
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.risk import RECORDING_INTERVAL_S, holder_of, reference_of
 from outcry.node.api.texts import hexed, unhexed
@@ -46,7 +46,7 @@ async def read_value(call: Call[ValueQuery, Nothing]) -> ValueHistory:
     )
 
 
-def _estate(node: NodeFace, owner: bytes, reference: int) -> Estate:
+def _estate(node: NodeInterface, owner: bytes, reference: int) -> Estate:
     exchange, perpetuals = node.exchange, node.exchange.perpetuals
     addresses = [account.address for account in exchange.accounts_of(owner)]
     margins = {} if perpetuals is None else {one: perpetuals.margins(one)[0] for one in addresses}

@@ -17,7 +17,7 @@ async def told(world):
     return await read_loans(SimpleNamespace(node=world))
 
 
-class Purse(borrower.Borrower):
+class ShieldedWallet(borrower.Borrower):
     """It takes one step for a person of the world, and gives its deed."""
 
     def __init__(self, person):
@@ -37,7 +37,7 @@ class Purse(borrower.Borrower):
 
 async def test_a_purse_borrows_against_the_pledge_that_has_a_price():
     world = lent(version=6)
-    purse = Purse(world.borrower(ETH=1, BTC=1))
+    purse = ShieldedWallet(world.borrower(ETH=1, BTC=1))
     world.lose_price(BTC)
     with pytest.raises(NotCovered, match="no good price now; borrow at most 2080 USD"):
         await purse.borrow("5000")

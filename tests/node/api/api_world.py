@@ -107,7 +107,8 @@ class Vault:
 
 
 class LocalNode:
-    """What the API sees of a node (`node.api.node_interface.NodeFace`), without peers and chain."""
+    """What the API sees of a node (`node.api.node_interface.NodeInterface`), without peers and
+    chain."""
 
     def __init__(
         self,

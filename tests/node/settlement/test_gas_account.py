@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.node.settlement.gas_account import ROLLUP_GAS, ROLLUPS_MIN, Purse, rollups_paid
+from outcry.node.settlement.gas_account import ROLLUP_GAS, ROLLUPS_MIN, GasAccount, rollups_paid
 from outcry.primitives.bls import AnchorKey
 from outcry.settlement import Chain, Deployer, dev_key
 from outcry.settlement.evm import local_chain
@@ -29,13 +29,13 @@ def test_an_account_must_hold_more_than_a_rollup_block_costs():
 
 async def test_gas_that_comes_is_seen(chain):
     url, found = chain
-    purse = Purse(found, found.address)
-    assert purse.statistics().rollups is None
-    await purse.look()
-    assert (purse.seen.coins, purse.seen.rollups) == (0, 0)
+    gas_account = GasAccount(found, found.address)
+    assert gas_account.statistics().rollups is None
+    await gas_account.look()
+    assert (gas_account.seen.coins, gas_account.seen.rollups) == (0, 0)
     with Deployer(url, dev_key(0)) as deployer:
         deployer.send_gas([found.address], GAS_WEI)
-    await purse.look()
-    assert purse.seen.account == "0x" + found.address.hex()
-    assert purse.statistics().coins == 1
-    assert purse.statistics().rollups > ROLLUPS_MIN
+    await gas_account.look()
+    assert gas_account.seen.account == "0x" + found.address.hex()
+    assert gas_account.statistics().coins == 1
+    assert gas_account.statistics().rollups > ROLLUPS_MIN

@@ -13,7 +13,7 @@ from outcry.consensus.replica.meter import RoundStatistics
 from outcry.features.leases.service.keeping import KeepingStatistics
 from outcry.features.loans.service.service import WatchStatistics
 from outcry.features.notes.service.proofs import ProofStatistics
-from outcry.features.notes.service.relayer import CarrierStatistics
+from outcry.features.notes.service.relayer import RelayerStatistics
 from outcry.features.notes.service.service import PoolStatistics
 from outcry.features.perpetuals.service.oracle.reporting import PriceStatistics
 from outcry.node.agreement.driver import DriverStatistics
@@ -29,7 +29,7 @@ from outcry.node.orders.intake import IntakeStatistics
 from outcry.node.orders.mempool import MempoolStatistics
 from outcry.node.orders.unsealing import UnsealingStatistics
 from outcry.node.settlement.anchor import AnchorStatistics
-from outcry.node.settlement.gas_account import PurseStatistics
+from outcry.node.settlement.gas_account import GasAccountStatistics
 from outcry.node.settlement.observer import ObserverStatistics
 from outcry.node.settlement.rollups import RollupsStatistics
 from outcry.node.signing.remote import RemoteStatistics
@@ -68,12 +68,12 @@ PARTS = {
     "observer": (ObserverStatistics,),
     "rollups": (RollupsStatistics,),
     "anchor": (AnchorStatistics,),
-    "gas": (PurseStatistics,),
+    "gas": (GasAccountStatistics,),
     "signer": (RemoteStatistics,),
     "oracle": (PriceStatistics,),
     "pool": (PoolStatistics,),
     "proofs": (ProofStatistics,),
-    "carrier": (CarrierStatistics,),
+    "carrier": (RelayerStatistics,),
     "watch": (WatchStatistics,),
     "index": (IndexStatistics, BlockstoreStatistics, PinStatistics),
     "pruning": (PruningStatistics,),
