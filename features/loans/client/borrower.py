@@ -56,7 +56,7 @@ class LoanPosition:
 
 
 class Borrower(Pursuer):
-    """A shielded wallet's positions: it adds collateral, borrows and repays.
+    """A shielded wallet's positions. If you leave out `position`, it must have only one.
 
     All changes are safe to repeat. They raise the errors of `pay`, and `NoLoans`, `NoSuchPosition`,
     `AmountUnfit`, `NotCovered` and `Overtaken`. If the tree of notes is full, the fee for `pledge`
