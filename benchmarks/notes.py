@@ -19,14 +19,7 @@ from nacl.public import PrivateKey, SealedBox
 from benchmarks.rows import Row, show, write
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, to_word
-from outcry.primitives.notes.entries import (
-    BOX_BYTES,
-    NO_RECIPIENT,
-    SHIELD_BOX_BYTES,
-    PoolEntry,
-    Shielding,
-    Spending,
-)
+from outcry.primitives.notes import entries
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of, note_of
 from outcry.privacy.wallet import boxes
 from outcry.privacy.wallet.drafts import shield
@@ -56,7 +49,7 @@ def measure(notes: int = NOTES) -> list[Row]:
             wallet = Wallet(_OWNER)
             ours.append(_seconds(wallet.read, wires))
             trees.append(_seconds(getattr, wallet, "root"))
-            peers.append(_seconds(_try_sealed, [wire[-BOX_BYTES:] for wire in wires]))
+            peers.append(_seconds(_try_sealed, [wire[-entries.BOX_BYTES :] for wire in wires]))
         assert len(wallet.notes()) == len(range(0, count, OWN_EVERY))
         name, own, peer = f"{notes:,} notes of {kind}, found", median(ours), median(peers)
         rows.append(Row(name, own, PEER, peer, own / peer, "s", ours))
@@ -66,23 +59,25 @@ def measure(notes: int = NOTES) -> list[Row]:
     return [*rows, Row("that wallet, loaded again", median(loads), "", None, None, "ms", loads)]
 
 
-def _payment(random: Random, number: int) -> PoolEntry:
-    box, leaf = random.randbytes(BOX_BYTES), _word(random)
+def _payment(random: Random, number: int) -> entries.PoolEntry:
+    box, leaf = random.randbytes(entries.BOX_BYTES), _word(random)
     if number % OWN_EVERY == 0:
         stub = boxes.Stub(random.randbytes(boxes.SEED_BYTES), _OWNER.address, 0, GIVEN_UP)
         box, randomness = boxes.seal_spending(_PAYER, stub, 5, "")
         leaf = to_word(note_of(0, 5, blank_of(NO_ORIGIN, address_of(_OWNER.owner, randomness))))
     nullifiers = _word(random), _word(random), _word(random)
     leaves = leaf, _word(random), _word(random)
-    return Spending(0, 0, 1, 1, NO_RECIPIENT, nullifiers, leaves, _word(random), _word(random), box)
+    return entries.Spending(
+        0, 0, 1, 1, entries.NO_RECIPIENT, nullifiers, leaves, _word(random), _word(random), box
+    )
 
 
-def _shielding(random: Random, number: int) -> PoolEntry:
-    address, box = _word(random), random.randbytes(SHIELD_BOX_BYTES)
+def _shielding(random: Random, number: int) -> entries.PoolEntry:
+    address, box = _word(random), random.randbytes(entries.SHIELD_BOX_BYTES)
     if number % OWN_EVERY == 0:
         own = shield(_OWNER, 0, 5, entropy=random.randbytes)
         address, box = own.address, own.box
-    return Shielding(0, random.randbytes(20), 0, 5, address, box)
+    return entries.Shielding(0, random.randbytes(20), 0, 5, address, box)
 
 
 def _word(random: Random) -> bytes:

@@ -27,6 +27,7 @@ from benchmarks.engine import OurExchange
 from benchmarks.rows import Row, show, write
 from benchmarks.support.logs import quiet_logs
 from benchmarks.support.workload import generate
+from outcry import settlement
 from outcry.client import Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
@@ -34,15 +35,6 @@ from outcry.devnet.processes import reserve_port
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.primitives.evm.balances import Balances, Leaf, encode_changes
-from outcry.settlement import (
-    Chain,
-    Deployer,
-    Receipt,
-    RollupStatement,
-    TokenPlan,
-    dev_key,
-    publication,
-)
 from outcry.settlement.anvil import find_anvil
 from outcry.settlement.evm_process import evm_command, wait_ready
 
@@ -99,11 +91,11 @@ def _published() -> bytes:
         del messages[:_BLOCK_MESSAGES]
         fills += driver.collect()[0]
     rollup = exchange.rollups.cut()
-    [data] = publication.parts(rollup.withdrawals, rollup.changes)
+    [data] = settlement.publication.parts(rollup.withdrawals, rollup.changes)
     return data
 
 
-async def _commit(data: bytes) -> Receipt:
+async def _commit(data: bytes) -> settlement.Receipt:
     """Send it to a new vault on a new chain; the receipt of the second rollup block."""
     keys = [bls.AnchorKey(bytes([number]) * 32) for number in range(SIGNERS)]
     signers = [(key.public, 1) for key in keys]
@@ -114,12 +106,15 @@ async def _commit(data: bytes) -> Receipt:
         async with trio.open_nursery() as nursery:
             process = await nursery.start(partial(trio.run_process, command, capture_stderr=True))
             await wait_ready(url, START_S_MAX)
-            with Deployer(url, dev_key(0)) as deployer:
-                plans = [TokenPlan("BASE", "Base", 6, 1), TokenPlan("QUOTE", "Quote", 6, 1)]
+            with settlement.Deployer(url, settlement.dev_key(0)) as deployer:
+                plans = [
+                    settlement.TokenPlan("BASE", "Base", 6, 1),
+                    settlement.TokenPlan("QUOTE", "Quote", 6, 1),
+                ]
                 deployment = await trio.to_thread.run_sync(deployer.deploy, signers, plans)
-            chain = Chain([url], deployment, key=dev_key(0))
+            chain = settlement.Chain([url], deployment, key=settlement.dev_key(0))
             for number in (1, 2):  # the first one pays for storage that later ones find in use
-                statement = RollupStatement(
+                statement = settlement.RollupStatement(
                     CHAIN_ID,
                     deployment.vault_bytes,
                     number,

@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from threading import RLock
 from typing import Final
 
+from outcry.chat import faults
 from outcry.chat._rates import PostRates
 from outcry.chat._retention import MINUTE_MS
 from outcry.chat._shelf import Changes, KeptMessage, Shelf
@@ -26,17 +27,6 @@ from outcry.chat.admission import Admitted, admit, cid_of_wire, is_sealed, wire_
 from outcry.chat.authority import Authority
 from outcry.chat.bodies import Passing
 from outcry.chat.entry import Entry, Kind
-from outcry.chat.faults import (
-    ChatFault,
-    ClockSkew,
-    KeyNotAuthorized,
-    MalformedSync,
-    MessageGone,
-    NotModerator,
-    RateLimited,
-    TooOld,
-    UnknownRoom,
-)
 from outcry.chat.message import block_of, decode_message
 from outcry.chat.room import Change, Room, RoomStatistics
 from outcry.chat.sealed import lane_of
@@ -155,7 +145,7 @@ class ChatService:
         """
         try:
             return admit(wire, self._network)
-        except ChatFault as fault:
+        except faults.ChatFault as fault:
             self._refused[fault.code] += 1
             raise
 
@@ -173,10 +163,10 @@ class ChatService:
             return False
         owner, per_minute = self._authority.allowance(message.account)
         if not per_minute:
-            raise KeyNotAuthorized("the account does not exist yet; make a first deposit")
+            raise faults.KeyNotAuthorized("the account does not exist yet; make a first deposit")
         rates = self._signs if isinstance(message.body, Passing) else self._rates
         if wait_ms := rates.wait_ms(owner, per_minute, now_ms):
-            raise RateLimited(wait_ms)
+            raise faults.RateLimited(wait_ms)
         return True
 
     def accept(self, messages: Sequence[Admitted], now_ms: int) -> list[Accepted | RemoteFault]:
@@ -212,10 +202,10 @@ class ChatService:
         if entry.cid in room or entry.cid in self._passed:
             return False, Change()
         if abs(entry.time_ms - now_ms) > CLOCK_SKEW_MS_MAX:
-            raise ClockSkew(entry.time_ms, now_ms, CLOCK_SKEW_MS_MAX)
+            raise faults.ClockSkew(entry.time_ms, now_ms, CLOCK_SKEW_MS_MAX)
         self._check_authority(room, entry)
         if room.is_gone(entry, now_ms):
-            raise MessageGone("the author took this message back, or its time is over")
+            raise faults.MessageGone("the author took this message back, or its time is over")
         self._check_rate(room, entry, now_ms)
         changes.admitted[entry.cid] = admitted
         if entry.kind is Kind.PASSING:
@@ -225,7 +215,9 @@ class ChatService:
             return True, Change(shown=(entry.cid,))
         change = room.add(entry, now_ms)
         if entry.cid not in room:
-            raise TooOld("the message is older than all that the room stores; write it again")
+            raise faults.TooOld(
+                "the message is older than all that the room stores; write it again"
+            )
         changes.add(room, change)
         self._accepted += 1
         return True, change
@@ -234,17 +226,17 @@ class ChatService:
         """Errors: `RateLimited`."""
         is_passing = entry.kind is Kind.PASSING
         if not is_passing and room.is_minute_full(entry):
-            raise RateLimited(MINUTE_MS - entry.time_ms % MINUTE_MS)
+            raise faults.RateLimited(MINUTE_MS - entry.time_ms % MINUTE_MS)
         if entry.is_private:
             return  # it was paid for
         pause_ms = self._authority.rules(room.name).pause_ms
         newest_ms = room.newest_ms(entry.author) if pause_ms else None
         if newest_ms is not None and entry.kind is Kind.PLAIN and now_ms < newest_ms + pause_ms:
-            raise RateLimited(newest_ms + pause_ms - now_ms)
+            raise faults.RateLimited(newest_ms + pause_ms - now_ms)
         owner, per_minute = self._authority.allowance(entry.author)
         rates = self._signs if is_passing else self._rates
         if wait_ms := rates.take(owner, per_minute, now_ms):
-            raise RateLimited(wait_ms)
+            raise faults.RateLimited(wait_ms)
 
     # ---- what readers see ----------------------------------------------------------------------
 
@@ -357,7 +349,7 @@ class ChatService:
                 for wire in page.messages:
                     try:
                         self._absorb(wire, room, now_ms, changes)
-                    except ChatFault as fault:
+                    except faults.ChatFault as fault:
                         refused[fault.code] += 1
                     except RemoteFault as fault:  # of a busy index; the next comparison goes on
                         refused[fault.code] += 1
@@ -382,9 +374,9 @@ class ChatService:
         admitted = admit(wire, self._network)
         entry = admitted.entry
         if admitted.room != room.name or entry.kind is Kind.PASSING:
-            raise MalformedSync("a message does not belong to the room")
+            raise faults.MalformedSync("a message does not belong to the room")
         if entry.time_ms > now_ms + CLOCK_SKEW_MS_MAX:
-            raise ClockSkew(entry.time_ms, now_ms, CLOCK_SKEW_MS_MAX)
+            raise faults.ClockSkew(entry.time_ms, now_ms, CLOCK_SKEW_MS_MAX)
         self._check_authority(room, entry)
         changes.admitted[cid] = admitted
         changes.add(room, room.add(entry, now_ms))
@@ -455,19 +447,19 @@ class ChatService:
         if entry.is_private:
             return
         if not self._authority.may_speak(entry.author, entry.key, entry.time_ms):
-            raise KeyNotAuthorized(
+            raise faults.KeyNotAuthorized(
                 "the account's owner has not allowed this key to chat; run: outcry wallet authorize"
             )
         decides = entry.kind is Kind.DECISION
         if decides and not self._authority.may_decide(room.name, entry.author, entry.time_ms):
-            raise NotModerator(room.name)
+            raise faults.NotModerator(room.name)
         if entry.time_ms < self._authority.rules(room.name).opened_ms:
-            raise TooOld("the message is older than the room")
+            raise faults.TooOld("the message is older than the room")
 
     def _room(self, name: str) -> Room:
         room = self._rooms.get(name)
         if room is None:
-            raise UnknownRoom(name)
+            raise faults.UnknownRoom(name)
         return room
 
     def _drop(self, void: Mapping[Room, Iterable[bytes]]) -> list[bytes]:

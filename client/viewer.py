@@ -15,6 +15,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
+from outcry.answers import orders
 from outcry.answers.accounts import RiskView
 from outcry.answers.markets import (
     AllStatistics,
@@ -25,17 +26,8 @@ from outcry.answers.markets import (
     Trades,
     TradeView,
 )
-from outcry.answers.orders import (
-    OfferView,
-    ParentOrders,
-    ParentOrderView,
-    PrivateTrades,
-    PrivateTradeView,
-    WaitingOrders,
-    WaitingOrderView,
-)
 from outcry.answers.settlement import ClaimView
-from outcry.client import amounts
+from outcry.client import amounts, views
 from outcry.client._features import ViewerFeatures
 from outcry.client._listening import Listener
 from outcry.client.amounts import Amount, Grid
@@ -44,20 +36,6 @@ from outcry.client.genesis import find_token, verified_genesis
 from outcry.client.markets.known_markets import PERPETUALS_VERSION, KnownMarkets
 from outcry.client.markets.rates import RateView, market_rates
 from outcry.client.transport.pages import all_claims, all_offers
-from outcry.client.views import (
-    AccountView,
-    EnvelopeView,
-    FeesView,
-    FilesView,
-    FillList,
-    FillView,
-    MarketList,
-    MarketView,
-    OrderList,
-    OrderView,
-    OwnAccounts,
-    Status,
-)
 from outcry.features.staking.types.errors import NoStaking
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.times import Time, read_time
@@ -139,9 +117,9 @@ class Viewer(Listener, ViewerFeatures):
         path, rest = query.request(parameters)
         return await self._nodes.get(path, query.response, **rest)
 
-    async def status(self) -> Status:
+    async def status(self) -> views.Status:
         """The state of the node that answers."""
-        return await self._nodes.get("/v1/status", Status)
+        return await self._nodes.get("/v1/status", views.Status)
 
     async def export(self, first: int, last: int) -> bytes:
         """The blocks and batches of these heights as a CARv1 archive of up to 16 MiB. You have to
@@ -167,9 +145,9 @@ class Viewer(Listener, ViewerFeatures):
         size = await files.get(self._nodes, cid, Path(path), progress or files.no_progress)
         return await trio.to_thread.run_sync(files.decrypt, Path(path), key) if key else size
 
-    async def files_of(self, account: bytes) -> FilesView:
+    async def files_of(self, account: bytes) -> views.FilesView:
         """The files that a main account stores on the node that answers."""
-        return await self._nodes.get("/v1/files", FilesView, account="0x" + account.hex())
+        return await self._nodes.get("/v1/files", views.FilesView, account="0x" + account.hex())
 
     async def seal_group(self) -> Group:
         """The validators that open sealed orders now, for `exchange.envelope.seal_envelope`.
@@ -193,11 +171,11 @@ class Viewer(Listener, ViewerFeatures):
 
         return await proven_counter(self._nodes, self.genesis, self.validators_proven, tag)
 
-    async def markets(self) -> list[MarketView]:
+    async def markets(self) -> list[views.MarketView]:
         """All spot markets that take orders. Call it before you trade in one that was opened after
         you connected.
         """
-        found = (await self._nodes.get("/v1/markets", MarketList)).markets
+        found = (await self._nodes.get("/v1/markets", views.MarketList)).markets
         self._known.learn(found)
         return [market for market in found if not market.closed]
 
@@ -205,7 +183,7 @@ class Viewer(Listener, ViewerFeatures):
         """The names of all known spot markets, closed ones included."""
         return self._known.symbols()
 
-    async def learn_markets(self, status: Status) -> None:
+    async def learn_markets(self, status: views.Status) -> None:
         """Read which markets were opened after the genesis, as `connect` does."""
         version = 1 if status.protocol is None else status.protocol.version
         if version > 1:
@@ -219,9 +197,9 @@ class Viewer(Listener, ViewerFeatures):
         tiers = [] if parameters.is_perpetual else self.genesis.exchange.fees.tiers
         return market_rates(parameters, tiers)
 
-    async def fees(self) -> FeesView:
+    async def fees(self) -> views.FeesView:
         """The receivers of all fees, and their sums so far."""
-        return await self._nodes.get("/v1/fees", FeesView)
+        return await self._nodes.get("/v1/fees", views.FeesView)
 
     async def market_statistics(self, market: str | None = None) -> list[StatisticsView]:
         """The last 24 hours of one market, or of all spot markets."""
@@ -274,14 +252,14 @@ class Viewer(Listener, ViewerFeatures):
         async with self.stream("trades", market=symbol) as updates:
             yield whole_tape(updates, read, after)
 
-    async def account(self, address: bytes) -> AccountView:
+    async def account(self, address: bytes) -> views.AccountView:
         """An account's balances, keys and nonces."""
-        return await self._nodes.get(f"/v1/accounts/{checksum_address(address)}", AccountView)
+        return await self._nodes.get(f"/v1/accounts/{checksum_address(address)}", views.AccountView)
 
-    async def accounts_of(self, owner: bytes) -> list[AccountView]:
+    async def accounts_of(self, owner: bytes) -> list[views.AccountView]:
         """All accounts of an owner, the main account first."""
         path = f"/v1/owners/{checksum_address(owner)}/accounts"
-        return (await self._nodes.get(path, OwnAccounts)).accounts
+        return (await self._nodes.get(path, views.OwnAccounts)).accounts
 
     async def account_risk(self, address: bytes, *, reference: str | None = None) -> RiskView:
         """An account's value, value at risk, Sharpe ratio and maximum drawdown, in the token
@@ -299,12 +277,12 @@ class Viewer(Listener, ViewerFeatures):
         closed: bool = False,
         limit: int = ROWS_DEFAULT,
         before: int | None = None,
-    ) -> list[OrderView]:
+    ) -> list[views.OrderView]:
         """Open orders, newest first; with `closed` also those that ended."""
         symbol = None if market is None else self._known.find(market)[1].symbol
         found = await self._nodes.get(
             f"/v1/accounts/{checksum_address(address)}/orders",
-            OrderList,
+            views.OrderList,
             status="all" if closed else "open",
             market=symbol,
             limit=limit,
@@ -312,34 +290,36 @@ class Viewer(Listener, ViewerFeatures):
         )
         return found.orders
 
-    async def account_waiting_orders(self, address: bytes) -> list[WaitingOrderView]:
+    async def account_waiting_orders(self, address: bytes) -> list[orders.WaitingOrderView]:
         """Orders that wait for a price, oldest first."""
         path = f"/v1/accounts/{checksum_address(address)}/waiting-orders"
-        return (await self._nodes.get(path, WaitingOrders)).orders
+        return (await self._nodes.get(path, orders.WaitingOrders)).orders
 
-    async def account_parent_orders(self, address: bytes) -> list[ParentOrderView]:
+    async def account_parent_orders(self, address: bytes) -> list[orders.ParentOrderView]:
         """Orders that the exchange trades in parts, oldest first."""
         path = f"/v1/accounts/{checksum_address(address)}/parent-orders"
-        return (await self._nodes.get(path, ParentOrders)).orders
+        return (await self._nodes.get(path, orders.ParentOrders)).orders
 
-    async def account_offers(self, address: bytes) -> list[OfferView]:
+    async def account_offers(self, address: bytes) -> list[orders.OfferView]:
         """Private offers that the account makes or can accept, oldest first."""
         return await all_offers(self._nodes, address)
 
     async def account_private_trades(
         self, address: bytes, *, limit: int = ROWS_DEFAULT, before: int | None = None
-    ) -> list[PrivateTradeView]:
+    ) -> list[orders.PrivateTradeView]:
         """Private trades, newest first."""
         path = f"/v1/accounts/{checksum_address(address)}/private-trades"
-        return (await self._nodes.get(path, PrivateTrades, limit=limit, before=before)).trades
+        return (
+            await self._nodes.get(path, orders.PrivateTrades, limit=limit, before=before)
+        ).trades
 
     async def account_trades(
         self, address: bytes, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
-    ) -> list[FillView]:
+    ) -> list[views.FillView]:
         """Trades in one market, newest first."""
         found = await self._nodes.get(
             f"/v1/accounts/{checksum_address(address)}/trades",
-            FillList,
+            views.FillList,
             market=self._known.find(market)[1].symbol,
             limit=limit,
             before=before,
@@ -356,9 +336,9 @@ class Viewer(Listener, ViewerFeatures):
         """Withdrawals that the owner had paid to other addresses, newest first."""
         return (await all_claims(self._nodes, address, dust=False)).given
 
-    async def envelope(self, identity: bytes) -> EnvelopeView:
+    async def envelope(self, identity: bytes) -> views.EnvelopeView:
         """How far an envelope has come. Errors: E404 if the node does not know it."""
-        return await self._nodes.get(f"/v1/envelopes/0x{identity.hex()}", EnvelopeView)
+        return await self._nodes.get(f"/v1/envelopes/0x{identity.hex()}", views.EnvelopeView)
 
     @property
     def staking(self) -> StakingGenesis:

@@ -16,19 +16,10 @@ import httpx
 import trio
 
 from outcry.client import Mined, Trader, Wallet
+from outcry.devnet import report
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import DemoFailed
 from outcry.devnet.layout import ClusterState
-from outcry.devnet.report import (
-    BalanceReport,
-    ChatReport,
-    DemoReport,
-    FillReport,
-    LatencyReport,
-    TransactionReport,
-    ValidatorReport,
-    percentile,
-)
 from outcry.devnet.traders import spot_tokens
 from outcry.primitives.runtime.durable import replace_file
 
@@ -52,17 +43,17 @@ class _Story:
 
     cluster: Cluster
     progress: Progress
-    transactions: list[TransactionReport] = field(default_factory=list)
+    transactions: list[report.TransactionReport] = field(default_factory=list)
     latencies: list[float] = field(default_factory=list)
     before: dict[tuple[str, str], int] = field(default_factory=dict)
 
     def mined(self, what: str, receipt: Mined) -> None:
         self.transactions.append(
-            TransactionReport(what, "0x" + receipt.tx.hex(), receipt.gas, receipt.block)
+            report.TransactionReport(what, "0x" + receipt.tx.hex(), receipt.gas, receipt.block)
         )
 
 
-async def run_demo(cluster: Cluster, progress: Progress) -> DemoReport:
+async def run_demo(cluster: Cluster, progress: Progress) -> report.DemoReport:
     """Play the demo on a running cluster. Errors: `DemoFailed`, and those of the client."""
     started = time.monotonic()
     state = cluster.state
@@ -168,9 +159,11 @@ async def _note_balances(story: _Story, names: list[str], traders: list[Trader])
             story.before[name, symbol] = await _on_chain(trader, token)
 
 
-async def _balances(story: _Story, names: list[str], traders: list[Trader]) -> list[BalanceReport]:
+async def _balances(
+    story: _Story, names: list[str], traders: list[Trader]
+) -> list[report.BalanceReport]:
     return [
-        BalanceReport(
+        report.BalanceReport(
             name,
             trader.wallet.address,
             symbol,
@@ -198,29 +191,29 @@ async def _on_chain(trader: Trader, token: int) -> int:
 
 
 async def _report(
-    http: httpx.AsyncClient, story: _Story, balances: list[BalanceReport], seconds: float
-) -> DemoReport:
+    http: httpx.AsyncClient, story: _Story, balances: list[report.BalanceReport], seconds: float
+) -> report.DemoReport:
     state = story.cluster.state
     first = state.nodes[0].api
     validators = [await _validator(http, story.cluster, node.name) for node in state.nodes]
     for tx in await _rollup_transactions(http, state):
         receipt = await _receipt(http, state, tx)
         gas, block = int(receipt["gasUsed"], 16), int(receipt["blockNumber"], 16)
-        story.transactions.append(TransactionReport("rollup", tx, gas, block))
+        story.transactions.append(report.TransactionReport("rollup", tx, gas, block))
     newest = max(item.checkpoint_height for item in validators)
     height = await wait_height(http, first, newest + CERTIFYING_HEIGHTS)
     archive = story.cluster.layout.root / "chain.car"
     await _export(http, first, height, archive)
-    return DemoReport(
+    return report.DemoReport(
         network=state.network,
         directory=str(story.cluster.layout.root),
         evm=state.evm,
         seconds=round(seconds, 1),
         validators=validators,
         fills=await _fills(http, first),
-        latency_ms=LatencyReport(
-            round(percentile(story.latencies, 0.5), 1),
-            round(percentile(story.latencies, 0.99), 1),
+        latency_ms=report.LatencyReport(
+            round(report.percentile(story.latencies, 0.5), 1),
+            round(report.percentile(story.latencies, 0.99), 1),
             len(story.latencies),
         ),
         blocks=await _block_cids(http, first, height),
@@ -242,11 +235,13 @@ async def _rollup_transactions(http: httpx.AsyncClient, state: ClusterState) -> 
     return [found[number] for number in sorted(found)]
 
 
-async def _validator(http: httpx.AsyncClient, cluster: Cluster, name: str) -> ValidatorReport:
+async def _validator(
+    http: httpx.AsyncClient, cluster: Cluster, name: str
+) -> report.ValidatorReport:
     node = cluster.node(name)
     status = await _get(http, f"{node.api}/v1/status")
     checkpoint = status["checkpoint"] or {"height": 0, "root": ""}
-    return ValidatorReport(
+    return report.ValidatorReport(
         id=name,
         api=node.api,
         pid=status["pid"],
@@ -258,10 +253,10 @@ async def _validator(http: httpx.AsyncClient, cluster: Cluster, name: str) -> Va
     )
 
 
-async def _fills(http: httpx.AsyncClient, api: str) -> list[FillReport]:
+async def _fills(http: httpx.AsyncClient, api: str) -> list[report.FillReport]:
     trades = (await _get(http, f"{api}/v1/markets/{MARKET}/trades?limit={ROWS_MAX}"))["trades"]
     return [
-        FillReport(
+        report.FillReport(
             MARKET,
             trade["number"],
             trade["height"],
@@ -304,7 +299,7 @@ async def wait_height(http: httpx.AsyncClient, api: str, height: int) -> int:
     raise DemoFailed(f"{api} did not reach height {height} in {AGREE_S_MAX:.0f} s")
 
 
-async def chat_report(http: httpx.AsyncClient, state: ClusterState) -> ChatReport:
+async def chat_report(http: httpx.AsyncClient, state: ClusterState) -> report.ChatReport:
     """The room's history; waits a while until all nodes have the same."""
     histories: list[list[str]] = []
     messages: list[str] = []
@@ -317,7 +312,7 @@ async def chat_report(http: httpx.AsyncClient, state: ClusterState) -> ChatRepor
             messages = [item["text"] for item in answer["messages"]]
         equal = all(history == histories[0] for history in histories)
         if (equal and messages) or trio.current_time() > deadline:
-            return ChatReport(MARKET, messages, histories[0], equal)
+            return report.ChatReport(MARKET, messages, histories[0], equal)
         await trio.sleep(POLL_S)
 
 

@@ -12,25 +12,11 @@ from typing import TYPE_CHECKING, Any
 import structlog
 import trio
 
+from outcry import consensus
 from outcry.answers.node import OwnView, Status
 from outcry.answers.orders import EnvelopeStatus
 from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
-from outcry.consensus import (
-    RESUME_KINDS,
-    Block,
-    CheckpointCertificate,
-    CheckpointReached,
-    Effect,
-    EpochStarted,
-    FetchChain,
-    FetchEnvelopes,
-    LinkUp,
-    Replica,
-    SeedDealt,
-    SetComputed,
-    Voice,
-)
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
 from outcry.features.leases.service.keeping import Keeping
@@ -142,7 +128,7 @@ class Node:
         self.unsealing = Unsealing(signing.public, keys.sealing, network)
         at_hand = self.mempool.__contains__
         timing = config.timing.timing()
-        self.replica = Replica(agreement(genesis), key, at_hand, timing, self._opens_seed)
+        self.replica = consensus.Replica(agreement(genesis), key, at_hand, timing, self._opens_seed)
         self.ledger = Ledger(
             state,
             index,
@@ -194,7 +180,7 @@ class Node:
             self.config, self.genesis, self.exchange, lambda: self.is_behind, now_ms
         )
 
-    def _opens_seed(self, block: Block) -> bool:
+    def _opens_seed(self, block: consensus.Block) -> bool:
         # An epoch's first block may come before the news of it.
         self.unsealing.groups.install(*self.replica.sets)
         return self.unsealing.opens_seed(block, self.network)
@@ -241,7 +227,11 @@ class Node:
         self.ledger.fetch = self.sync.fetch_batch
         self.sync.arrived = self.intake.on_fetched
         self.unsealing.elsewhere = self.sync
-        voice = Voice.WATCHING if journal is not None and journal.watch else Voice.ASKING
+        voice = (
+            consensus.Voice.WATCHING
+            if journal is not None and journal.watch
+            else consensus.Voice.ASKING
+        )
         effects = self.replica.resume(entries, driver.now_ms(), voice)
         self._install_members()
         held = driver.resume_envelopes(entries.get(ENVELOPE_KIND, {}))
@@ -260,7 +250,7 @@ class Node:
             if self.replica.newest_checkpoint is not None:
                 self.rollups.checkpoint(self.replica.newest_checkpoint)
             if self.ledger.next_set is not None:
-                driver.post(SetComputed(self.ledger.next_set))
+                driver.post(consensus.SetComputed(self.ledger.next_set))
             await self._start_execution(nursery, driver)
             task_status.started()
 
@@ -276,7 +266,7 @@ class Node:
         return found
 
     def _start_agreement(
-        self, nursery: trio.Nursery, driver: Driver, effects: list[Effect]
+        self, nursery: trio.Nursery, driver: Driver, effects: list[consensus.Effect]
     ) -> None:
         """What voting needs. None of it looks at the exchange."""
         self.sync.serve()
@@ -334,21 +324,21 @@ class Node:
     def _read_journal(self, journal: Journal | None) -> dict[str, dict[bytes, bytes]]:
         if journal is None:
             return {}
-        kinds = (*RESUME_KINDS, ENVELOPE_KIND)
+        kinds = (*consensus.RESUME_KINDS, ENVELOPE_KIND)
         return {kind: journal.read(kind) for kind in kinds}
 
     async def _watch_links(self) -> None:
         """Repeat to a validator what it may have missed while its link was down."""
         async for link in self._p2p.links:
             if self.driver is not None:
-                self.driver.post(LinkUp(link.validator))
+                self.driver.post(consensus.LinkUp(link.validator))
             self.talk.catch_up()
             if self.members.is_member:
                 self.intake.repeat(link.validator)
 
     # What consensus and ledger ask for
 
-    def _on_epoch(self, started: EpochStarted) -> None:
+    def _on_epoch(self, started: consensus.EpochStarted) -> None:
         """An epoch has begun: from now on its validators are who this node talks with."""
         was_member = self.members.is_member
         self._install_members()
@@ -373,7 +363,7 @@ class Node:
         if self.members.place is not None and self.driver is not None:
             group = self.unsealing.groups.of(found.epoch)
             seed = deal_seed(self.network, group, self.members.place)
-            self.driver.post(SeedDealt(found.epoch, seed))
+            self.driver.post(consensus.SeedDealt(found.epoch, seed))
         if self.rotation is not None:
             self.rotation.epoch_began(found, self.replica.height)
         try:
@@ -386,19 +376,19 @@ class Node:
             except RemoteFault as fault:
                 log.warning("address_refused", code=fault.code, reason=fault.sentence)
 
-    def _fetch_envelopes(self, effect: FetchEnvelopes) -> None:
+    def _fetch_envelopes(self, effect: consensus.FetchEnvelopes) -> None:
         if self._nursery is not None:
             self._nursery.start_soon(self.sync.fetch_envelopes, effect)
 
-    def _fetch_chain(self, effect: FetchChain) -> None:
+    def _fetch_chain(self, effect: consensus.FetchChain) -> None:
         self.sync.want_chain(effect)
 
-    def _on_checkpoint(self, effect: CheckpointReached) -> None:
+    def _on_checkpoint(self, effect: consensus.CheckpointReached) -> None:
         self.rollups.checkpoint(effect.certificate)
 
     # What the API asks for
 
-    def checkpoint(self, height: int) -> CheckpointCertificate | None:
+    def checkpoint(self, height: int) -> consensus.CheckpointCertificate | None:
         """See `node.api.node_interface`."""
         return self.replica.checkpoint(height)
 

@@ -24,20 +24,11 @@ from libp2p.abc import INetStream
 from libp2p.custom_types import TProtocol
 from libp2p.host.basic_host import BasicHost
 
+from outcry.p2p import faults
 from outcry.p2p._bitswap import BITSWAP, Message, Want, decode, encode, prefix_of
 from outcry.p2p._budget import Budget
 from outcry.p2p._ledger import ANSWERED_BYTES_MAX, BlockRequest, Ledger
 from outcry.p2p._pace import Pace
-from outcry.p2p.faults import (
-    BitswapMalformed,
-    BlocksUnwanted,
-    FrameTooLarge,
-    PeerFault,
-    PeerUnreachable,
-    RequestTimeout,
-    StreamBroken,
-    StreamsExceeded,
-)
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
@@ -139,7 +130,7 @@ class Blocks:
         """
         peer = self._peers.get(peer_text)
         if peer is None:
-            raise PeerUnreachable(peer_text, "it was never seen")
+            raise faults.PeerUnreachable(peer_text, "it was never seen")
         ledger, request = self._ledger_of(peer), BlockRequest(cids)
         ledger.unwanted_bytes = 0
         ledger.requests.add(request)
@@ -148,10 +139,12 @@ class Blocks:
             with trio.move_on_after(deadline_ms / 1_000):
                 await self._dialler.connect(peer)
                 await self._ask(ledger, request)
-        except (PeerFault, *STREAM_ERRORS) as error:
+        except (faults.PeerFault, *STREAM_ERRORS) as error:
             peer.failed(error)
             if not request.blocks:
-                raise PeerUnreachable(peer_text, f"{type(error).__name__}: {error}") from error
+                raise faults.PeerUnreachable(
+                    peer_text, f"{type(error).__name__}: {error}"
+                ) from error
         finally:
             ledger.requests.discard(request)
             ledger.late_until_s = trio.current_time() + LATE_MS_MAX / 1_000
@@ -169,7 +162,7 @@ class Blocks:
         finally:
             others = {cid for each in ledger.requests - {request} for cid in each.missing}
             cancelled = [cid for cid in request.missing if cid not in others]
-            with suppress(PeerFault, *STREAM_ERRORS):
+            with suppress(faults.PeerFault, *STREAM_ERRORS):
                 await _say(stream, [Want(cid, cancel=True) for cid in cancelled])
             await reset(stream)
 
@@ -196,7 +189,7 @@ class Blocks:
         ledger.streams += 1
         try:
             if ledger.streams > STREAMS_MAX:
-                raise StreamsExceeded(STREAMS_MAX, "for blocks at once")
+                raise faults.StreamsExceeded(STREAMS_MAX, "for blocks at once")
             await self._read_frames(stream, ledger)
         except RemoteFault:
             for request in ledger.requests:
@@ -226,12 +219,12 @@ class Blocks:
                 with self._budget.hold(ledger.peer, scope.cancel, size):
                     message = decode(await ledger.receive(reader, size, buffer, limit))
             if scope.cancelled_caught:
-                raise RequestTimeout(FRAME_MS_MAX)
+                raise faults.RequestTimeout(FRAME_MS_MAX)
             await self._handle(ledger, message, stream)
 
     async def _handle(self, ledger: Ledger, message: Message, stream: INetStream) -> None:
         if len(message.wants) > WANTS_PER_FRAME:
-            raise BitswapMalformed(f"{len(message.wants)} wants at once")
+            raise faults.BitswapMalformed(f"{len(message.wants)} wants at once")
         for _, data in message.blocks:
             self._take(ledger, data)
         for cid in message.absent:
@@ -257,7 +250,7 @@ class Blocks:
         self._unwanted += 1
         ledger.unwanted_bytes += len(data)
         if not ledger.expects_blocks or ledger.unwanted_bytes > ANSWERED_BYTES_MAX:
-            raise BlocksUnwanted
+            raise faults.BlocksUnwanted
 
     # Answering
 
@@ -296,7 +289,7 @@ class Blocks:
                 await self._writing.spend(cost)
                 await _send(stream, encode(message))
             if scope.cancelled_caught:
-                raise StreamBroken("the memory for its blocks was needed for other peers")
+                raise faults.StreamBroken("the memory for its blocks was needed for other peers")
 
     async def _next_answers(self, ledger: Ledger, block_bytes_max: int) -> tuple[Message, int]:
         """The answers that go into the next frame, one large block or several small ones, and what
@@ -355,4 +348,4 @@ async def _read_length(reader: CreditReader, buffer: bytearray) -> int:
         size |= (byte & 0x7F) << 7 * index
         if byte < 0x80:
             return size
-    raise FrameTooLarge(size, OWN_BLOCK_BYTES_MAX)
+    raise faults.FrameTooLarge(size, OWN_BLOCK_BYTES_MAX)

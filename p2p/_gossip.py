@@ -25,17 +25,9 @@ from libp2p.pubsub.pubsub import Pubsub
 from libp2p.pubsub.utils import safe_bytes_from_hex
 from libp2p.pubsub.validators import signature_validator
 
+from outcry.p2p import faults
 from outcry.p2p._budget import MESSAGE_BYTES_PER_MS, MESSAGE_MS, Budget
 from outcry.p2p._mesh import RPC_BYTES_MAX, Mesh, WideQueues
-from outcry.p2p.faults import (
-    GossipMalformed,
-    GossipRateExceeded,
-    GossipRefused,
-    GossipUnsigned,
-    MessageTooLarge,
-    NameTaken,
-    StreamBroken,
-)
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
@@ -154,7 +146,7 @@ class Gossip:
         Errors: `MessageTooLarge`.
         """
         if len(payload) > GOSSIP_BYTES_MAX:
-            raise MessageTooLarge(len(payload), GOSSIP_BYTES_MAX)
+            raise faults.MessageTooLarge(len(payload), GOSSIP_BYTES_MAX)
         if not self._payloads.add(_payload_key(self._prefix + topic, payload)):
             self._counts["duplicates"] += 1
             return
@@ -175,7 +167,7 @@ class Gossip:
         """
         name = self._prefix + topic
         if name in self._subscriptions:
-            raise NameTaken("topic", topic)
+            raise faults.NameTaken("topic", topic)
         self._subscriptions[name] = _Subscription(name, take)
         if linked:
             self.mesh.linked.add(name)
@@ -213,14 +205,14 @@ class Gossip:
             if size is None:
                 return
             if size > RPC_BYTES_MAX:
-                raise GossipMalformed(f"an RPC of {size} bytes is above {RPC_BYTES_MAX}")
+                raise faults.GossipMalformed(f"an RPC of {size} bytes is above {RPC_BYTES_MAX}")
             with trio.CancelScope() as scope, self._budget.hold(peer, scope.cancel, size):
                 body = await reader.receive_exactly(size, buffer)
                 await self._take_in(peer.id, _parse(body))
             if scope.cancelled_caught:
                 # Each end would forget what the other subscribes to, at another moment, for good.
                 await reader.end_connection()
-                raise StreamBroken("the memory for its messages was needed for other peers")
+                raise faults.StreamBroken("the memory for its messages was needed for other peers")
 
     async def _take_in(self, peer: ID, rpc: rpc_pb2.RPC) -> None:
         for message in rpc.publish:
@@ -296,16 +288,16 @@ class Gossip:
             return 1
         subscription = self._subscription_of(message)
         if not self._rates.take((peer.text, subscription.name), trio.current_time()):
-            raise GossipRateExceeded(self._rates.per_second)
+            raise faults.GossipRateExceeded(self._rates.per_second)
         if self.wire.is_seen(message) or message.from_id == self._own.to_bytes():
             self._counts["duplicates"] += 1
             return DUPLICATES_USE
         payload = bytes(message.data)
         key = _payload_key(subscription.name, payload)
         if self._refused.has(key):
-            raise GossipRefused
+            raise faults.GossipRefused
         if not _is_signed(message):
-            raise GossipUnsigned
+            raise faults.GossipUnsigned
         self.wire.mark_seen(message)
         if self._payloads.has(key) or key in self._under_way:
             self._counts["duplicates"] += 1
@@ -314,7 +306,7 @@ class Gossip:
         self._under_way.add(key)
         try:
             useful = await self._take(subscription, GossipMessage(peer.text, payload))
-        except GossipRefused:
+        except faults.GossipRefused:
             self._refused.add(key)
             raise
         finally:
@@ -329,7 +321,7 @@ class Gossip:
         try:
             return await subscription.take(message)
         except RemoteFault as fault:
-            raise GossipRefused(fault.code) from fault
+            raise faults.GossipRefused(fault.code) from fault
         except Exception as error:  # noqa: BLE001  # guard: of who takes a topic's payloads
             self.contained += 1
             warn(log, "gossip_not_taken", topic=subscription.name, exc_info=error)
@@ -341,16 +333,16 @@ class Gossip:
         Errors: `GossipMalformed` for any other shape than a message of this network's.
         """
         if len(message.topicIDs) != 1:
-            raise GossipMalformed(f"a message names {len(message.topicIDs)} topics")
+            raise faults.GossipMalformed(f"a message names {len(message.topicIDs)} topics")
         subscription = self._subscriptions.get(message.topicIDs[0])
         if subscription is None:
-            raise GossipMalformed("a message is for a topic that this node does not follow")
+            raise faults.GossipMalformed("a message is for a topic that this node does not follow")
         if len(message.data) > GOSSIP_BYTES_MAX:
-            raise GossipMalformed(f"a payload of {len(message.data)} bytes is too large")
+            raise faults.GossipMalformed(f"a payload of {len(message.data)} bytes is too large")
         if len(message.seqno) != 8 or not message.from_id:
-            raise GossipMalformed("a message has no author or number")
+            raise faults.GossipMalformed("a message has no author or number")
         if max(map(len, (message.from_id, message.key, message.signature))) > IDENTITY_BYTES_MAX:
-            raise GossipMalformed("a message's author is too long")
+            raise faults.GossipMalformed("a message's author is too long")
         return subscription
 
     def statistics(self) -> GossipStatistics:
@@ -386,7 +378,7 @@ def _parse(body: bytes) -> rpc_pb2.RPC:
     try:
         rpc.ParseFromString(body)
     except Exception as error:  # guard: protobuf's DecodeError has no stable home
-        raise GossipMalformed("an RPC is not valid protobuf") from error
+        raise faults.GossipMalformed("an RPC is not valid protobuf") from error
     items = len(rpc.publish) + len(rpc.subscriptions)
     if rpc.HasField("control"):
         control = rpc.control
@@ -396,7 +388,7 @@ def _parse(body: bytes) -> rpc_pb2.RPC:
         for wanted in (control.iwant, control.idontwant):
             items += len(wanted) + sum(len(entry.messageIDs) for entry in wanted)
     if items > RPC_ITEMS_MAX:
-        raise GossipMalformed(f"an RPC has {items} entries")
+        raise faults.GossipMalformed(f"an RPC has {items} entries")
     return rpc
 
 
@@ -418,10 +410,10 @@ async def _read_varint(reader: CreditReader, buffer: bytearray) -> int | None:
                 del buffer[: index + 1]
                 return value
         if len(buffer) >= _VARINT_BYTES_MAX:
-            raise GossipMalformed("an RPC's length is no varint of 32 bits")
+            raise faults.GossipMalformed("an RPC's length is no varint of 32 bits")
         data = await reader.receive_some()
         if not data:
             if buffer:
-                raise StreamBroken("the stream ended inside an RPC's length")
+                raise faults.StreamBroken("the stream ended inside an RPC's length")
             return None
         buffer += data

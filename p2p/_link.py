@@ -12,15 +12,8 @@ from outcry.p2p.frames import Message, encode_frame
 from outcry.p2p.limits import Limits
 from outcry.p2p.outbox import Outbox
 from outcry.p2p.peers import Peer
+from outcry.p2p.transport import streams
 from outcry.p2p.transport.dialler import RECONNECT_DELAY_MS_MIN, STABLE_MS, BackOff
-from outcry.p2p.transport.streams import (
-    STREAM_ERRORS,
-    CreditReader,
-    can_write,
-    reset,
-    send_all,
-    write_now,
-)
 from outcry.primitives.faults import RemoteFault
 
 HEARTBEAT_MS: Final = 2_000  # an idle stream carries an empty frame this often
@@ -108,7 +101,7 @@ class Link:
                 await self._run_once()
             except RemoteFault as fault:
                 self.peer.refuse(fault)
-            except STREAM_ERRORS as error:
+            except streams.STREAM_ERRORS as error:
                 self.peer.failed(error)
                 log.debug("link_lost", peer=self.peer.text, error=repr(error))
             if trio.current_time() - opened_at >= STABLE_MS / 1_000:
@@ -144,17 +137,17 @@ class Link:
         finally:
             self._writing = self._free = None
             self.peer.drop("link_lost", self._down())
-            await reset(stream)
+            await streams.reset(stream)
         if failure is not None:
             raise failure
 
     async def _watch_end(self, stream: INetStream, over: trio.Event) -> None:
         """Tell the writer when the other end goes: it never sends on this stream."""
-        reader = CreditReader(stream)
+        reader = streams.CreditReader(stream)
         try:
             while await reader.receive_some():
                 pass
-        except (RemoteFault, *STREAM_ERRORS) as error:
+        except (RemoteFault, *streams.STREAM_ERRORS) as error:
             self.peer.failed(error)
         over.set()
         self._called.set()
@@ -162,18 +155,18 @@ class Link:
     async def _reset_when_stopped(self, stream: INetStream) -> None:
         """Free a writer that waits for credit which may never come."""
         await self._stopping.wait()
-        await reset(stream)
+        await streams.reset(stream)
 
     def flush(self) -> None:
         """Send what waits in this turn, or have the link's own task do it."""
         if self._free is None or not self.outbox:
             return
-        if not can_write(self._free, self.outbox.frame_bytes):
+        if not streams.can_write(self._free, self.outbox.frame_bytes):
             self._called.set()
             return
         messages = self.outbox.take()
         frame = encode_frame(messages)
-        if not write_now(self._free, frame):
+        if not streams.write_now(self._free, frame):
             self._called.set()
         self._count(frame, messages)
 
@@ -187,8 +180,8 @@ class Link:
             messages = outbox.take()
             frame = encode_frame(messages)
             try:
-                await send_all(stream, frame)
-            except (RemoteFault, *STREAM_ERRORS) as error:
+                await streams.send_all(stream, frame)
+            except (RemoteFault, *streams.STREAM_ERRORS) as error:
                 stopped = self._stopping.is_set()
                 peer.drop("not_validator" if stopped else "link_lost", len(messages))
                 return None if stopped else error

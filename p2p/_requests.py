@@ -17,21 +17,8 @@ from libp2p.abc import INetStream
 from libp2p.custom_types import TProtocol
 from libp2p.host.basic_host import BasicHost
 
+from outcry.p2p import faults
 from outcry.p2p._budget import ANSWER_BYTES_PER_MS, Budget
-from outcry.p2p.faults import (
-    SENTENCE_BYTES_MAX,
-    NameTaken,
-    PeerFault,
-    PeerUnreachable,
-    RequestFault,
-    RequestRateExceeded,
-    RequestRefused,
-    RequestTimeout,
-    RequestTooLarge,
-    RequestUnanswered,
-    ResponseMalformed,
-    ResponseTooLarge,
-)
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
@@ -49,7 +36,7 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.rates import RateTable
 
 SERVE_MS_MAX: Final = 15_000  # reading, answering and writing one request; longer: reset
-REFUSAL_BYTES_MAX: Final = SENTENCE_BYTES_MAX + 8
+REFUSAL_BYTES_MAX: Final = faults.SENTENCE_BYTES_MAX + 8
 ANSWERED: Final = 0
 REFUSED: Final = 1
 
@@ -99,7 +86,7 @@ class Requests:
         Errors: `NameTaken`.
         """
         if protocol in self._services:
-            raise NameTaken("protocol", protocol)
+            raise faults.NameTaken("protocol", protocol)
         rates = RateTable(per_second, PEERS_MAX)
         service = _Service(protocol, handler, request_bytes_max, response_bytes_max, rates)
         self._services[protocol] = service
@@ -129,21 +116,21 @@ class Requests:
                     await send_all(stream, answer)
                 await finish(stream, reader)
                 return
-            raise RequestTimeout(SERVE_MS_MAX)
+            raise faults.RequestTimeout(SERVE_MS_MAX)
         finally:
             peer.requests -= 1
 
     async def _respond(self, reader: CreditReader, service: _Service, peer: Peer) -> bytes:
         try:
             request = await self._read_request(reader, service, peer)
-        except RequestFault as fault:
+        except faults.RequestFault as fault:
             self._refused += 1
             peer.refuse(fault)
             return _refusal(fault)
         try:
             answer = await service.handler(peer.text, request)
             if len(answer) > service.response_bytes_max:
-                raise ResponseTooLarge(len(answer), service.response_bytes_max)
+                raise faults.ResponseTooLarge(len(answer), service.response_bytes_max)
         except RemoteFault as fault:
             self._refused += 1
             log.debug("request_refused", peer=peer.text, protocol=service.name, code=fault.code)
@@ -152,20 +139,20 @@ class Requests:
             self._refused += 1
             self.contained += 1
             warn(log, "request_handler_failed", protocol=service.name, exc_info=error)
-            return _refusal(RequestUnanswered())
+            return _refusal(faults.RequestUnanswered())
         self._served += 1
         peer.sent(len(answer))
         return _RESPONSE.pack(ANSWERED, len(answer)) + answer
 
     async def _read_request(self, reader: CreditReader, service: _Service, peer: Peer) -> bytes:
         if peer.requests > self._limits.requests_per_peer_max:
-            raise RequestRateExceeded(self._limits.requests_per_peer_max, "at once")
+            raise faults.RequestRateExceeded(self._limits.requests_per_peer_max, "at once")
         if not service.rates.take(peer.text, trio.current_time()):
-            raise RequestRateExceeded(service.rates.per_second, "per second")
+            raise faults.RequestRateExceeded(service.rates.per_second, "per second")
         buffer = bytearray()
         (size,) = _LENGTH.unpack(await reader.receive_exactly(_LENGTH.size, buffer))
         if size > service.request_bytes_max:
-            raise RequestTooLarge(size, service.request_bytes_max)
+            raise faults.RequestTooLarge(size, service.request_bytes_max)
         request = await reader.receive_exactly(size, buffer)
         peer.received(size)
         return request
@@ -187,22 +174,22 @@ class Requests:
         """
         peer = self._peers.get(peer_text)
         if peer is None:
-            raise PeerUnreachable(peer_text, "it was never seen")
+            raise faults.PeerUnreachable(peer_text, "it was never seen")
         self._asked += 1
         try:
             with trio.move_on_after(deadline_ms / 1_000):
                 answer = await self._ask(peer, protocol, payload, response_bytes_max)
                 self._answered += 1
                 return answer
-            raise RequestTimeout(deadline_ms)
-        except (RequestFault, PeerUnreachable) as fault:
+            raise faults.RequestTimeout(deadline_ms)
+        except (faults.RequestFault, faults.PeerUnreachable) as fault:
             self._failed += 1
             peer.failed(fault)
             raise
-        except (PeerFault, *STREAM_ERRORS) as error:
+        except (faults.PeerFault, *STREAM_ERRORS) as error:
             self._failed += 1
             peer.failed(error)
-            raise PeerUnreachable(peer_text, f"{type(error).__name__}: {error}") from error
+            raise faults.PeerUnreachable(peer_text, f"{type(error).__name__}: {error}") from error
 
     async def _ask(
         self, peer: Peer, protocol: str, payload: bytes, response_bytes_max: int
@@ -216,17 +203,19 @@ class Requests:
             head = await reader.receive_exactly(_RESPONSE.size, buffer)
             status, size = _RESPONSE.unpack(head)
             if status not in (ANSWERED, REFUSED):
-                raise ResponseMalformed(f"status {status} is neither an answer nor a refusal")
+                raise faults.ResponseMalformed(
+                    f"status {status} is neither an answer nor a refusal"
+                )
             limit = response_bytes_max if status == ANSWERED else REFUSAL_BYTES_MAX
             if size > limit:
-                raise ResponseTooLarge(size, limit)
+                raise faults.ResponseTooLarge(size, limit)
             body = await reader.receive_exactly(size, buffer)
         finally:
             await reset(stream)
         peer.received(size)
         if status == REFUSED:
             code, _, sentence = body.decode(errors="replace").partition(" ")
-            raise RequestRefused(code, sentence)
+            raise faults.RequestRefused(code, sentence)
         return body
 
     def statistics(self) -> RequestStatistics:

@@ -23,16 +23,9 @@ from outcry.p2p.configuration import NetworkConfig
 from outcry.p2p.faults import AddressFault, HostFailed, StrangersExceeded
 from outcry.p2p.peers import Peer, PeerTable
 from outcry.p2p.statistics import NetworkStatistics, PeerStatus
+from outcry.p2p.transport import host
 from outcry.p2p.transport.dialler import Dialler
 from outcry.p2p.transport.handshakes import HandshakeLimiter
-from outcry.p2p.transport.host import (
-    ConnectionNotice,
-    check_port_is_free,
-    listening_address,
-    make_host,
-    remote_host,
-    swarm_of,
-)
 from outcry.p2p.transport.ping import Pings
 from outcry.p2p.validators import checked_validators
 from outcry.primitives.faults import LocalFault
@@ -66,8 +59,8 @@ class Network:
         self._peers = PeerTable(self._validators)
         self._conduct = Conduct(self._peers)
         limiter = HandshakeLimiter(self._peers.refuse_unknown)
-        self._host = make_host(config, limiter, self._conduct.is_host_refused)
-        self._swarm = swarm_of(self._host)
+        self._host = host.make_host(config, limiter, self._conduct.is_host_refused)
+        self._swarm = host.swarm_of(self._host)
         self.peer_id = str(self._host.get_id())
         self.address = ""
         self.validator = self._validators.get(self.peer_id)
@@ -96,7 +89,7 @@ class Network:
             config.protocol("bitswap/1.2.0"),
         )
         Pings(self._host, self._peers)
-        self._swarm.register_notifee(ConnectionNotice(self._connections_changed))
+        self._swarm.register_notifee(host.ConnectionNotice(self._connections_changed))
         self._nursery: trio.Nursery | None = None
         self._started = trio.Event()
         self._stopping = trio.Event()
@@ -329,7 +322,7 @@ class Network:
         peer.set_connections(sum(not each.is_closed for each in standing))
         if not peer.connected:
             return
-        peer.host = remote_host(connection.muxed_conn) or peer.host
+        peer.host = host.remote_host(connection.muxed_conn) or peer.host
         if self._conduct.is_refused(peer):
             await self._guard.disconnect(peer)
         surplus = self._peers.surplus(self._config.limits.strangers_max)
@@ -348,7 +341,7 @@ class Network:
         try:
             async with AsyncExitStack() as stack:
                 await stack.enter_async_context(self._host.run([listen]))
-                address = listening_address(self._host, config)
+                address = host.listening_address(self._host, config)
                 self.address = f"{address}/p2p/{self.peer_id}"
                 await stack.enter_async_context(background_trio_service(self._gossip.wire))
                 await stack.enter_async_context(background_trio_service(self._gossip.mesh))
@@ -411,7 +404,7 @@ async def open_network(config: NetworkConfig) -> AsyncIterator[Network]:
         `HostFailed` (in an exception group) when libp2p stops by itself.
     """
     if config.listen_port:
-        check_port_is_free(config.listen_host, config.listen_port)
+        host.check_port_is_free(config.listen_host, config.listen_port)
     network = Network(config)
     async with trio.open_nursery() as host_nursery:
         host_nursery.start_soon(network._run)

@@ -26,21 +26,9 @@ import apsw
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.runtime.durable import replace_file
+from outcry.storage import faults
 from outcry.storage._database import Writer
 from outcry.storage._versions import check_readable, version_of
-from outcry.storage.faults import (
-    DiskFull,
-    ExportDamaged,
-    ExportExists,
-    ExportMismatch,
-    ExportNewer,
-    ExportOversized,
-    JournalDamaged,
-    JournalInUse,
-    JournalMissing,
-    JournalNewer,
-    StorageUnusable,
-)
 from outcry.storage.journal import (
     JOURNAL_BYTES_MAX,
     KEY_BYTES_MAX,
@@ -151,9 +139,9 @@ def import_journal(
     """
     export = _read(source)
     if export.owner != owner:
-        raise ExportMismatch(source, "consensus key", export.owner)
+        raise faults.ExportMismatch(source, "consensus key", export.owner)
     if export.network != network:
-        raise ExportMismatch(source, "network", export.network)
+        raise faults.ExportMismatch(source, "network", export.network)
     with _held(path, bytes_max) as writer:
         establish_journal(writer, (owner, network))
         if owner_rows(writer):
@@ -192,12 +180,12 @@ def inspect_journal(
         `SchemaMismatch`, `SchemaOutdated`.
     """
     if not FILES.exists(path):
-        raise JournalMissing(path)
+        raise faults.JournalMissing(path)
     with _held(path, bytes_max) as writer:
         with writer.reading() as connection:
-            if version_of(connection, path, LAYOUT, JournalDamaged) is None:
-                raise JournalMissing(path)
-            check_readable(connection, path, LAYOUT, JournalDamaged)
+            if version_of(connection, path, LAYOUT, faults.JournalDamaged) is None:
+                raise faults.JournalMissing(path)
+            check_readable(connection, path, LAYOUT, faults.JournalDamaged)
         _check_owned(writer, owner, network)
         return _summary(writer)
 
@@ -209,11 +197,11 @@ def inspect_journal(
 def _held(path: Path, bytes_max: int) -> Iterator[Writer]:
     """The file at `path`, made when there is none, with every other process kept out."""
     try:
-        lock = FILES.lock(path, JournalInUse)
+        lock = FILES.lock(path, faults.JournalInUse)
     except OSError as error:
         _refuse(path, error)
     try:
-        writer = Writer(path, JournalDamaged, bytes_max, alone=True)
+        writer = Writer(path, faults.JournalDamaged, bytes_max, alone=True)
         try:
             yield writer
         finally:
@@ -226,7 +214,7 @@ def _held(path: Path, bytes_max: int) -> Iterator[Writer]:
 def _owned(path: Path, owner: bytes, network: bytes, bytes_max: int) -> Iterator[Writer]:
     """An intact journal of this owner, sealed or not, brought up to date."""
     if not FILES.exists(path):
-        raise JournalMissing(path)
+        raise faults.JournalMissing(path)
     with _held(path, bytes_max) as writer:
         establish_journal(writer, (owner, network))
         _check_owned(writer, owner, network)
@@ -236,7 +224,7 @@ def _owned(path: Path, owner: bytes, network: bytes, bytes_max: int) -> Iterator
 def _check_owned(writer: Writer, owner: bytes, network: bytes) -> None:
     """Errors: `JournalMissing`, `JournalMismatch`, `JournalDamaged`."""
     if not owner_rows(writer):
-        raise JournalMissing(writer.path)
+        raise faults.JournalMissing(writer.path)
     writer.check()
     check_owner(writer, owner, network)
 
@@ -251,7 +239,7 @@ def _contents(writer: Writer, owner: bytes, network: bytes) -> _Export:
             "SELECT coalesce(sum(length(kind) + length(key) + length(value)), 0) FROM entries"
         ).get
         if size > EXPORT_BYTES_MAX:
-            raise ExportOversized(writer.path, size, EXPORT_BYTES_MAX)
+            raise faults.ExportOversized(writer.path, size, EXPORT_BYTES_MAX)
         once: list[Any] = connection.execute(
             "SELECT kind, pruned FROM once ORDER BY kind"
         ).fetchall()
@@ -272,7 +260,7 @@ def _check_never_back(writer: Writer, export: _Export) -> None:
             edge = closed.get(kind)
             if pruned is not None and (edge is None or edge < pruned):
                 what = f"has forgotten {kind} up to {pruned.hex()}, later than the export"
-                raise JournalNewer(writer.path, what)
+                raise faults.JournalNewer(writer.path, what)
         guarded = {kind for kind, _ in marks}
         for kind, key, value in intact_entries(connection, writer.path):
             edge = closed.get(kind)
@@ -281,10 +269,10 @@ def _check_never_back(writer: Writer, export: _Export) -> None:
             found = given.get((kind, key))
             if found is None:
                 what = f"has signed {kind} {key.hex()}, which the export does not hold"
-                raise JournalNewer(writer.path, what)
+                raise faults.JournalNewer(writer.path, what)
             if found != value:
                 what = f"and the export hold two signatures for {kind} {key.hex()}"
-                raise JournalNewer(writer.path, what)
+                raise faults.JournalNewer(writer.path, what)
 
 
 def _replace(connection: apsw.Connection, export: _Export) -> None:
@@ -342,13 +330,13 @@ def _check_target(to: Path, data: bytes) -> None:
     Errors: `ExportExists`, `ExportOversized`, `StorageUnusable`.
     """
     if len(data) > EXPORT_BYTES_MAX:
-        raise ExportOversized(to, len(data), EXPORT_BYTES_MAX)
+        raise faults.ExportOversized(to, len(data), EXPORT_BYTES_MAX)
     try:
         if to.exists():
             if to.stat().st_size != len(data) or to.read_bytes() != data:
-                raise ExportExists(to)
+                raise faults.ExportExists(to)
         elif not os.access(to.parent, os.W_OK | os.X_OK):
-            raise StorageUnusable(to, f"{to.parent} is no directory, or not writable")
+            raise faults.StorageUnusable(to, f"{to.parent} is no directory, or not writable")
     except OSError as error:
         _refuse(to, error)
 
@@ -358,21 +346,21 @@ def _read(source: Path) -> _Export:
     try:
         size = source.stat().st_size
         if size > EXPORT_BYTES_MAX:
-            raise ExportDamaged(source, f"{size} bytes, at most {EXPORT_BYTES_MAX}")
+            raise faults.ExportDamaged(source, f"{size} bytes, at most {EXPORT_BYTES_MAX}")
         data = source.read_bytes()
     except OSError as error:
         _refuse(source, error)
     if not data.startswith(_FAMILY):
-        raise ExportDamaged(source, "it does not begin as an export does")
+        raise faults.ExportDamaged(source, "it does not begin as an export does")
     body, digest = data[:-_DIGEST_BYTES], data[-_DIGEST_BYTES:]
     if sha256(body).digest() != digest:
-        raise ExportDamaged(source, "bytes are missing or have changed")
+        raise faults.ExportDamaged(source, "bytes are missing or have changed")
     if not body.startswith(_FORMAT):
-        raise ExportNewer(source)
+        raise faults.ExportNewer(source)
     try:
         export = codec.decode(_Export, body[len(_FORMAT) :], bytes_max=EXPORT_BYTES_MAX)
     except (codec.Malformed, codec.Oversized) as fault:
-        raise ExportDamaged(source, fault.sentence) from None
+        raise faults.ExportDamaged(source, fault.sentence) from None
     _check_order(source, export)
     return export
 
@@ -382,18 +370,22 @@ def _check_order(source: Path, export: _Export) -> None:
     kinds = [item.kind for item in export.once]
     slots = [(item.kind, item.key) for item in export.entries]
     if not _ascends(kinds) or not _ascends(slots):
-        raise ExportDamaged(source, "entries are out of order or doubled")
+        raise faults.ExportDamaged(source, "entries are out of order or doubled")
     closed = {item.kind: item.pruned for item in export.once}
     for item in export.entries:
         edge = closed.get(item.kind)
         if edge is not None and item.key <= edge:
-            raise ExportDamaged(source, f"{item.kind} {item.key.hex()} is below what was pruned")
+            raise faults.ExportDamaged(
+                source, f"{item.kind} {item.key.hex()} is below what was pruned"
+            )
         if (
             len(item.kind.encode()) > KIND_BYTES_MAX
             or len(item.key) > KEY_BYTES_MAX
             or len(item.value) > VALUE_BYTES_MAX
         ):
-            raise ExportDamaged(source, f"an entry of {item.kind[:KIND_BYTES_MAX]} is too long")
+            raise faults.ExportDamaged(
+                source, f"an entry of {item.kind[:KIND_BYTES_MAX]} is too long"
+            )
 
 
 def _ascends(items: list[Any]) -> bool:
@@ -403,5 +395,5 @@ def _ascends(items: list[Any]) -> bool:
 def _refuse(path: Path, error: OSError) -> NoReturn:
     """An operating system's error as a fault."""
     if error.errno in (errno.ENOSPC, errno.EDQUOT):
-        raise DiskFull(path) from error
-    raise StorageUnusable(path, error.strerror or type(error).__name__) from error
+        raise faults.DiskFull(path) from error
+    raise faults.StorageUnusable(path, error.strerror or type(error).__name__) from error

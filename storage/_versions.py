@@ -17,16 +17,8 @@ from typing import Final
 
 import apsw
 
+from outcry.storage import faults
 from outcry.storage._database import Damaged, Writer, named_faults
-from outcry.storage.faults import (
-    DiskFull,
-    MigrationRefused,
-    SchemaMismatch,
-    SchemaOutdated,
-    SchemaUnreleased,
-    StorageFault,
-    StorageUnusable,
-)
 
 TOLD_EVERY_S: Final = 1.0  # while a migration works
 _STEPS: Final = 100_000  # of SQLite, between two looks at the clock
@@ -126,7 +118,7 @@ def check_readable(
     if found is None:
         raise damaged(path, "it is no file of this kind")
     if found < layout.readable:
-        raise SchemaOutdated(path)
+        raise faults.SchemaOutdated(path)
 
 
 def version_of(
@@ -147,9 +139,9 @@ def version_of(
         if found > layout.version:
             named = "opened_by" in tables
             release = connection.execute("SELECT release FROM opened_by").get if named else None
-            raise SchemaMismatch(path, release)
+            raise faults.SchemaMismatch(path, release)
     if found < layout.first:
-        raise SchemaUnreleased(path, found)
+        raise faults.SchemaUnreleased(path, found)
     return found
 
 
@@ -185,7 +177,7 @@ def _migrate(
             _sign(connection, layout)
             tell("comparing with what it held", len(steps))
             if not _is_kept(witness, before):
-                raise MigrationRefused(writer.path)
+                raise faults.MigrationRefused(writer.path)
         finally:
             connection.set_progress_handler(None)
 
@@ -194,9 +186,9 @@ def _is_kept(witness: Callable[[], object], before: object) -> bool:
     """Whether `witness` still sees the same. Errors: `DiskFull`, `StorageUnusable`."""
     try:
         return witness() == before
-    except (DiskFull, StorageUnusable):
+    except (faults.DiskFull, faults.StorageUnusable):
         raise
-    except StorageFault:
+    except faults.StorageFault:
         return False
 
 

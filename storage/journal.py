@@ -30,6 +30,7 @@ import apsw
 
 from outcry.primitives import codec
 from outcry.primitives.runtime.locking import Lock
+from outcry.storage import faults
 from outcry.storage._database import Writer
 from outcry.storage._versions import (
     RELEASE_TABLE,
@@ -39,15 +40,6 @@ from outcry.storage._versions import (
     establish,
     name_release,
     silent,
-)
-from outcry.storage.faults import (
-    EntryRefused,
-    JournalDamaged,
-    JournalExported,
-    JournalInUse,
-    JournalMismatch,
-    JournalMissing,
-    SlotTaken,
 )
 from outcry.storage.medium import FILES, Medium
 
@@ -132,17 +124,17 @@ class Journal:
             `JournalExported`, `SchemaMismatch`, `DiskFull`, `StorageUnusable`.
         """
         if not create and not medium.exists(path):
-            raise JournalMissing(path)
-        lock = medium.lock(path, JournalInUse)
+            raise faults.JournalMissing(path)
+        lock = medium.lock(path, faults.JournalInUse)
         writer: Writer | None = None
         try:
-            writer = Writer(path, JournalDamaged, bytes_max, alone=True, medium=medium)
+            writer = Writer(path, faults.JournalDamaged, bytes_max, alone=True, medium=medium)
             establish_journal(writer, (owner, network), progress)
             begun = _begin(writer, owner, network, create=create, watch=watch)
             if not begun:
                 writer.check()
                 if SEALED in check_owner(writer, owner, network):
-                    raise JournalExported(path)
+                    raise faults.JournalExported(path)
             with writer.transaction() as connection:
                 for kind in once:
                     connection.execute("INSERT OR IGNORE INTO once(kind) VALUES(?)", (kind,))
@@ -174,7 +166,7 @@ class Journal:
         with self._counted(), self._writer.transaction() as connection:
             for kind, key in deletes:
                 if kind in self._once:
-                    raise SlotTaken(kind, key, "is kept for ever and cannot be deleted")
+                    raise faults.SlotTaken(kind, key, "is kept for ever and cannot be deleted")
                 connection.execute("DELETE FROM entries WHERE kind = ? AND key = ?", (kind, key))
             for kind, key, value in entries:
                 if kind in self._once and self._is_written(connection, kind, key, value):
@@ -260,7 +252,7 @@ class Journal:
     def _counted(self) -> Iterator[None]:
         try:
             yield
-        except SlotTaken:
+        except faults.SlotTaken:
             self._slots_refused += 1
             raise
 
@@ -287,16 +279,16 @@ class Journal:
         ).fetchone()
         if row is not None:
             if self._checked(kind, *row) != value:
-                raise SlotTaken(kind, key, "was written with another value")
+                raise faults.SlotTaken(kind, key, "was written with another value")
             return True
         pruned = connection.execute("SELECT pruned FROM once WHERE kind = ?", (kind,)).get
         if pruned is not None and key <= pruned:
-            raise SlotTaken(kind, key, "was pruned and stays closed")
+            raise faults.SlotTaken(kind, key, "was pruned and stays closed")
         return False
 
     def _checked(self, kind: str, key: bytes, value: bytes, expected: bytes) -> bytes:
         if entry_sum(kind, key, value) != expected:
-            raise JournalDamaged(self._writer.path, f"entry {kind} {key.hex()} has changed")
+            raise faults.JournalDamaged(self._writer.path, f"entry {kind} {key.hex()} has changed")
         return value
 
 
@@ -340,7 +332,7 @@ def intact_entries(connection: apsw.Connection, path: Path) -> Iterator[tuple[st
     rows: Any = connection.execute("SELECT kind, key, value, sum FROM entries ORDER BY kind, key")
     for kind, key, value, expected in rows:
         if entry_sum(kind, key, value) != expected:
-            raise JournalDamaged(path, f"entry {kind} {key.hex()} has changed")
+            raise faults.JournalDamaged(path, f"entry {kind} {key.hex()} has changed")
         yield kind, key, value
 
 
@@ -353,7 +345,7 @@ def _begin(writer: Writer, owner: bytes, network: bytes, *, create: bool, watch:
         if connection.execute("SELECT count(*) FROM owner").get:
             return False
         if not create:
-            raise JournalMissing(writer.path)
+            raise faults.JournalMissing(writer.path)
         rows = [("key", owner), ("network", network), *([(WATCH, b"")] if watch else [])]
         connection.executemany("INSERT INTO owner VALUES(?, ?)", rows)
     return True
@@ -370,9 +362,9 @@ def check_owner(writer: Writer, owner: bytes, network: bytes) -> dict[str, bytes
     """The owner's table. Errors: `JournalMismatch`."""
     found = owner_rows(writer)
     if found.get("key") != owner:
-        raise JournalMismatch(writer.path, "consensus key")
+        raise faults.JournalMismatch(writer.path, "consensus key")
     if found.get("network") != network:
-        raise JournalMismatch(writer.path, "network")
+        raise faults.JournalMismatch(writer.path, "network")
     return found
 
 
@@ -380,14 +372,14 @@ def _check_sizes(
     entries: Sequence[tuple[str, bytes, bytes]], deletes: Sequence[tuple[str, bytes]]
 ) -> None:
     if len(entries) + len(deletes) > WRITE_ENTRIES_MAX:
-        raise EntryRefused("a write", len(entries) + len(deletes), WRITE_ENTRIES_MAX)
+        raise faults.EntryRefused("a write", len(entries) + len(deletes), WRITE_ENTRIES_MAX)
     for kind, key, value in entries:
         if len(kind.encode()) > KIND_BYTES_MAX:
-            raise EntryRefused("a kind", len(kind), KIND_BYTES_MAX)
+            raise faults.EntryRefused("a kind", len(kind), KIND_BYTES_MAX)
         if len(key) > KEY_BYTES_MAX:
-            raise EntryRefused("a key", len(key), KEY_BYTES_MAX)
+            raise faults.EntryRefused("a key", len(key), KEY_BYTES_MAX)
         if len(value) > VALUE_BYTES_MAX:
-            raise EntryRefused("a value", len(value), VALUE_BYTES_MAX)
+            raise faults.EntryRefused("a value", len(value), VALUE_BYTES_MAX)
 
 
 def entry_sum(kind: str, key: bytes, value: bytes) -> bytes:

@@ -25,6 +25,7 @@ from typing import Any, Final
 import apsw
 
 from outcry.primitives.runtime.durable import sync_directory
+from outcry.storage import journal
 from outcry.storage._database import Writer
 from outcry.storage.faults import (
     JournalDamaged,
@@ -32,14 +33,6 @@ from outcry.storage.faults import (
     JournalInUse,
     JournalMissing,
     StorageUnusable,
-)
-from outcry.storage.journal import (
-    SEALED,
-    WATCH,
-    check_owner,
-    entry_sum,
-    establish_journal,
-    owner_rows,
 )
 from outcry.storage.medium import FILES
 
@@ -84,14 +77,14 @@ class Succession:
             _opened(self._path, bytes_max) as present,
             _opened(self._following, bytes_max) as following,
         ):
-            establish_journal(present, (owner, network))
+            journal.establish_journal(present, (owner, network))
             present.check()
-            if SEALED in check_owner(present, owner, network):
+            if journal.SEALED in journal.check_owner(present, owner, network):
                 raise JournalExported(self._path)
-            establish_journal(following, None)
+            journal.establish_journal(following, None)
             marks = {"key": heir, "network": network, PREDECESSOR: owner}
             if watch:
-                marks[WATCH] = b""
+                marks[journal.WATCH] = b""
             with present.reading() as source, following.transaction() as target:
                 for kind in sorted(kept):
                     _copy(source, target, kind, self._path)
@@ -105,8 +98,8 @@ class Succession:
         Errors: `JournalDamaged`, `SchemaMismatch`, `StorageUnusable`.
         """
         with _opened(self._following, bytes_max) as following:
-            establish_journal(following, None)
-            found = owner_rows(following).get(PREDECESSOR)
+            journal.establish_journal(following, None)
+            found = journal.owner_rows(following).get(PREDECESSOR)
         self._settle(self._following)
         return found
 
@@ -187,7 +180,7 @@ def _copy(source: apsw.Connection, target: apsw.Connection, kind: str, path: Pat
     target.executemany("INSERT INTO once VALUES(?, ?)", once)
     rows: Any = source.execute("SELECT key, value, sum FROM entries WHERE kind = ?", (kind,))
     for key, value, expected in rows:
-        if entry_sum(kind, key, value) != expected:
+        if journal.entry_sum(kind, key, value) != expected:
             raise JournalDamaged(path, f"entry {kind} {key.hex()} has changed")
         target.execute("INSERT INTO entries VALUES(?, ?, ?, ?)", (kind, key, value, expected))
 

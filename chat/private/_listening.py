@@ -6,14 +6,7 @@ All checks come first: what raises has changed nothing.
 from contextlib import suppress
 from typing import Final
 
-from outcry.chat.faults import (
-    ChatFault,
-    ClockSkew,
-    GroupFull,
-    MalformedMessage,
-    NotPermitted,
-    Unreadable,
-)
+from outcry.chat import faults
 from outcry.chat.private import _ratchets
 from outcry.chat.private._credentials import Credentials
 from outcry.chat.private._group import CALL_MS_MIN, Call, Group, Room
@@ -56,7 +49,7 @@ class Listener:
         try:
             inside = codec.decode(Payload, content, bytes_max=CONTENT_BYTES_MAX).content
         except Malformed as fault:
-            raise MalformedMessage(fault.sentence) from None
+            raise faults.MalformedMessage(fault.sentence) from None
         if isinstance(inside, Letter):
             return self._read_letter(room, inside, time_ms, now_ms)
         return self._hear(room, inside, time_ms, now_ms)
@@ -134,14 +127,14 @@ class Listener:
             return [Undecryptable(group.id, found)] if is_new else []
         self._me.check_key(session.account, session.key, time_ms)
         if not group.belonged(session.account, room, time_ms):
-            raise NotPermitted("the author does not belong to the group")
+            raise faults.NotPermitted("the author does not belong to the group")
         plain = _ratchets.understand(session.start, speech.message)
         if plain is None:
-            raise Unreadable("the message does not belong to the session that it names")
+            raise faults.Unreadable("the message does not belong to the session that it names")
         try:
             words = codec.decode(Words, plain, bytes_max=CONTENT_BYTES_MAX)
         except Malformed as fault:
-            raise MalformedMessage(fault.sentence) from None
+            raise faults.MalformedMessage(fault.sentence) from None
         group.check_words(session.account, session.key, words)
         self._notice(room, session.account, session.key, time_ms, now_ms)
         if 0 < words.until_ms <= now_ms:
@@ -156,7 +149,7 @@ class Listener:
         events: list[Event] = []
         for one in voices.take(found) if found else ():
             if one.room in rooms:
-                with suppress(ChatFault):  # somebody made it up
+                with suppress(faults.ChatFault):  # somebody made it up
                     events += self._hear(rooms[one.room], one.speech, one.time_ms, now_ms)
         return events
 
@@ -211,13 +204,15 @@ class Listener:
         group = self._group
         self._me.check_card(group.id, card, time_ms)
         if card.time_ms > time_ms + CARD_AHEAD_MS_MAX:  # no later one would count for long
-            raise ClockSkew(card.time_ms, time_ms, CARD_AHEAD_MS_MAX)
+            raise faults.ClockSkew(card.time_ms, time_ms, CARD_AHEAD_MS_MAX)
         if card.ticket.count > group.members.get(card.account, 0):
             self._me.check_ticket(group.id, card.account, card.ticket, time_ms)
             if card.account not in group.members and len(group.members) >= ACCOUNTS_ITEMS_MAX:
-                raise GroupFull(f"{ACCOUNTS_ITEMS_MAX} accounts have been in this group already")
+                raise faults.GroupFull(
+                    f"{ACCOUNTS_ITEMS_MAX} accounts have been in this group already"
+                )
         elif not group.belonged(card.account, room, time_ms):
-            raise NotPermitted("the author did not belong to the group")
+            raise faults.NotPermitted("the author did not belong to the group")
 
 
 def room_of(network: bytes, invitation: Invitation) -> Room:

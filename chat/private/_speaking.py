@@ -6,25 +6,12 @@ from typing import Final
 import msgspec
 
 from outcry.chat.bodies import Passing, PrivateBody
-from outcry.chat.private import _ratchets
+from outcry.chat.private import _ratchets, shapes
 from outcry.chat.private._credentials import Credentials
 from outcry.chat.private._group import Group
 from outcry.chat.private._rooms import CONTENT_BYTES_MAX, Outgoing, RoomKey, inbox_of
 from outcry.chat.private._voices import Session
 from outcry.chat.private.events import Said
-from outcry.chat.private.shapes import (
-    Advance,
-    Card,
-    Invitation,
-    Keys,
-    Letter,
-    Note,
-    Payload,
-    Slot,
-    Speech,
-    Words,
-    id_of,
-)
 from outcry.primitives import codec
 
 PASSING_MS: Final = 60_000  # so long nodes keep that somebody is writing
@@ -56,7 +43,7 @@ class Speaker:
             until_ms, heads = now_ms + PASSING_MS, []
         elif read_ms and not until_ms:
             until_ms = now_ms + UNREAD_MS_MAX
-        words = Words(self._me.key.public, now_ms, until_ms, read_ms, heads, body)
+        words = shapes.Words(self._me.key.public, now_ms, until_ms, read_ms, heads, body)
         group.check_words(self._me.account, self._me.key.public, words)
         if until_ms and not is_passing:
             found, outgoing = self._write(words, self.devices(now_ms), now_ms, until_ms)
@@ -66,18 +53,20 @@ class Speaker:
 
     def leave(self, now_ms: int) -> Outgoing:
         """That this account goes: for all to see, since it may not know all of them yet."""
-        return self._cover(Letter(self.card(now_ms, leaves=True), [], [], b""))
+        return self._cover(shapes.Letter(self.card(now_ms, leaves=True), [], [], b""))
 
     def greet(self, lacks: list[bytes], now_ms: int) -> Outgoing:
         """Hello, and a question for the keys of the sessions that it `lacks`."""
-        return self._cover(Letter(self.card(now_ms), lacks, [], b""))
+        return self._cover(shapes.Letter(self.card(now_ms), lacks, [], b""))
 
     def tell(self, session: bytes, device: bytes, now_ms: int) -> list[Outgoing]:
         """The keys of a session, for a device that lacks them."""
         speaking = self._group.voices.speaking
         if speaking is not None and speaking.session == session:
             speaking.told.add(device)
-        return self._write(Keys(self._group.voices.sessions[session].start), [device], now_ms)[1]
+        return self._write(
+            shapes.Keys(self._group.voices.sessions[session].start), [device], now_ms
+        )[1]
 
     def devices(self, now_ms: int) -> list[bytes]:
         """The other devices that may read what is said now."""
@@ -99,14 +88,14 @@ class Speaker:
             and self._me.authorize(call.account, device, now_ms) is not False
         ][:AHEAD_ITEMS_MAX]
 
-    def _speak(self, words: Words, now_ms: int) -> tuple[bytes, list[Outgoing]]:
+    def _speak(self, words: shapes.Words, now_ms: int) -> tuple[bytes, list[Outgoing]]:
         """The id of a message to all, and what goes out: before it the keys, to whom lacks them."""
         voices, devices, awaited = self._group.voices, self.devices(now_ms), self._awaited(now_ms)
         author = Session(self._me.account, self._me.key.public, b"", self._group.accounts)
         speaking = voices.session_for(self._me.network, author, devices, awaited, now_ms)
         outgoing: list[Outgoing] = []
         if untold := [device for device in devices if device not in speaking.told]:
-            keys = Keys(voices.sessions[speaking.session].start)
+            keys = shapes.Keys(voices.sessions[speaking.session].start)
             outgoing = self._write(keys, untold, now_ms)[1]
             speaking.told.update(untold)
         for device in awaited:
@@ -114,48 +103,52 @@ class Speaker:
                 outgoing.append(self._advance(voices.sessions[speaking.session], device, now_ms))
                 speaking.ahead.add(device)
         speech = voices.say(codec.encode(words))
-        return id_of(speech.message), [*outgoing, self._cover(speech, words.until_ms)]
+        return shapes.id_of(speech.message), [*outgoing, self._cover(speech, words.until_ms)]
 
     def _advance(self, session: Session, device: bytes, now_ms: int) -> Outgoing:
         """The keys of a session, for a device that is still to come."""
         me = self._me
-        keys = Advance(self._group.id, session.start, me.account, me.key.public, bytes(64))
+        keys = shapes.Advance(self._group.id, session.start, me.account, me.key.public, bytes(64))
         return mail(me, keys, device, now_ms)
 
     def _write(
         self,
-        content: Keys | Words,
+        content: shapes.Keys | shapes.Words,
         devices: Iterable[bytes],
         now_ms: int,
         until_ms: int = 0,
     ) -> tuple[bytes, list[Outgoing]]:
         """The id of a letter's content, and as many letters as it takes for these devices."""
-        sealed, slots = self._group.post.write(Note(content), devices)
-        letters = _packed(Letter(self.card(now_ms), [], [], sealed), slots)
-        return id_of(sealed), [self._cover(letter, until_ms) for letter in letters]
+        sealed, slots = self._group.post.write(shapes.Note(content), devices)
+        letters = _packed(shapes.Letter(self.card(now_ms), [], [], sealed), slots)
+        return shapes.id_of(sealed), [self._cover(letter, until_ms) for letter in letters]
 
-    def _cover(self, content: Letter | Speech, until_ms: int = 0) -> Outgoing:
+    def _cover(self, content: shapes.Letter | shapes.Speech, until_ms: int = 0) -> Outgoing:
         room = RoomKey(self._me.network, self._group.room.seed)
-        return room.cover(codec.encode(Payload(content)), until_ms)
+        return room.cover(codec.encode(shapes.Payload(content)), until_ms)
 
-    def card(self, now_ms: int, *, leaves: bool = False) -> Card:
+    def card(self, now_ms: int, *, leaves: bool = False) -> shapes.Card:
         """This device, for others."""
         me, group = self._me, self._group
         keys = _ratchets.public_keys(group.post.identity)
-        card = Card(me.account, me.key.public, *keys, now_ms, leaves, group.ticket, bytes(64))
+        card = shapes.Card(
+            me.account, me.key.public, *keys, now_ms, leaves, group.ticket, bytes(64)
+        )
         return me.sign_card(group.id, card)
 
 
-def mail(me: Credentials, letter: Invitation | Advance, device: bytes, now_ms: int) -> Outgoing:
+def mail(
+    me: Credentials, letter: shapes.Invitation | shapes.Advance, device: bytes, now_ms: int
+) -> Outgoing:
     """Something for the inbox of a device, by its chat key."""
     inbox = inbox_of(me.network, device)
     return inbox.cover(me.seal(letter, device), now_ms + INVITATION_MS_MAX)
 
 
-def _packed(letter: Letter, slots: Sequence[Slot]) -> Iterator[Letter]:
+def _packed(letter: shapes.Letter, slots: Sequence[shapes.Slot]) -> Iterator[shapes.Letter]:
     """The letter as often as it takes for all slots, each time with as many as fit."""
-    free = CONTENT_BYTES_MAX - len(codec.encode(Payload(letter))) - _SLOTS_HEADER_BYTES
-    batch: list[Slot] = []
+    free = CONTENT_BYTES_MAX - len(codec.encode(shapes.Payload(letter))) - _SLOTS_HEADER_BYTES
+    batch: list[shapes.Slot] = []
     used = 0
     for slot in slots:
         size = len(codec.encode(slot))

@@ -24,16 +24,7 @@ from outcry.cli._options import (
 )
 from outcry.cli._output import check_target, instant, say
 from outcry.cli._who import shown_account
-from outcry.cli.export.ledger import (
-    Entry,
-    chain_entries,
-    forgotten_until,
-    margin_entries,
-    newest_first,
-    own_trades,
-    pool_entries,
-    private_trades,
-)
+from outcry.cli.export import ledger
 from outcry.primitives.text.times import read_time
 
 if TYPE_CHECKING:
@@ -169,35 +160,39 @@ def _moment(text: str, zone: tzinfo) -> int:
 
 async def _entries(
     stack: AsyncExitStack, viewer: "Viewer", accounts: "list[AccountView]", evm: list[str]
-) -> AsyncIterator[Entry]:
+) -> AsyncIterator[ledger.Entry]:
     """All entries of these accounts, newest first."""
     from outcry.client.evm.moves import chain_moves
 
     known = {bytes.fromhex(item.address[2:]): str(item.subaccount) for item in accounts}
     streams = [
-        own_trades(viewer, address, account, market)
+        ledger.own_trades(viewer, address, account, market)
         for address, account in known.items()
         for market in viewer.symbols()
     ]
-    streams += [private_trades(viewer, address, account) for address, account in known.items()]
+    streams += [
+        ledger.private_trades(viewer, address, account) for address, account in known.items()
+    ]
     if viewer.perpetuals.symbols():
-        streams += [margin_entries(viewer, address, account) for address, account in known.items()]
+        streams += [
+            ledger.margin_entries(viewer, address, account) for address, account in known.items()
+        ]
     if viewer.genesis.exchange.pays_notes and known:
-        streams.append(pool_entries(viewer, known))
+        streams.append(ledger.pool_entries(viewer, known))
     if evm and known:
         given = await viewer.account_withdrawals_to_others(next(iter(known)))
         places = [(item.rollup, item.index) for item in given]
         moves = await stack.enter_async_context(
             chain_moves(evm, viewer.genesis, list(known), places)
         )
-        streams.append(chain_entries(viewer, moves, known))
-    return newest_first(streams)
+        streams.append(ledger.chain_entries(viewer, moves, known))
+    return ledger.newest_first(streams)
 
 
 async def _warn_forgotten(viewer: "Viewer", span: Span) -> None:
     """Warn if the node's history begins later than the span."""
     for market in viewer.symbols() + viewer.perpetuals.symbols():
-        since_ms = await forgotten_until(viewer, market)
+        since_ms = await ledger.forgotten_until(viewer, market)
         if since_ms is not None and since_ms > span.start_ms:
             say(
                 f"warning: this node has no trades of {market} before {instant(since_ms)}; for "
@@ -231,7 +226,7 @@ class _Table:
         if not as_json:
             self._writer.writerow(COLUMNS)
 
-    def add(self, entry: Entry) -> None:
+    def add(self, entry: ledger.Entry) -> None:
         told = {name.replace("_", " "): value for name, value in asdict(entry).items()}
         moment = datetime.fromtimestamp(told.pop("time ms") / 1_000, self._zone)
         offset = f"{moment:%z}"

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, cast
 
 import trio
 
+from outcry.client import faults
 from outcry.client.envelopes.meanings import meaning
 from outcry.client.envelopes.refusals import (
     FUNDS,
@@ -22,14 +23,6 @@ from outcry.client.envelopes.refusals import (
 )
 from outcry.client.envelopes.renewal import Renewing
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
-from outcry.client.faults import (
-    ClientFault,
-    NodeMisbehaved,
-    NodeUnreachable,
-    NotExecuted,
-    OrderRejected,
-    RefusedByNode,
-)
 from outcry.client.transport.polling import poll
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.types.actions import Action
@@ -86,7 +79,7 @@ class Outcomes(Renewing):
                 sent = self._submitter.lately.find(identity)
                 if found.code == KEY and sent is not None and not self.acts_for_others:
                     advice = authorizing(sent.actions, self.key)
-                raise RefusedByNode(found.code, f"refused when its turn came: {why}", advice)
+                raise faults.RefusedByNode(found.code, f"refused when its turn came: {why}", advice)
 
     async def _ended(self, identity: bytes, deadline_s: float) -> EnvelopeView:
         """An envelope that has had its turn. Errors: `NotExecuted`."""
@@ -99,11 +92,11 @@ class Outcomes(Renewing):
                 spread_at = trio.current_time() + SPREAD_AFTER_S
             try:
                 found = await self.envelope(identity)
-            except NodeUnreachable:
+            except faults.NodeUnreachable:
                 state = "unknown, as no node answers"
                 return None
-            except (NodeMisbehaved, RefusedByNode) as fault:
-                if isinstance(fault, NodeMisbehaved) or fault.status == _TOO_MANY:
+            except (faults.NodeMisbehaved, faults.RefusedByNode) as fault:
+                if isinstance(fault, faults.NodeMisbehaved) or fault.status == _TOO_MANY:
                     state = f"unknown, as the node does not tell ({fault.code})"
                 elif fault.status != _NOT_FOUND:
                     raise
@@ -113,7 +106,7 @@ class Outcomes(Renewing):
 
         found = await poll(ask, max(deadline_s, 0))
         if found is None:
-            raise NotExecuted(identity, state)
+            raise faults.NotExecuted(identity, state)
         return found
 
     @staticmethod
@@ -122,7 +115,7 @@ class Outcomes(Renewing):
         for position, code in executed.rejections:
             why, advice = meaning(code)
             which = "" if actions == 1 else f"action {position + 1} was "
-            raise RefusedByNode(code, f"{which}refused when its turn came: {why}", advice)
+            raise faults.RefusedByNode(code, f"{which}refused when its turn came: {why}", advice)
 
     async def placed_by(self, identity: bytes) -> list[OrderView]:
         """The orders that an executed envelope placed."""
@@ -130,18 +123,20 @@ class Outcomes(Renewing):
         found = await self.account_orders(self.address, closed=True)
         return [order for order in reversed(found) if order.envelope == wanted]
 
-    async def _rejection(self, identity: bytes, done: EnvelopeView, count: int) -> OrderRejected:
+    async def _rejection(
+        self, identity: bytes, done: EnvelopeView, count: int
+    ) -> faults.OrderRejected:
         """Why the first refused of `count` actions was, as far as it is known here which it is."""
         position, code = done.rejections[0]
         sent = self._submitter.lately.find(self._submitter.lately.newest(identity))
         actions = sent.actions if sent else ()
         why, advice = meaning(code)
         if position < len(actions):
-            with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(ClientFault):
+            with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(faults.ClientFault):
                 why, advice = await self._explained(actions[position], code)
         which = "" if 1 in (count, len(actions)) else f"action {position + 1} was "
         told = f"{which}refused when its turn came: {why}"
-        return OrderRejected(code, told, advice, done.rejections)
+        return faults.OrderRejected(code, told, advice, done.rejections)
 
     async def _explained(self, action: Action, code: str) -> tuple[str, str]:
         """Why an action was refused, and the command that helps."""

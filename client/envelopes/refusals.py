@@ -12,6 +12,7 @@ from outcry.client import amounts
 from outcry.client.envelopes.meanings import meaning
 from outcry.client.markets.known_markets import KnownMarkets
 from outcry.exchange.admission import scope_needed
+from outcry.exchange.types import faults
 from outcry.exchange.types.actions import (
     Action,
     AllOrNone,
@@ -27,27 +28,21 @@ from outcry.exchange.types.actions import (
     Twap,
     Withdraw,
 )
-from outcry.exchange.types.faults import (
-    DuplicateClientId,
-    InsufficientFunds,
-    KeyNotAuthorized,
-    NoLiquidity,
-    NotFillable,
-    TooManyOrders,
-    UnknownOrder,
-    WouldMatch,
-)
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.scopes import Scope
 from outcry.features.notes.types.actions import Shield
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate
 from outcry.features.staking.types.actions import TopUp
 
-FUNDS, KEY = InsufficientFunds.code, KeyNotAuthorized.code
+FUNDS, KEY = faults.InsufficientFunds.code, faults.KeyNotAuthorized.code
 
 _HOLD_AN_ORDER = (AllOrNone, Backstop, Iceberg, Isolate, Offer, Participate, PlaceUntil, Twap)
-_SEE_THE_BOOK = frozenset({WouldMatch.code, NotFillable.code, NoLiquidity.code})
-_SEE_ORDERS = frozenset({DuplicateClientId.code, TooManyOrders.code, UnknownOrder.code})
+_SEE_THE_BOOK = frozenset(
+    {faults.WouldMatch.code, faults.NotFillable.code, faults.NoLiquidity.code}
+)
+_SEE_ORDERS = frozenset(
+    {faults.DuplicateClientId.code, faults.TooManyOrders.code, faults.UnknownOrder.code}
+)
 
 
 class Need(NamedTuple):

@@ -15,18 +15,11 @@ import msgspec
 import trio
 
 from outcry.answers.accounts import KeyView
+from outcry.client import faults
 from outcry.client._logs import get_logger
 from outcry.client.envelopes.nonces import FENCE_NONCES, Nonces
 from outcry.client.envelopes.sealing import Seals
 from outcry.client.envelopes.sent import Sent, SentLately
-from outcry.client.faults import (
-    NodeMisbehaved,
-    NodeUnreachable,
-    OutcomeUnknown,
-    ReceiptInvalid,
-    RefusedByNode,
-    Unanswered,
-)
 from outcry.client.genesis import check_receivers
 from outcry.client.transport.http import BUSY, Nodes
 from outcry.client.views import AccountView, EnvelopeView, Status
@@ -153,7 +146,7 @@ class Submitter:
             self._note(wire, actions, lifetime_blocks, nonce, instead_of)
             try:
                 return replace(await self.deliver(wire, last_valid), actions=len(actions))
-            except RefusedByNode as fault:
+            except faults.RefusedByNode as fault:
                 if fault.code == _BAD_SEAL and seals is not None and group is not None:
                     seals.forget(group)
                 is_final = fault.code not in curable or fault.repeated
@@ -228,7 +221,7 @@ class Submitter:
             log.info("signing_again", code=NONCE_USED, nonce=sent.nonce)
             try:
                 return (await sent.by.submit(sent.actions, sent.lifetime_blocks, sent)).id
-            except RefusedByNode:
+            except faults.RefusedByNode:
                 sent.successor = b""  # there is none, for certain
                 raise
 
@@ -251,40 +244,40 @@ class Submitter:
         identity = envelope_id(wire, self._network)
         try:
             answer = await self._nodes.post("/v1/envelopes", {"envelope": "0x" + wire.hex()})
-        except Unanswered as fault:
+        except faults.Unanswered as fault:
             return await self._find(identity, last_valid, fault.reason)
-        except RefusedByNode as fault:
+        except faults.RefusedByNode as fault:
             if not fault.repeated:
                 raise
             # The first attempt may have been taken, and this be its echo.
             return await self._find(identity, last_valid, fault.sentence)
         try:
             told = answer.read(dict[str, Any])
-        except NodeMisbehaved as fault:
+        except faults.NodeMisbehaved as fault:
             fault.envelope = identity
             raise
         receipt = self._checked(told, identity, answer.endpoint)
         self.sent += 1
         return Submission(identity, last_valid, receipt)
 
-    async def deliver_many(self, wires: Sequence[bytes]) -> list[Submission | RefusedByNode]:
+    async def deliver_many(self, wires: Sequence[bytes]) -> list[Submission | faults.RefusedByNode]:
         """Send signed envelopes in few requests: per envelope, in order, what a node said.
 
         Those for which a busy network has no room are sent again, before any later ones.
         Errors: `NodeUnreachable`; `Unanswered`, then send the same bytes again.
         """
-        told: dict[int, Submission | RefusedByNode] = {}
+        told: dict[int, Submission | faults.RefusedByNode] = {}
         waiting = list(range(len(wires)))
         until, repeated = self._nodes.busy_until(), False
         while waiting:
             pack = waiting[:WIRES_PER_REQUEST_ITEMS_MAX]
             try:
                 found, again = await self._deliver_pack([wires[place] for place in pack], until)
-            except NodeUnreachable as fault:
+            except faults.NodeUnreachable as fault:
                 if repeated or any(isinstance(item, Submission) for item in told.values()):
-                    raise Unanswered(str(fault)) from None
+                    raise faults.Unanswered(str(fault)) from None
                 raise
-            except RefusedByNode as fault:
+            except faults.RefusedByNode as fault:
                 if fault.code not in BUSY:
                     raise
                 found, again = [fault] * len(pack), fault.repeated
@@ -292,25 +285,25 @@ class Submitter:
             busy = {
                 place: item
                 for place, item in zip(pack, found, strict=True)
-                if isinstance(item, RefusedByNode) and item.code in BUSY
+                if isinstance(item, faults.RefusedByNode) and item.code in BUSY
             }
             waiting[: len(pack)] = busy
             repeated = bool(busy) and (repeated or again)
             if busy and not await self._nodes.wait_busy(first := busy[waiting[0]], until):
                 if repeated:  # the node that did not answer may have taken what this one refuses
-                    raise Unanswered(first.sentence)
+                    raise faults.Unanswered(first.sentence)
                 return [told.get(place, first) for place in range(len(wires))]
         return [told[place] for place in range(len(wires))]
 
     async def _deliver_pack(
         self, wires: Sequence[bytes], busy_until: float
-    ) -> tuple[list[Submission | RefusedByNode], bool]:
+    ) -> tuple[list[Submission | faults.RefusedByNode], bool]:
         """What a node said of each, and whether another one may have taken them before."""
         body = {"envelopes": ["0x" + wire.hex() for wire in wires]}
         answer = await self._nodes.post("/v1/envelopes", body, busy_until=busy_until)
         results = answer.read(_Receipts).results
         if len(results) != len(wires):
-            raise ReceiptInvalid(answer.endpoint, f"is for {len(results)} of {len(wires)}")
+            raise faults.ReceiptInvalid(answer.endpoint, f"is for {len(results)} of {len(wires)}")
         pairs = zip(wires, results, strict=True)
         return [self._result(wire, result, answer.endpoint) for wire, result in pairs], (
             answer.repeated
@@ -360,7 +353,7 @@ class Submitter:
         """The exchange's next nonce of our key; 0 for a key or account that it does not know."""
         try:
             account = await self._nodes.get(_path(self.holder), AccountView)
-        except RefusedByNode as fault:
+        except faults.RefusedByNode as fault:
             if fault.status != _NOT_FOUND:
                 raise
             return 0
@@ -393,18 +386,18 @@ class Submitter:
                 await trio.sleep(FIND_PAUSE_S)
                 try:
                     await self._nodes.get(_envelope(identity), EnvelopeView)
-                except (RefusedByNode, NodeUnreachable, NodeMisbehaved):
+                except (faults.RefusedByNode, faults.NodeUnreachable, faults.NodeMisbehaved):
                     continue  # whatever is wrong with the question says nothing about the envelope
                 return Submission(identity, last_valid, None)
-        raise OutcomeUnknown(identity, reason)
+        raise faults.OutcomeUnknown(identity, reason)
 
     def _result(
         self, wire: bytes, result: dict[str, Any], endpoint: str
-    ) -> Submission | RefusedByNode:
+    ) -> Submission | faults.RefusedByNode:
         error = result.get("error")
         if isinstance(error, dict):
             code, message, advice = (str(error.get(n, "")) for n in ("code", "message", "next"))
-            return RefusedByNode(code, message, advice)
+            return faults.RefusedByNode(code, message, advice)
         identity = envelope_id(wire, self._network)
         receipt = self._checked(result, identity, endpoint)
         self.sent += 1
@@ -416,11 +409,11 @@ class Submitter:
         try:
             receipt = document.parse(Receipt, told.get("receipt", told))
         except Malformed:
-            raise ReceiptInvalid(endpoint, "is not one", identity) from None
+            raise faults.ReceiptInvalid(endpoint, "is not one", identity) from None
         if receipt.envelope != identity:
-            raise ReceiptInvalid(endpoint, "is for another envelope", identity)
+            raise faults.ReceiptInvalid(endpoint, "is for another envelope", identity)
         if not check_receipt(receipt, self._network):
-            raise ReceiptInvalid(endpoint, "has a wrong signature", identity)
+            raise faults.ReceiptInvalid(endpoint, "has a wrong signature", identity)
         return receipt
 
 

@@ -16,17 +16,10 @@ from typing import Any
 
 import trio
 
+from outcry.client import faults
 from outcry.client._logs import get_logger
 from outcry.client.evm.pending import Note
 from outcry.client.evm.rpc import SEND, Rpc, integer
-from outcry.client.faults import (
-    ChainRefused,
-    ChainUnreachable,
-    ClientFault,
-    NodeMisbehaved,
-    Replaced,
-    Unmined,
-)
 from outcry.client.wallet import Wallet
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.refusals import is_nonce_taken
@@ -162,7 +155,7 @@ class Sending:
                         continue
                     # One that was signed for the same before may have been mined just now.
                 return note
-        raise ChainRefused(
+        raise faults.ChainRefused(
             "another program sends transactions with the same key; stop it, then repeat this"
         )
 
@@ -197,7 +190,7 @@ class Sending:
         """
         try:
             await self._rpc.call(SEND, "0x" + raw.hex())
-        except (ChainUnreachable, ChainRefused) as fault:
+        except (faults.ChainUnreachable, faults.ChainRefused) as fault:
             if fault.may_have_arrived or await self._is_known([keccak(raw)]):
                 log.info("transaction_may_have_arrived", fault=fault.sentence)
                 return
@@ -218,7 +211,7 @@ class Sending:
             await self._offer(note.signed[-1])
         except _NonceTaken:
             return False  # it was mined, or another one was
-        except ChainRefused:
+        except faults.ChainRefused:
             return True
         return False
 
@@ -234,14 +227,14 @@ class Sending:
                 free_at = now
             elif now > free_at + REPLACED_S and await self._is_replaced(note):
                 self._notes.end(note)
-                raise Replaced(note.hashes[0])
+                raise faults.Replaced(note.hashes[0])
             if now > offer_at:
                 await self._offer_again(note)
                 offer_at = now + OFFER_AGAIN_S
             await trio.sleep(pause)
             pause = min(2 * pause, RECEIPT_POLL_S_MAX)
         is_noted = self._notes.is_written(note)
-        raise Unmined(note.hashes[0], RECEIPT_DEADLINE_S, is_noted=is_noted)
+        raise faults.Unmined(note.hashes[0], RECEIPT_DEADLINE_S, is_noted=is_noted)
 
     async def _receipt(self, note: Note) -> Done | None:
         self._notes.catch_up(note)
@@ -282,7 +275,7 @@ class Sending:
             if has_risen and len(note.signed) < SIGNED_ITEMS_MAX:
                 self._notes.add(note, await self._sign({**fields, **await self._fees(fields)}))
             await self._offer(note.signed[-1])
-        except (_NonceTaken, ClientFault) as fault:
+        except (_NonceTaken, faults.ClientFault) as fault:
             log.info("transaction_not_repeated", fault=str(fault))
 
     async def _fees(self, before: dict[str, Any] | None = None) -> dict[str, int]:
@@ -293,7 +286,7 @@ class Sending:
         block = await self._rpc.call("eth_getBlockByNumber", "latest", False)
         base = integer(block.get("baseFeePerGas") if isinstance(block, dict) else None)
         if base + tip > FEE_WEI_MAX:
-            raise ChainRefused(
+            raise faults.ChainRefused(
                 f"gas costs {base + tip} wei, more than the {FEE_WEI_MAX} that are paid; repeat "
                 "this when the chain is less busy"
             )
@@ -334,7 +327,7 @@ def _numbers(told: Iterable[Any]) -> list[int]:
     for value in told:
         try:
             found.append(integer(value))
-        except NodeMisbehaved:
+        except faults.NodeMisbehaved:
             continue
     return found
 

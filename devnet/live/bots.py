@@ -11,15 +11,7 @@ import trio
 from outcry.client import ClientFault, Grid, Trader
 from outcry.devnet.live.quoting import Quote, limit_taken, lots_worth, quotes, side_taken, takings
 from outcry.devnet.outcomes import Outcomes
-from outcry.exchange.types.actions import (
-    CancelAfter,
-    CancelAll,
-    Fence,
-    Lifetime,
-    Place,
-    SelfTrade,
-    Side,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import Market
 
 UPDATE_S = 1.0  # between two renewals of the maker's quotes
@@ -48,9 +40,11 @@ class Bot:
         units = int(tokens * 10**self._grid.quote.decimals)
         return lots_worth(units, self._price(), self._market)
 
-    def _order(self, side: Side, price: int, size: int, lifetime: Lifetime) -> Place:
-        mode = SelfTrade.CANCEL_RESTING
-        return Place(self._grid.market, side, price, size, lifetime, mode, "")
+    def _order(
+        self, side: actions.Side, price: int, size: int, lifetime: actions.Lifetime
+    ) -> actions.Place:
+        mode = actions.SelfTrade.CANCEL_RESTING
+        return actions.Place(self._grid.market, side, price, size, lifetime, mode, "")
 
 
 class Maker(Bot):
@@ -103,13 +97,13 @@ class Maker(Bot):
         except ClientFault as fault:
             self.outcomes.fail(fault)
             return
-        orders = [self._order(*offer, Lifetime.POST_ONLY) for offer in offers]
-        await self.outcomes.act(self._trader, [CancelAll(self._grid.market), *orders])
+        orders = [self._order(*offer, actions.Lifetime.POST_ONLY) for offer in offers]
+        await self.outcomes.act(self._trader, [actions.CancelAll(self._grid.market), *orders])
 
     async def _leave(self) -> None:
         """Quotes may still be under way: a fence stops them, too."""
         try:
-            await self.outcomes.act(self._trader, [Fence(), CancelAfter(0)])
+            await self.outcomes.act(self._trader, [actions.Fence(), actions.CancelAfter(0)])
             await self.look()
         except ClientFault:
             return  # the dead man's switch does it
@@ -130,7 +124,7 @@ class Taker(Bot):
             if order is not None:
                 await self.outcomes.act(self._trader, [order])
 
-    async def _wanted(self, tokens: float, coin: float) -> Place | None:
+    async def _wanted(self, tokens: float, coin: float) -> actions.Place | None:
         """The next order, if the book offers anything. Errors: those of `Trader.book`."""
         book = await self._trader.book(self._grid.symbol, 1)
         bid, ask = (side[0][0] if side else None for side in (book.bids, book.asks))
@@ -138,4 +132,4 @@ class Taker(Bot):
         side = side_taken(coin, price, bid, ask)
         if side is None:
             return None
-        return self._order(side, limit_taken(side, price), self._lots(tokens), Lifetime.IOC)
+        return self._order(side, limit_taken(side, price), self._lots(tokens), actions.Lifetime.IOC)

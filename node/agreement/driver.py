@@ -12,28 +12,7 @@ from dataclasses import dataclass
 import structlog
 import trio
 
-from outcry.consensus import (
-    SENDERS_FAULTS,
-    Broadcast,
-    ChainArrived,
-    CheckpointReached,
-    DoubleSeen,
-    Effect,
-    EnvelopesSeen,
-    EpochStarted,
-    Event,
-    FetchChain,
-    FetchEnvelopes,
-    Finalized,
-    Persist,
-    Received,
-    Replica,
-    Send,
-    Slot,
-    Tick,
-    WatchBegan,
-    WatchEnded,
-)
+from outcry import consensus
 from outcry.consensus.faults import DoppelgangerSeen
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.flush import JournalWrite, PendingWrites, perform
@@ -84,14 +63,14 @@ class Driver:
 
     def __init__(
         self,
-        replica: Replica,
+        replica: consensus.Replica,
         journal: Journal | None,
         network: Network,
         *,
-        fetch_envelopes: Callable[[FetchEnvelopes], None],
-        fetch_chain: Callable[[FetchChain], None],
-        checkpoint: Callable[[CheckpointReached], None],
-        epoch_started: Callable[[EpochStarted], None],
+        fetch_envelopes: Callable[[consensus.FetchEnvelopes], None],
+        fetch_chain: Callable[[consensus.FetchChain], None],
+        checkpoint: Callable[[consensus.CheckpointReached], None],
+        epoch_started: Callable[[consensus.EpochStarted], None],
         clock: Clock | None = None,
     ) -> None:
         self._replica = replica
@@ -101,7 +80,7 @@ class Driver:
         self._fetch_chain = fetch_chain
         self._checkpoint = checkpoint
         self._epoch_started = epoch_started
-        self._inbox: deque[Event] = deque()
+        self._inbox: deque[consensus.Event] = deque()
         self._pending = PendingWrites()
         self._thread = trio.CapacityLimiter(1)  # nobody else's work delays the journal
         self._durable = 0
@@ -112,20 +91,20 @@ class Driver:
         self._refusals = Repeated("refused", logger=log)
         self._counts = {"events": 0, "flushes": 0, "refused": 0}
         self._flush_ms_last = self._flush_ms_max = self._flush_ms_total = 0.0
-        send, receive = trio.open_memory_channel[Finalized](UNEXECUTED_BLOCKS_MAX)
+        send, receive = trio.open_memory_channel[consensus.Finalized](UNEXECUTED_BLOCKS_MAX)
         self._commit_sender = send
-        self.commits: trio.MemoryReceiveChannel[Finalized] = receive
+        self.commits: trio.MemoryReceiveChannel[consensus.Finalized] = receive
 
     def now_ms(self) -> int:
         """Wall-clock milliseconds that never step back while this process lives."""
         return self._clock.now_ms()
 
-    def post(self, event: Event) -> None:
+    def post(self, event: consensus.Event) -> None:
         """Hand over an event of this node itself; those are few and never wait."""
         self._inbox.append(event)
         self._wake.set()
 
-    def offer(self, event: Received) -> bool:
+    def offer(self, event: consensus.Received) -> bool:
         """Hand over a message of a validator; False when the inbox is full."""
         if len(self._inbox) >= INBOX_EVENTS_MAX:
             return False
@@ -148,7 +127,7 @@ class Driver:
         if self._journal is not None:
             self._pending.arrived(arrived)
         names = tuple(name for name, _ in arrived)
-        self.post(EnvelopesSeen(names, tuple(shut), later))
+        self.post(consensus.EnvelopesSeen(names, tuple(shut), later))
 
     def resume_envelopes(self, entries: Mapping[bytes, bytes]) -> list[bytes]:
         """The envelopes among the journal's entries, oldest first; before `run`.
@@ -170,7 +149,7 @@ class Driver:
         if self._journal is not None:
             self._pending.finished(names)
 
-    async def run(self, first: list[Effect]) -> None:
+    async def run(self, first: list[consensus.Effect]) -> None:
         """Work until cancelled. `first` are the effects of `Replica.resume`."""
         try:
             await self._flush(first)
@@ -185,13 +164,13 @@ class Driver:
 
     async def _step(self) -> None:
         await self._wait()
-        effects: list[Effect] = []
+        effects: list[consensus.Effect] = []
         now_ms = self.now_ms()
         if not self._clock.is_virtual:
             self._replica.slow_down(self._pace.pause_ms())
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
             effects += self._handle(self._inbox.popleft(), now_ms)
-        effects += self._handle(Tick(), now_ms)
+        effects += self._handle(consensus.Tick(), now_ms)
         self._refusals.tell_due()
         await self._flush(effects)
 
@@ -204,21 +183,21 @@ class Driver:
         pause_ms = min(self._replica.wake_ms() - self.now_ms(), IDLE_MS_MAX)
         await self._clock.wait(self._wake, pause_ms)
 
-    def _handle(self, event: Event, now_ms: int) -> list[Effect]:
+    def _handle(self, event: consensus.Event, now_ms: int) -> list[consensus.Effect]:
         self._counts["events"] += 1
         try:
             return self._replica.handle(event, now_ms)
-        except SENDERS_FAULTS as fault:
+        except consensus.SENDERS_FAULTS as fault:
             self._counts["refused"] += 1
-            who = event.sender if isinstance(event, Received) else None
-            if isinstance(event, Received | ChainArrived):
+            who = event.sender if isinstance(event, consensus.Received) else None
+            if isinstance(event, consensus.Received | consensus.ChainArrived):
                 self._refusals.tell(
                     (who, fault.code), validator=who, code=fault.code, reason=fault.sentence
                 )
                 return []
             raise
 
-    async def _flush(self, effects: list[Effect]) -> None:
+    async def _flush(self, effects: list[consensus.Effect]) -> None:
         """Make durable what must be, then carry the effects out in order."""
         if self._journal is not None:
             writes = self._pending.take(effects)
@@ -240,43 +219,43 @@ class Driver:
         self._flush_ms_max = max(self._flush_ms_max, self._flush_ms_last)
         self._flush_ms_total += self._flush_ms_last
 
-    async def _carry_out(self, effect: Effect) -> None:
+    async def _carry_out(self, effect: consensus.Effect) -> None:
         match effect:
-            case Broadcast(kind, payload):
+            case consensus.Broadcast(kind, payload):
                 self._network.broadcast(kind, payload)
-            case Send(to, kind, payload):
+            case consensus.Send(to, kind, payload):
                 self._network.send(to, kind, payload)
-            case Finalized():
+            case consensus.Finalized():
                 await self._commit_sender.send(effect)
-            case FetchEnvelopes():
+            case consensus.FetchEnvelopes():
                 self._fetch_envelopes(effect)
-            case FetchChain():
+            case consensus.FetchChain():
                 self._fetch_chain(effect)
-            case CheckpointReached():
+            case consensus.CheckpointReached():
                 self._checkpoint(effect)
-            case EpochStarted():
+            case consensus.EpochStarted():
                 self._epoch_started(effect)
-            case DoubleSeen(evidence):
+            case consensus.DoubleSeen(evidence):
                 raise DoppelgangerSeen(
                     f"another process signed for slot {evidence.number} of epoch {evidence.epoch} "
                     "with this validator's key"
                 )
-            case WatchBegan(mark):
+            case consensus.WatchBegan(mark):
                 log.warning(
                     "journal_lacks_signatures",
-                    slot=Slot(mark.slot).name.lower(),
+                    slot=consensus.Slot(mark.slot).name.lower(),
                     number=mark.number,
                     why="it was restored from a backup, or another process used this key",
                     meaning="this validator signs nothing until the next epoch has begun",
                 )
                 await self._begin_watch()
-            case WatchEnded():
+            case consensus.WatchEnded():
                 log.info(
                     "signing", meaning="this validator knows what it has signed, and signs again"
                 )
                 if self._journal is not None and self._journal.watch:
                     await trio.to_thread.run_sync(self._journal.end_watch, limiter=self._thread)
-            case Persist():
+            case consensus.Persist():
                 pass  # durable already
 
     async def _begin_watch(self) -> None:

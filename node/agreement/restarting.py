@@ -17,15 +17,7 @@ from typing import Final
 
 import trio
 
-from outcry.consensus import (
-    RESUME_KINDS,
-    Entry,
-    Replica,
-    Restart,
-    RestartPlan,
-    Signer,
-    restart_in,
-)
+from outcry import consensus
 from outcry.consensus.block import HANDOVER_BYTES_MAX
 from outcry.consensus.faults import BadRestart
 from outcry.exchange import envelope_id
@@ -78,19 +70,21 @@ class StoppedNode:
         self._index = index
         self._journal = journal
         network = genesis.network_id()
-        kinds = (*RESUME_KINDS, ENVELOPE_KIND)
+        kinds = (*consensus.RESUME_KINDS, ENVELOPE_KIND)
         entries = {} if journal is None else {kind: journal.read(kind) for kind in kinds}
         starts = [codec.encode(read_head(item, network)) for item in snapshots]
         wires = PendingWrites().resume(entries.get(ENVELOPE_KIND, {}))
         self._held = dict.fromkeys(envelope_id(wire, network) for wire in wires)
         at_hand = self._held.__contains__
 
-        def recovered() -> Replica:
-            replica = Replica(agreement(genesis), None, at_hand)
+        def recovered() -> consensus.Replica:
+            replica = consensus.Replica(agreement(genesis), None, at_hand)
             recover_replica(replica, index, entries, starts)
             return replica
 
-        self.plan = RestartPlan(recovered, entries, at_hand, genesis.epoch_ms, rollup_height)
+        self.plan = consensus.RestartPlan(
+            recovered, entries, at_hand, genesis.epoch_ms, rollup_height
+        )
 
     def loss_above(self, height: int) -> Loss:
         """What a restart on the block of this height would give up."""
@@ -109,7 +103,9 @@ class StoppedNode:
             list(islice(others, LISTED_ITEMS_MAX)),
         )
 
-    def sign(self, key: Signer, cid: bytes, height: int, begins: int, now_ms: int) -> Restart:
+    def sign(
+        self, key: consensus.Signer, cid: bytes, height: int, begins: int, now_ms: int
+    ) -> consensus.Restart:
         """Sign a restart, after which this validator signs nothing before epoch `begins`.
 
         A journal that watches ends that here: the key has signed nothing in that epoch.
@@ -123,11 +119,11 @@ class StoppedNode:
         self._write(entries).end_watch()
         return restart
 
-    def has_begun(self, restart: Restart) -> bool:
+    def has_begun(self, restart: consensus.Restart) -> bool:
         """Whether this node has a block of the restart's epoch or a later one."""
         return self.plan.points[0].epoch >= restart.begins
 
-    def begin(self, restarts: Sequence[Restart]) -> Restart:
+    def begin(self, restarts: Sequence[consensus.Restart]) -> consensus.Restart:
         """Have the validator start in the new epoch; the certificate.
 
         Errors: those of `RestartPlan.begin` and of the journal.
@@ -136,7 +132,7 @@ class StoppedNode:
         self._write(entries)
         return restart
 
-    def _write(self, entries: Sequence[Entry]) -> Journal:
+    def _write(self, entries: Sequence[consensus.Entry]) -> Journal:
         assert self._journal is not None, "only validators sign and begin"
         self._journal.write([(entry.kind, entry.key, entry.value) for entry in entries])
         return self._journal
@@ -181,7 +177,7 @@ def last_rollup(config: Config, genesis: NetworkGenesis) -> VaultRollup:
     return trio.run(ask)
 
 
-def write_signatures(path: Path, restart: Restart) -> None:
+def write_signatures(path: Path, restart: consensus.Restart) -> None:
     """Write a restart as one line of hex digits. Errors: `StorageUnusable`."""
     try:
         replace_file(path.absolute(), codec.encode(restart).hex().encode() + b"\n")
@@ -189,12 +185,12 @@ def write_signatures(path: Path, restart: Restart) -> None:
         raise StorageUnusable(path, error.strerror or type(error).__name__) from error
 
 
-def read_signatures(path: Path) -> Restart:
+def read_signatures(path: Path) -> consensus.Restart:
     """The restart in a file of another operator; no signature is checked. Errors: `BadRestart`."""
     restart = None
     try:
         if path.stat().st_size <= FILE_BYTES_MAX and path.is_file():  # a pipe would never end
-            restart = restart_in(bytes.fromhex(path.read_text("utf-8-sig")))
+            restart = consensus.restart_in(bytes.fromhex(path.read_text("utf-8-sig")))
     except OSError as error:
         raise BadRestart(f"{path} cannot be read: {error.strerror}") from None
     except (ValueError, codec.Malformed, codec.Oversized):

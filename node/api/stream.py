@@ -18,18 +18,9 @@ import structlog
 import trio
 from starlette.websockets import WebSocket, WebSocketDisconnect
 
+from outcry.node.api import faults
 from outcry.node.api.allowance import refused
 from outcry.node.api.connection import connection_of
-from outcry.node.api.faults import (
-    DeadlinePassed,
-    NotSubscribed,
-    ShareUsed,
-    StreamIdle,
-    TooManyFaults,
-    TooManyStreams,
-    TooManySubscriptions,
-    TooSlow,
-)
 from outcry.node.api.hub import Hub, Subscription
 from outcry.node.api.integers import Integers, form_in, written
 from outcry.node.api.middleware import Middleware, client_of
@@ -69,9 +60,9 @@ CLOSE_REASON_BYTES_MAX: Final = 123  # RFC 6455 section 5.5: the rest of the sen
 
 CLOSE_CODES: Final[Mapping[str, int]] = {
     NotReady.code: 1001,
-    TooSlow.code: 4008,
-    StreamIdle.code: 4009,
-    TooManyFaults.code: 4029,
+    faults.TooSlow.code: 4008,
+    faults.StreamIdle.code: 4009,
+    faults.TooManyFaults.code: 4029,
     "E484": 1013,
     "E490": 1011,
 }
@@ -130,7 +121,7 @@ class Streams:
                 await self._serve_admitted(websocket, client, integers)
                 return
             has_some = self._shares.of(client)
-            fault = ShareUsed("streams") if has_some else TooManyStreams(STREAMS_MAX)
+            fault = faults.ShareUsed("streams") if has_some else faults.TooManyStreams(STREAMS_MAX)
         await websocket.send_denial_response(self._middleware.refuse(fault))
 
     async def _serve_admitted(self, websocket: WebSocket, client: str, integers: Integers) -> None:
@@ -223,7 +214,7 @@ class _Stream:
                 message = await self._websocket.receive()
             if waiting.cancelled_caught:
                 if not self._subscriptions:
-                    self.outbox.end(StreamIdle(IDLE_TIMEOUT_S))
+                    self.outbox.end(faults.StreamIdle(IDLE_TIMEOUT_S))
                 continue
             if message["type"] == "websocket.disconnect":
                 return
@@ -243,7 +234,7 @@ class _Stream:
             with trio.move_on_after(OPERATION_DEADLINE_S):
                 await self._answer(request)
                 return
-            raise DeadlinePassed(OPERATION_DEADLINE_S)
+            raise faults.DeadlinePassed(OPERATION_DEADLINE_S)
         except RemoteFault as fault:
             self._refuse(fault, id_of(text) if request is None else request.id)
         except Exception as error:  # guard: a mistake in one operation must not end the node
@@ -269,7 +260,7 @@ class _Stream:
         self._say(ErrorMessage(request, refusal_of(fault)))
         self._faults += 1
         if self._faults >= FAULTS_MAX:
-            self.outbox.end(TooManyFaults(FAULTS_MAX))
+            self.outbox.end(faults.TooManyFaults(FAULTS_MAX))
 
     # The operations
 
@@ -292,7 +283,7 @@ class _Stream:
                 "first"
             )
         if len(self._subscriptions) >= SUBSCRIPTIONS_MAX:
-            raise TooManySubscriptions(SUBSCRIPTIONS_MAX)
+            raise faults.TooManySubscriptions(SUBSCRIPTIONS_MAX)
         self._subscriptions[topic] = await self._hub.subscribe(
             topic, self.outbox, request.id, self._integers
         )
@@ -302,7 +293,7 @@ class _Stream:
         topic = self._topic(request)
         subscription = self._subscriptions.pop(topic, None)
         if subscription is None:
-            raise NotSubscribed
+            raise faults.NotSubscribed
         self._hub.leave(subscription)
         self._say(UnsubscribedMessage(**topic.fields(), id=request.id))
 

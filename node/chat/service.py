@@ -18,16 +18,7 @@ import msgspec
 import structlog
 import trio
 
-from outcry.chat import (
-    SYNC_PAGES_MAX,
-    SYNC_REQUEST_BYTES_MAX,
-    SYNC_RESPONSE_BYTES_MAX,
-    WIRE_BYTES_MAX,
-    Accepted,
-    Admitted,
-    ChatService,
-    KeptMessage,
-)
+from outcry import chat
 from outcry.chat.faults import KeyNotAuthorized, RateLimited
 from outcry.exchange import Exchange
 from outcry.exchange.types.network import NetworkGenesis
@@ -63,7 +54,7 @@ CHECK_PAUSES = 5  # so many times as long as a check takes the node has for itse
 CHECK_AHEAD_S = 1.0  # of that may be owed; more: gossip is left, and comes when rooms are compared
 
 _Pack = Annotated[list[bytes], msgspec.Meta(min_length=1, max_length=PACK_ITEMS_MAX)]
-_PACK_BYTES_MAX: Final = PACK_ITEMS_MAX * (WIRE_BYTES_MAX + 8)
+_PACK_BYTES_MAX: Final = PACK_ITEMS_MAX * (chat.WIRE_BYTES_MAX + 8)
 
 
 @dataclass(frozen=True)
@@ -91,15 +82,15 @@ class _Arrival:
     `is_pack` says that another validator sent them.
     """
 
-    messages: Sequence[bytes | Admitted]
+    messages: Sequence[bytes | chat.Admitted]
     is_pack: bool = False
-    told: list[Accepted | RemoteFault] = field(default_factory=list)
+    told: list[chat.Accepted | RemoteFault] = field(default_factory=list)
     done: trio.Event = field(default_factory=trio.Event)
 
-    def shown(self) -> Iterator[KeptMessage]:
+    def shown(self) -> Iterator[chat.KeptMessage]:
         """What the histories gained."""
         for told in self.told:
-            if isinstance(told, Accepted):
+            if isinstance(told, chat.Accepted):
                 yield from told.shown
 
 
@@ -133,7 +124,7 @@ class Talk:
         self._connected = trio.Event()
         markets = [market.symbol for market in genesis.exchange.markets]
         self._speakers = Speakers(index, exchange, markets)
-        self.service = ChatService(index, self._network_id, self._speakers)
+        self.service = chat.ChatService(index, self._network_id, self._speakers)
 
     async def say(self, wires: Sequence[bytes]) -> list[bytes | RemoteFault]:
         """Take messages from a client and pass them on; the CID or the fault of each, in order."""
@@ -168,8 +159,8 @@ class Talk:
         self._network.serve(
             PROTOCOL_CHAT,
             self._serve,
-            request_bytes_max=SYNC_REQUEST_BYTES_MAX,
-            response_bytes_max=SYNC_RESPONSE_BYTES_MAX,
+            request_bytes_max=chat.SYNC_REQUEST_BYTES_MAX,
+            response_bytes_max=chat.SYNC_RESPONSE_BYTES_MAX,
             per_second=SYNC_PER_SECOND,
         )
 
@@ -264,10 +255,10 @@ class Talk:
     def _accept(self, arrivals: Sequence[_Arrival]) -> None:
         """Have the rooms take all messages. Blocks: in a thread."""
         now_ms = _now_ms()
-        admitted: list[Admitted | RemoteFault] = []
+        admitted: list[chat.Admitted | RemoteFault] = []
         for arrival in arrivals:
             for message in arrival.messages:
-                if isinstance(message, Admitted):
+                if isinstance(message, chat.Admitted):
                     admitted.append(message)
                     continue
                 try:
@@ -275,7 +266,7 @@ class Talk:
                     admitted.append(self.service.admit(message))
                 except RemoteFault as fault:
                     admitted.append(fault)
-        right = [item for item in admitted if isinstance(item, Admitted)]
+        right = [item for item in admitted if isinstance(item, chat.Admitted)]
         told = iter(self.service.accept(right, now_ms))
         answers = iter([item if isinstance(item, RemoteFault) else next(told) for item in admitted])
         for arrival in arrivals:
@@ -286,7 +277,7 @@ class Talk:
         fresh = [
             message
             for message, told in zip(arrival.messages, arrival.told, strict=True)
-            if isinstance(message, bytes) and isinstance(told, Accepted) and told.is_new
+            if isinstance(message, bytes) and isinstance(told, chat.Accepted) and told.is_new
         ]
         if fresh and arrival.is_pack:  # without what else came in it: gateways take all or nothing
             await self._network.publish(TOPIC_CHAT, codec.encode(fresh))
@@ -306,7 +297,7 @@ class Talk:
                 await self._network.publish(TOPIC_CHAT, pack)
             await trio.sleep(PACK_PAUSE_MS / 1_000)
 
-    def _publish(self, shown: Sequence[KeptMessage]) -> None:
+    def _publish(self, shown: Sequence[chat.KeptMessage]) -> None:
         if shown:
             self._feed.publish(ChatUpdate(tuple(shown)))
 
@@ -370,7 +361,7 @@ class Talk:
     async def _catch_up(self, peer: str, room: str, before_ms: int) -> None:
         service = self.service
         request: bytes | None = await read(service.sync_request, room, before_ms)
-        for _ in range(SYNC_PAGES_MAX):
+        for _ in range(chat.SYNC_PAGES_MAX):
             if request is None:
                 return
             response = await self._ask(peer, request)
@@ -385,7 +376,7 @@ class Talk:
             PROTOCOL_CHAT,
             request,
             deadline_ms=SYNC_DEADLINE_MS,
-            response_bytes_max=SYNC_RESPONSE_BYTES_MAX,
+            response_bytes_max=chat.SYNC_RESPONSE_BYTES_MAX,
         )
 
     def statistics(self) -> TalkStatistics:

@@ -6,6 +6,7 @@ from typing import Any
 
 import msgspec
 
+from outcry import storage
 from outcry.answers.blocks import Outcome
 from outcry.consensus import Block
 from outcry.exchange import Admitted, BlockResult, Refused, Void
@@ -38,24 +39,6 @@ from outcry.primitives.evm.anchors import data_hash
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import ValidatorSet
 from outcry.settlement import publication
-from outcry.storage import (
-    DAY_MS,
-    BlockRow,
-    ChainRecord,
-    GivenRow,
-    Index,
-    KeyRow,
-    OpeningBalanceRow,
-    OrderResized,
-    PrivateTradeRow,
-    RejectionRow,
-    RollupRow,
-    RoomRow,
-    TradeRow,
-    TransactionRow,
-    TransactionStatus,
-    WithdrawalRow,
-)
 
 EXECUTED: Outcome = "executed"
 
@@ -75,7 +58,7 @@ def outcomes(
 
 
 def refused_whole(
-    transactions: Iterable[Admitted | Refused], record: ChainRecord
+    transactions: Iterable[Admitted | Refused], record: storage.ChainRecord
 ) -> dict[bytes, bytes]:
     """The account of each transaction that a block refused, by id, unless it could not be read."""
     names = {row.source for row in record.transactions if row.code}
@@ -97,7 +80,7 @@ def chain_record(
     result: BlockResult,
     stake_token: int,
     in_force: ValidatorSet | None,
-) -> ChainRecord:
+) -> storage.ChainRecord:
     """Everything that one executed block adds to the index.
 
     `in_force` is the set of its epoch, None where that never changes.
@@ -105,31 +88,35 @@ def chain_record(
     data = batch.encode(network)
     batch_cid = cid_of(data)
     height, time_ms = block.height, block.time_ms
-    day_ms = time_ms - time_ms % DAY_MS
+    day_ms = time_ms - time_ms % storage.DAY_MS
     events: defaultdict[type, list[Any]] = defaultdict(list)
     for event in result.events:
         events[type(event)].append(event)
     has_entries = not ENTERED.isdisjoint(events)
-    return ChainRecord(
-        block=BlockRow(height, block.cid, batch_cid, time_ms, result.root),
+    return storage.ChainRecord(
+        block=storage.BlockRow(height, block.cid, batch_cid, time_ms, result.root),
         blocks=[(block.cid, block.wire), (batch_cid, data)],
         orders=order_rows(result.events, events, height),
         trades=[_trade(event, height, time_ms) for event in events[Filled]],
         private_trades=[_private_trade(event, height, time_ms) for event in events[OfferTaken]],
         filled=offer_fills(events),
         closed=order_ends(events),
-        resized=[OrderResized(event.market, event.order, event.size) for event in events[Resized]],
+        resized=[
+            storage.OrderResized(event.market, event.order, event.size) for event in events[Resized]
+        ],
         transactions=[
-            TransactionRow(
+            storage.TransactionRow(
                 name, height, position, outcome, code, 0 if name in result.waiting else height
             )
             for position, (name, outcome, code) in enumerate(
                 outcomes((*(item.id for item in transactions), *result.told), result)
             )
         ],
-        statuses=[TransactionStatus(name, EXECUTED, height) for name in sorted(result.resumed)],
+        statuses=[
+            storage.TransactionStatus(name, EXECUTED, height) for name in sorted(result.resumed)
+        ],
         rejections=[
-            RejectionRow(event.source, event.position, event.code, event.client_id)
+            storage.RejectionRow(event.source, event.position, event.code, event.client_id)
             for event in events[ActionRejected]
         ],
         keys=[_key(event, network, time_ms, height) for event in events[Authorized]],
@@ -138,7 +125,9 @@ def chain_record(
         unsettled=[] if result.rollup is None else [(result.rollup.number, result.rollup.changes)],
         withdrawals=_withdrawals(result),
         given=_given(result),
-        opening_balances=[OpeningBalanceRow(day_ms, *item) for item in result.opening_balances],
+        opening_balances=[
+            storage.OpeningBalanceRow(day_ms, *item) for item in result.opening_balances
+        ],
         marks=_marks(block),
         flows=[]
         if not any(map(has_postings, events))
@@ -161,7 +150,7 @@ def set_mark(epoch: int) -> str:
 
 
 def stored_wires(
-    index: Index, first: int, count: int, *, batches: bool, bytes_max: int = AMOUNT_MAX
+    index: storage.Index, first: int, count: int, *, batches: bool, bytes_max: int = AMOUNT_MAX
 ) -> list[bytes]:
     """The bytes of up to `count` stored blocks (or their batches) from height `first` on.
 
@@ -179,8 +168,8 @@ def stored_wires(
     return found
 
 
-def _trade(event: Filled, height: int, time_ms: int) -> TradeRow:
-    return TradeRow(
+def _trade(event: Filled, height: int, time_ms: int) -> storage.TradeRow:
+    return storage.TradeRow(
         market=event.market,
         number=event.trade,
         time_ms=time_ms,
@@ -197,8 +186,8 @@ def _trade(event: Filled, height: int, time_ms: int) -> TradeRow:
     )
 
 
-def _private_trade(event: OfferTaken, height: int, time_ms: int) -> PrivateTradeRow:
-    return PrivateTradeRow(
+def _private_trade(event: OfferTaken, height: int, time_ms: int) -> storage.PrivateTradeRow:
+    return storage.PrivateTradeRow(
         offer=event.offer,
         market=event.market,
         time_ms=time_ms,
@@ -213,30 +202,30 @@ def _private_trade(event: OfferTaken, height: int, time_ms: int) -> PrivateTrade
     )
 
 
-def _key(event: Authorized, network: bytes, time_ms: int, height: int) -> KeyRow:
+def _key(event: Authorized, network: bytes, time_ms: int, height: int) -> storage.KeyRow:
     address = subaccount_address(network, event.account, event.subaccount)
-    return KeyRow(address, event.key, time_ms, event.scope, event.expires_ms, height)
+    return storage.KeyRow(address, event.key, time_ms, event.scope, event.expires_ms, height)
 
 
-def _rooms(result: BlockResult, time_ms: int) -> list[RoomRow]:
+def _rooms(result: BlockResult, time_ms: int) -> list[storage.RoomRow]:
     """What became of community rooms, in order: one may be closed, and opened by somebody else."""
     found, height = [], result.height
     for event in result.events:
         if isinstance(event, RoomSet):
             said = event.since_ms, event.account, event.slow_ms, event.keep_hours
             looking = b"".join(event.moderators)
-            found.append(RoomRow(chat_name(event.room), height, time_ms, *said, looking))
+            found.append(storage.RoomRow(chat_name(event.room), height, time_ms, *said, looking))
         elif isinstance(event, RoomClosed):
-            found.append(RoomRow(chat_name(event.room), height, time_ms, 0, b"", 0, 0, b""))
+            found.append(storage.RoomRow(chat_name(event.room), height, time_ms, 0, b"", 0, 0, b""))
     return found
 
 
-def _rollups(result: BlockResult, in_force: ValidatorSet | None) -> list[RollupRow]:
+def _rollups(result: BlockResult, in_force: ValidatorSet | None) -> list[storage.RollupRow]:
     rollup = result.rollup
     if rollup is None:
         return []
     return [
-        RollupRow(
+        storage.RollupRow(
             number=rollup.number,
             height=rollup.height,
             root=result.root,
@@ -250,23 +239,23 @@ def _rollups(result: BlockResult, in_force: ValidatorSet | None) -> list[RollupR
     ]
 
 
-def _withdrawals(result: BlockResult) -> list[WithdrawalRow]:
+def _withdrawals(result: BlockResult) -> list[storage.WithdrawalRow]:
     rollup = result.rollup
     if rollup is None:
         return []
     return [
-        WithdrawalRow(rollup.number, leaf, *msgspec.structs.astuple(item))
+        storage.WithdrawalRow(rollup.number, leaf, *msgspec.structs.astuple(item))
         for leaf, item in enumerate(rollup.withdrawals)
     ]
 
 
-def _given(result: BlockResult) -> list[GivenRow]:
+def _given(result: BlockResult) -> list[storage.GivenRow]:
     rollup = result.rollup
     if rollup is None:
         return []
     asked = zip(result.askers, rollup.withdrawals, strict=True)
     return [
-        GivenRow(asker, rollup.number, leaf)
+        storage.GivenRow(asker, rollup.number, leaf)
         for leaf, (asker, item) in enumerate(asked)
         if asker != item.account
     ]

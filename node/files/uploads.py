@@ -23,18 +23,8 @@ from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, read_file_request
+from outcry.node import faults
 from outcry.node.config import Config
-from outcry.node.faults import (
-    BadRequest,
-    BodyLate,
-    FileDiffers,
-    FilesFull,
-    NotFound,
-    NotReady,
-    QuotaExceeded,
-    RequestStale,
-    TooManyRequests,
-)
 from outcry.primitives.ipfs.cid import RAW, codec_of, to_text
 from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Draft, FileReader, Index, Pin
@@ -122,7 +112,7 @@ class Files:
             with trio.move_on_after(seconds) as scope:
                 pin = await self._write(request, pieces)
             if scope.cancelled_caught:
-                raise BodyLate(seconds)
+                raise faults.BodyLate(seconds)
         self._counts["kept"] += 1
         return await self._read(self._shown, pin)
 
@@ -136,7 +126,7 @@ class Files:
         """
         request = await self._read(self._admit, RemoveFile, wire)
         if request.cid != cid:
-            raise BadRequest(
+            raise faults.BadRequest(
                 "the signed request names another file than the path; use the same CID in both"
             )
         await self._read(self._unpin, request)
@@ -157,10 +147,10 @@ class Files:
         request = read_file_request(shape, wire, self._network)
         now_ms = time.time_ns() // 1_000_000
         if abs(request.time_ms - now_ms) > CLOCK_SKEW_MS_MAX:
-            raise RequestStale(request.time_ms - now_ms, CLOCK_SKEW_MS_MAX)
+            raise faults.RequestStale(request.time_ms - now_ms, CLOCK_SKEW_MS_MAX)
         account = self._accounts.get(request.account)
         if account is not None and account.number:
-            raise BadRequest("a subaccount has no files of its own; use the main account")
+            raise faults.BadRequest("a subaccount has no files of its own; use the main account")
         row = self._index.key_at(request.account, request.key, now_ms)
         if row is None or not row.scope & Scope.CHAT or now_ms > row.expires_ms:
             raise KeyNotAuthorized(
@@ -175,12 +165,14 @@ class Files:
         async with self._counting:
             mine = [item.size for item in self._coming if item.account == request.account]
             if len(mine) >= COMING_PER_ACCOUNT_FILES_MAX:
-                raise TooManyRequests(
+                raise faults.TooManyRequests(
                     f"this node is receiving {len(mine)} files of this account; send one after "
                     "another"
                 )
             if len(self._coming) >= COMING_FILES_MAX:
-                raise NotReady(f"this node is receiving {COMING_FILES_MAX} files; use another one")
+                raise faults.NotReady(
+                    f"this node is receiving {COMING_FILES_MAX} files; use another one"
+                )
             coming_bytes = sum(item.size for item in self._coming)
             await self._read(self._check_room, request, mine, coming_bytes)
             self._coming.append(request)
@@ -199,17 +191,17 @@ class Files:
         used = sum(mine) + sum(pin.bytes for pin in others)
         is_full = len(mine) + len(others) >= FILES_PER_ACCOUNT_MAX or not self.bytes_max
         if is_full or used + request.size > self.bytes_max:
-            raise QuotaExceeded(used, request.size, self.bytes_max, FILES_PER_ACCOUNT_MAX)
+            raise faults.QuotaExceeded(used, request.size, self.bytes_max, FILES_PER_ACCOUNT_MAX)
         found, (names, size) = pins.statistics(), pins.held(FILE_PINS)
         if names >= PINS_ITEMS_MAX // self._parts:
-            raise FilesFull
+            raise faults.FilesFull
         room = min(
             found.bytes_max - found.pinned_bytes - found.loose_bytes,
             found.bytes_max // self._parts - size,
             disk_room(self._index, self._folder),
         )
         if coming_bytes + request.size > room:
-            raise FilesFull
+            raise faults.FilesFull
 
     # Keeping
 
@@ -221,7 +213,7 @@ class Files:
             async for piece in pieces:
                 held += piece
                 if cutter.size + len(held) > request.size:
-                    raise FileDiffers(
+                    raise faults.FileDiffers(
                         f"the file has more than the {request.size} bytes that were signed"
                     )
                 if len(held) >= WRITTEN_BYTES:
@@ -230,13 +222,13 @@ class Files:
             end = chain(cutter.add(bytes(held)), cutter.finish())
             root = await self._in_turn(_put, draft, end)
             if (root, cutter.size) != (request.cid, request.size):
-                raise FileDiffers(
+                raise faults.FileDiffers(
                     f"the file has {cutter.size} bytes and the CID {to_text(root)}, which was not "
                     "signed"
                 )
             return await self._in_turn(draft.keep, _pin(request), root)
         except (PinsFull, QueryInvalid):
-            raise FilesFull from None
+            raise faults.FilesFull from None
         finally:
             draft.close()
             self._litter()
@@ -252,7 +244,7 @@ class Files:
         pins = self._index.pins
         names = [pin.name for pin in pins.all(_pins_of(request.account)) if pin.root == request.cid]
         if not names:
-            raise NotFound(
+            raise faults.NotFound(
                 "the account stores no such file on this node; see which with: outcry file list"
             )
         for name in names:

@@ -16,22 +16,7 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
-from outcry.exchange.types.genesis import (
-    FEE_SHARE_DEFAULT_PPM,
-    INFLATION_DEFAULT_PPM,
-    TOKENS_ITEMS_MAX,
-    VALIDATORS_ITEMS_MAX,
-    ExchangeGenesis,
-    FeeRules,
-    Market,
-    MarketRules,
-    PoolTerms,
-    StakingGenesis,
-    StorageRules,
-    Symbol,
-    Token,
-    least_lot_units,
-)
+from outcry.exchange.types import genesis
 from outcry.exchange.types.network import Name, ValidatorGenesis
 from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
@@ -74,7 +59,7 @@ class TokenSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     withdrawals that offer them `payout_fee`; without it, account owners claim their own.
     """
 
-    symbol: Symbol
+    symbol: genesis.Symbol
     contract: Contract
     decimals: Annotated[int, msgspec.Meta(ge=0, le=9)]
     gift: Amount = 0
@@ -85,7 +70,7 @@ class TokenSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 class MarketSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A market for `base`, paid in `quote`; sizes are multiples of `lot`, prices of `tick`."""
 
-    symbol: Symbol
+    symbol: genesis.Symbol
     base: str
     quote: str
     lot: Amount
@@ -98,8 +83,8 @@ class MarketSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 class StakingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     token: str
     minimum: Amount
-    inflation_ppm: int = INFLATION_DEFAULT_PPM
-    fee_share_ppm: int = FEE_SHARE_DEFAULT_PPM
+    inflation_ppm: int = genesis.INFLATION_DEFAULT_PPM
+    fee_share_ppm: int = genesis.FEE_SHARE_DEFAULT_PPM
     unbonding_epochs: int = 2
 
 
@@ -137,11 +122,13 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     name: Name
     fee_account: Address
-    tokens: Annotated[list[TokenSection], msgspec.Meta(min_length=2, max_length=TOKENS_ITEMS_MAX)]
+    tokens: Annotated[
+        list[TokenSection], msgspec.Meta(min_length=2, max_length=genesis.TOKENS_ITEMS_MAX)
+    ]
     markets: list[MarketSection]
     staking: StakingSection
     founders: Annotated[
-        list[FounderSection], msgspec.Meta(min_length=1, max_length=VALIDATORS_ITEMS_MAX)
+        list[FounderSection], msgspec.Meta(min_length=1, max_length=genesis.VALIDATORS_ITEMS_MAX)
     ]
     epoch_s: Seconds = 3_600
     rollup_interval_s: Seconds = 60
@@ -229,7 +216,7 @@ def _read(path: Path) -> str:
 def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
     """Errors: `Malformed`, `GenesisInvalid`, `InvalidGenesis`."""
     tokens = [
-        Token(
+        genesis.Token(
             item.symbol,
             item.decimals,
             units(item.void_bond, item.decimals),
@@ -245,14 +232,14 @@ def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
     _check_times(told)
     ids = {token.symbol: number for number, token in enumerate(tokens)}
     stake_token = tokens[_id(ids, told.staking.token)]
-    exchange = ExchangeGenesis(
+    exchange = genesis.ExchangeGenesis(
         chain_id=0,
         tokens=tokens,
         markets=[_market(item, ids, tokens) for item in told.markets],
         fee_account=_address(told.fee_account),
         powers=[],
         rollup_interval_ms=1_000 * told.rollup_interval_s,
-        staking=StakingGenesis(
+        staking=genesis.StakingGenesis(
             token=_id(ids, told.staking.token),
             stake_min=units(told.staking.minimum, stake_token.decimals),
             operators=[],
@@ -260,8 +247,8 @@ def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
             fee_share_ppm=told.staking.fee_share_ppm,
             unbonding_epochs=told.staking.unbonding_epochs,
         ),
-        fees=_changed(FeeRules(), told.fees),
-        storage=_changed(StorageRules(), told.storage),
+        fees=_changed(genesis.FeeRules(), told.fees),
+        storage=_changed(genesis.StorageRules(), told.storage),
         vault_version=VAULT_VERSION,
         pool=None if told.pool is None else _pool(told.pool, ids, tokens, folder),
     )
@@ -298,8 +285,8 @@ def _check_times(told: NetworkFile) -> None:
 
 
 def _pool(
-    told: PoolSection, ids: Mapping[str, int], tokens: list[Token], folder: Path
-) -> PoolTerms:
+    told: PoolSection, ids: Mapping[str, int], tokens: list[genesis.Token], folder: Path
+) -> genesis.PoolTerms:
     """Errors: `Malformed`, `KeysUnusable`."""
 
     def in_units(amounts: Mapping[str, Amount]) -> dict[str, int]:
@@ -317,7 +304,9 @@ def _keys(path: Path) -> ValidatorGenesis:
         raise GenesisInvalid(f"{path} is not what outcry init printed: {error}") from None
 
 
-def _market(told: MarketSection, ids: Mapping[str, int], tokens: list[Token]) -> Market:
+def _market(
+    told: MarketSection, ids: Mapping[str, int], tokens: list[genesis.Token]
+) -> genesis.Market:
     """Errors: `Malformed`."""
     base, quote = _id(ids, told.base), _id(ids, told.quote)
     lot_units = units(told.lot, tokens[base].decimals)
@@ -325,14 +314,14 @@ def _market(told: MarketSection, ids: Mapping[str, int], tokens: list[Token]) ->
         price_of_lot = Decimal(told.tick) * Decimal(told.lot)
     except InvalidOperation:
         raise Malformed(f"{told.tick!r} is not a price") from None
-    least = least_lot_units(told.maker_ppm, told.taker_ppm)
+    least = genesis.least_lot_units(told.maker_ppm, told.taker_ppm)
     if lot_units < least:
         lot = Decimal(least).scaleb(-tokens[base].decimals).normalize()
         raise Malformed(
             f"a fee has at least one unit, which would be most of a lot in {told.symbol}; set lot "
             f"to {lot:f} {told.base} or more, or set maker_ppm and taker_ppm to 0"
         )
-    return Market(
+    return genesis.Market(
         symbol=told.symbol,
         base=base,
         quote=quote,
@@ -340,7 +329,7 @@ def _market(told: MarketSection, ids: Mapping[str, int], tokens: list[Token]) ->
         tick_units=units(str(price_of_lot), tokens[quote].decimals),
         maker_ppm=told.maker_ppm,
         taker_ppm=told.taker_ppm,
-        rules=_changed(MarketRules(), told.rules),
+        rules=_changed(genesis.MarketRules(), told.rules),
     )
 
 

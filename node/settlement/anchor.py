@@ -16,6 +16,7 @@ from dataclasses import dataclass
 import structlog
 import trio
 
+from outcry import settlement
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.members import Members
@@ -25,14 +26,6 @@ from outcry.node.reading import read
 from outcry.node.settlement.disputes import Disputes
 from outcry.node.settlement.rollups import PendingRollup, Rollups
 from outcry.primitives.faults import RemoteFault
-from outcry.settlement import (
-    Chain,
-    Payouts,
-    PublishedWithdrawal,
-    VaultRollup,
-    Web3Signer,
-    publication,
-)
 from outcry.settlement.faults import ChainBehind
 from outcry.storage import QUERY_ROWS_MAX, Index
 
@@ -65,7 +58,7 @@ class Anchor:
 
     def __init__(
         self,
-        chain: Chain,
+        chain: settlement.Chain,
         rollups: Rollups,
         index: Index,
         members: Members,
@@ -169,7 +162,7 @@ class Anchor:
         if await self._disputes.has_window():
             await self._pay_final(payable)
 
-    async def _note_final(self, last: VaultRollup, deep: int) -> None:
+    async def _note_final(self, last: settlement.VaultRollup, deep: int) -> None:
         """Note up to which height all stays on the chain."""
         number = min(deep, self.payable)
         if number == last.number:
@@ -206,7 +199,7 @@ class Anchor:
         withdrawals, changes = await trio.to_thread.run_sync(self._contents, row.number)
         receipt = await self._chain.post_rollup(
             item.statement,
-            publication.parts(withdrawals, changes),
+            settlement.publication.parts(withdrawals, changes),
             item.signers,
             row.absent,
             row.signature,
@@ -225,15 +218,15 @@ class Anchor:
         await self._rollups.settle(number)
         self._turns_from_s = trio.current_time()
 
-    def _contents(self, number: int) -> tuple[list[PublishedWithdrawal], bytes]:
+    def _contents(self, number: int) -> tuple[list[settlement.PublishedWithdrawal], bytes]:
         """What a rollup block publishes: its withdrawals, and the balances that changed."""
         changes = self._index.rollup_changes(number)
         assert changes is not None  # kept until the chain has it
         return self._withdrawals(number), changes
 
-    def _withdrawals(self, number: int) -> list[PublishedWithdrawal]:
+    def _withdrawals(self, number: int) -> list[settlement.PublishedWithdrawal]:
         rows = self._index.rollup_withdrawals(number, QUERY_ROWS_MAX)
-        return [PublishedWithdrawal(*row[2:]) for row in rows]
+        return [settlement.PublishedWithdrawal(*row[2:]) for row in rows]
 
     async def _pay_out(self, number: int) -> None:
         """Have the withdrawals of a rollup block paid whose fee is what validators ask for.
@@ -247,7 +240,7 @@ class Anchor:
             chosen |= (wanted is not None and item.fee >= wanted) << place
         try:
             if chosen and (left := chosen & ~await self._chain.claimed(number)):
-                await self._chain.pay_out(number, Payouts(withdrawals, left))
+                await self._chain.pay_out(number, settlement.Payouts(withdrawals, left))
         except RemoteFault as fault:
             log.warning("payouts_failed", number=number, code=fault.code, reason=fault.sentence)
 
@@ -255,13 +248,15 @@ class Anchor:
         return AnchorStatistics(self.committed, self._sent, self._failures)
 
 
-def open_chain(evm: EvmSection, genesis: NetworkGenesis, key: bytes | None) -> Chain:
+def open_chain(evm: EvmSection, genesis: NetworkGenesis, key: bytes | None) -> settlement.Chain:
     """The chain that holds this network's money; `key` is None for a node that does not send, and
     does not matter if `evm` names a signer."""
-    return Chain(
+    return settlement.Chain(
         evm.endpoints,
         deployment_of(genesis),
-        key=key if key is None or not evm.signer else Web3Signer(evm.signer, evm.account),
+        key=key
+        if key is None or not evm.signer
+        else settlement.Web3Signer(evm.signer, evm.account),
         confirmations=evm.confirmations,
         is_thrifty=evm.fixed_poll_ms is None,
     )

@@ -16,19 +16,10 @@ from typing import Any
 
 import structlog
 
+from outcry.node.signing import messages
 from outcry.node.signing.channel import Channel, ChannelBroken
 from outcry.node.signing.faults import SigningRefused
 from outcry.node.signing.guard import Guard
-from outcry.node.signing.messages import (
-    Answer,
-    Look,
-    Recall,
-    Refusal,
-    Sign,
-    Signature,
-    Standing,
-    decode_question,
-)
 from outcry.node.telemetry.repetition import Repeated
 from outcry.primitives import codec
 from outcry.primitives.faults import LocalFault, RemoteFault
@@ -167,31 +158,33 @@ class Conversation:
         self._guard = guard
         self._is_told = False
 
-    def answer(self, wire: bytes) -> Answer:
+    def answer(self, wire: bytes) -> messages.Answer:
         """Errors: `Malformed`, `Oversized`, those of `Journal.write`."""
-        question = decode_question(wire)
+        question = messages.decode_question(wire)
         match question:
-            case Look():
+            case messages.Look():
                 return self._standing()
-            case Recall(public, network, epoch, heard):
+            case messages.Recall(public, network, epoch, heard):
                 if (public, network) == (self._guard.public, self._guard.network):
                     self._guard.recall(epoch, heard)
                     self._is_told = True
                 return self._standing()
-            case Sign():
+            case messages.Sign():
                 try:
-                    return Signature(self._sign(question))
+                    return messages.Signature(self._sign(question))
                 except SlotClosed as fault:
-                    return Refusal(fault.code, fault.sentence, fault.whole, fault.signature)
+                    return messages.Refusal(
+                        fault.code, fault.sentence, fault.whole, fault.signature
+                    )
                 except RemoteFault as fault:
-                    return Refusal(fault.code, fault.sentence)
+                    return messages.Refusal(fault.code, fault.sentence)
 
-    def _sign(self, wanted: Sign) -> bytes:
+    def _sign(self, wanted: messages.Sign) -> bytes:
         if not self._is_told:
             raise SigningRefused("the node has not told first what its key signed before")
         return self._guard.sign(wanted.domain, wanted.body, wanted.whole)
 
-    def _standing(self) -> Standing:
+    def _standing(self) -> messages.Standing:
         found = self._guard.statistics()
         whose = self._guard.public, self._guard.network
-        return Standing(*whose, dict(found.signed), found.closed, found.opens, found.waits)
+        return messages.Standing(*whose, dict(found.signed), found.closed, found.opens, found.waits)

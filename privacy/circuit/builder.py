@@ -18,14 +18,7 @@ from itertools import accumulate
 from typing import Final, NamedTuple, TypeAlias
 
 from outcry.primitives.bn254.field import ORDER, pack_scalars
-from outcry.privacy.circuit.compiled import (
-    RANGE_BITS_MAX,
-    Compiled,
-    Guard,
-    Matrix,
-    Step,
-    pack_indices,
-)
+from outcry.privacy.circuit import compiled
 
 Terms: TypeAlias = dict[int, int]
 """By wire its factor, which is a scalar other than 0."""
@@ -64,7 +57,7 @@ class _Row(NamedTuple):
     a: Terms
     b: Terms
     c: Terms
-    step: Step = Step.CHECK
+    step: compiled.Step = compiled.Step.CHECK
     target: int = 0
 
 
@@ -75,7 +68,7 @@ class Circuit:
         self._wires = 1
         self._rows: list[_Row] = []
         self._secrets: dict[str, int] = {}
-        self._guards: dict[str, Guard] = {}
+        self._guards: dict[str, compiled.Guard] = {}
         self.inputs: Final = [self._value(self._new_wire()) for _ in range(inputs)]
 
     def secret(self, name: str) -> Value:
@@ -107,7 +100,7 @@ class Circuit:
                 return self.weighted((constant.get(_ONE, 0), 1), (other, plus))
         wire = self._new_wire()
         result = self._value(wire)
-        self._rows.append(_Row(a, b, (result - plus).terms, Step.PRODUCT, wire))
+        self._rows.append(_Row(a, b, (result - plus).terms, compiled.Step.PRODUCT, wire))
         return result
 
     def apply(self, formula: Value, arguments: Sequence[Value | int]) -> Value:
@@ -144,7 +137,7 @@ class Circuit:
     def nonzero(self, name: str, value: Value) -> None:
         """Holds unless the value is 0."""
         inverse = self._new_wire()
-        row = _Row(self._terms(value), {inverse: 1}, self._terms(1), Step.INVERSE, inverse)
+        row = _Row(self._terms(value), {inverse: 1}, self._terms(1), compiled.Step.INVERSE, inverse)
         self._guard(name, row)
 
     def fits(self, name: str, value: Value, bits: int) -> list[Value]:
@@ -153,20 +146,20 @@ class Circuit:
         As a comparison, `fits(larger - smaller)` is sound only if both sides are known to be far
         below the order. Errors: ValueError beyond `RANGE_BITS_MAX`.
         """
-        if not 0 < bits <= RANGE_BITS_MAX:
-            raise ValueError(f"a range has 1 to {RANGE_BITS_MAX} bits, not {bits}")
+        if not 0 < bits <= compiled.RANGE_BITS_MAX:
+            raise ValueError(f"a range has 1 to {compiled.RANGE_BITS_MAX} bits, not {bits}")
         wires = [self._new_wire() for _ in range(bits)]
         powers = {wire: 1 << place for place, wire in enumerate(wires)}
         self._guard(
             name,
-            _Row(powers, self._terms(1), self._terms(value), Step.BITS, wires[0]),
+            _Row(powers, self._terms(1), self._terms(value), compiled.Step.BITS, wires[0]),
             *(_Row({wire: 1}, {wire: 1}, {wire: 1}) for wire in wires),
         )
         return [self._value(wire) for wire in wires]
 
     # ---- the result ---------------------------------------------------------------------------
 
-    def compile(self) -> Compiled:
+    def compile(self) -> compiled.Compiled:
         """The rows so far, and one more for wire 0 and each input.
 
         These say nothing, but give each input a part of the verifying key that no other wire can
@@ -174,7 +167,7 @@ class Circuit:
         """
         rows = self._rows + [_Row({wire: 1}, {}, {}) for wire in range(1 + len(self.inputs))]
         places = {1: 0, ORDER - 1: 1}
-        return Compiled(
+        return compiled.Compiled(
             inputs=len(self.inputs),
             wires=self._wires,
             a=_matrix([row.a for row in rows], places),
@@ -182,7 +175,7 @@ class Circuit:
             c=_matrix([row.c for row in rows], places),
             coefficients=pack_scalars(places),
             steps=bytes(row.step for row in rows),
-            targets=pack_indices([row.target for row in rows]),
+            targets=compiled.pack_indices([row.target for row in rows]),
             secrets=dict(self._secrets),
             guards=list(self._guards.values()),
         )
@@ -190,7 +183,7 @@ class Circuit:
     def _guard(self, name: str, *rows: _Row) -> None:
         if name in self._guards:
             raise ValueError(f"two guards are called {name!r}")
-        self._guards[name] = Guard(name, len(self._rows), len(self._rows) + len(rows))
+        self._guards[name] = compiled.Guard(name, len(self._rows), len(self._rows) + len(rows))
         self._rows += rows
 
     def _new_wire(self) -> int:
@@ -213,11 +206,11 @@ def numbered(name: str, scalars: Sequence[int]) -> dict[str, int]:
     return {f"{name} {number}": scalar for number, scalar in enumerate(scalars)}
 
 
-def _matrix(rows: list[Terms], places: dict[int, int]) -> Matrix:
+def _matrix(rows: list[Terms], places: dict[int, int]) -> compiled.Matrix:
     """Factors that are not in `places` yet are added to it."""
     factors = [places.setdefault(factor, len(places)) for row in rows for factor in row.values()]
-    return Matrix(
-        starts=pack_indices([0, *accumulate(map(len, rows))]),
-        wires=pack_indices([wire for row in rows for wire in row]),
-        coefficients=pack_indices(factors),
+    return compiled.Matrix(
+        starts=compiled.pack_indices([0, *accumulate(map(len, rows))]),
+        wires=compiled.pack_indices([wire for row in rows for wire in row]),
+        coefficients=compiled.pack_indices(factors),
     )

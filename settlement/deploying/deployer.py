@@ -18,16 +18,8 @@ from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._sender import Receipt, Sender, Sent
+from outcry.settlement.deploying import preparation
 from outcry.settlement.deploying.discovery import has_bls, token_at
-from outcry.settlement.deploying.preparation import (
-    DEADLINE_S,
-    SILENCE_S,
-    VAULT_VERSION,
-    Order,
-    Prepared,
-    Quote,
-    calls_of,
-)
 from outcry.settlement.deploying.trial import try_token
 from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan
 from outcry.settlement.faults import PreparedUnusable, TransactionUnmined
@@ -57,37 +49,37 @@ class Deployer(Closing):
         signers: Sequence[Signer],
         plans: Sequence[TokenPlan | TokenDeployment],
         *,
-        silence_s: int = SILENCE_S,
-        deadline_s: int = DEADLINE_S,
+        silence_s: int = preparation.SILENCE_S,
+        deadline_s: int = preparation.DEADLINE_S,
         window_s: int = 0,
-        version: int = VAULT_VERSION,
+        version: int = preparation.VAULT_VERSION,
     ) -> Deployment:
         """Deploy a vault, and those of its tokens that are only planned; see `Order`.
 
         Errors: those of `prepare` and `carry_out`.
         """
-        order = Order(signers, plans, silence_s, deadline_s, window_s, version=version)
+        order = preparation.Order(signers, plans, silence_s, deadline_s, window_s, version=version)
         return self.carry_out(self.prepare(order))
 
-    def prepare(self, order: Order) -> Prepared:
+    def prepare(self, order: preparation.Order) -> preparation.Prepared:
         """Sign all that `order` takes, and send nothing.
 
         Errors: `TransactionReverted` with the vault's reason, `TransactionRefused`,
         `ChainUnreachable`.
         """
         nonce = self._sender.next_nonce()
-        calls, creation, deployment = calls_of(order, self._sender.address, nonce)
+        calls, creation, deployment = preparation.calls_of(order, self._sender.address, nonce)
         signed = self._sender.sign(calls, nonce)
         deployment = structs.replace(deployment, chain_id=self.chain_id)
-        return Prepared(order.hash(), deployment, creation, signed)
+        return preparation.Prepared(order.hash(), deployment, creation, signed)
 
-    def quote(self, prepared: Prepared) -> Quote:
+    def quote(self, prepared: preparation.Prepared) -> preparation.Quote:
         """What it costs, and whether this chain and this account can do it."""
         fields = [sent.fields for sent in prepared.transactions]
         gas, given = sum(one["gas"] for one in fields), sum(one["value"] for one in fields)
         price = self._web3.eth.gas_price
         payer = self._web3.to_checksum_address(self._sender.address)
-        return Quote(
+        return preparation.Quote(
             transactions=len(fields),
             gas=gas,
             gas_price_wei=price,
@@ -98,7 +90,7 @@ class Deployer(Closing):
             untried=self._untried,
         )
 
-    def carry_out(self, prepared: Prepared) -> Deployment:
+    def carry_out(self, prepared: preparation.Prepared) -> Deployment:
         """Send what the chain has not got of it, and wait until all of it is there.
 
         Errors: `PreparedUnusable` when the key sent something else meanwhile, or it was for

@@ -13,19 +13,9 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import BinaryIO, Final
 
-from outcry.primitives.ipfs import dagpb, protobuf
+from outcry.primitives.ipfs import dagpb, protobuf, unixfs
 from outcry.primitives.ipfs.cid import DAG_PB, RAW, codec_of, is_cid
 from outcry.primitives.ipfs.dagpb import NotDagPb
-from outcry.primitives.ipfs.unixfs import (
-    DATA,
-    FILE_TYPE,
-    PART_SIZE,
-    SIZE,
-    TYPE,
-    UNIXFS_V1,
-    Cutter,
-    Profile,
-)
 from outcry.storage.blockstore import Blockstore
 from outcry.storage.faults import BlockMissing, FileInvalid
 from outcry.storage.ipfs.dag import WALK_BLOCKS_MAX, put_all
@@ -42,7 +32,9 @@ OTHER_FIELDS_MAX: Final = 16  # of a node, beside the sizes of its parts: furthe
 _RAW_TYPE: Final = 0  # of a leaf that some importers write
 
 
-def import_file(file: BinaryIO, store: Blockstore, profile: Profile = UNIXFS_V1) -> bytes:
+def import_file(
+    file: BinaryIO, store: Blockstore, profile: unixfs.Profile = unixfs.UNIXFS_V1
+) -> bytes:
     """Cut what is left of `file` into blocks and keep them; the CID of the root.
 
     A block is durable before any that links to it, so the root comes last: what a crash leaves
@@ -116,9 +108,9 @@ class FileReader:
         return part.content
 
 
-def _blocks(file: BinaryIO, profile: Profile) -> Iterator[tuple[bytes, bytes]]:
+def _blocks(file: BinaryIO, profile: unixfs.Profile) -> Iterator[tuple[bytes, bytes]]:
     """All blocks of a file, each after those that it links to."""
-    cutter = Cutter(profile)
+    cutter = unixfs.Cutter(profile)
     while piece := file.read(profile.chunk_bytes):
         if cutter.size + len(piece) > FILE_BYTES_MAX:
             raise FileInvalid(None, f"more than {FILE_BYTES_MAX} bytes")
@@ -150,10 +142,10 @@ def _read_part(cid: bytes, data: bytes) -> _Part:
     except (NotDagPb, ValueError) as error:
         raise FileInvalid(cid, str(error)) from None
     values = dict(fields)
-    if values.get(TYPE) not in (_RAW_TYPE, FILE_TYPE):
+    if values.get(unixfs.TYPE) not in (_RAW_TYPE, unixfs.FILE_TYPE):
         raise FileInvalid(cid, "it is a directory, or something else that is no file")
-    sizes = [size for field, size in fields if field == PART_SIZE and isinstance(size, int)]
-    content = values.get(DATA, b"")
+    sizes = [size for field, size in fields if field == unixfs.PART_SIZE and isinstance(size, int)]
+    content = values.get(unixfs.DATA, b"")
     if not isinstance(content, bytes) or len(sizes) != len(node.links) or 0 in sizes:
         raise FileInvalid(cid, "its sizes do not fit its links")
     below = [link.cid for link in node.links]
@@ -162,6 +154,6 @@ def _read_part(cid: bytes, data: bytes) -> _Part:
     size = len(content) + sum(sizes)
     if len(sizes) > MANY_PARTS and size < len(sizes) * PART_BYTES_MIN:
         raise FileInvalid(cid, f"{len(sizes)} parts for {size} bytes")
-    if values.get(SIZE, size) != size:
+    if values.get(unixfs.SIZE, size) != size:
         raise FileInvalid(cid, "its parts are not as large as it says")
     return _Part(content, list(zip(below, sizes, strict=True)), size)

@@ -12,14 +12,7 @@ from outcry.exchange.money.money import Money
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
-from outcry.exchange.types.actions import (
-    Conditional,
-    Lifetime,
-    Participate,
-    Pay,
-    Place,
-    Trigger,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import Market
 from outcry.features.perpetuals.rules.house import House
 from outcry.features.staking.rules.stakes import Staking
@@ -33,7 +26,7 @@ from tests.all_features.values import Draw
 from tests.all_features.work import counting_steps, measured
 from tests.exchange.world import BASE, FEES, QUOTE, World, buy, sell
 
-IOC = Lifetime.IOC
+IOC = actions.Lifetime.IOC
 
 
 class Accounted(World):
@@ -58,9 +51,9 @@ def test_the_ledger_finds_the_theft_by_a_negative_child_order():
     world.run(victim.envelope(sell(2_000, 1)), friend.envelope(buy(100, 1), buy(99, 480)))
     world.run(
         thief.envelope(
-            Participate(sell(100, 1, lifetime=IOC), 500_000, 60_000),
-            Participate(buy(2_000, 1, lifetime=IOC), 500_000, 60_000),
-            Conditional(sell(99, 480, lifetime=IOC), Trigger.FALLS, 100, 0, ""),
+            actions.Participate(sell(100, 1, lifetime=IOC), 500_000, 60_000),
+            actions.Participate(buy(2_000, 1, lifetime=IOC), 500_000, 60_000),
+            actions.Conditional(sell(99, 480, lifetime=IOC), actions.Trigger.FALLS, 100, 0, ""),
         )
     )
     world.run(friend.envelope(buy(101, 2)))
@@ -80,7 +73,7 @@ def pays_without_event(pay, money, payer, recipient, token, units):
 
 
 def pays_another_account(act, transfers, request):
-    if isinstance(request.action, Pay):
+    if isinstance(request.action, actions.Pay):
         request = replace(
             request,
             action=structs.replace(request.action, to=transfers.context.fee_collector.address),
@@ -143,8 +136,8 @@ def test_each_turn_of_a_loop_is_a_step_and_the_code_is_restored():
 def test_extreme_values_reach_both_ends_of_what_the_wire_allows():
     scenario = scenario_of(0)
     draw = Draw(scenario, scenario.first_state())
-    orders: list[Place] = [
-        draw.stretched(Participate(buy(5, 5), 5, 5_000)).order for _ in range(999)
+    orders: list[actions.Place] = [
+        draw.stretched(actions.Participate(buy(5, 5), 5, 5_000)).order for _ in range(999)
     ]
     for field, ends in (("market", (0, 4_095)), ("price", (0, 2**40)), ("size", (1, 2**40))):
         values = [getattr(order, field) for order in orders]

@@ -4,26 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.chat import (
-    HEADS_ITEMS_MAX,
-    TEXT_BYTES_MAX,
-    WIRE_BYTES_MAX,
-    Ban,
-    ChatFault,
-    Edit,
-    Hide,
-    Message,
-    Pin,
-    React,
-    Retract,
-    Say,
-    Seen,
-    Share,
-    Typing,
-    admit_message,
-    sign_message,
-    wire_of,
-)
+from outcry import chat
 from outcry.chat.faults import (
     BadSignature,
     MalformedMessage,
@@ -41,32 +22,34 @@ NETWORK = b"n" * 32
 KEY = SigningKey(b"k" * 32)
 ACCOUNT = b"a" * 20
 BLOCK_BYTES = 4_608
-HEADS = sorted(cid_of(bytes([number])) for number in range(HEADS_ITEMS_MAX))
+HEADS = sorted(cid_of(bytes([number])) for number in range(chat.HEADS_ITEMS_MAX))
 
 
 def sign(body="hello", heads=(), time_ms=5, network=NETWORK, until_ms=0) -> bytes:
-    said = Say(body) if isinstance(body, str) else body
-    return sign_message(KEY, network, "OUT-USD", ACCOUNT, time_ms, heads, said, until_ms=until_ms)
+    said = chat.Say(body) if isinstance(body, str) else body
+    return chat.sign_message(
+        KEY, network, "OUT-USD", ACCOUNT, time_ms, heads, said, until_ms=until_ms
+    )
 
 
 def forged(**changes: object) -> bytes:
     """A message whose fields were changed after it was signed."""
-    message = codec.decode(Message, sign(heads=HEADS[:2]), bytes_max=WIRE_BYTES_MAX)
+    message = codec.decode(chat.Message, sign(heads=HEADS[:2]), bytes_max=chat.WIRE_BYTES_MAX)
     fields = {name: getattr(message, name) for name in message.__struct_fields__}
-    return codec.encode(Message(**{**fields, **changes}))
+    return codec.encode(chat.Message(**{**fields, **changes}))
 
 
 def test_a_signed_message_is_admitted_as_it_was_written():
     wire = sign("hello\nworld — ✓", HEADS)
-    admitted = admit_message(wire, NETWORK)
+    admitted = chat.admit_message(wire, NETWORK)
     assert admitted.message.body.text == "hello\nworld — ✓"
     assert admitted.message.heads == HEADS
     assert admitted.message.account == ACCOUNT
-    assert wire_of(admitted.message) == wire
+    assert chat.wire_of(admitted.message) == wire
 
 
 def test_the_id_is_the_cid_of_a_block_that_links_to_its_heads():
-    admitted = admit_message(sign(heads=HEADS[:3]), NETWORK)
+    admitted = chat.admit_message(sign(heads=HEADS[:3]), NETWORK)
     assert admitted.cid == cid_of(admitted.block)
     value = dagcbor.decode(admitted.block, bytes_max=BLOCK_BYTES)
     assert value[0] == "outcry/chat/2"
@@ -81,7 +64,7 @@ def test_heads_are_signed_in_one_order():
 @pytest.mark.parametrize(
     "changes",
     [
-        {"body": Say("other")},
+        {"body": chat.Say("other")},
         {"room": "BTC-USD"},
         {"account": b"b" * 20},
         {"key": SigningKey(b"x" * 32).public},
@@ -94,26 +77,26 @@ def test_heads_are_signed_in_one_order():
 )
 def test_a_changed_field_breaks_the_signature(changes):
     with pytest.raises(BadSignature):
-        admit_message(forged(**changes), NETWORK)
+        chat.admit_message(forged(**changes), NETWORK)
 
 
 def test_a_message_of_another_network_is_refused():
     with pytest.raises(WrongNetwork):
-        admit_message(sign(network=b"m" * 32), NETWORK)
+        chat.admit_message(sign(network=b"m" * 32), NETWORK)
     with pytest.raises(BadSignature):
-        admit_message(forged(network=b"m" * 32), b"m" * 32)
+        chat.admit_message(forged(network=b"m" * 32), b"m" * 32)
 
 
 def test_the_longest_text_passes_and_one_byte_more_does_not():
-    longest = "é" * (TEXT_BYTES_MAX // 2)
-    assert len(sign(longest, HEADS)) < WIRE_BYTES_MAX
-    assert admit_message(sign(longest, HEADS), NETWORK).message.body.text == longest
+    longest = "é" * (chat.TEXT_BYTES_MAX // 2)
+    assert len(sign(longest, HEADS)) < chat.WIRE_BYTES_MAX
+    assert chat.admit_message(sign(longest, HEADS), NETWORK).message.body.text == longest
     with pytest.raises(MessageTooLong):
         sign(longest + "x")
     with pytest.raises(MessageTooLong):
-        admit_message(forged(body=Say(longest + "x")), NETWORK)
+        chat.admit_message(forged(body=chat.Say(longest + "x")), NETWORK)
     with pytest.raises(MessageTooLong):
-        admit_message(bytes(WIRE_BYTES_MAX + 1), NETWORK)
+        chat.admit_message(bytes(chat.WIRE_BYTES_MAX + 1), NETWORK)
 
 
 @pytest.mark.parametrize(
@@ -124,7 +107,7 @@ def test_texts_that_could_harm_a_terminal_or_say_nothing_are_refused(text):
         sign(text)
     if text != "\ud800":
         with pytest.raises(TextRefused):
-            admit_message(forged(body=Say(text)), NETWORK)
+            chat.admit_message(forged(body=chat.Say(text)), NETWORK)
 
 
 @pytest.mark.parametrize(
@@ -141,7 +124,7 @@ def test_texts_that_could_harm_a_terminal_or_say_nothing_are_refused(text):
 )
 def test_heads_out_of_order_or_of_another_kind_are_refused(heads):
     with pytest.raises(MalformedMessage):
-        admit_message(forged(heads=heads), NETWORK)
+        chat.admit_message(forged(heads=heads), NETWORK)
 
 
 def test_too_many_heads_cannot_be_signed():
@@ -151,23 +134,23 @@ def test_too_many_heads_cannot_be_signed():
 
 TARGET = cid_of(b"a message")
 BODIES = [
-    Say("an answer", TARGET),
-    Edit(TARGET, "other words"),
-    Retract(TARGET),
-    React(TARGET, "👍🏽"),
-    Share(b"t" * 32, ""),
-    Share(b"t" * 32, "look at this"),
-    Pin(TARGET, True),
-    Hide(TARGET, True, ""),
-    Ban(b"b" * 20, 9, "spam"),
-    Typing(),
-    Seen(TARGET),
+    chat.Say("an answer", TARGET),
+    chat.Edit(TARGET, "other words"),
+    chat.Retract(TARGET),
+    chat.React(TARGET, "👍🏽"),
+    chat.Share(b"t" * 32, ""),
+    chat.Share(b"t" * 32, "look at this"),
+    chat.Pin(TARGET, True),
+    chat.Hide(TARGET, True, ""),
+    chat.Ban(b"b" * 20, 9, "spam"),
+    chat.Typing(),
+    chat.Seen(TARGET),
 ]
 
 
 @pytest.mark.parametrize("body", BODIES, ids=lambda body: type(body).__name__)
 def test_whatever_a_message_says_comes_back_from_the_wire_and_from_its_block(body):
-    admitted = admit_message(sign(body), NETWORK)
+    admitted = chat.admit_message(sign(body), NETWORK)
     assert admitted.message.body == body
     assert message_of(admitted.block) == admitted.message
 
@@ -175,36 +158,36 @@ def test_whatever_a_message_says_comes_back_from_the_wire_and_from_its_block(bod
 @pytest.mark.parametrize(
     ("body", "fault"),
     [
-        (Say("x", cid_of(b"a file", RAW)), MalformedMessage),
-        (Edit(bytes(36), "x"), MalformedMessage),
-        (Edit(TARGET, ""), TextRefused),
-        (React(TARGET, ""), TextRefused),
-        (React(TARGET, "two words"), TextRefused),
-        (React(TARGET, "x" * 33), MessageTooLong),
-        (Share(b"t" * 32, "\x1b[2J"), TextRefused),
-        (Hide(TARGET, True, "x" * 201), MessageTooLong),
-        (Ban(b"b" * 20, 9, "\x00"), TextRefused),
-        (Retract(b"short"), MalformedMessage),
+        (chat.Say("x", cid_of(b"a file", RAW)), MalformedMessage),
+        (chat.Edit(bytes(36), "x"), MalformedMessage),
+        (chat.Edit(TARGET, ""), TextRefused),
+        (chat.React(TARGET, ""), TextRefused),
+        (chat.React(TARGET, "two words"), TextRefused),
+        (chat.React(TARGET, "x" * 33), MessageTooLong),
+        (chat.Share(b"t" * 32, "\x1b[2J"), TextRefused),
+        (chat.Hide(TARGET, True, "x" * 201), MessageTooLong),
+        (chat.Ban(b"b" * 20, 9, "\x00"), TextRefused),
+        (chat.Retract(b"short"), MalformedMessage),
     ],
 )
 def test_bodies_that_say_nothing_proper_are_refused(body, fault):
     with pytest.raises(fault):
         sign(body)
     with pytest.raises(fault):
-        admit_message(forged(body=body), NETWORK)
+        chat.admit_message(forged(body=body), NETWORK)
 
 
 def test_a_message_cannot_end_before_it_begins():
-    assert admit_message(sign(time_ms=5, until_ms=6), NETWORK).message.until_ms == 6
+    assert chat.admit_message(sign(time_ms=5, until_ms=6), NETWORK).message.until_ms == 6
     with pytest.raises(MalformedMessage):
         sign(time_ms=5, until_ms=5)
 
 
 @given(st.binary(max_size=300))
 def test_arbitrary_bytes_raise_nothing_but_chat_faults(data):
-    with pytest.raises(ChatFault):
-        admit_message(data, NETWORK)
-    with pytest.raises(ChatFault):
+    with pytest.raises(chat.ChatFault):
+        chat.admit_message(data, NETWORK)
+    with pytest.raises(chat.ChatFault):
         message_of(data)
 
 
@@ -218,12 +201,12 @@ plain = st.recursive(
 
 @given(st.integers(0, 2), plain)
 def test_a_block_with_any_value_in_any_field_raises_nothing_but_chat_faults(position, value):
-    block = admit_message(sign(heads=HEADS[:1]), NETWORK).block
+    block = chat.admit_message(sign(heads=HEADS[:1]), NETWORK).block
     fields = dagcbor.decode(block, bytes_max=BLOCK_BYTES)
     if fields[position] == value and type(fields[position]) is type(value):
         return
     fields[position] = value
-    with pytest.raises(ChatFault):
+    with pytest.raises(chat.ChatFault):
         message_of(dagcbor.encode(fields))
 
 
@@ -234,5 +217,5 @@ def test_a_truncated_or_changed_message_is_never_admitted(data):
         wire = wire[: data.draw(st.integers(0, len(wire) - 1))]
     else:
         wire[data.draw(st.integers(0, len(wire) - 1))] ^= data.draw(st.integers(1, 255))
-    with pytest.raises(ChatFault):
-        admit_message(bytes(wire), NETWORK)
+    with pytest.raises(chat.ChatFault):
+        chat.admit_message(bytes(wire), NETWORK)

@@ -19,19 +19,10 @@ from outcry.chat import (
     Typing,
     UnknownRoom,
     admit_message,
+    faults,
 )
 from outcry.chat import _retention as retention
 from outcry.chat._retention import TALK
-from outcry.chat.faults import (
-    BadSignature,
-    ClockSkew,
-    HistoryDamaged,
-    KeyNotAuthorized,
-    MalformedMessage,
-    MessageGone,
-    NotModerator,
-    TooOld,
-)
 from outcry.chat.room import PARENT_WAIT_MS_MAX
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
@@ -102,7 +93,7 @@ def test_an_unknown_room_is_refused(node, author):
 
 @pytest.mark.parametrize("offset", [CLOCK_SKEW_MS_MAX + 1, -CLOCK_SKEW_MS_MAX - 1])
 def test_a_post_far_from_the_clock_is_refused(node, author, offset):
-    with pytest.raises(ClockSkew):
+    with pytest.raises(faults.ClockSkew):
         node.post(author.wire(time_ms=NOW_MS + offset), NOW_MS)
 
 
@@ -111,7 +102,7 @@ def test_a_key_without_authority_is_refused(make_node, author):
     node.chain.may_speak = lambda account, key, _time: (
         (account, key) != (author.account, author.key.public)
     )
-    with pytest.raises(KeyNotAuthorized):
+    with pytest.raises(faults.KeyNotAuthorized):
         node.post(author.wire(), NOW_MS)
     assert node.texts() == []
 
@@ -121,7 +112,7 @@ def test_a_message_older_than_a_full_room_is_refused(make_node, author, monkeypa
     node = make_node()
     for time_ms in (NOW_MS, NOW_MS + 1):
         node.post(author.wire(time_ms=time_ms), NOW_MS)
-    with pytest.raises(TooOld):
+    with pytest.raises(faults.TooOld):
         node.post(author.wire(time_ms=NOW_MS - 1), NOW_MS)
 
 
@@ -280,10 +271,10 @@ def test_a_history_that_cannot_be_read_is_said_to_be_damaged(node, author):
     entry = codec.encode(msgspec.structs.replace(author.message().entry, cid=other))
     node.index.record_chat([ChatRow(ROOM, other, 1, entry)], [(other, b"not a message")])
     node.restart()
-    with pytest.raises(HistoryDamaged):
+    with pytest.raises(faults.HistoryDamaged):
         node.chat.history(ROOM, 9)
     node.index.record_chat([ChatRow(ROOM, cid_of(b""), 1, b"not an entry")], [(cid_of(b""), b"")])
-    with pytest.raises(HistoryDamaged):
+    with pytest.raises(faults.HistoryDamaged):
         ChatService(node.index, NETWORK, node.chain).set_rooms([ROOM])
 
 
@@ -303,7 +294,7 @@ def test_what_is_taken_back_is_gone_from_every_disk(make_node, authors):
         stored = b"".join(node.index.blocks.get(cid) for cid in node.index.blocks.iterate())
         assert b"secret" not in stored
         assert len(node.chat.history(ROOM, 9)) == 2
-    with pytest.raises(MessageGone):
+    with pytest.raises(faults.MessageGone):
         one.post(author.wire("a secret"))
 
 
@@ -318,7 +309,7 @@ def test_a_message_that_was_to_last_until_now_is_gone_from_every_disk(make_node,
         node.chat.tick(due_ms)
         assert node.index.blocks.get(said.cid) is None
         assert node.chat.history(ROOM, 9) == []
-    with pytest.raises(MessageGone):
+    with pytest.raises(faults.MessageGone):
         one.post(author.wire("for a moment", until_ms=due_ms), due_ms)
 
 
@@ -340,7 +331,7 @@ def test_what_a_room_keeps_no_longer_is_gone_from_every_disk(make_node, author):
 def test_only_moderators_decide(node, author):
     said = node.post(author.wire("said"))
     for decision in (Pin(said.cid, True), Ban(b"b" * 20, 0, "")):
-        with pytest.raises(NotModerator):
+        with pytest.raises(faults.NotModerator):
             node.post(author.wire(decision))
     node.chain.moderators.add(author.account)
     assert node.post(author.wire(Pin(said.cid, True))).is_new
@@ -381,7 +372,7 @@ def test_a_room_does_not_inherit_what_was_said_under_its_name(make_node, author)
     node.restart()
     assert node.texts() == []
     assert node.pull(other) == []
-    with pytest.raises(TooOld):
+    with pytest.raises(faults.TooOld):
         node.post(author.wire("late", NOW_MS))
 
 
@@ -409,7 +400,10 @@ def test_arbitrary_bytes_raise_nothing_but_chat_faults(tmp_path_factory, data):
 
 
 def test_refusals_are_counted_by_code(node, author):
-    for wire, fault in [(b"x", MalformedMessage), (author.wire()[:-1] + b"\x00", BadSignature)]:
+    for wire, fault in [
+        (b"x", faults.MalformedMessage),
+        (author.wire()[:-1] + b"\x00", faults.BadSignature),
+    ]:
         with pytest.raises(fault):
             node.post(wire, NOW_MS)
     node.post(author.wire(), NOW_MS)

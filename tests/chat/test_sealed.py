@@ -7,14 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.chat.faults import (
-    BadSignature,
-    BadStamp,
-    ChatFault,
-    MalformedMessage,
-    MessageTooLong,
-    WrongNetwork,
-)
+from outcry.chat import faults
 from outcry.chat.sealed import (
     LANES,
     PAYLOAD_SIZES,
@@ -62,31 +55,31 @@ def test_the_longest_message_fits():
 
 @pytest.mark.parametrize("size", [0, 1, 511, 513, 4_000])
 def test_only_common_sizes_pass(size):
-    with pytest.raises(MalformedMessage):
+    with pytest.raises(faults.MalformedMessage):
         sign_sealed(ROOM, NETWORK, bytes(size), 5)
 
 
 def test_a_message_that_ends_before_it_begins_is_refused():
-    with pytest.raises(MalformedMessage):
+    with pytest.raises(faults.MalformedMessage):
         admit_sealed(signed_anew(until_ms=5), NETWORK)
 
 
 @pytest.mark.parametrize("changes", [{"time_ms": 6}, {"until_ms": 0}, {"payload": bytes(1_024)}])
 def test_work_for_one_message_pays_for_no_other(changes):
-    with pytest.raises(BadStamp):
+    with pytest.raises(faults.BadStamp):
         admit_sealed(signed_anew(**changes), NETWORK)
 
 
 def test_only_who_knows_the_room_writes_there():
     sealed = codec.decode(Sealed, wire(), bytes_max=SEALED_BYTES_MAX)
-    with pytest.raises(BadSignature):
+    with pytest.raises(faults.BadSignature):
         admit_sealed(codec.encode(msgspec.structs.replace(sealed, stamp=1)), NETWORK)
 
 
 def test_a_message_of_another_network_is_refused():
-    with pytest.raises(WrongNetwork):
+    with pytest.raises(faults.WrongNetwork):
         admit_sealed(wire(), b"m" * 32)
-    with pytest.raises(MessageTooLong):
+    with pytest.raises(faults.MessageTooLong):
         admit_sealed(bytes(SEALED_BYTES_MAX + 1), NETWORK)
 
 
@@ -97,7 +90,7 @@ def test_a_cut_or_changed_message_is_never_admitted(data):
         changed = changed[: data.draw(st.integers(0, len(changed) - 1))]
     else:
         changed[data.draw(st.integers(0, len(changed) - 1))] ^= data.draw(st.integers(1, 255))
-    with pytest.raises(ChatFault):
+    with pytest.raises(faults.ChatFault):
         admit_sealed(bytes(changed), NETWORK)
 
 

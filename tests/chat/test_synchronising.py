@@ -2,14 +2,7 @@
 
 import pytest
 
-from outcry.chat import (
-    CLOCK_SKEW_MS_MAX,
-    SYNC_REQUEST_BYTES_MAX,
-    SYNC_RESPONSE_BYTES_MAX,
-    RateLimited,
-    UnknownRoom,
-    synchronisation,
-)
+from outcry import chat
 from outcry.chat import _rates as rates
 from outcry.chat import _retention as retention
 from outcry.chat._retention import TALK
@@ -61,7 +54,7 @@ def test_two_halves_of_a_cut_network_agree_after_it_heals(make_node, authors):
 
 
 def test_synchronising_takes_pages_and_ends(make_node, authors, monkeypatch):
-    monkeypatch.setattr(synchronisation, "SYNC_MESSAGES_MAX", 7)
+    monkeypatch.setattr(chat.synchronisation, "SYNC_MESSAGES_MAX", 7)
     old, new = make_node(), make_node()
     talk(old, authors(4), 60)
     pages = 0
@@ -76,7 +69,7 @@ def test_synchronising_takes_pages_and_ends(make_node, authors, monkeypatch):
 
 
 def test_an_answer_on_an_earlier_page_waits_for_its_question(make_node, authors, monkeypatch):
-    monkeypatch.setattr(synchronisation, "SYNC_MESSAGES_MAX", 1)
+    monkeypatch.setattr(chat.synchronisation, "SYNC_MESSAGES_MAX", 1)
     old, new = make_node(), make_node()
     asking, slow_clock = authors(2)
     question = old.post(asking.wire("question"), NOW_MS)
@@ -95,7 +88,9 @@ def test_nodes_that_agree_send_nothing(make_node, authors):
     talk(one, authors(3), 30)
     other.pull(one)
     response = one.chat.answer(other.chat.sync_request(ROOM, LATER_MS))
-    assert codec.decode(SyncResponse, response, bytes_max=SYNC_RESPONSE_BYTES_MAX).messages == []
+    assert (
+        codec.decode(SyncResponse, response, bytes_max=chat.SYNC_RESPONSE_BYTES_MAX).messages == []
+    )
 
 
 def test_a_few_new_messages_do_not_bring_all_the_old_ones(make_node, authors):
@@ -105,7 +100,7 @@ def test_a_few_new_messages_do_not_bring_all_the_old_ones(make_node, authors):
     other.pull(one, NOW_MS + 400_000)
     one.post(people[0].wire("new", NOW_MS + 500_000), NOW_MS + 500_000)
     response = one.chat.answer(other.chat.sync_request(ROOM, LATER_MS))
-    sent = codec.decode(SyncResponse, response, bytes_max=SYNC_RESPONSE_BYTES_MAX).messages
+    sent = codec.decode(SyncResponse, response, bytes_max=chat.SYNC_RESPONSE_BYTES_MAX).messages
     assert len(sent) <= 3
 
 
@@ -119,7 +114,7 @@ def test_what_gossip_refused_for_its_rate_comes_by_synchronisation(make_node, au
     for wire in wires:  # all at once, after a pause of the network
         try:
             other.post(wire, NOW_MS + 40_000)
-        except RateLimited:
+        except chat.RateLimited:
             refused += 1
     assert refused == 5
     other.pull(one, NOW_MS + 41_000)
@@ -128,10 +123,10 @@ def test_what_gossip_refused_for_its_rate_comes_by_synchronisation(make_node, au
 
 def test_old_messages_come_by_synchronisation_and_future_ones_in_their_time(make_node, author):
     ahead, behind = make_node(), make_node()
-    later = NOW_MS + 10 * CLOCK_SKEW_MS_MAX
+    later = NOW_MS + 10 * chat.CLOCK_SKEW_MS_MAX
     ahead.post(author.wire("old", NOW_MS), NOW_MS)
     ahead.post(author.wire("future", later), later)
-    assert behind.pull(ahead, now_ms=NOW_MS + 5 * CLOCK_SKEW_MS_MAX) == ["old"]
+    assert behind.pull(ahead, now_ms=NOW_MS + 5 * chat.CLOCK_SKEW_MS_MAX) == ["old"]
     assert behind.chat.statistics().refused == {"E809": 1}
     assert behind.pull(ahead, now_ms=later) == ["future"]
     assert behind.texts() == ahead.texts()
@@ -238,18 +233,18 @@ def test_a_response_out_of_shape_is_refused(node, response):
 
 def test_oversized_synchronisation_is_refused(node):
     with pytest.raises(MalformedSync):
-        node.chat.answer(bytes(SYNC_REQUEST_BYTES_MAX + 1))
+        node.chat.answer(bytes(chat.SYNC_REQUEST_BYTES_MAX + 1))
     with pytest.raises(MalformedSync):
-        node.chat.absorb(bytes(SYNC_RESPONSE_BYTES_MAX + 1), LATER_MS, NOW_MS)
+        node.chat.absorb(bytes(chat.SYNC_RESPONSE_BYTES_MAX + 1), LATER_MS, NOW_MS)
 
 
 def test_the_largest_request_and_response_fit_their_bounds(node, authors):
     ranges = [range_from(), *(range_from(2**62 + number, CID) for number in range(63))]
     largest = SyncRequest(NETWORK, "X" * 25, 2**62, ranges, Cursor(2**62, CID))
-    assert len(codec.encode(largest)) <= SYNC_REQUEST_BYTES_MAX
+    assert len(codec.encode(largest)) <= chat.SYNC_REQUEST_BYTES_MAX
     heads = tuple(cid_of(bytes([number])) for number in range(8))
     wire = authors(1)[0].wire("x" * 2_048, heads=heads)
     response = SyncResponse(NETWORK, "X" * 25, [wire] * 256, Cursor(2**62, CID))
-    assert len(codec.encode(response)) <= SYNC_RESPONSE_BYTES_MAX
-    with pytest.raises(UnknownRoom):
+    assert len(codec.encode(response)) <= chat.SYNC_RESPONSE_BYTES_MAX
+    with pytest.raises(chat.UnknownRoom):
         node.chat.answer(codec.encode(largest))

@@ -14,16 +14,8 @@ from typing import Any
 import pytest
 import typer
 
+from outcry.cli import main
 from outcry.cli._connect import money_may_be_left
-from outcry.cli.main import (
-    EXIT_INTERRUPTED,
-    EXIT_NOT_THERE,
-    EXIT_REFUSED,
-    EXIT_WRONG_USE,
-    app,
-    exit_code,
-    explain,
-)
 from outcry.client import AmountOffGrid, NodeUnreachable, NotExecuted, RefusedByNode, WalletExists
 from outcry.devnet import ClusterState, Layout
 from outcry.devnet.layout import NodeState
@@ -46,7 +38,7 @@ def commands(group: typer.core.TyperGroup, path: tuple[str, ...] = ()) -> Iterat
             yield (*path, name)
 
 
-ROOT_GROUP = typer.main.get_group(app)
+ROOT_GROUP = typer.main.get_group(main.app)
 ALL = list(commands(ROOT_GROUP))
 
 
@@ -222,7 +214,7 @@ def test_looking_at_a_network_and_stopping_it_imports_little(tmp_path: Path, com
 )
 def test_nonsense_is_wrong_use(words: list[str], outcry: Outcry) -> None:
     done = outcry(*words)
-    assert done.code == EXIT_WRONG_USE, done.out + done.err
+    assert done.code == main.EXIT_WRONG_USE, done.out + done.err
     assert "Traceback" not in done.err
     assert done.out == ""
 
@@ -241,7 +233,7 @@ def test_nonsense_is_wrong_use(words: list[str], outcry: Outcry) -> None:
 )
 def test_a_network_that_is_not_there_is_exit_code_3(words: list[str], outcry: Outcry) -> None:
     done = outcry(*words, "--node", f"{NOBODY},{NOBODY}")
-    assert done.code == EXIT_NOT_THERE, done.err
+    assert done.code == main.EXIT_NOT_THERE, done.err
     assert done.err.startswith("error E442: no node answered at ")
     assert "\n  next: " in done.err
 
@@ -253,7 +245,7 @@ def test_a_wallet_is_made_shown_and_never_overwritten(outcry: Outcry) -> None:
     shown = json.loads(outcry("wallet", "show", "--json").out)
     assert shown == told
     again = outcry("wallet", "new", "--light")
-    assert again.code == EXIT_REFUSED
+    assert again.code == main.EXIT_REFUSED
     assert again.err.startswith("error E465: outcry-wallet.json exists\n  next: choose another")
 
 
@@ -266,7 +258,7 @@ def test_a_key_is_imported_from_standard_input(
     assert json.loads(done.out)["address"] == "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"
     monkeypatch.setattr(sys, "stdin", io.StringIO("12\n"))
     wrong = outcry("wallet", "import", "--wallet", "b.json")
-    assert wrong.code == EXIT_WRONG_USE
+    assert wrong.code == main.EXIT_WRONG_USE
     assert "E463" in wrong.err
 
 
@@ -276,7 +268,7 @@ def test_a_wrong_passphrase_is_refused_with_a_sentence(
     outcry("wallet", "new", "--light")
     monkeypatch.setenv("OUTCRY_PASSPHRASE", "other")
     done = outcry("wallet", "show")
-    assert done.code == EXIT_REFUSED
+    assert done.code == main.EXIT_REFUSED
     assert done.err.startswith("error E011: ")
 
 
@@ -286,7 +278,7 @@ def test_a_passphrase_that_cannot_be_asked_for_is_wrong_use(
     monkeypatch.delenv("OUTCRY_PASSPHRASE")
     monkeypatch.setattr(sys, "stdin", io.StringIO(""))
     done = outcry("wallet", "new")
-    assert done.code == EXIT_WRONG_USE
+    assert done.code == main.EXIT_WRONG_USE
     assert "OUTCRY_PASSPHRASE" in done.err
     assert not (tmp_path / "outcry-wallet.json").exists()
 
@@ -325,40 +317,42 @@ def test_an_interruption_ends_a_command_quietly(tmp_path: Path) -> None:
         silent.accept()
         process.send_signal(signal.SIGINT)
         _, err = process.communicate(timeout=STEP_TIMEOUT_S)
-    assert process.returncode == EXIT_INTERRUPTED
+    assert process.returncode == main.EXIT_INTERRUPTED
     assert "Traceback" not in err
 
 
 @pytest.mark.parametrize(
     ("fault", "code"),
     [
-        (NodeUnreachable("x", "y"), EXIT_NOT_THERE),
-        (NotExecuted(bytes(32), "accepted"), EXIT_NOT_THERE),
-        (AmountOffGrid("x"), EXIT_WRONG_USE),
-        (RefusedByNode("E105", "no money", "deposit"), EXIT_REFUSED),
-        (WalletExists("x"), EXIT_REFUSED),
+        (NodeUnreachable("x", "y"), main.EXIT_NOT_THERE),
+        (NotExecuted(bytes(32), "accepted"), main.EXIT_NOT_THERE),
+        (AmountOffGrid("x"), main.EXIT_WRONG_USE),
+        (RefusedByNode("E105", "no money", "deposit"), main.EXIT_REFUSED),
+        (WalletExists("x"), main.EXIT_REFUSED),
     ],
 )
 def test_a_fault_has_its_exit_code(fault: Fault, code: int) -> None:
-    assert exit_code(fault) == code
+    assert main.exit_code(fault) == code
 
 
 def test_a_refusal_is_told_as_a_colleague_would() -> None:
     fault = RefusedByNode("E105", "this needs 5 units; 3 are free", "deposit first")
-    assert explain(fault) == ("error E105: this needs 5 units; 3 are free\n  next: deposit first")
-    assert explain(AmountOffGrid("it does not fit; try 3")) == (
+    assert main.explain(fault) == (
+        "error E105: this needs 5 units; 3 are free\n  next: deposit first"
+    )
+    assert main.explain(AmountOffGrid("it does not fit; try 3")) == (
         "error E460: it does not fit\n  next: try 3"
     )
-    assert explain(AmountOffGrid("it does not fit")) == (
+    assert main.explain(AmountOffGrid("it does not fit")) == (
         f"error E460: it does not fit\n  next: {AmountOffGrid.advice}"
     )
-    assert explain(Fault("it does not fit")) == "error E000: it does not fit"
+    assert main.explain(Fault("it does not fit")) == "error E000: it does not fit"
 
 
 def test_the_way_out_without_a_node_takes_the_place_of_other_advice() -> None:
     with pytest.raises(NodeUnreachable) as caught, money_may_be_left():
         raise NodeUnreachable("http://node", "no answer")
-    first, step = explain(caught.value).split("\n")
+    first, step = main.explain(caught.value).split("\n")
     assert first == "error E442: no node answered at http://node (no answer)"
     assert step.endswith("withdraw your money from the vault with: outcry exit")
 
@@ -369,5 +363,5 @@ def test_a_file_without_a_receipt_is_refused_before_a_node_is_asked(
 ) -> None:
     (tmp_path / "o.json").write_text(content)
     done = outcry("verify-order", "--receipt", "o.json", "--node", NOBODY)
-    assert done.code == EXIT_WRONG_USE
+    assert done.code == main.EXIT_WRONG_USE
     assert "contains no receipt" in done.err

@@ -9,23 +9,16 @@ from msgspec.structs import replace
 from outcry.client import NodeMisbehaved
 from outcry.features.loans.client import viewer as _loans
 from outcry.features.loans.service import routes
+from outcry.features.loans.types import responses
 from outcry.features.loans.types.queries import BidsQuery
-from outcry.features.loans.types.responses import (
-    BidsView,
-    BidView,
-    RoundsView,
-    RoundView,
-    SaleView,
-    SeizedView,
-)
 from tests.exchange.loan_world import lent
 from tests.exchange.perpetual_world import ETH_TOKEN
 
 ACCOUNT = "0x" + "11" * 20
-SEIZED = SeizedView(2, "ETH", 10**9, 1 << 32)
-SALE = SaleView(9, 2_000, 100, 105, 5, 0, 0, 0)
-ROUND = RoundView(1, 8, 1_000, ACCOUNT, 1, True, 100, [SEIZED], 99, SALE)
-BID = BidView(ACCOUNT, 2, "ETH", 30_000, 10**9)
+SEIZED = responses.SeizedView(2, "ETH", 10**9, 1 << 32)
+SALE = responses.SaleView(9, 2_000, 100, 105, 5, 0, 0, 0)
+ROUND = responses.RoundView(1, 8, 1_000, ACCOUNT, 1, True, 100, [SEIZED], 99, SALE)
+BID = responses.BidView(ACCOUNT, 2, "ETH", 30_000, 10**9)
 
 
 @pytest.fixture
@@ -46,8 +39,8 @@ def told(monkeypatch):
 
 async def test_rounds_and_bids_that_make_sense_are_taken(told):
     rounds = [replace(ROUND, sale=None), ROUND]
-    assert await told(RoundsView(rounds)).loan_rounds() == rounds
-    assert await told(BidsView([BID])).loan_bids() == [BID]
+    assert await told(responses.RoundsView(rounds)).loan_rounds() == rounds
+    assert await told(responses.BidsView([BID])).loan_bids() == [BID]
 
 
 @pytest.mark.parametrize(
@@ -62,13 +55,13 @@ async def test_rounds_and_bids_that_make_sense_are_taken(told):
 )
 async def test_a_round_that_cannot_be_is_the_nodes_fault(told, wrong):
     with pytest.raises(NodeMisbehaved):
-        await told(RoundsView([replace(ROUND, **wrong)])).loan_rounds()
+        await told(responses.RoundsView([replace(ROUND, **wrong)])).loan_rounds()
 
 
 @pytest.mark.parametrize("wrong", [{"token": 99}, {"units": -1}, {"discount_ppm": 10**400}])
 async def test_a_bid_that_cannot_be_is_the_nodes_fault(told, wrong):
     with pytest.raises(NodeMisbehaved):
-        await told(BidsView([replace(BID, **wrong)])).loan_bids()
+        await told(responses.BidsView([replace(BID, **wrong)])).loan_bids()
 
 
 async def test_all_bids_are_read_page_by_page(monkeypatch):
@@ -89,4 +82,4 @@ async def test_all_bids_are_read_page_by_page(monkeypatch):
 
 async def test_a_list_of_bids_that_never_ends_is_refused(told):
     with pytest.raises(NodeMisbehaved):
-        await told(BidsView([BID], next=1)).loan_bids()
+        await told(responses.BidsView([BID], next=1)).loan_bids()

@@ -5,16 +5,7 @@ from collections.abc import Iterator
 import pytest
 import trio
 
-from outcry.client import (
-    SCORE_PARTS,
-    AmountOffGrid,
-    RefusedByNode,
-    Scope,
-    Trader,
-    ValidatorKeys,
-    Viewer,
-    Wallet,
-)
+from outcry import client
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.staking.types.errors import NoStaking, StakeTooSmall
 from outcry.node.keys import NodeKeys, create_keys
@@ -32,15 +23,15 @@ def network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Living]:
         yield found
 
 
-def wallet(number: int) -> Wallet:
-    return Wallet.from_hex((bytes([number]) * 32).hex())
+def wallet(number: int) -> client.Wallet:
+    return client.Wallet.from_hex((bytes([number]) * 32).hex())
 
 
-def proven(trader: Trader, keys: NodeKeys, name: str) -> ValidatorKeys:
+def proven(trader: client.Trader, keys: NodeKeys, name: str) -> client.ValidatorKeys:
     return keys.prove(trader.network, trader.wallet.account, name, "")
 
 
-async def reached(trader: Viewer, name: str, status: str) -> None:
+async def reached(trader: client.Viewer, name: str, status: str) -> None:
     for _ in range(ROUNDS_MAX):
         if (await trader.validator(name)).status == status:
             return
@@ -53,14 +44,14 @@ async def test_a_validator_joins_grows_rotates_and_leaves(network: Living) -> No
     await trio.to_thread.run_sync(network.fund, Owner(61), 4 * STAKE_MIN)
     for item in (keys, following):
         network.token.run_sync_soon(network.world.add_keys, item.signing())
-    async with Trader.connect(network.url, wallet(61)) as trader:
+    async with client.Trader.connect(network.url, wallet(61)) as trader:
         sent = await trader.authorize_staking()
         assert sent is not None
         await trader.wait_executed(sent.id)
         assert await trader.authorize_staking() is None
         known = (await trader.account(trader.wallet.account)).key(trader.wallet.trading.public)
         assert known is not None
-        assert known.scope & Scope.STAKE
+        assert known.scope & client.Scope.STAKE
 
         sent = await trader.join(proven(trader, keys, "ada"), "2000")
         trader.check_actions(await trader.wait_executed(sent.id))
@@ -82,7 +73,7 @@ async def test_a_validator_joins_grows_rotates_and_leaves(network: Living) -> No
         assert pending.consensus == "0x" + following.signing().public.hex()
 
         sent = await trader.unjail()
-        with pytest.raises(RefusedByNode) as refused:
+        with pytest.raises(client.RefusedByNode) as refused:
             trader.check_actions(await trader.wait_executed(sent.id))
         assert refused.value.code == "E228"
         assert "not in jail" in refused.value.sentence
@@ -94,29 +85,29 @@ async def test_a_validator_joins_grows_rotates_and_leaves(network: Living) -> No
 
 async def test_a_stake_is_refused_before_anything_is_signed(network: Living) -> None:
     await trio.to_thread.run_sync(network.fund, Owner(62), 3 * STAKE_MIN)
-    async with Trader.connect(network.url, wallet(62)) as trader:
+    async with client.Trader.connect(network.url, wallet(62)) as trader:
         keys = proven(trader, create_keys(), "bea")
         with pytest.raises(StakeTooSmall, match="999 ETH is too small: a validator needs 1"):
             await trader.join(keys, "999")
         with pytest.raises(InsufficientFunds, match="3000 ETH are free"):
             await trader.join(keys, "3000.5")
-        with pytest.raises(AmountOffGrid):
+        with pytest.raises(client.AmountOffGrid):
             await trader.join(keys, "1000.000000001")
         with pytest.raises(InsufficientFunds):
             await trader.top_up("4000")
         assert await trader.check_stake("3000") == 3 * STAKE_MIN
         assert trader.statistics().envelopes_sent == 0
-    async with Trader.connect(network.url, wallet(63)) as stranger:
-        with pytest.raises(RefusedByNode) as refused:
+    async with client.Trader.connect(network.url, wallet(63)) as stranger:
+        with pytest.raises(client.RefusedByNode) as refused:
             await stranger.check_stake("2000")
         assert refused.value.code == "E108"
 
 
 async def test_a_key_without_the_scope_may_not_stake(network: Living) -> None:
     await trio.to_thread.run_sync(network.fund, Owner(64), 3 * STAKE_MIN)
-    async with Trader.connect(network.url, wallet(64)) as trader:
-        await trader.wait_executed((await trader.authorize(Scope.TRADE)).id)
-        with pytest.raises(RefusedByNode) as refused:
+    async with client.Trader.connect(network.url, wallet(64)) as trader:
+        await trader.wait_executed((await trader.authorize(client.Scope.TRADE)).id)
+        with pytest.raises(client.RefusedByNode) as refused:
             await trader.join(proven(trader, create_keys(), "cid"), "2000")
         assert refused.value.code == "E109"
         sent = await trader.authorize_staking()
@@ -124,25 +115,25 @@ async def test_a_key_without_the_scope_may_not_stake(network: Living) -> None:
         await trader.wait_executed(sent.id)
         known = (await trader.account(trader.wallet.account)).key(trader.wallet.trading.public)
         assert known is not None
-        assert known.scope == Scope.TRADE | Scope.STAKE
+        assert known.scope == client.Scope.TRADE | client.Scope.STAKE
 
 
 async def test_scores_and_proofs_are_read_without_a_wallet(network: Living) -> None:
-    async with Viewer.connect(network.url) as viewer:
+    async with client.Viewer.connect(network.url) as viewer:
         for _ in range(ROUNDS_MAX):
             found = await viewer.score("v0")
             if found.closed:
                 break
             await trio.sleep(PAUSE_S)
-        assert 0 < found.quality <= SCORE_PARTS
+        assert 0 < found.quality <= client.SCORE_PARTS
         assert found.duties[0].name == "vote"
         again = await viewer.score(found.operator, found.epoch)
         assert again == found
         assert await viewer.evidence() == []
         for who in ("nobody", "a/b?c#d", "%", "\N{PILE OF POO}"):
-            with pytest.raises(RefusedByNode):
+            with pytest.raises(client.RefusedByNode):
                 await viewer.score(who)
-        with pytest.raises(RefusedByNode) as refused:
+        with pytest.raises(client.RefusedByNode) as refused:
             await viewer.score("v0", 2**62)
         assert refused.value.code == "E471"
 
@@ -151,8 +142,8 @@ def test_a_network_without_staking_is_told_from_one_with(tmp_path_factory) -> No
     with served(tmp_path_factory.mktemp("plain"), staked=False) as plain:
 
         async def look() -> None:
-            async with Trader.connect(plain.url, wallet(1)) as trader:
-                with pytest.raises(RefusedByNode) as refused:
+            async with client.Trader.connect(plain.url, wallet(1)) as trader:
+                with pytest.raises(client.RefusedByNode) as refused:
                     await trader.validators()
                 assert refused.value.code == NoStaking.code
                 for act in (trader.leave, trader.unjail, trader.authorize_staking):
@@ -168,12 +159,12 @@ async def test_orders_are_sealed_to_a_validator_that_has_joined(network: Living)
     keys = create_keys()
     await trio.to_thread.run_sync(network.fund, Owner(62), 4 * STAKE_MIN)
     network.token.run_sync_soon(network.world.add_keys, keys.signing())
-    async with Trader.connect(network.url, wallet(62)) as trader:
+    async with client.Trader.connect(network.url, wallet(62)) as trader:
         sent = await trader.authorize_staking()
         assert sent is not None
         await trader.wait_executed(sent.id)
         sent = await trader.join(proven(trader, keys, "bea"), "2000")
         trader.check_actions(await trader.wait_executed(sent.id))
         await reached(trader, "bea", "voting")
-    async with Viewer.connect(network.url) as viewer:
+    async with client.Viewer.connect(network.url) as viewer:
         assert keys.public("bea", 1).sealing in (await viewer.seal_group()).keys

@@ -1,14 +1,6 @@
 """A world whose set of validators changes: each computes the next one by the same plan."""
 
-from outcry.consensus import (
-    Committee,
-    FetchChain,
-    Finalized,
-    Genesis,
-    SetComputed,
-    ValidatorSet,
-    Voice,
-)
+from outcry import consensus
 from outcry.consensus import Member as SetMember
 from outcry.primitives import codec
 from tests.consensus.world import GENESIS_CID, NETWORK, START_MS, World
@@ -37,11 +29,13 @@ class SetWorld(World):
         self.computes = lambda _index, _epoch: True
         super().__init__(count, epoch_ms=epoch_ms, **options)
 
-    def start(self, index, voice=Voice.SPEAKING, from_epoch=True):
+    def start(self, index, voice=consensus.Voice.SPEAKING, from_epoch=True):
         if self.genesis.committee.set is None:
-            first = ValidatorSet(1, self.plan(self.keys, 1))
-            committee = Committee.of(NETWORK, first)
-            self.genesis = Genesis(GENESIS_CID, START_MS, committee, self.genesis.epoch_ms)
+            first = consensus.ValidatorSet(1, self.plan(self.keys, 1))
+            committee = consensus.Committee.of(NETWORK, first)
+            self.genesis = consensus.Genesis(
+                GENESIS_CID, START_MS, committee, self.genesis.epoch_ms
+            )
         super().start(index, voice, from_epoch)
         self._later(POLL_MS, index, ("poll",))
 
@@ -52,20 +46,20 @@ class SetWorld(World):
         elif member.replica is not None:
             if member.replica.place is None:
                 peer = next(m.place for m in member.replica.committee.set.members)
-                self._carry_out(member, [FetchChain(peer, member.replica.height)])
+                self._carry_out(member, [consensus.FetchChain(peer, member.replica.height)])
             self._later(POLL_MS, index, ("poll",))
 
     def _carry_out(self, member, effects):
         super()._carry_out(member, effects)
         for effect in effects:
-            if isinstance(effect, Finalized) and begins(effect.block):
+            if isinstance(effect, consensus.Finalized) and begins(effect.block):
                 self.compute(member, effect.block.epoch)
 
     def compute(self, member, epoch):
         """Execution reaches the first block of `epoch`."""
         if self.computes(member.index, epoch):
-            following = ValidatorSet(epoch + 1, self.plan(self.keys, epoch + 1))
-            self._later(5, member.index, SetComputed(codec.encode(following)))
+            following = consensus.ValidatorSet(epoch + 1, self.plan(self.keys, epoch + 1))
+            self._later(5, member.index, consensus.SetComputed(codec.encode(following)))
 
     def send(self, sender, to, kind, payload):
         replica = self.members[sender].replica

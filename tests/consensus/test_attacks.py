@@ -10,22 +10,7 @@ from nacl.bindings import (
     crypto_scalarmult_ed25519_base_noclamp,
 )
 
-from outcry.consensus import (
-    SENDERS_FAULTS,
-    ChainArrived,
-    CheckpointCertificate,
-    CheckpointReached,
-    Finalized,
-    Kind,
-    QuorumCertificate,
-    Received,
-    Replica,
-    Slot,
-    Tick,
-    Timing,
-    Voice,
-    decode_block,
-)
+from outcry import consensus
 from outcry.consensus.block import make_block
 from outcry.consensus.certificate import Vote
 from outcry.consensus.checkpoint import CheckpointSignature, sign_checkpoint
@@ -44,7 +29,7 @@ from outcry.primitives.hashing import digest
 from tests.consensus.test_agreement import contradictions
 from tests.consensus.world import NETWORK, World
 
-BRISK = Timing(idle_interval_ms=25)
+BRISK = consensus.Timing(idle_interval_ms=25)
 TREE_ITEMS_MAX = 48  # a small bound in place of the real one
 COPIES = 80  # more than it has room for
 LIAR = 0
@@ -88,7 +73,7 @@ def link_signed_twice(world, author):
 
 
 def show(world, sender, kind, payload, to):
-    world._later(1, to, Received(int(kind), payload, sender))
+    world._later(1, to, consensus.Received(int(kind), payload, sender))
 
 
 @pytest.mark.parametrize("order", ["everybody alike", "each another first"])
@@ -101,7 +86,7 @@ def test_one_link_signed_in_two_ways_is_no_contradiction_and_halts_nothing(order
     for to in range(3):
         turned = order == "each another first" and to % 2
         for wire in (other, one) if turned else (one, other):
-            show(world, 3, Kind.LINK, wire, to)
+            show(world, 3, consensus.Kind.LINK, wire, to)
     world.run_for(15_000)
     assert world.members[0].replica._state.tree.tip.frontier[3].sequence == sequence
     for member in world.alive():
@@ -122,14 +107,14 @@ def flood_with_signatures(world):
     def send(sender, to, kind, payload):
         if sender != LIAR:
             plain(sender, to, kind, payload)
-        elif kind == Kind.PROPOSAL and not sent:
-            block = decode_block(payload, NETWORK)
-            message = digest(Slot.PROPOSAL.domain, NETWORK, block.body())
+        elif kind == consensus.Kind.PROPOSAL and not sent:
+            block = consensus.decode_block(payload, NETWORK)
+            message = digest(consensus.Slot.PROPOSAL.domain, NETWORK, block.body())
             signatures = [signed_again(LIAR, message, b"%d" % n) for n in range(COPIES)]
             sent.extend([payload, *(payload[:-64] + signature for signature in signatures)])
             for receiver in (1, 2, 3):
                 for wire in sent[receiver:]:  # each gets another one first
-                    show(world, LIAR, Kind.PROPOSAL, wire, receiver)
+                    show(world, LIAR, consensus.Kind.PROPOSAL, wire, receiver)
         elif not sent:
             plain(sender, to, kind, payload)
 
@@ -170,8 +155,8 @@ def show_selectively(world):
     plain, shown_to = world.send, {}
 
     def send(sender, to, kind, payload):
-        if sender == LIAR and kind == Kind.PROPOSAL:
-            block = decode_block(payload, NETWORK)
+        if sender == LIAR and kind == consensus.Kind.PROPOSAL:
+            block = consensus.decode_block(payload, NETWORK)
             node = world.members[LIAR].replica._state.tree.get(block.cid)
             following = None
             if node is not None:
@@ -179,11 +164,14 @@ def show_selectively(world):
             shown_to[block.cid] = min({1, 2, 3} - {following})
             if to == following:
                 return
-        elif sender == LIAR and kind == Kind.VOTE:
+        elif sender == LIAR and kind == consensus.Kind.VOTE:
             vote = codec.decode(Vote, payload, bytes_max=1_000)
             if shown_to.get(vote.block, to) != to:
                 return
-        elif sender == LIAR and kind in (Kind.TIMEOUT, Kind.TIMEOUT_CERTIFICATE):
+        elif sender == LIAR and kind in (
+            consensus.Kind.TIMEOUT,
+            consensus.Kind.TIMEOUT_CERTIFICATE,
+        ):
             return
         plain(sender, to, kind, payload)
 
@@ -231,7 +219,7 @@ def behind(seed):
     world.crash(0)
     world.run_for(2_000)
     member = world.members[0]
-    replica = Replica(world.genesis, world.keys[0], lambda _: True, world.timing)
+    replica = consensus.Replica(world.genesis, world.keys[0], lambda _: True, world.timing)
     for wire in member.stored:
         replica.replay(wire)
     replica.resume(member.journal, world.now)
@@ -242,7 +230,7 @@ def behind(seed):
 
 def test_checkpoints_reached_survive_a_wrong_later_block_in_one_answer():
     world, replica, good, high_qc = behind(seed=5)
-    top = decode_block(good[-1], NETWORK)
+    top = consensus.decode_block(good[-1], NETWORK)
     forged = make_block(
         world.keys[2],
         NETWORK,
@@ -255,24 +243,28 @@ def test_checkpoints_reached_survive_a_wrong_later_block_in_one_answer():
         link_wires=[],
         checkpoint=None,
     )
-    unfounded = QuorumCertificate(1, forged.round, forged.cid, [])
+    unfounded = consensus.QuorumCertificate(1, forged.round, forged.cid, [])
     with pytest.raises(BadVoteSignature):
-        replica.handle(ChainArrived((*good, forged.wire), unfounded), world.now)
-    effects = replica.handle(Tick(), world.now)
-    newest = max(e.certificate.height for e in effects if isinstance(e, CheckpointReached))
+        replica.handle(consensus.ChainArrived((*good, forged.wire), unfounded), world.now)
+    effects = replica.handle(consensus.Tick(), world.now)
+    newest = max(
+        e.certificate.height for e in effects if isinstance(e, consensus.CheckpointReached)
+    )
     assert newest == replica.newest_checkpoint.height > 0
-    assert [e.block.height for e in effects if isinstance(e, Finalized)][-1] == replica.height
+    assert [e.block.height for e in effects if isinstance(e, consensus.Finalized)][
+        -1
+    ] == replica.height
 
 
 def test_a_chain_answer_with_siblings_is_refused_whole():
     world, replica, good, high_qc = behind(seed=6)
-    first = decode_block(good[0], NETWORK)
-    message = digest(Slot.PROPOSAL.domain, NETWORK, first.body())
+    first = consensus.decode_block(good[0], NETWORK)
+    message = digest(consensus.Slot.PROPOSAL.domain, NETWORK, first.body())
     sibling = good[0][:-64] + signed_again(first.author, message, b"sibling")
-    assert decode_block(sibling, NETWORK).parent == first.parent
+    assert consensus.decode_block(sibling, NETWORK).parent == first.parent
     before = replica.statistics()
     with pytest.raises(BadChain):
-        replica.handle(ChainArrived((sibling, *good), high_qc), world.now)
+        replica.handle(consensus.ChainArrived((sibling, *good), high_qc), world.now)
     after = replica.statistics()
     assert (after.tree_blocks, after.height) == (before.tree_blocks, before.height)
 
@@ -302,8 +294,8 @@ def with_checkpoint(world, epoch, of=None):
     signed_in = of or epoch
     replica = world.members[0].replica
     tail, high_qc = replica.tail(0)
-    top = decode_block(tail[-1], NETWORK)
-    stored = [decode_block(wire, NETWORK) for wire in world.members[0].stored]
+    top = consensus.decode_block(tail[-1], NETWORK)
+    stored = [consensus.decode_block(wire, NETWORK) for wire in world.members[0].stored]
     height = next((b.height for b in reversed(stored) if b.epoch == signed_in), 1)
     root = bytes(32)
     votes = [sign_checkpoint(world.keys[i], NETWORK, epoch, height, root, i) for i in range(3)]
@@ -318,7 +310,7 @@ def with_checkpoint(world, epoch, of=None):
         qc=high_qc,
         tc=None,
         link_wires=[],
-        checkpoint=CheckpointCertificate(epoch, height, root, signatures),
+        checkpoint=consensus.CheckpointCertificate(epoch, height, root, signatures),
     )
 
 
@@ -349,14 +341,18 @@ def test_who_has_left_does_not_silence_the_votes_of_its_successor():
     height = world.height()
     vote = sign_checkpoint(world.keys[2], NETWORK, 3, height, bytes(32), 2)
     with pytest.raises(WrongEpoch):
-        replica.handle(Received(Kind.CHECKPOINT, codec.encode(vote), 2), world.now)
+        replica.handle(
+            consensus.Received(consensus.Kind.CHECKPOINT, codec.encode(vote), 2), world.now
+        )
 
 
 def answer_to(replica, block, now_ms):
     """The fault with which a replica refuses a block, if it does."""
     try:
-        replica.handle(Received(Kind.PROPOSAL, block.wire, block.author), now_ms)
-    except SENDERS_FAULTS as fault:
+        replica.handle(
+            consensus.Received(consensus.Kind.PROPOSAL, block.wire, block.author), now_ms
+        )
+    except consensus.SENDERS_FAULTS as fault:
         return fault
     return None
 
@@ -367,7 +363,7 @@ def test_late_signatures_of_the_epoch_before_last_part_nobody_from_the_others():
     plain, held = world.send, []
 
     def send(sender, to, kind, payload):
-        if kind == Kind.CHECKPOINT:
+        if kind == consensus.Kind.CHECKPOINT:
             held.append((sender, to, kind, payload))
         else:
             plain(sender, to, kind, payload)
@@ -391,10 +387,10 @@ def test_late_signatures_of_the_epoch_before_last_part_nobody_from_the_others():
 def test_report_links_of_a_double_end_the_watch_with_a_fault():
     """Nothing else of the double reaches anybody: no vote, no proposal."""
     world = World(4, seed=64, timing=BRISK)
-    world.drop = lambda sender, _to, kind: sender == 3 and kind != Kind.LINK
+    world.drop = lambda sender, _to, kind: sender == 3 and kind != consensus.Kind.LINK
     world.run_for(1_000)
-    newcomer = Replica(world.genesis, world.keys[3], lambda _: True, world.timing)
-    assert newcomer.resume({}, world.now, Voice.WATCHING) == []
+    newcomer = consensus.Replica(world.genesis, world.keys[3], lambda _: True, world.timing)
+    assert newcomer.resume({}, world.now, consensus.Voice.WATCHING) == []
     with pytest.raises(DoppelgangerSeen):
         look_on(world, newcomer, ms=10_000)
 
@@ -405,8 +401,8 @@ def look_on(world, newcomer, ms):
         peer = world.members[1]
         tail, high_qc = peer.replica.tail(len(peer.stored))
         answer = (*peer.stored[newcomer.height :], *tail)
-        blocks = [decode_block(wire, NETWORK) for wire in answer]
+        blocks = [consensus.decode_block(wire, NETWORK) for wire in answer]
         assert all(block.author != 3 for block in blocks)
         assert all(vote.voter != 3 for block in blocks for vote in block.qc.signatures)
-        newcomer.handle(ChainArrived(answer, high_qc), world.now)
+        newcomer.handle(consensus.ChainArrived(answer, high_qc), world.now)
         world.run_for(500)

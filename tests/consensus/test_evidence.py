@@ -5,7 +5,7 @@ from contextlib import suppress
 import pytest
 from msgspec import structs
 
-from outcry.consensus import Kind
+from outcry.consensus import Kind, faults
 from outcry.consensus.block import decode_block
 from outcry.consensus.certificate import (
     TimeoutCertificate,
@@ -14,14 +14,6 @@ from outcry.consensus.certificate import (
     sign_vote,
 )
 from outcry.consensus.evidence import Evidence, Said, Slot, check_evidence
-from outcry.consensus.faults import (
-    BadBlock,
-    BadEvidence,
-    BadVoteSignature,
-    ConsensusFault,
-    Equivocation,
-    UnknownValidator,
-)
 from outcry.consensus.replica.collectors import EVIDENCE_ITEMS_MAX, ROUNDS_BEHIND_MAX, EvidencePool
 from outcry.consensus.report import sign_link
 from outcry.primitives import codec
@@ -38,7 +30,7 @@ def two_votes(world, signer=1, to=0, ahead=2):
         vote = sign_vote(world.keys[signer], NETWORK, 1, round_, block, signer)
         try:
             give(world, Kind.VOTE, vote, sender=signer, to=to)
-        except Equivocation as fault:
+        except faults.Equivocation as fault:
             return fault.evidence
     raise AssertionError("nobody noticed")
 
@@ -78,7 +70,7 @@ def test_a_vote_that_only_a_certificate_shows_is_compared_with_the_one_seen(worl
         author=0,
     )
     give(world, Kind.PROPOSAL, block.wire)
-    with suppress(ConsensusFault):  # the rest of the block may be wrong
+    with suppress(faults.ConsensusFault):  # the rest of the block may be wrong
         give(world, Kind.PROPOSAL, following.wire)
     assert [(item.signer, item.number) for item in replica.evidence] == [(1, round_)]
 
@@ -89,7 +81,7 @@ def test_a_vote_that_comes_after_a_certificate_with_another_one_is_compared(worl
     round_ = high_qc.round + 1
     give(world, Kind.CERTIFICATE, quorum(world, round_, GENESIS_CID))
     late = sign_vote(world.keys[1], NETWORK, 1, round_, OTHER_CID, 1)
-    with pytest.raises(Equivocation):
+    with pytest.raises(faults.Equivocation):
         give(world, Kind.VOTE, late)
     (evidence,) = world.members[0].replica.evidence
     assert (evidence.signer, evidence.number) == (1, round_)
@@ -133,7 +125,7 @@ def test_old_certificates_do_not_bring_forgotten_votes_back(world):
     for old in chain:
         if old.qc.round:
             following = proposal(world, round_=old.qc.round + 1, qc=old.qc, author=3)
-            with suppress(ConsensusFault):
+            with suppress(faults.ConsensusFault):
                 give(world, Kind.PROPOSAL, following.wire, sender=3)
     assert len(chain) > 2 * ROUNDS_BEHIND_MAX
     assert len(replica._state.votes._rounds) <= before + 1
@@ -155,7 +147,7 @@ def test_a_timeout_is_compared_with_the_one_in_a_certificate(world, first):
         give(world, Kind.TIMEOUT_CERTIFICATE, certificate)
     else:
         give(world, Kind.TIMEOUT_CERTIFICATE, certificate)
-        with pytest.raises(Equivocation):
+        with pytest.raises(faults.Equivocation):
             give(world, Kind.TIMEOUT, direct, sender=3)
     (evidence,) = world.members[0].replica.evidence
     assert (evidence.slot, evidence.signer, evidence.number) == (Slot.TIMEOUT, 3, round_)
@@ -170,15 +162,15 @@ def test_evidence_that_proves_nothing_is_refused(world):
     same = Evidence(good.slot, good.epoch, good.number, good.signer, good.first, good.first)
     later = Evidence(good.slot, 2, good.number, good.signer, good.first, good.second)
     for wrong in (swapped, same, later):
-        with pytest.raises(BadEvidence):
+        with pytest.raises(faults.BadEvidence):
             check_evidence(wrong, committee)
     for field in ("slot", "number", "signer"):
         values = {"slot": int(Slot.REPORT), "number": good.number + 1, "signer": 2}
         fields = {name: getattr(good, name) for name in good.__struct_fields__}
-        with pytest.raises(BadVoteSignature):
+        with pytest.raises(faults.BadVoteSignature):
             check_evidence(Evidence(**(fields | {field: values[field]})), committee)
     stranger = Evidence(good.slot, 1, good.number, 31, good.first, good.second)
-    with pytest.raises(UnknownValidator):
+    with pytest.raises(faults.UnknownValidator):
         check_evidence(stranger, committee)
 
 
@@ -187,9 +179,9 @@ def test_a_block_with_false_or_repeated_evidence_is_refused(world):
     forged = Evidence(
         good.slot, good.epoch, good.number, 3, good.first, Said(good.second.content, bytes(64))
     )
-    with pytest.raises(BadVoteSignature):
+    with pytest.raises(faults.BadVoteSignature):
         give(world, Kind.PROPOSAL, proposal(world, evidence=[forged]).wire)
-    with pytest.raises(BadBlock):
+    with pytest.raises(faults.BadBlock):
         give(world, Kind.PROPOSAL, proposal(world, evidence=[good, good]).wire)
 
 
@@ -210,7 +202,7 @@ def test_a_link_that_only_a_block_shows_is_compared_with_the_one_seen(world):
     )
     if not state.links.of(2, tip.sequence + 1, 1):
         give(world, Kind.LINK, seen, sender=2)
-    with suppress(ConsensusFault):  # whatever else is wrong with the block
+    with suppress(faults.ConsensusFault):  # whatever else is wrong with the block
         give(world, Kind.PROPOSAL, proposal(world, link_wires=[codec.encode(shown)]).wire)
     (evidence,) = world.members[0].replica.evidence
     assert (evidence.slot, evidence.signer) == (Slot.REPORT, 2)

@@ -6,33 +6,14 @@ from dataclasses import replace as changed
 import pytest
 from msgspec.structs import replace
 
-from outcry.consensus import (
-    ChainArrived,
-    Kind,
-    LightChain,
-    Received,
-    Replica,
-    Restart,
-    Voice,
-)
+from outcry import consensus
+from outcry.consensus import faults
 from outcry.consensus.certificate import (
     Vote,
     genesis_certificate,
     sign_vote,
 )
 from outcry.consensus.evidence import Slot, contradiction
-from outcry.consensus.faults import (
-    BadCertificate,
-    BadRestart,
-    BadVoteSignature,
-    RestartBelowOwnBlock,
-    RestartBelowRollup,
-    RestartBlockUnknown,
-    RestartEpochUnsafe,
-    RestartKeyUnknown,
-    RestartLacksQuorum,
-    WrongEpoch,
-)
 from outcry.consensus.participation import Witness
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.primitives import codec
@@ -80,7 +61,7 @@ def healthy():
 def on_tip(world, index=0):
     """An unsigned restart on a validator's newest final block."""
     tip = blocks_of(world, index)[-1]
-    return Restart(tip.epoch, tip.cid, None, tip.height, tip.epoch + 5, [])
+    return consensus.Restart(tip.epoch, tip.cid, None, tip.height, tip.epoch + 5, [])
 
 
 # ---- going on ---------------------------------------------------------------------------------
@@ -108,7 +89,7 @@ def test_nothing_signed_in_lost_epochs_is_contradicted_where_it_could_be_slashed
     world = SetWorld(5, changing, seed=seed, epoch_ms=EPOCH_MS)
     pauses_ms = [chance.choice([100, 300]) for _ in range(4)]
     restored(world, [chance.choice([1_000, 2_200, 2_600, 4_000]), *pauses_ms], 2 * EPOCH_MS)
-    votes = (payload for _, kind, payload in world.signed if kind == Kind.VOTE)
+    votes = (payload for _, kind, payload in world.signed if kind == consensus.Kind.VOTE)
     lost = max(codec.decode(Vote, vote, bytes_max=512).epoch for vote in votes)
     restart = restart_jointly(world, range(5))
     assert restart.epoch < lost < restart.begins
@@ -123,7 +104,7 @@ def test_evidence_of_the_epochs_before_a_restart_gets_into_no_block(world):
     for epoch in (restart.epoch, restart.begins - 1):
         votes = [sign_vote(world.keys[1], NETWORK, epoch, 9, cid_of(x), 1) for x in (b"a", b"b")]
         proof = contradiction(Slot.VOTE, epoch, 9, 1, *(vote.said() for vote in votes)).evidence
-        with pytest.raises(WrongEpoch):
+        with pytest.raises(faults.WrongEpoch):
             world.members[2].replica.handle(
                 first_block(world, restart, evidence=[proof]), world.now
             )
@@ -135,7 +116,7 @@ def test_validators_that_all_lost_their_journals_go_on_from_the_highest_stored_b
     for member in healthy.members:
         member.journal.clear()
         del member.stored[height - member.index :], member.batches[height - member.index :]
-        healthy.start(member.index, Voice.WATCHING)
+        healthy.start(member.index, consensus.Voice.WATCHING)
     fetch(healthy)
     restart = restart_jointly(healthy)
     assert restart.height == height
@@ -144,20 +125,22 @@ def test_validators_that_all_lost_their_journals_go_on_from_the_highest_stored_b
 
 def test_a_restart_on_the_last_block_of_an_epoch_reaches_nodes_in_either_epoch():
     world = SetWorld(5, changing, seed=4, epoch_ms=EPOCH_MS)
-    world.drop = lambda sender, _to, kind: kind == Kind.PROPOSAL and epochs_of(world)[sender] > 1
+    world.drop = lambda sender, _to, kind: (
+        kind == consensus.Kind.PROPOSAL and epochs_of(world)[sender] > 1
+    )
     world.run_until(lambda: epochs_of(world) == [2] * 5)
     world.drop = lambda *_: False
     end, late = world.members[0].replica.height, world.members[3]
     del late.journal["handover"], late.journal["epoch"], late.stored[-1], late.batches[-1]
     restart = restart_jointly(world)
     assert (restart.epoch, restart.height) == (1, end)
-    world.start(4, Voice.ASKING)
+    world.start(4, consensus.Voice.ASKING)
     goes_on(world, restart)
 
 
 def test_a_validator_that_did_not_sign_follows_and_signs_in_a_later_epoch(world):
     restart = restart_jointly(world, signers=[1, 2, 3])
-    world.start(0, Voice.WATCHING)
+    world.start(0, consensus.Voice.WATCHING)
     goes_on(world, restart, epochs=4)
     assert not world.members[0].replica.statistics().silent
     assert contradictions(world) == []
@@ -168,14 +151,16 @@ def test_a_node_that_begins_with_the_start_of_the_new_epoch_goes_on():
     """As one does that has joined by a snapshot."""
     world = restored(SetWorld(5, changing, seed=8, epoch_ms=EPOCH_MS), (900,) * 5, lost_ms=500)
     restart = restart_jointly(world)
-    world.start(4, Voice.WATCHING)
+    world.start(4, consensus.Voice.WATCHING)
     goes_on(world, restart)
-    new = Replica(world.genesis, None, lambda _: True)
+    new = consensus.Replica(world.genesis, None, lambda _: True)
     new.begin_at(world.members[4].journal["epoch"][restart.begins.to_bytes(8, "big")], [])
     assert [found.epoch for found in new.sets] == [restart.epoch, restart.begins]
     new.resume({}, world.now)
     blocks = blocks_of(world)[restart.height :]
-    new.handle(ChainArrived(tuple(block.wire for block in blocks[:-1]), blocks[-1].qc), world.now)
+    new.handle(
+        consensus.ChainArrived(tuple(block.wire for block in blocks[:-1]), blocks[-1].qc), world.now
+    )
     assert new.committee.epoch > restart.begins
 
 
@@ -187,7 +172,7 @@ def test_all_may_be_killed_right_after_the_restart(world, after_ms, from_epoch):
     world.run_for(after_ms)
     stop_all(world)
     for index in ALL:
-        world.start(index, Voice.ASKING, from_epoch)
+        world.start(index, consensus.Voice.ASKING, from_epoch)
     goes_on(world, restart, epochs=1)
     assert contradictions(world) == []
 
@@ -199,7 +184,7 @@ def test_operators_may_begin_with_different_signatures(world):
         restart = keep(
             world, index, plan_of(world, index).begin(signed[:index] + signed[index + 1 :])
         )
-        world.start(index, Voice.ASKING)
+        world.start(index, consensus.Voice.ASKING)
     goes_on(world, restart)
     assert [member.faults for member in world.members] == [[]] * 4
 
@@ -209,7 +194,7 @@ def test_a_node_follows_a_second_restart_on_the_first_block_of_the_first(world):
     world.run_until(lambda: world.height() > first.height)
     second = restart_jointly(world, signers=[1, 2, 3])
     assert (second.epoch, second.height) == (first.begins, first.height + 1)
-    world.start(0, Voice.WATCHING)
+    world.start(0, consensus.Voice.WATCHING)
     goes_on(world, second)
 
 
@@ -219,7 +204,7 @@ def test_a_reader_and_a_new_node_follow_the_restart_from_the_genesis():
     restart = restart_jointly(world, range(5))
     goes_on(world, restart)
     blocks = blocks_of(world)
-    light = LightChain(world.genesis.committee, world.genesis.cid)
+    light = consensus.LightChain(world.genesis.committee, world.genesis.cid)
     final = light.take(blocks)
     assert len(final) > restart.height
     assert [item.batch for item in final] == world.members[0].batches[: len(final)]
@@ -227,13 +212,15 @@ def test_a_reader_and_a_new_node_follow_the_restart_from_the_genesis():
     for block in blocks:
         witness.see(block)
     assert witness.in_force == light.committee.set
-    new = Replica(world.genesis, None, lambda _: True)
+    new = consensus.Replica(world.genesis, None, lambda _: True)
     new.resume({}, world.now)
-    new.handle(ChainArrived(tuple(block.wire for block in blocks[:-1]), blocks[-1].qc), world.now)
+    new.handle(
+        consensus.ChainArrived(tuple(block.wire for block in blocks[:-1]), blocks[-1].qc), world.now
+    )
     assert new.height > restart.height
     few = codec.encode(replace(restart, signatures=restart.signatures[:3]))
-    with pytest.raises(RestartLacksQuorum):
-        LightChain(world.genesis.committee, world.genesis.cid).take(
+    with pytest.raises(faults.RestartLacksQuorum):
+        consensus.LightChain(world.genesis.committee, world.genesis.cid).take(
             [*blocks[: restart.height], changed(blocks[restart.height], handover=few)]
         )
 
@@ -247,14 +234,14 @@ def test_no_node_follows_a_restart_without_a_quorum_that_signed_and_voted(health
     start = genesis_certificate(whole.begins, whole.end)
     twice = replace(whole, signatures=[whole.signatures[0]] * 3)
     for fault, chain in (
-        (RestartLacksQuorum, first_block(healthy, forged(healthy, restart, [0, 1]))),
-        (BadRestart, first_block(healthy, twice)),
-        (BadRestart, first_block(healthy, forged(healthy, replace(restart, begins=2), ALL))),
-        (BadRestart, first_block(healthy, forged(healthy, replace(restart, epoch=0), ALL))),
-        (BadVoteSignature, first_block(healthy, replace(whole, begins=whole.begins + 1))),
-        (BadCertificate, first_block(healthy, whole, voters=[0, 1])),
-        (BadCertificate, changed(first_block(healthy, whole), high_qc=start)),
-        (codec.Malformed, Received(Kind.HANDOVER, codec.encode(whole), 1)),
+        (faults.RestartLacksQuorum, first_block(healthy, forged(healthy, restart, [0, 1]))),
+        (faults.BadRestart, first_block(healthy, twice)),
+        (faults.BadRestart, first_block(healthy, forged(healthy, replace(restart, begins=2), ALL))),
+        (faults.BadRestart, first_block(healthy, forged(healthy, replace(restart, epoch=0), ALL))),
+        (faults.BadVoteSignature, first_block(healthy, replace(whole, begins=whole.begins + 1))),
+        (faults.BadCertificate, first_block(healthy, whole, voters=[0, 1])),
+        (faults.BadCertificate, changed(first_block(healthy, whole), high_qc=start)),
+        (codec.Malformed, consensus.Received(consensus.Kind.HANDOVER, codec.encode(whole), 1)),
     ):
         with pytest.raises(fault):
             replica.handle(chain, healthy.now)
@@ -271,7 +258,7 @@ def test_the_next_set_has_to_sign_too():
     stop_all(world)
     proposed = proposal(world)
     signed = [sign(world, index, proposed) for index in range(3)]
-    with pytest.raises(RestartLacksQuorum, match="300 of the 500 units of power in epoch 2"):
+    with pytest.raises(faults.RestartLacksQuorum, match="300 of the 500 units of power in epoch 2"):
         plan_of(world, 0).begin(signed)
 
 
@@ -287,7 +274,7 @@ def test_no_quorum_signs_below_a_block_that_is_final_anywhere(seed):
     assert len(willing) <= 1, "with one liar they would be a quorum"
     refusing = next(index for index in ALL if index not in willing)
     below = blocks_of(world, refusing)[final - 2]
-    with pytest.raises(RestartBelowOwnBlock):
+    with pytest.raises(faults.RestartBelowOwnBlock):
         sign(world, refusing, (below.cid, below.height, 9))
 
 
@@ -298,9 +285,11 @@ def test_a_signer_is_silent_until_its_epoch_even_if_no_restart_follows():
     *_, epoch = proposed = proposal(world, [3])
     sign(world, 3, proposed)
     before = len(world.signed)
-    world.start(3, Voice.ASKING)
+    world.start(3, consensus.Voice.ASKING)
     world.run_until(lambda: min(epochs_of(world)) > epoch)
-    votes = [wire for who, kind, wire in world.signed[before:] if (who, kind) == (3, Kind.VOTE)]
+    votes = [
+        wire for who, kind, wire in world.signed[before:] if (who, kind) == (3, consensus.Kind.VOTE)
+    ]
     assert min(codec.decode(Vote, wire, bytes_max=512).epoch for wire in votes) == epoch
     assert [member.faults for member in world.members if member.index < 3] == [[]] * 3
     world.assert_agreement()
@@ -309,10 +298,10 @@ def test_a_signer_is_silent_until_its_epoch_even_if_no_restart_follows():
 def test_a_restart_is_of_no_use_once_it_was_replaced_or_has_begun(world):
     cid, height, epoch = proposal(world)
     first = [sign(world, index, (cid, height, epoch)) for index in ALL]
-    with pytest.raises(RestartEpochUnsafe):
+    with pytest.raises(faults.RestartEpochUnsafe):
         sign(world, 0, (cid, height, epoch - 1))
     restart = restart_jointly(world, proposed=(cid, height, epoch + 1))
-    with pytest.raises(RestartEpochUnsafe):
+    with pytest.raises(faults.RestartEpochUnsafe):
         plan_of(world, 0).begin(first)
     goes_on(world, restart, epochs=1)
     replica = world.members[0].replica
@@ -328,9 +317,9 @@ def test_a_block_below_the_last_rollup_block_is_refused(world):
     cid, height, epoch = proposal(world)
     signed = [sign(world, index, (cid, height, epoch)) for index in ALL]
     assert plan_of(world, 0, rollup_height=height).begin(signed)
-    with pytest.raises(RestartBelowRollup):
+    with pytest.raises(faults.RestartBelowRollup):
         plan_of(world, 0, height + 1).sign(world.keys[0], cid, height, epoch, world.now)
-    with pytest.raises(RestartBelowRollup):
+    with pytest.raises(faults.RestartBelowRollup):
         plan_of(world, 0, height + 1).begin(signed)
 
 
@@ -338,14 +327,14 @@ def test_a_validator_signs_only_its_own_block_and_an_unused_epoch(world):
     cid, height, epoch = proposal(world)
     far = epoch + SKIPPED_AHEAD_MS_MAX // EPOCH_MS + 1
     for fault, proposed in (
-        (RestartBlockUnknown, (cid_of(b"another"), height, epoch)),
-        (RestartBlockUnknown, (cid, height + 1, epoch)),
-        (RestartEpochUnsafe, (cid, height, epoch - 1)),
-        (RestartEpochUnsafe, (cid, height, far)),
+        (faults.RestartBlockUnknown, (cid_of(b"another"), height, epoch)),
+        (faults.RestartBlockUnknown, (cid, height + 1, epoch)),
+        (faults.RestartEpochUnsafe, (cid, height, epoch - 1)),
+        (faults.RestartEpochUnsafe, (cid, height, far)),
     ):
         with pytest.raises(fault):
             sign(world, 0, proposed)
-    with pytest.raises(RestartKeyUnknown):
+    with pytest.raises(faults.RestartKeyUnknown):
         plan_of(world, 0).sign(SigningKey(b"s" * 32), cid, height, epoch, world.now)
 
 
@@ -362,10 +351,10 @@ def test_wrong_signatures_of_other_operators_are_refused(world):
     plan, stranger = plan_of(world, 0), SigningKey(b"s" * 32).public
     (item,) = good[2].signatures
     for fault, last in (
-        (RestartLacksQuorum, good[1]),
-        (BadRestart, replace(good[2], begins=good[2].begins + 1)),
-        (BadRestart, replace(good[2], signatures=[replace(item, signature=bytes(64))])),
-        (BadRestart, replace(good[2], signatures=[replace(item, key=stranger)])),
+        (faults.RestartLacksQuorum, good[1]),
+        (faults.BadRestart, replace(good[2], begins=good[2].begins + 1)),
+        (faults.BadRestart, replace(good[2], signatures=[replace(item, signature=bytes(64))])),
+        (faults.BadRestart, replace(good[2], signatures=[replace(item, key=stranger)])),
     ):
         with pytest.raises(fault):
             plan.begin([*good[:2], last])

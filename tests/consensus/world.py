@@ -5,33 +5,7 @@ import itertools
 import random
 from dataclasses import dataclass, field
 
-from outcry.consensus import (
-    ONCE_KINDS,
-    SENDERS_FAULTS,
-    Broadcast,
-    ChainArrived,
-    CheckpointReached,
-    Committee,
-    EnvelopesSeen,
-    Executed,
-    FetchChain,
-    FetchEnvelopes,
-    Finalized,
-    Genesis,
-    LinkUp,
-    MarksArrived,
-    Persist,
-    Received,
-    Replica,
-    Send,
-    Tick,
-    Timing,
-    Validator,
-    Voice,
-    WatchBegan,
-    WatchEnded,
-    decode_epoch_start,
-)
+from outcry import consensus
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
@@ -45,8 +19,10 @@ ASK_MS = 20
 def committee_of(count, powers=None, schedule=None):
     keys = [SigningKey(bytes([index + 1]) * 32) for index in range(count)]
     powers = powers or [1] * count
-    members = [Validator(key.public, power) for key, power in zip(keys, powers, strict=True)]
-    return keys, Committee(NETWORK, 1, members, schedule=schedule)
+    members = [
+        consensus.Validator(key.public, power) for key, power in zip(keys, powers, strict=True)
+    ]
+    return keys, consensus.Committee(NETWORK, 1, members, schedule=schedule)
 
 
 @dataclass
@@ -62,7 +38,7 @@ class Member:
     stored: list = field(default_factory=list)
     batches: list = field(default_factory=list)
     envelopes: dict = field(default_factory=dict)
-    replica: Replica | None = None
+    replica: consensus.Replica | None = None
     checkpoints: list = field(default_factory=list)
     faults: list = field(default_factory=list)
     watched: list = field(default_factory=list)
@@ -77,9 +53,9 @@ class World:
         self, count=5, seed=0, powers=None, timing=None, delay_ms=(1, 8), epoch_ms=0, schedule=None
     ):
         self.keys, self.committee = committee_of(count, powers, schedule)
-        self.genesis = Genesis(GENESIS_CID, START_MS, self.committee, epoch_ms)
+        self.genesis = consensus.Genesis(GENESIS_CID, START_MS, self.committee, epoch_ms)
         self.random = random.Random(seed)
-        self.timing = timing or Timing()
+        self.timing = timing or consensus.Timing()
         self.delay_ms = delay_ms
         self.now = START_MS
         self.drop = lambda _a, _b, _kind: False
@@ -92,10 +68,12 @@ class World:
 
     # Processes
 
-    def start(self, index, voice=Voice.SPEAKING, from_epoch=True):
+    def start(self, index, voice=consensus.Voice.SPEAKING, from_epoch=True):
         member = self.members[index]
         key = self.keys[index]
-        member.replica = Replica(self.genesis, key, member.envelopes.__contains__, self.timing)
+        member.replica = consensus.Replica(
+            self.genesis, key, member.envelopes.__contains__, self.timing
+        )
         first = self._begin(member) if from_epoch else 0
         del member.batches[first:]
         for wire in member.stored[first:]:
@@ -103,16 +81,16 @@ class World:
             member.batches.append(commit.batch)
         now = self.now + member.fast_ms
         self._carry_out(member, member.replica.resume(member.journal, now, voice))
-        if voice is Voice.ASKING:
+        if voice is consensus.Voice.ASKING:
             self._later(ASK_MS, index, ("ask",))
         for other in self.members:
             if other.index != index and other.replica is not None:
-                self._later(1, other.index, LinkUp(index))
+                self._later(1, other.index, consensus.LinkUp(index))
 
     def _begin(self, member):
         """Begin with the newest epoch whose start block is stored, as nodes do; its height."""
         for _, wire in sorted(member.journal.get("epoch", {}).items(), reverse=True):
-            height = decode_epoch_start(wire).height
+            height = consensus.decode_epoch_start(wire).height
             if height <= len(member.stored):
                 placed = enumerate(member.batches[:height], 1)
                 sequenced = [(above, name) for above, batch in placed for name in batch]
@@ -159,16 +137,16 @@ class World:
                 return
             member.envelopes[name] = envelope
             later = frozenset([name]) if member.reports_later else frozenset()
-            event = EnvelopesSeen((name,), later=later)
-        if isinstance(event, Tick):
+            event = consensus.EnvelopesSeen((name,), later=later)
+        if isinstance(event, consensus.Tick):
             if member.wake != self.now:
                 return
             member.wake = None
         try:
             effects = member.replica.handle(event, self.now + member.fast_ms)
-        except SENDERS_FAULTS as fault:
+        except consensus.SENDERS_FAULTS as fault:
             member.faults.append(fault)
-            effects = member.replica.handle(Tick(), self.now + member.fast_ms)
+            effects = member.replica.handle(consensus.Tick(), self.now + member.fast_ms)
         self._carry_out(member, effects)
 
     # Effects
@@ -176,48 +154,48 @@ class World:
     def _carry_out(self, member, effects):
         for effect in effects:
             match effect:
-                case Persist(entries):
+                case consensus.Persist(entries):
                     for entry in entries:
                         kept = member.journal.setdefault(entry.kind, {})
-                        if entry.kind in ONCE_KINDS:
+                        if entry.kind in consensus.ONCE_KINDS:
                             assert kept.get(entry.key, entry.value) == entry.value, entry.kind
                         kept[entry.key] = entry.value
-                case Broadcast(kind, payload):
+                case consensus.Broadcast(kind, payload):
                     for other in self.members:
                         if other.index != member.index:
                             self.send(member.index, other.index, kind, payload)
-                case Send(to, kind, payload):
+                case consensus.Send(to, kind, payload):
                     self.send(member.index, to, kind, payload)
-                case Finalized(block):
+                case consensus.Finalized(block):
                     member.stored.append(block.wire)
                     member.batches.append(effect.batch)
                     root = digest("outcry/test-root/1", NETWORK, block.cid)
-                    self._later(0, member.index, Executed(block.height, root, True))
-                case FetchEnvelopes(ids, reporters):
+                    self._later(0, member.index, consensus.Executed(block.height, root, True))
+                case consensus.FetchEnvelopes(ids, reporters):
                     for name in ids:
                         for reporter in reporters:
                             held = self.members[reporter].envelopes.get(name)
                             if held is not None and not self.drop(reporter, member.index, "fetch"):
                                 self._later(5, member.index, ("envelope", name, held))
                                 break
-                case FetchChain(peer, height):
+                case consensus.FetchChain(peer, height):
                     self._answer_chain(member, self.members[peer], height)
-                case CheckpointReached(certificate):
+                case consensus.CheckpointReached(certificate):
                     member.checkpoints.append(certificate)
-                case WatchBegan(mark):
+                case consensus.WatchBegan(mark):
                     member.lacked.append(mark)
-                case WatchEnded():
+                case consensus.WatchEnded():
                     member.watched.append(self.now)
         wake = max(self.now, member.replica.wake_ms() - member.fast_ms)
         if member.wake is None or wake < member.wake:
             member.wake = wake
-            self._later(wake - self.now, member.index, Tick())
+            self._later(wake - self.now, member.index, consensus.Tick())
 
     def send(self, sender, to, kind, payload):
         self.signed.append((sender, kind, payload))
         if not self.drop(sender, to, kind):
             delay = self.random.randint(*self.delay_ms)
-            self._later(delay, to, Received(int(kind), payload, sender))
+            self._later(delay, to, consensus.Received(int(kind), payload, sender))
 
     def _ask(self, member):
         """What others heard this validator sign, as far as they can be reached."""
@@ -227,14 +205,14 @@ class World:
         asked = (m for m in self.alive() if m is not member)
         heard = [m for m in asked if not self.drop(m.index, member.index, "marks")]
         answers = tuple((m.index, m.replica.marks_of(key)) for m in heard)
-        return MarksArrived(answers, member.replica.committee.epoch)
+        return consensus.MarksArrived(answers, member.replica.committee.epoch)
 
     def _answer_chain(self, member, peer, height):
         if peer.replica is None or self.drop(peer.index, member.index, "chain"):
             return
         tail, high_qc = peer.replica.tail(len(peer.stored))
         blocks = tuple(peer.stored[height:] + tail)
-        self._later(10, member.index, ChainArrived(blocks, high_qc))
+        self._later(10, member.index, consensus.ChainArrived(blocks, high_qc))
 
     # What tests ask
 

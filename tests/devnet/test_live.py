@@ -12,18 +12,9 @@ from hypothesis import strategies as st
 from outcry.client import Grid, NodeUnreachable, Trader, Wallet
 from outcry.client.transport.http import Nodes
 from outcry.devnet.faults import LineUnreadable
+from outcry.devnet.live import quoting
 from outcry.devnet.live.bots import Taker
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated
-from outcry.devnet.live.quoting import (
-    EXCESS_LEVELS_MAX,
-    LEVELS,
-    limit_taken,
-    lots_worth,
-    quotes,
-    side_taken,
-    side_within,
-    takings,
-)
 from outcry.devnet.outcomes import TROUBLE_S_MAX
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
@@ -45,35 +36,35 @@ def sides(offers):
 
 
 def test_quotes_lie_around_the_price_best_first():
-    assert sides(quotes(10_000, 50, 0)) == (
+    assert sides(quoting.quotes(10_000, 50, 0)) == (
         [9_980, 9_970, 9_960, 9_950, 9_940],
         [10_020, 10_030, 10_040, 10_050, 10_060],
     )
 
 
 def test_who_holds_too_much_asks_less_and_in_the_end_only_sells():
-    full = EXCESS_LEVELS_MAX * 50
-    bids, asks = sides(quotes(10_000, 50, full // 2))
+    full = quoting.EXCESS_LEVELS_MAX * 50
+    bids, asks = sides(quoting.quotes(10_000, 50, full // 2))
     assert (bids[0], asks[0]) == (9_970, 10_010)
-    assert sides(quotes(10_000, 50, full)) == ([], [10_000, 10_010, 10_020, 10_030, 10_040])
-    assert sides(quotes(10_000, 50, -full)) == ([10_000, 9_990, 9_980, 9_970, 9_960], [])
+    assert sides(quoting.quotes(10_000, 50, full)) == ([], [10_000, 10_010, 10_020, 10_030, 10_040])
+    assert sides(quoting.quotes(10_000, 50, -full)) == ([10_000, 9_990, 9_980, 9_970, 9_960], [])
 
 
 @given(price=st.integers(1, 2**39), size=st.integers(1, 2**30), excess=st.integers(-(2**40), 2**40))
 def test_quotes_never_cross_and_always_have_a_price(price, size, excess):
-    bids, asks = sides(quotes(price, size, excess))
+    bids, asks = sides(quoting.quotes(price, size, excess))
     assert bids == sorted(set(bids), reverse=True)
     assert asks == sorted(set(asks))
     assert all(found > 0 for found in bids + asks)
     assert not bids or not asks or bids[0] < asks[0]
-    assert len(bids) <= LEVELS
+    assert len(bids) <= quoting.LEVELS
     assert bids or asks
 
 
 def test_a_quote_is_worth_what_was_asked_for_or_one_lot():
     market = Market("XOM-USD", 0, 1, 10**6, 1, 0, 0)
-    assert lots_worth(25 * 10**6, 10_000, market) == 2_500
-    assert lots_worth(25 * 10**6, 10**9, market) == 1
+    assert quoting.lots_worth(25 * 10**6, 10_000, market) == 2_500
+    assert quoting.lots_worth(25 * 10**6, 10**9, market) == 1
 
 
 # ---- the taker -----------------------------------------------------------------------------------
@@ -81,31 +72,31 @@ def test_a_quote_is_worth_what_was_asked_for_or_one_lot():
 
 def test_a_taker_rather_takes_the_closer_side():
     coins = [number / 1_000 for number in range(1_000)]
-    bought = [side_taken(coin, 100, 70, 110) for coin in coins].count(Side.BUY)
+    bought = [quoting.side_taken(coin, 100, 70, 110) for coin in coins].count(Side.BUY)
     assert 730 < bought < 750
-    assert side_taken(0.99, 100, None, 110) is Side.BUY
-    assert side_taken(0.01, 100, 90, None) is Side.SELL
-    assert side_taken(0.5, 100, None, None) is None
+    assert quoting.side_taken(0.99, 100, None, 110) is Side.BUY
+    assert quoting.side_taken(0.01, 100, 90, None) is Side.SELL
+    assert quoting.side_taken(0.5, 100, None, None) is None
 
 
 def test_a_taker_goes_one_percent_beyond_the_price():
-    assert limit_taken(Side.BUY, 10_000) == 10_101
-    assert limit_taken(Side.SELL, 10_000) == 9_899
-    assert limit_taken(Side.SELL, 1) == 1
+    assert quoting.limit_taken(Side.BUY, 10_000) == 10_101
+    assert quoting.limit_taken(Side.SELL, 10_000) == 9_899
+    assert quoting.limit_taken(Side.SELL, 1) == 1
 
 
 @given(orders=st.lists(st.tuples(st.sampled_from(Side), st.integers(1, 40))))
 def test_a_taker_of_a_perpetual_market_stays_within_its_bound(orders):
     position = 0
     for wanted, lots in orders:
-        position += lots if side_within(wanted, lots, position, 100) is Side.BUY else -lots
+        position += lots if quoting.side_within(wanted, lots, position, 100) is Side.BUY else -lots
         assert abs(position) <= 100
-    assert side_within(Side.BUY, 40, 60, 100) is Side.BUY
+    assert quoting.side_within(Side.BUY, 40, 60, 100) is Side.BUY
 
 
 def test_a_seed_decides_what_a_taker_wants():
     def first(seed):
-        return list(islice(takings(seed), 2_000))
+        return list(islice(quoting.takings(seed), 2_000))
 
     assert first(1) == first(1) != first(2)
     assert 1.8 < sum(item.after_s for item in first(1)) / 2_000 < 2.2

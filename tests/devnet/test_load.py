@@ -6,17 +6,8 @@ import httpx
 import pytest
 import trio
 
+from outcry.devnet import load
 from outcry.devnet.funding import load_accounts
-from outcry.devnet.load import (
-    TICK_MS,
-    LoadPlan,
-    _connect,
-    _packs,
-    _Run,
-    _Seen,
-    _SeenBlock,
-    _Sent,
-)
 from outcry.devnet.packs import PACK_ITEMS_MAX
 from outcry.exchange import admit, envelope_id
 from outcry.exchange.envelope import Envelope
@@ -30,7 +21,7 @@ GENESIS = make_genesis()
 
 
 def packs_of(plan):
-    return list(_packs(GENESIS, load_accounts(GENESIS, plan.accounts), plan, _Run(7)))
+    return list(load._packs(GENESIS, load_accounts(GENESIS, plan.accounts), plan, load._Run(7)))
 
 
 def wires_of(pack):
@@ -38,7 +29,7 @@ def wires_of(pack):
 
 
 def test_every_order_is_signed_once_and_named_by_its_id():
-    packs = packs_of(LoadPlan(rate=130, seconds=2, accounts=7))
+    packs = packs_of(load.LoadPlan(rate=130, seconds=2, accounts=7))
     wires = [wire for pack in packs for wire in wires_of(pack)]
     orders = [admit(wire, GENESIS.domain()).transaction for wire in wires]
     assert len(orders) == 260
@@ -49,16 +40,16 @@ def test_every_order_is_signed_once_and_named_by_its_id():
 
 
 def test_packs_keep_the_rate_at_every_beat():
-    plan = LoadPlan(rate=130, seconds=1, accounts=2)
+    plan = load.LoadPlan(rate=130, seconds=1, accounts=2)
     sent = 0
     for pack in packs_of(plan):
         sent += len(pack.ids)
-        assert sent <= plan.rate * (pack.due_s + TICK_MS / 1_000) + 1e-9
+        assert sent <= plan.rate * (pack.due_s + load.TICK_MS / 1_000) + 1e-9
         assert sent > plan.rate * pack.due_s - 1
 
 
 def test_a_batch_of_orders_is_signed_once_and_keeps_the_rate_of_orders():
-    packs = packs_of(LoadPlan(rate=640, seconds=2, accounts=7, batch=32))
+    packs = packs_of(load.LoadPlan(rate=640, seconds=2, accounts=7, batch=32))
     wires = [wire for pack in packs for wire in wires_of(pack)]
     assert [len(admit(wire, GENESIS.domain()).actions) for wire in wires] == [32] * 40
     assert 1.9 < packs[-1].due_s < 2
@@ -66,14 +57,14 @@ def test_a_batch_of_orders_is_signed_once_and_keeps_the_rate_of_orders():
 
 @pytest.mark.long
 def test_no_pack_is_larger_than_one_request_takes():
-    packs = packs_of(LoadPlan(rate=PACK_ITEMS_MAX * 100, seconds=1, accounts=2))
+    packs = packs_of(load.LoadPlan(rate=PACK_ITEMS_MAX * 100, seconds=1, accounts=2))
     assert max(len(pack.ids) for pack in packs) == PACK_ITEMS_MAX
 
 
 def test_an_execution_counts_once_and_only_if_it_was_sent():
-    run = _Run(0, sent_at={"0x01": _Sent(10.0, 10.25), "0x02": _Sent(10.0, 10.0)})
-    run.saw(_SeenBlock(5, [_Seen("0x01"), _Seen("0xff")]), 10.5)
-    run.saw(_SeenBlock(6, [_Seen("0x01")]), 11.0)
+    run = load._Run(0, sent_at={"0x01": load._Sent(10.0, 10.25), "0x02": load._Sent(10.0, 10.0)})
+    run.saw(load._SeenBlock(5, [load._Seen("0x01"), load._Seen("0xff")]), 10.5)
+    run.saw(load._SeenBlock(6, [load._Seen("0x01")]), 11.0)
     assert (run.latencies, run.waits) == ([500.0], [250.0])
     assert run.height == 6
     assert list(run.sent_at) == ["0x02"]
@@ -96,7 +87,7 @@ async def test_a_load_waits_for_the_stream_of_a_node_that_is_starting(tmp_path):
         nursery.start_soon(start)
         async with AsyncExitStack() as stack:
             url = port.url.replace("http", "ws")
-            socket = await _connect(stack, http, f"{url}/v1/stream")
+            socket = await load._connect(stack, http, f"{url}/v1/stream")
             await socket.send_text('{"op": "ping"}')
             assert "pong" in await socket.receive_text()
         nursery.cancel_scope.cancel()

@@ -19,6 +19,7 @@ from outcry.exchange.admission import check_actions
 from outcry.exchange.context import fee_collector_address
 from outcry.exchange.envelope import NOBODY, Envelope, Scope
 from outcry.exchange.orders.commitments import commitment, least_bonds
+from outcry.exchange.types import events
 from outcry.exchange.types.actions import (
     Accept,
     Action,
@@ -50,17 +51,6 @@ from outcry.exchange.types.actions import (
     Trigger,
     Twap,
     Withdraw,
-)
-from outcry.exchange.types.events import (
-    Deposited,
-    Event,
-    FeeShared,
-    Filled,
-    Forfeited,
-    Offered,
-    OfferTaken,
-    Transferred,
-    Withdrawn,
 )
 from outcry.exchange.types.genesis import (
     FeeRules,
@@ -279,14 +269,14 @@ class Everything(StakingWorld):
             self.hear(event)
         return result
 
-    def hear(self, event: Event) -> None:
+    def hear(self, event: events.Event) -> None:
         owned = self.owned
         match event:
-            case Deposited() | FeeShared():
+            case events.Deposited() | events.FeeShared():
                 owned[event.account, event.token] += event.units
-            case Withdrawn() | Forfeited():
+            case events.Withdrawn() | events.Forfeited():
                 owned[event.account, event.token] -= event.units
-            case Transferred():
+            case events.Transferred():
                 owned[event.account, event.token] -= event.units
                 owned[event.recipient, event.token] += event.units
             case Rewarded():
@@ -295,20 +285,20 @@ class Everything(StakingWorld):
                 owned[event.account, 0] -= event.units
             case Slashed():
                 owned[event.operator, 0] -= event.units
-            case Filled():
+            case events.Filled():
                 taker, maker = event.taker_account, event.maker_account
                 self.trade(event, event.side, (taker, event.taker_fee), (maker, event.maker_fee))
-            case Offered() if event.action.to in self.signers:
+            case events.Offered() if event.action.to in self.signers:
                 order = event.action.order
                 taken = Accept(order.market, event.offer, self.dice.randint(1, order.size))
                 self.answers.append((event.action.to, taken))
-            case OfferTaken():
+            case events.OfferTaken():
                 taker = event.taker_account, event.taker_fee
                 self.trade(event, event.side, (event.account, event.fee), taker)
 
     def trade(
         self,
-        event: Filled | OfferTaken,
+        event: events.Filled | events.OfferTaken,
         side: Side,
         one: tuple[bytes, int],
         other: tuple[bytes, int],

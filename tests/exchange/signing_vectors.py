@@ -10,16 +10,7 @@ from typing import Any
 
 from nacl.bindings import crypto_scalarmult_base
 
-from outcry.exchange.envelope import (
-    AUTHORIZE,
-    Authorization,
-    Envelope,
-    Scope,
-    SealedEnvelope,
-    envelope_id,
-    sign_authorization,
-    sign_envelope,
-)
+from outcry.exchange import envelope
 from outcry.exchange.types.actions import (
     Action,
     Cancel,
@@ -99,15 +90,15 @@ def authorizations() -> list[dict[str, Any]]:
     domain = Domain(CHAIN_ID, NETWORK)
     found = []
     for scope, subaccount, broker, sequence in (
-        (Scope.TRADE | Scope.CHAT, 0, bytes(20), 0),
-        (Scope.TRADE, 3, BROKER, 300),
-        (Scope(0), 0, bytes(20), 2**33),
+        (envelope.Scope.TRADE | envelope.Scope.CHAT, 0, bytes(20), 0),
+        (envelope.Scope.TRADE, 3, BROKER, 300),
+        (envelope.Scope(0), 0, bytes(20), 2**33),
     ):
         expires_ms = 1_900_000_000_000
         said = OWNER.address, subaccount, TRADING.public, broker, int(scope), expires_ms, sequence
         given = domain, TRADING.public, scope, expires_ms, sequence
-        wire = sign_authorization(OWNER, *given, subaccount=subaccount, broker=broker)
-        made = codec.decode(Authorization, wire, bytes_max=len(wire))
+        wire = envelope.sign_authorization(OWNER, *given, subaccount=subaccount, broker=broker)
+        made = codec.decode(envelope.Authorization, wire, bytes_max=len(wire))
         found.append(
             {
                 "subaccount": subaccount,
@@ -115,10 +106,10 @@ def authorizations() -> list[dict[str, Any]]:
                 "scope": int(scope),
                 "expires_ms": expires_ms,
                 "sequence": sequence,
-                "digest": AUTHORIZE.digest(domain, *said),
+                "digest": envelope.AUTHORIZE.digest(domain, *said),
                 "signature": made.signature,
                 "wire": wire,
-                "id": envelope_id(wire, NETWORK),
+                "id": envelope.envelope_id(wire, NETWORK),
             }
         )
     return found
@@ -128,8 +119,8 @@ def envelopes() -> list[dict[str, Any]]:
     found = []
     for nonce, (name, actions) in enumerate(PAYLOADS.items(), 126):  # msgpack's lengths change here
         last_valid = 65_000 + 300 * nonce
-        wire = sign_envelope(TRADING, NETWORK, OWNER.address, nonce, last_valid, actions)
-        made = codec.decode(Envelope, wire, bytes_max=len(wire))
+        wire = envelope.sign_envelope(TRADING, NETWORK, OWNER.address, nonce, last_valid, actions)
+        made = codec.decode(envelope.Envelope, wire, bytes_max=len(wire))
         found.append(
             {
                 "about": name,
@@ -140,7 +131,7 @@ def envelopes() -> list[dict[str, Any]]:
                 "signed": made.signed,
                 "signature": made.signature,
                 "wire": wire,
-                "id": envelope_id(wire, NETWORK),
+                "id": envelope.envelope_id(wire, NETWORK),
             }
         )
     return found
@@ -170,11 +161,11 @@ def sealed_envelopes() -> list[dict[str, Any]]:
     for one in envelopes():
         head = NETWORK, OWNER.address, TRADING.public, one["nonce"], one["last_valid"], group.epoch
         empty = Sealed(bytes(32), b"", b"", b"")
-        context = SealedEnvelope(*head, empty, bytes(64)).context
+        context = envelope.SealedEnvelope(*head, empty, bytes(64)).context
         random = iter(RANDOM)
         made = seal(one["payload"], context, group, lambda _, random=random: next(random))
-        signed = SealedEnvelope(*head, made, bytes(64)).signed
-        wire = codec.encode(SealedEnvelope(*head, made, TRADING.sign(signed)))
+        signed = envelope.SealedEnvelope(*head, made, bytes(64)).signed
+        wire = codec.encode(envelope.SealedEnvelope(*head, made, TRADING.sign(signed)))
         found.append(
             {
                 "about": one["about"],
@@ -185,7 +176,7 @@ def sealed_envelopes() -> list[dict[str, Any]]:
                 "cipher": made.cipher,
                 "signed": signed,
                 "wire": wire,
-                "id": envelope_id(wire, NETWORK),
+                "id": envelope.envelope_id(wire, NETWORK),
             }
         )
     return found

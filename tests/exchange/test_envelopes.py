@@ -16,21 +16,9 @@ from outcry.exchange.envelope import (
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX, UNDER_WAY_MS_MAX, TradingKey
 from outcry.exchange.money.nonces import NONCE_WINDOW, NONCES_AHEAD_MAX, NonceWindow
+from outcry.exchange.types import faults
 from outcry.exchange.types.actions import CancelAll, Withdraw
 from outcry.exchange.types.events import Authorized, Rejected
-from outcry.exchange.types.faults import (
-    BadSignature,
-    EnvelopeFault,
-    Expired,
-    KeyNotAuthorized,
-    LifetimeTooLong,
-    MalformedEnvelope,
-    NonceUsed,
-    OversizedEnvelope,
-    StaleAuthorization,
-    UnknownAccount,
-    WrongNetwork,
-)
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.evm.eip712 import Domain
@@ -52,7 +40,7 @@ def refused(world: World, admitted, height: int | None = None) -> str:
     code = ""
     try:
         world.exchange.check(admitted, height)
-    except EnvelopeFault as fault:
+    except faults.EnvelopeFault as fault:
         code = fault.code
     assert (world.exchange.account(world.alice.address), world.exchange.root) == (before, root)
     if height == world.exchange.height + 1:
@@ -67,7 +55,7 @@ def wire(trader: Trader, network: bytes = NETWORK, nonce: int = 0) -> bytes:
 def test_bytes_that_are_no_transaction_are_e101(world):
     good = wire(world.alice)
     for bad in (b"", b"\xc1", good[:-1], good + b"\x00", codec.encode([1, 2, 3])):
-        with pytest.raises(MalformedEnvelope):
+        with pytest.raises(faults.MalformedEnvelope):
             admit(bad, DOMAIN)
     result = world.run(judge(b"garbage", DOMAIN))
     assert result.events == (Rejected(envelope_id(b"garbage", NETWORK), "E101"),)
@@ -76,29 +64,29 @@ def test_bytes_that_are_no_transaction_are_e101(world):
 def test_a_payload_that_is_no_list_of_actions_is_e101(world):
     good = admit(wire(world.alice), DOMAIN).transaction
     for payload in (b"", codec.encode([]), codec.encode([[9, 1]]), codec.encode([[3, 0, "é"]])):
-        with pytest.raises(MalformedEnvelope):
+        with pytest.raises(faults.MalformedEnvelope):
             admit(codec.encode(msgspec.structs.replace(good, payload=payload)), DOMAIN)
 
 
 def test_another_networks_transaction_is_e102(world):
-    with pytest.raises(WrongNetwork):
+    with pytest.raises(faults.WrongNetwork):
         admit(wire(world.alice, b"x" * 32), DOMAIN)
-    with pytest.raises(WrongNetwork):
+    with pytest.raises(faults.WrongNetwork):
         admit(wire(world.alice), Domain(31337, b"x" * 32))
 
 
 def test_more_bytes_than_allowed_are_e106():
-    with pytest.raises(OversizedEnvelope):
+    with pytest.raises(faults.OversizedEnvelope):
         admit(bytes(ENVELOPE_BYTES_MAX + 1), DOMAIN)
 
 
 def test_a_changed_transaction_is_e107(world):
     good = admit(wire(world.alice), DOMAIN).transaction
     for change in ({"nonce": 1}, {"account": world.bob.address}, {"last_valid": 9}):
-        with pytest.raises(BadSignature):
+        with pytest.raises(faults.BadSignature):
             admit(codec.encode(msgspec.structs.replace(good, **change)), DOMAIN)
     asked = world.alice.authorize().transaction
-    with pytest.raises(BadSignature):
+    with pytest.raises(faults.BadSignature):
         admit(codec.encode(msgspec.structs.replace(asked, scope=1)), DOMAIN)
     assert isinstance(judge(codec.encode(msgspec.structs.replace(good, nonce=1)), DOMAIN), Refused)
 
@@ -107,7 +95,7 @@ def test_an_expired_envelope_is_e103(world):
     height = world.exchange.height + 1
     assert refused(world, world.alice.envelope(buy(1, 1), last_valid=height - 1)) == "E103"
     assert refused(world, world.alice.envelope(buy(1, 1), last_valid=height + 1)) == ""
-    with pytest.raises(Expired, match="up to height 50, and the network is at 51") as caught:
+    with pytest.raises(faults.Expired, match="up to height 50, and the network is at 51") as caught:
         world.exchange.check(world.alice.envelope(buy(1, 1), last_valid=50), 51)
     assert "sign it again only if it was not" in caught.value.advice
 
@@ -118,7 +106,7 @@ def test_an_envelope_valid_too_far_ahead_is_e110(world):
         world.alice.envelope(buy(1, 1), last_valid=far), far - LIFETIME_HEIGHTS_MAX
     )
     assert refused(world, world.alice.envelope(buy(1, 1), last_valid=far + 1)) == "E110"
-    with pytest.raises(LifetimeTooLong):
+    with pytest.raises(faults.LifetimeTooLong):
         world.exchange.check(world.alice.envelope(buy(1, 1), last_valid=far + 1), 2)
 
 
@@ -129,7 +117,7 @@ def test_a_nonce_is_good_once_whatever_its_actions_do(world):
     failing = world.alice.envelope(sell(1, 10**9), nonce=4)
     assert codes(world.run(failing, failing)) == ["E105", "E104"]
     with pytest.raises(
-        NonceUsed, match=r"nonce 4 was used before, or is not one of 0\.\."
+        faults.NonceUsed, match=r"nonce 4 was used before, or is not one of 0\.\."
     ) as caught:
         world.exchange.check(failing, 5)
     assert "with a new nonce only if it was not" in caught.value.advice
@@ -145,7 +133,9 @@ def test_an_account_without_a_deposit_is_e108(world):
     stranger = Trader(99)
     assert refused(world, stranger.envelope(buy(1, 1))) == "E108"
     assert refused(world, stranger.authorize()) == "E108"
-    with pytest.raises(UnknownAccount, match="; make a deposit first: outcry wallet deposit"):
+    with pytest.raises(
+        faults.UnknownAccount, match="; make a deposit first: outcry wallet deposit"
+    ):
         world.exchange.open_orders(stranger.address)
 
 
@@ -159,7 +149,7 @@ def test_a_key_expires_by_block_time(world):
     assert codes(world.run(world.alice.envelope(buy(1, 1), key=OTHER_KEY), time_ms=expires)) == []
     late = world.alice.envelope(buy(1, 1), key=OTHER_KEY)
     assert codes(world.run(late, time_ms=expires + 1)) == ["E109"]
-    with pytest.raises(KeyNotAuthorized, match="expired"):
+    with pytest.raises(faults.KeyNotAuthorized, match="expired"):
         world.exchange.check(late, world.exchange.height + 1)
 
 
@@ -179,7 +169,7 @@ def test_an_older_authorization_is_e111(world):
     assert isinstance(event, Authorized)
     for sequence in (6, 7):
         assert refused(world, world.alice.authorize(sequence=sequence)) == "E111"
-    with pytest.raises(StaleAuthorization, match="8 or more"):
+    with pytest.raises(faults.StaleAuthorization, match="8 or more"):
         world.exchange.check(world.alice.authorize(sequence=7), 9)
 
 
@@ -204,7 +194,7 @@ def test_a_revoked_key_is_dead_and_cannot_be_replayed_when_it_comes_back(world):
 def test_a_refused_key_comes_with_a_step_that_helps(scope, broker, needed, told):
     key = TradingKey(broker=broker)
     key.scope, key.expires_ms = int(scope), 1
-    with pytest.raises(KeyNotAuthorized, match=told):
+    with pytest.raises(faults.KeyNotAuthorized, match=told):
         key.check(int(needed), 0)
 
 
@@ -249,14 +239,14 @@ def test_a_nonce_window_remembers_exactly_what_was_used(asked):
             window.use(nonce)
             used.add(nonce)
         else:
-            with pytest.raises(NonceUsed):
+            with pytest.raises(faults.NonceUsed):
                 window.use(nonce)
         assert window.next == max(used, default=-1) + 1
 
 
 def test_a_nonce_far_ahead_is_refused_and_one_at_the_edge_is_not():
     window = NonceWindow()
-    with pytest.raises(NonceUsed):
+    with pytest.raises(faults.NonceUsed):
         window.use(NONCES_AHEAD_MAX)
     window.use(NONCES_AHEAD_MAX - 1)
     assert window.range == range(NONCES_AHEAD_MAX - NONCE_WINDOW, 2 * NONCES_AHEAD_MAX)

@@ -12,17 +12,8 @@ from hypothesis import strategies as st
 
 from outcry.exchange import Admitted, BlockResult
 from outcry.exchange.envelope import Scope
+from outcry.exchange.types import events
 from outcry.exchange.types.actions import Action, CancelAll, CloseAccount, Pay, Transfer, Withdraw
-from outcry.exchange.types.events import (
-    AccountClosed,
-    Authorized,
-    Deposited,
-    Event,
-    Filled,
-    Rejected,
-    Transferred,
-    Withdrawn,
-)
 from outcry.primitives.ed25519 import SigningKey
 from tests.exchange.world import ALL, BASE, FEES, QUOTE, Trader, World, buy, sell
 
@@ -30,7 +21,7 @@ NUMBERS = range(3)
 HELD = 1  # the subaccount for which there are keys of its own
 OWNING = ALL | Scope.TRANSFER
 BROKER = b"\xb0" * 20
-TAKING = Transferred, Withdrawn, AccountClosed
+TAKING = events.Transferred, events.Withdrawn, events.AccountClosed
 
 orders = st.builds(
     lambda make, price, size: make(price, size),
@@ -84,16 +75,16 @@ class Owners:
                 assert wallet.free + wallet.reserved == self.kept[account.address, token]
         return result
 
-    def _hear(self, event: Event) -> None:
+    def _hear(self, event: events.Event) -> None:
         kept = self.kept
-        if isinstance(event, Deposited):
+        if isinstance(event, events.Deposited):
             kept[event.account, event.token] += event.units
-        elif isinstance(event, Withdrawn):
+        elif isinstance(event, events.Withdrawn):
             kept[event.account, event.token] -= event.units
-        elif isinstance(event, Transferred):
+        elif isinstance(event, events.Transferred):
             kept[event.account, event.token] -= event.units
             kept[event.recipient, event.token] += event.units
-        elif isinstance(event, Filled):
+        elif isinstance(event, events.Filled):
             base, quote = event.size * 10, event.size * event.price * 2
             taker, maker = event.taker_account, event.maker_account
             buyer, seller = (taker, maker) if event.side == 1 else (maker, taker)
@@ -127,11 +118,13 @@ def test_accounts_stay_apart(flow: list[list[tuple[bool, int, str, Any]]]) -> No
             signed[admitted.id] = owner, number, signer
             batch.append(admitted)
         for event in run.run(*batch).events:
-            if isinstance(event, Rejected | Authorized) or not hasattr(event, "source"):
+            if isinstance(event, events.Rejected | events.Authorized) or not hasattr(
+                event, "source"
+            ):
                 continue
             owner, number, signer = signed[event.source]
             whose = [owner.at(number)]
-            if isinstance(event, Transferred) and not number:
+            if isinstance(event, events.Transferred) and not number:
                 whose += [owner.at(other) for other in NUMBERS]  # closing collects what is idle
             assert event.account in whose
             assert signer == "owner" or number == HELD

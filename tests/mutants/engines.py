@@ -10,16 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Protocol, Self
 
-from outcry.devnet.lab.simulation import (
-    Disturbance,
-    Drift,
-    Fleet,
-    Scenario,
-    Submission,
-    Weather,
-    World,
-    generate,
-)
+from outcry.devnet.lab import simulation
 from outcry.devnet.lab.simulation.agreement_node import START_MS, AgreementFleet
 from outcry.devnet.lab.simulation.crashes import run_crash_points
 from outcry.devnet.lab.simulation.full.fleet import FullFleet
@@ -68,7 +59,7 @@ class Engine(Protocol):
 
 
 def scenario(
-    *disturbances: Disturbance,
+    *disturbances: simulation.Disturbance,
     seed: int = 1,
     nodes: str = "agreement",
     powers: tuple[int, ...] = (1, 1, 1, 1),
@@ -76,19 +67,21 @@ def scenario(
     heal_ms: int = HEAL_MS,
     pause_ms: int = ENVELOPE_PAUSE_MS,
     **changes: object,
-) -> Scenario:
+) -> simulation.Scenario:
     """A network in which nothing goes wrong but `disturbances` and what `changes` say."""
     times = range(pause_ms, heal_ms, pause_ms)
-    load = [Submission(at, at // pause_ms, (at // pause_ms % len(powers),)) for at in times]
-    made = Scenario(
+    load = [
+        simulation.Submission(at, at // pause_ms, (at // pause_ms % len(powers),)) for at in times
+    ]
+    made = simulation.Scenario(
         seed=seed,
         nodes=nodes,
         signatures="stand-in",
         powers=powers,
         timing=EAGER,
         epoch_ms=epoch_ms,
-        weather=Weather(),
-        drifts=(Drift(),) * len(powers),
+        weather=simulation.Weather(),
+        drifts=(simulation.Drift(),) * len(powers),
         liars=(),
         dead=(),
         disturbances=disturbances,
@@ -99,7 +92,7 @@ def scenario(
     return replace(made, **changes)  # type: ignore[arg-type]
 
 
-def found_in(world: World) -> Finding | None:
+def found_in(world: simulation.World) -> Finding | None:
     violation = world.run().violation
     return None if violation is None else Finding(violation.check, violation.sentence)
 
@@ -137,17 +130,17 @@ class Seeded(BySeed):
         return f"world, {self.nodes}"
 
     def run(self) -> Finding | None:
-        made = generate(self.seed, self.nodes, self.count)
-        return found_in(World(replace(made, patience_ms=PATIENCE_MS)))
+        made = simulation.generate(self.seed, self.nodes, self.count)
+        return found_in(simulation.World(replace(made, patience_ms=PATIENCE_MS)))
 
     def calm(self) -> Finding | None:
-        made = generate(self.seed, self.nodes, self.count)
+        made = simulation.generate(self.seed, self.nodes, self.count)
         return found_in(
-            World(scenario(nodes=self.nodes, powers=made.powers, epoch_ms=made.epoch_ms))
+            simulation.World(scenario(nodes=self.nodes, powers=made.powers, epoch_ms=made.epoch_ms))
         )
 
 
-Step = Callable[[World], None]
+Step = Callable[[simulation.World], None]
 
 
 @dataclass(frozen=True)
@@ -158,7 +151,7 @@ class Directed:
     of the rotation. Without `templates` full nodes begin their files at their first start.
     """
 
-    script: Scenario
+    script: simulation.Scenario
     steps: tuple[tuple[int, Step], ...] = ()
     leaders: Callable[[int], int] | None = None
     templates: bool = True
@@ -182,7 +175,7 @@ class Directed:
         return self.at(count)
 
     def run(self) -> Finding | None:
-        world = World(self.script, fleet=self._fleet())
+        world = simulation.World(self.script, fleet=self._fleet())
         for at_ms, step in self.steps:
             world.at(START_MS + at_ms, lambda step=step: step(world))  # type: ignore[misc]
         return found_in(world)
@@ -190,14 +183,14 @@ class Directed:
     def calm(self) -> Finding | None:
         made = self.script
         return found_in(
-            World(
+            simulation.World(
                 scenario(
                     seed=made.seed, nodes=made.nodes, powers=made.powers, epoch_ms=made.epoch_ms
                 )
             )
         )
 
-    def _fleet(self) -> Fleet | None:
+    def _fleet(self) -> simulation.Fleet | None:
         made = self.script
         if self.leaders is not None:
             return AgreementFleet(made.powers, timing=made.timing, schedule=self.leaders)
@@ -268,4 +261,4 @@ class Crashes(BySeed):
         return Finding("contradiction", report.contradictions[0]) if report.contradictions else None
 
     def calm(self) -> Finding | None:
-        return found_in(World(scenario(nodes="full", epoch_ms=700)))
+        return found_in(simulation.World(scenario(nodes="full", epoch_ms=700)))

@@ -10,15 +10,7 @@ from outcry.consensus.announcement import Announcement
 from outcry.consensus.upgrades import Upgrades, first_record
 from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.node import __main__ as process
-from outcry.node.execution.upgrading import (
-    KNOWN,
-    check_known,
-    newest_of,
-    starts_mark,
-    statistics_of,
-    stored_starts,
-    unknown_from,
-)
+from outcry.node.execution import upgrading
 from outcry.node.exits import Exit
 from outcry.node.faults import VersionUnknown
 from outcry.primitives import codec
@@ -47,33 +39,35 @@ def index(tmp_path):
 
 
 def test_this_program_knows_all_its_versions():
-    assert newest_of(KNOWN) == NEWEST
-    assert [rules.digest for rules in VERSIONS[1:]] == list(KNOWN)
+    assert upgrading.newest_of(upgrading.KNOWN) == NEWEST
+    assert [rules.digest for rules in VERSIONS[1:]] == list(upgrading.KNOWN)
 
 
 def test_a_program_stops_with_the_first_epoch_that_it_does_not_know(upgrades):
-    check_known(upgrades, [])
+    upgrading.check_known(upgrades, [])
     upgrades.see(SimpleNamespace(epoch=3, links=[]))
-    check_known(upgrades, [TWO])
+    upgrading.check_known(upgrades, [TWO])
     with pytest.raises(VersionUnknown, match=r"version 2 .* up to 1; install") as caught:
-        check_known(upgrades, [])
+        upgrading.check_known(upgrades, [])
     assert exit_code(caught.value) == Exit.OUTDATED
     with pytest.raises(VersionUnknown):
-        check_known(upgrades, [THREE, TWO])
+        upgrading.check_known(upgrades, [THREE, TWO])
 
 
 def test_a_node_that_starts_again_knows_what_was_certain(upgrades, index):
     begun = Upgrades(first_record(Committee(NETWORK, 1, [Validator(b"k" * 32, 5)]), 1))
-    assert (stored_starts(index), unknown_from(index, begun, [])) == ([], None)
-    assert unknown_from(index, upgrades, [TWO]) == 4, "its state may know more than the index"
-    index.record_marks([starts_mark(upgrades)])
-    assert stored_starts(index) == list(upgrades.starts)
-    assert unknown_from(index, begun, []) == 3
-    assert unknown_from(index, begun, [TWO, THREE]) is None
+    assert (upgrading.stored_starts(index), upgrading.unknown_from(index, begun, [])) == ([], None)
+    assert upgrading.unknown_from(index, upgrades, [TWO]) == 4, (
+        "its state may know more than the index"
+    )
+    index.record_marks([upgrading.starts_mark(upgrades)])
+    assert upgrading.stored_starts(index) == list(upgrades.starts)
+    assert upgrading.unknown_from(index, begun, []) == 3
+    assert upgrading.unknown_from(index, begun, [TWO, THREE]) is None
 
 
 def test_statistics_say_what_comes_and_when_this_program_stops(upgrades):
-    told = statistics_of(upgrades, [TWO])
+    told = upgrading.statistics_of(upgrades, [TWO])
     assert (told.version, told.newest_known) == (1, 2)
     assert (told.following, told.following_epoch, told.announced_ppm) == (2, 3, 1_000_000)
     assert told.stops_before_epoch == 4

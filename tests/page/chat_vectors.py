@@ -9,20 +9,7 @@ from pathlib import Path
 
 import msgspec
 
-from outcry.chat import (
-    Ban,
-    Edit,
-    Hide,
-    Pin,
-    React,
-    Retract,
-    Say,
-    Seen,
-    Share,
-    Typing,
-    admit_message,
-    sign_message,
-)
+from outcry import chat
 from outcry.chat.bodies import Attach, check_body, described
 from outcry.chat.faults import ChatFault
 from outcry.chat.message import decode_message
@@ -40,18 +27,18 @@ KEY = SigningKey(SEED)
 ROOM, TIME_MS = "#lounge", 1_800_000_000_000
 CIDS = [cid_of(bytes([number])) for number in range(8)]
 BODIES = [
-    Say("a"),
-    Say("\ufeffברכה \u202e👨‍👩‍👧\nsecond line", CIDS[0]),
-    Edit(CIDS[1], "other words"),
-    Retract(CIDS[2]),
-    React(CIDS[3], "👍"),
-    Share(b"t" * 32, ""),
-    Pin(CIDS[4], True),
-    Hide(CIDS[5], False, "a mistake"),
-    Say("🙂" * 512),
-    Ban(b"b" * 20, TIME_MS + 1, ""),
-    Typing(),
-    Seen(CIDS[6]),
+    chat.Say("a"),
+    chat.Say("\ufeffברכה \u202e👨‍👩‍👧\nsecond line", CIDS[0]),
+    chat.Edit(CIDS[1], "other words"),
+    chat.Retract(CIDS[2]),
+    chat.React(CIDS[3], "👍"),
+    chat.Share(b"t" * 32, ""),
+    chat.Pin(CIDS[4], True),
+    chat.Hide(CIDS[5], False, "a mistake"),
+    chat.Say("🙂" * 512),
+    chat.Ban(b"b" * 20, TIME_MS + 1, ""),
+    chat.Typing(),
+    chat.Seen(CIDS[6]),
 ]
 WORDS = [
     "",
@@ -95,17 +82,19 @@ def code_of(check, *arguments):
 def messages():
     for number, body in enumerate(BODIES):
         heads, until_ms = CIDS[: number % 9], number % 2 * (TIME_MS + 1)
-        wire = sign_message(KEY, NETWORK, ROOM, ACCOUNT, TIME_MS, heads, body, until_ms=until_ms)
+        wire = chat.sign_message(
+            KEY, NETWORK, ROOM, ACCOUNT, TIME_MS, heads, body, until_ms=until_ms
+        )
         said = {"heads": [to_text(head) for head in heads], "body": body_of(body)}
         yield {
             "said": {"room": ROOM, "timeMs": TIME_MS, "untilMs": until_ms, **said},
             "wire": hexed(wire),
-            "cid": to_text(admit_message(wire, NETWORK).cid),
+            "cid": to_text(chat.admit_message(wire, NETWORK).cid),
         }
 
 
 def refused():
-    wire = sign_message(KEY, NETWORK, ROOM, ACCOUNT, TIME_MS, CIDS[:2], Say("a"))
+    wire = chat.sign_message(KEY, NETWORK, ROOM, ACCOUNT, TIME_MS, CIDS[:2], chat.Say("a"))
     message = decode_message(wire)
     changes = [
         {"room": "#other"},
@@ -115,14 +104,14 @@ def refused():
         {"heads": message.heads[::-1]},
         {"heads": [cid_of(b"", RAW)]},
         {"until_ms": TIME_MS},
-        {"body": Say("b")},
-        {"body": Say("\x1b")},
-        {"body": Say("a" * 2_049)},
+        {"body": chat.Say("b")},
+        {"body": chat.Say("\x1b")},
+        {"body": chat.Say("a" * 2_049)},
         {"body": Attach(CIDS[0], b"k" * 32, 1, "a")},
     ]
     changed = [codec.encode(msgspec.structs.replace(message, **change)) for change in changes]
     for other in (*changed, wire[:-1], wire + b"\x00", b"", b"\x01"):
-        yield {"wire": hexed(other), "code": code_of(admit_message, other, NETWORK)}
+        yield {"wire": hexed(other), "code": code_of(chat.admit_message, other, NETWORK)}
 
 
 def talk(seed):
@@ -131,18 +120,18 @@ def talk(seed):
     accounts = [bytes([number]) * 20 for number in range(3)]
     heard = []
     for number in range(60):
-        about = draw.choice(heard) if heard else Heard(CIDS[0], accounts[0], 0, Typing())
+        about = draw.choice(heard) if heard else Heard(CIDS[0], accounts[0], 0, chat.Typing())
         target, time_ms = about.cid, number // 4 + draw.randrange(3)
         bodies = {
-            Say(f"say {number}"): 3,
-            Say(f"answer {number}", target): 3,
-            Share(b"t" * 32, ""): 1,
-            Edit(target, f"edit {number}"): 5,
-            Retract(target): 2,
-            React(target, draw.choice("ab")): 5,
-            Pin(target, draw.random() < 0.7): 2,
-            Hide(target, draw.random() < 0.5, draw.choice(["", "rude"])): 1,
-            Ban(about.account, draw.choice([0, time_ms + 3]), ""): 1,
+            chat.Say(f"say {number}"): 3,
+            chat.Say(f"answer {number}", target): 3,
+            chat.Share(b"t" * 32, ""): 1,
+            chat.Edit(target, f"edit {number}"): 5,
+            chat.Retract(target): 2,
+            chat.React(target, draw.choice("ab")): 5,
+            chat.Pin(target, draw.random() < 0.7): 2,
+            chat.Hide(target, draw.random() < 0.5, draw.choice(["", "rude"])): 1,
+            chat.Ban(about.account, draw.choice([0, time_ms + 3]), ""): 1,
         }
         [body] = draw.choices(list(bodies), list(bodies.values()))
         account = draw.choice([about.account, *accounts])
@@ -183,8 +172,8 @@ def file_of(profile, size):
 
 
 def vectors():
-    worded = [body for text in WORDS for body in (Say(text), React(CIDS[0], text))]
-    worded += [Hide(CIDS[0], True, "a" * size) for size in (200, 201)]
+    worded = [body for text in WORDS for body in (chat.Say(text), chat.React(CIDS[0], text))]
+    worded += [chat.Hide(CIDS[0], True, "a" * size) for size in (200, 201)]
     keep = KeepFile(ACCOUNT, KEY.public, cid_of(b"", RAW), "é.pdf", 70_000, TIME_MS)
     return {
         "signer": {"network": hexed(NETWORK), "account": hexed(ACCOUNT), "secret": hexed(SEED)},

@@ -8,17 +8,9 @@ import threading
 import pytest
 import trio
 
+from outcry import settlement
 from outcry.primitives.evm import anchors, log_spans
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import (
-    Chain,
-    Deployment,
-    PublishedWithdrawal,
-    _endpoints,
-    _inbox,
-    _reading,
-    dev_key,
-)
 from outcry.settlement.faults import (
     ChainBehind,
     ChainContradiction,
@@ -38,7 +30,7 @@ def open_chain():
     made = []
 
     def make(urls, deployment, **options):
-        made.append(Chain(urls, deployment, **options))
+        made.append(settlement.Chain(urls, deployment, **options))
         return made[-1]
 
     yield make
@@ -48,7 +40,7 @@ def open_chain():
 
 @pytest.fixture
 def chain(evm, bench, open_chain):
-    return open_chain([evm.url], bench.deployment, key=dev_key(6))
+    return open_chain([evm.url], bench.deployment, key=settlement.dev_key(6))
 
 
 def mine(bench, blocks=1):
@@ -123,7 +115,7 @@ async def test_before_the_vault_is_deep_enough_there_are_no_entries(evm, make_be
 @pytest.mark.long
 async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch):
     monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 2)
-    monkeypatch.setattr(_inbox, "SPANS_PER_CALL_MAX", 2)
+    monkeypatch.setattr(settlement._inbox, "SPANS_PER_CALL_MAX", 2)
     chain._ledger._logs._spans = log_spans.LogSpans(2)
     for _ in range(9):
         bench.send("deposit", 0, 5, OWNER)
@@ -137,9 +129,9 @@ async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch
 
 @pytest.mark.long
 async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(_inbox, "ENTRIES_CACHED_MAX", 2)
-    monkeypatch.setattr(_inbox, "ENTRIES_VIEW_MAX", 3)
-    monkeypatch.setattr(_inbox, "MARK_EVERY_ENTRIES", 2)
+    monkeypatch.setattr(settlement._inbox, "ENTRIES_CACHED_MAX", 2)
+    monkeypatch.setattr(settlement._inbox, "ENTRIES_VIEW_MAX", 3)
+    monkeypatch.setattr(settlement._inbox, "MARK_EVERY_ENTRIES", 2)
     for i in range(12):
         bench.send("deposit", 0, 5 + i, OWNER)
     everything = []
@@ -153,10 +145,10 @@ async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypat
 
 @pytest.mark.long
 async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(_inbox, "ENTRIES_CACHED_MAX", 1)
-    monkeypatch.setattr(_inbox, "ENTRIES_VIEW_MAX", 1)
+    monkeypatch.setattr(settlement._inbox, "ENTRIES_CACHED_MAX", 1)
+    monkeypatch.setattr(settlement._inbox, "ENTRIES_VIEW_MAX", 1)
     bench.send("deposit", 0, 5, OWNER)
-    mine(bench, _inbox.SPANS_PER_CALL_MAX)
+    mine(bench, settlement._inbox.SPANS_PER_CALL_MAX)
     for _ in range(4):
         bench.send("deposit", 0, 6, OWNER)
     await chain.entries_view(0, 0)
@@ -173,7 +165,7 @@ async def test_the_payments_of_many_rollup_blocks_are_read_in_few_calls(
     books, relay = Books(bench), make_relay()
     bench.send("deposit", 0, 9, OWNER)
     for left in (6, 3):
-        books.commit({0: (ACCOUNT, (left, 0))}, [PublishedWithdrawal(ACCOUNT, 0, 1)] * 3)
+        books.commit({0: (ACCOUNT, (left, 0))}, [settlement.PublishedWithdrawal(ACCOUNT, 0, 1)] * 3)
     bench.send("claim_all", 2, [(OWNER, 0, 1, 0)] * 3, 0b110)
 
     def twist(call, forward):
@@ -241,15 +233,18 @@ async def test_an_endpoint_that_changes_an_entry_is_not_believed(bench, make_rel
 def test_an_entry_that_no_vault_can_have_is_a_contradiction(made_up):
     """Whoever reported it would fail, or be refused."""
     data = b"".join(map(anchors.word, (*made_up, bytes(32)))).hex()
-    topics = [_inbox.ENTRY.topic, *("0x" + anchors.word(one).hex() for one in (0, ACCOUNT))]
+    topics = [
+        settlement._inbox.ENTRY.topic,
+        *("0x" + anchors.word(one).hex() for one in (0, ACCOUNT)),
+    ]
     with pytest.raises(ChainContradiction):
-        _inbox.read_entry(_reading.Log("0x1", topics, "0x" + data))
+        settlement._inbox.read_entry(settlement._reading.Log("0x1", topics, "0x" + data))
 
 
 @pytest.mark.parametrize("number", ["-0x1", "0x8000000000000000", "one"])
 def test_a_number_that_no_chain_has_is_a_contradiction(number):
     with pytest.raises(ChainContradiction):
-        _reading.integer(number)
+        settlement._reading.integer(number)
 
 
 @pytest.mark.long
@@ -381,7 +376,7 @@ async def test_a_result_of_the_wrong_shape_is_a_contradiction(
 
 
 async def test_an_endpoint_that_hangs_is_left_behind(shared, make_relay, open_chain, monkeypatch):
-    monkeypatch.setattr(_endpoints, "ANSWER_TIMEOUT_S", 0.3)
+    monkeypatch.setattr(settlement._endpoints, "ANSWER_TIMEOUT_S", 0.3)
     slow, quick = make_relay(), make_relay()
     released = threading.Event()
     slow.twist = lambda call, forward: released.wait(20) and None  # noqa: ARG005
@@ -392,11 +387,11 @@ async def test_an_endpoint_that_hangs_is_left_behind(shared, make_relay, open_ch
 
 async def test_another_chain_is_never_used(evm, shared, make_relay, open_chain):
     good = shared.deployment
-    elsewhere = Deployment(good.chain_id + 1, good.vault, good.tokens, good.block)
+    elsewhere = settlement.Deployment(good.chain_id + 1, good.vault, good.tokens, good.block)
     with pytest.raises(ChainMismatch, match="chain id 0x7a69") as caught:
         await open_chain([evm.url], elsewhere).head()
     assert caught.value.code == "E702"
-    nothing = Deployment(good.chain_id, "0x" + "22" * 20, good.tokens, good.block)
+    nothing = settlement.Deployment(good.chain_id, "0x" + "22" * 20, good.tokens, good.block)
     with pytest.raises(ChainMismatch, match="no vault"):
         await open_chain([evm.url], nothing).entries_view(0, 1)
     liar = make_relay()
@@ -415,6 +410,6 @@ async def test_another_chain_is_never_used(evm, shared, make_relay, open_chain):
 
 def test_bounds_of_a_chain_are_checked(evm, shared):
     with pytest.raises(ValueError, match="confirmations"):
-        Chain([evm.url], shared.deployment, confirmations=-1)
+        settlement.Chain([evm.url], shared.deployment, confirmations=-1)
     with pytest.raises(ValueError, match="endpoints"):
-        Chain([], shared.deployment)
+        settlement.Chain([], shared.deployment)

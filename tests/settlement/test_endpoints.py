@@ -14,16 +14,8 @@ from web3.exceptions import ContractLogicError
 
 from outcry.primitives.evm import anchors
 from outcry.primitives.evm.calldata import calldata
-from outcry.settlement import Chain, Deployment, Exits, _outcome, dev_key, inspect
+from outcry.settlement import Chain, Deployment, Exits, _outcome, dev_key, faults, inspect
 from outcry.settlement._endpoints import Endpoints
-from outcry.settlement.faults import (
-    ChainContradiction,
-    ChainMismatch,
-    ChainUnreachable,
-    TransactionRefused,
-    TransactionReplaced,
-    TransactionUnmined,
-)
 from tests.providers import Busy, FewLogs, Loses, Manners, Silence, Stands, TakesAndDenies, Told
 from tests.settlement.books import Books
 from tests.settlement.manners import (
@@ -86,7 +78,7 @@ async def test_another_transaction_with_the_same_nonce_ends_the_waiting(
     losing = open_chain(served(manners := Loses(ALWAYS)))
 
     async def lose():
-        with pytest.raises(TransactionReplaced) as caught:
+        with pytest.raises(faults.TransactionReplaced) as caught:
             await losing.send_wei(bytes(20), 1)
         assert caught.value.code == "E712"
 
@@ -103,7 +95,7 @@ async def test_an_endpoint_that_tells_nothing_of_transactions_does_not_end_the_w
     monkeypatch.setattr(_outcome, "REPLACE_AFTER_S", 0.3)
     monkeypatch.setattr(_outcome, "RECEIPT_DEADLINE_S", 2.0)
     chain, target = open_chain(served(Indexing())), anchors.keccak(b"indexing")[:20]
-    with pytest.raises(TransactionUnmined):
+    with pytest.raises(faults.TransactionUnmined):
         await chain.send_wei(target, 7)
     assert await chain.gas_balance(target) == 7
 
@@ -119,11 +111,11 @@ async def test_an_endpoint_of_another_chain_does_not_hide_that_something_was_sen
 
 async def test_a_chain_that_is_not_there_has_got_nothing(free_port, evm, open_chain):
     chain = open_chain(f"http://127.0.0.1:{free_port}")
-    with pytest.raises(ChainUnreachable) as caught:
+    with pytest.raises(faults.ChainUnreachable) as caught:
         await chain.send_wei(bytes(20), 1)
     assert not caught.value.may_have_arrived
     poor = Chain([evm.url], chain.deployment, key=anchors.keccak(b"poor"))
-    with pytest.raises(TransactionRefused):
+    with pytest.raises(faults.TransactionRefused):
         await poor.send_wei(bytes(20), 1)
     poor.close()
 
@@ -174,7 +166,7 @@ def test_nobody_waits_for_a_pause_of_an_hour(served):
     manners = Busy("eth_blockNumber", status=429, retry_after="3600")
     endpoints = Endpoints([served(manners)])
     for _ in range(3):
-        with pytest.raises(ChainUnreachable, match="again in"):
+        with pytest.raises(faults.ChainUnreachable, match="again in"):
             asks(endpoints)
     assert manners.asked["eth_blockNumber"] == 1
 
@@ -197,7 +189,7 @@ async def test_a_key_in_an_address_is_told_to_nobody(evm, served, shared, open_c
             (served(Repeats()), good),
             ("http://127.0.0.1:1", good),
         ):
-            with pytest.raises((ChainMismatch, ChainUnreachable)) as caught:
+            with pytest.raises((faults.ChainMismatch, faults.ChainUnreachable)) as caught:
                 await open_chain(f"{url}/v2/{KEY}", deployment=deployment).head()
             said.append(caught.value.sentence)
     assert KEY not in "".join([*map(str, logs), *said, caplog.text])
@@ -250,7 +242,7 @@ async def test_logs_left_out_are_noticed_where_the_state_is_forgotten(served, be
     mine(bench, LONG)
     url = served(Forgetful(), HidesLogs(times=2))
     with closing(Chain([url], bench.deployment, confirmations=LONG)) as chain:
-        with pytest.raises(ChainContradiction):
+        with pytest.raises(faults.ChainContradiction):
             await chain.entries_view(0, 10)
         assert (await chain.entries_view(0, 10)).count == 2
 
@@ -291,7 +283,7 @@ class Refuses(Manners):
 
 
 def test_an_endpoint_that_refuses_is_no_token_without_decimals(served, bench):
-    with pytest.raises(ChainContradiction, match="not in your plan"):
+    with pytest.raises(faults.ChainContradiction, match="not in your plan"):
         Exits([served(Refuses())], bench.deployment.vault_bytes)
 
 
@@ -303,7 +295,7 @@ def test_balances_that_were_read_stay_if_an_endpoint_leaves_logs_out(served, ben
         list(exits.follow())
         books.commit({1: (b"B" * 20, (7, 0))})
         hiding.times = 1
-        with pytest.raises(ChainContradiction):
+        with pytest.raises(faults.ChainContradiction):
             list(exits.follow())
         assert exits.number == 1
         list(exits.follow())

@@ -3,21 +3,9 @@
 import sys
 from pathlib import Path
 
+from outcry import storage
 from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.storage import (
-    BlockRow,
-    ChainRecord,
-    Index,
-    KeyRow,
-    OrderClosed,
-    OrderRow,
-    RejectionRow,
-    RollupRow,
-    TradeRow,
-    TransactionRow,
-    WithdrawalRow,
-)
 
 NETWORK = b"n" * 32
 ORDERS = 20
@@ -32,53 +20,55 @@ def source(height: int, position: int) -> bytes:
     return height.to_bytes(16, "big") + position.to_bytes(16, "big")
 
 
-def record_of(height: int) -> ChainRecord:
+def record_of(height: int) -> storage.ChainRecord:
     """A block with 20 orders in pairs: 10 makers that rest, 10 takers that fill them by half."""
     time_ms = 1_000_000_000 + height * 10_000
     batch = dagcbor.encode(["batch", height, b"e" * 4_000])
     block = dagcbor.encode(["block", height, dagcbor.Link(cid_of(batch))])
     first = height * ORDERS
     orders = [
-        OrderRow(
+        storage.OrderRow(
             first + at, account(at), 0, 1 + at % 2, 100 + at, 4 - 2 * (at % 2), 0, "open",
             f"c{first + at}", source(height, at), height,
         )
         for at in range(ORDERS)
     ]  # fmt: skip
     trades = [
-        TradeRow(
+        storage.TradeRow(
             0, height * TRADES + at, time_ms, height, 100 + at, 2, 2,
             account(2 * at), account(2 * at + 1), first + 2 * at, first + 2 * at + 1,
         )
         for at in range(TRADES)
     ]  # fmt: skip
-    return ChainRecord(
-        BlockRow(height, cid_of(block), cid_of(batch), time_ms, height.to_bytes(32, "big")),
+    return storage.ChainRecord(
+        storage.BlockRow(height, cid_of(block), cid_of(batch), time_ms, height.to_bytes(32, "big")),
         blocks=[(cid_of(batch), batch), (cid_of(block), block)],
         orders=orders,
         trades=trades,
-        closed=[OrderClosed(0, first + 2 * at + 1, "filled") for at in range(TRADES)],
+        closed=[storage.OrderClosed(0, first + 2 * at + 1, "filled") for at in range(TRADES)],
         transactions=[
-            TransactionRow(source(height, at), height, at, "executed", "", height)
+            storage.TransactionRow(source(height, at), height, at, "executed", "", height)
             for at in range(ORDERS)
         ],
-        rejections=[RejectionRow(source(height, 0), 1, "E205", "late")],
-        keys=[KeyRow(account(height), b"k" * 32, time_ms, 9, time_ms + 50_000)],
+        rejections=[storage.RejectionRow(source(height, 0), 1, "E205", "late")],
+        keys=[storage.KeyRow(account(height), b"k" * 32, time_ms, 9, time_ms + 50_000)],
         rollups=[rollup_of(height)],
         unsettled=[(height, b"changes %d" % height)],
-        withdrawals=[WithdrawalRow(height, leaf, account(leaf), 1, 5 + leaf) for leaf in range(3)],
+        withdrawals=[
+            storage.WithdrawalRow(height, leaf, account(leaf), 1, 5 + leaf) for leaf in range(3)
+        ],
         marks=[("height", str(height).encode())],
     )
 
 
-def rollup_of(height: int) -> RollupRow:
+def rollup_of(height: int) -> storage.RollupRow:
     """A rollup block for every height, signed by nobody yet."""
     roots = (bytes([letter]) * 32 for letter in b"rbw")
-    return RollupRow(height, height, *roots, height, b"a" * 32, b"d" * 32, b"signers")
+    return storage.RollupRow(height, height, *roots, height, b"a" * 32, b"d" * 32, b"signers")
 
 
 def main() -> None:
-    index = Index.open(Path(sys.argv[1]), NETWORK)
+    index = storage.Index.open(Path(sys.argv[1]), NETWORK)
     newest = index.newest()
     height = 0 if newest is None else newest.height + 1
     while True:

@@ -4,18 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from outcry.storage import (
-    DAY_MS,
-    FlowRow,
-    Freed,
-    Index,
-    OpeningBalanceRow,
-    OrderClosed,
-    PrivateTradeRow,
-    RoomRow,
-    TransactionStatus,
-    _steps,
-)
+from outcry import storage
 from tests.storage.crashes import every_crash
 
 HEIGHTS = 12
@@ -28,8 +17,8 @@ def filled(index, record_of):
     return index
 
 
-def prune(index: Index, below: int, restartable_at: int = HEIGHTS - 1) -> Freed:
-    return sum(index.prune(below, restartable_at=restartable_at), Freed())
+def prune(index: storage.Index, below: int, restartable_at: int = HEIGHTS - 1) -> storage.Freed:
+    return sum(index.prune(below, restartable_at=restartable_at), storage.Freed())
 
 
 def test_what_was_over_before_a_height_is_gone(filled, record_of):
@@ -59,7 +48,7 @@ def test_open_orders_stay_with_what_is_left_of_them(filled, record_of):
 
 def test_an_order_that_ended_lately_stays_although_it_is_old(filled, record_of):
     order = record_of(3).orders[0].order
-    closed = [*record_of(12).closed, OrderClosed(0, order, "cancelled")]
+    closed = [*record_of(12).closed, storage.OrderClosed(0, order, "cancelled")]
     filled.record_block(replace(record_of(12), closed=closed))
     filled.record_block(record_of(13))
     prune(filled, 12, 13)
@@ -76,7 +65,7 @@ def test_a_transaction_stays_until_its_last_action_was_carried_out(index, record
         index.record_block(record_of(height))
     prune(index, 4)
     assert index.transactions_at(1, 100) == [waiting]
-    done = TransactionStatus(waiting.source, "executed", 5)
+    done = storage.TransactionStatus(waiting.source, "executed", 5)
     index.record_block(replace(record_of(5), statuses=[done]))
     prune(index, 5)
     assert index.transaction(waiting.source).ended == 5
@@ -99,12 +88,12 @@ def test_the_last_trade_of_each_market_stays(index, record_of):
 def test_nothing_from_the_restartable_height_on_is_touched(filled, record_of):
     assert prune(filled, 11, restartable_at=4).blocks == 6
     assert filled.oldest() == record_of(4).block
-    assert prune(filled, 11, restartable_at=0) == Freed()
-    assert prune(filled, -5, restartable_at=-5) == Freed()
+    assert prune(filled, 11, restartable_at=0) == storage.Freed()
+    assert prune(filled, -5, restartable_at=-5) == storage.Freed()
 
 
 def test_money_keys_rooms_candles_and_proofs_stay(index, record_of):
-    room = RoomRow("#lounge", 0, 5, 5, b"a" * 20, 0, 0, b"")
+    room = storage.RoomRow("#lounge", 0, 5, 5, b"a" * 20, 0, 0, b"")
     index.record_block(replace(record_of(0), rooms=[room], marks=[("set/0", b"proof")]))
     for height in range(1, HEIGHTS):
         index.record_block(record_of(height))
@@ -125,21 +114,23 @@ def test_a_pinned_block_of_the_chain_outlives_its_height(filled, record_of):
     prune(filled, 11)
     assert filled.blocks.has(batch)
     filled.pins.unpin("evidence")
-    assert sum(filled.pins.collect(), Freed()).blocks == 1
+    assert sum(filled.pins.collect(), storage.Freed()).blocks == 1
 
 
 def test_balances_and_flows_go_after_more_than_a_year(index, record_of):
     account = bytes(20)
     days = [0, 100, 500]
     for height, day in enumerate(days):
-        record, day_ms = record_of(height), day * DAY_MS
+        record, day_ms = record_of(height), day * storage.DAY_MS
         index.record_block(
             replace(
                 record,
                 block=record.block._replace(time_ms=day_ms),
-                opening_balances=[OpeningBalanceRow(day_ms, account, 0, day)],
-                flows=[FlowRow(day_ms, account, 0, 1, 1, height)],
-                private_trades=[PrivateTradeRow(1, 0, day_ms, height, 1, 1, 1, account, account)],
+                opening_balances=[storage.OpeningBalanceRow(day_ms, account, 0, day)],
+                flows=[storage.FlowRow(day_ms, account, 0, 1, 1, height)],
+                private_trades=[
+                    storage.PrivateTradeRow(1, 0, day_ms, height, 1, 1, 1, account, account)
+                ],
             )
         )
     prune(index, 2)
@@ -149,21 +140,21 @@ def test_balances_and_flows_go_after_more_than_a_year(index, record_of):
 
 
 def test_a_node_may_die_at_any_point_of_it(tmp_path, network, record_of, monkeypatch):
-    monkeypatch.setattr(_steps, "STEP_MS_MAX", 0)
+    monkeypatch.setattr(storage._steps, "STEP_MS_MAX", 0)
     path = tmp_path / "index.db"
-    index = Index.open(path, network)
+    index = storage.Index.open(path, network)
     for height in range(4):
         index.record_block(record_of(height))
     index.close()
     left = set()
 
     def work() -> None:
-        opened = Index.open(path, network)
+        opened = storage.Index.open(path, network)
         prune(opened, 3, 3)
         opened.close()
 
     def check() -> None:
-        opened = Index.open(path, network)
+        opened = storage.Index.open(path, network)
         opened.check()
         left.add(opened.statistics().oldest)
         assert opened.transaction(record_of(3).transactions[0].source) is not None
@@ -179,7 +170,7 @@ def test_the_file_does_not_grow_when_as_much_goes_as_comes(index, record_of):
     def passing(height):
         """A block of which nothing has to stay."""
         record = record_of(height)
-        closed = [OrderClosed(0, row.order, "cancelled") for row in record.orders]
+        closed = [storage.OrderClosed(0, row.order, "cancelled") for row in record.orders]
         return replace(record, closed=closed, keys=[], rollups=[], withdrawals=[])
 
     for height in range(60):

@@ -4,16 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from outcry.storage import Journal, export_journal, retired_journal, succession
-from outcry.storage.faults import (
-    JournalDamaged,
-    JournalExported,
-    JournalInUse,
-    JournalMismatch,
-    JournalMissing,
-    SlotTaken,
-    StorageUnusable,
-)
+from outcry.storage import Journal, export_journal, faults, retired_journal, succession
 from tests.storage.crashes import every_crash
 from tests.storage.journal_files import NETWORK, ONCE, OWNER, slot, write
 
@@ -69,7 +60,7 @@ def test_slots_of_the_old_key_are_open_to_the_heir_and_those_kept_stay_closed(pa
     journal = Journal.open(path, HEIR, NETWORK, once=ONCE, create=False)
     journal.write([("vote", slot(1), b"of the heir")])
     for number in (1, 4):
-        with pytest.raises(SlotTaken):
+        with pytest.raises(faults.SlotTaken):
             journal.write([("rollup", slot(number), b"other")])
     journal.close()
 
@@ -86,7 +77,7 @@ def test_the_old_journal_is_kept_under_its_keys_name(path: Path) -> None:
     retired = retired_journal(path, OWNER)
     assert retired.name == "journal.6f6f6f6f.db"
     assert votes(retired, OWNER) == [slot(n) for n in range(3, 6)]
-    with pytest.raises(JournalMismatch):
+    with pytest.raises(faults.JournalMismatch):
         Journal.open(path, OWNER, NETWORK)
 
 
@@ -94,7 +85,7 @@ def test_what_is_prepared_counts_for_nothing_while_the_present_journal_is_there(
     prepare(path)
     with succession(path) as step:
         assert not step.is_retired
-        with pytest.raises(StorageUnusable):
+        with pytest.raises(faults.StorageUnusable):
             step.install()
         step.discard()
     assert [item.name for item in path.parent.iterdir() if ".next" in item.name] == []
@@ -114,26 +105,26 @@ def test_an_attempt_that_was_left_behind_is_replaced(path: Path) -> None:
 
 def test_a_retired_journal_is_never_overwritten(path: Path) -> None:
     retired_journal(path, OWNER).write_bytes(b"something")
-    with pytest.raises(StorageUnusable, match="there already"):
+    with pytest.raises(faults.StorageUnusable, match="there already"):
         succeed(path)
     assert votes(path, OWNER) == [slot(n) for n in range(3, 6)]
 
 
 def test_nobody_opens_a_journal_that_is_being_replaced(path: Path) -> None:
     with succession(path):
-        with pytest.raises(JournalInUse):
+        with pytest.raises(faults.JournalInUse):
             Journal.open(path, OWNER, NETWORK)
-        with pytest.raises(JournalInUse), succession(path):
+        with pytest.raises(faults.JournalInUse), succession(path):
             pass
 
 
 def test_a_journal_of_another_key_or_missing_or_sealed_has_no_heir(path: Path) -> None:
-    with pytest.raises(JournalMismatch):
+    with pytest.raises(faults.JournalMismatch):
         prepare(path, owner=HEIR)
-    with pytest.raises(JournalMissing):
+    with pytest.raises(faults.JournalMissing):
         prepare(path.with_name("nothing.db"))
     export_journal(path, path.with_name("moved"), OWNER, NETWORK)
-    with pytest.raises(JournalExported):
+    with pytest.raises(faults.JournalExported):
         prepare(path)
 
 
@@ -141,7 +132,7 @@ def test_a_changed_byte_is_not_passed_on(path: Path) -> None:
     data = path.read_bytes()
     assert data.count(LETTERS) == 1
     path.write_bytes(data.replace(LETTERS, LETTERS.upper()))
-    with pytest.raises(JournalDamaged):
+    with pytest.raises(faults.JournalDamaged):
         prepare(path)
 
 

@@ -19,21 +19,10 @@ from outcry.storage import (
     SlotTaken,
     _transfer,
     export_journal,
+    faults,
     import_journal,
     inspect_journal,
     resume_journal,
-)
-from outcry.storage.faults import (
-    ExportDamaged,
-    ExportExists,
-    ExportMismatch,
-    ExportOversized,
-    JournalDamaged,
-    JournalInUse,
-    JournalMismatch,
-    JournalMissing,
-    JournalNewer,
-    StorageUnusable,
 )
 from outcry.storage.journal import VALUE_BYTES_MAX
 from tests.storage.journal_files import NETWORK, ONCE, OWNER, contents, slot, write
@@ -95,7 +84,7 @@ def test_an_export_overwrites_nothing_else(tmp_path: Path, source: Path) -> None
     other = tmp_path / "other"
     other.write_bytes(b"precious")
     for to in (other, source):
-        with pytest.raises(ExportExists):
+        with pytest.raises(faults.ExportExists):
             export_journal(source, to, OWNER, NETWORK)
     assert other.read_bytes() == b"precious"
     assert not inspect_journal(source, OWNER, NETWORK).sealed
@@ -104,10 +93,10 @@ def test_an_export_overwrites_nothing_else(tmp_path: Path, source: Path) -> None
 def test_a_refused_export_seals_nothing(
     tmp_path: Path, source: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with pytest.raises(StorageUnusable):
+    with pytest.raises(faults.StorageUnusable):
         export_journal(source, tmp_path / "nowhere" / "moved", OWNER, NETWORK)
     monkeypatch.setattr(_transfer, "EXPORT_BYTES_MAX", 1_000)
-    with pytest.raises(ExportOversized):
+    with pytest.raises(faults.ExportOversized):
         export_journal(source, tmp_path / "moved", OWNER, NETWORK)
     assert not inspect_journal(source, OWNER, NETWORK).sealed
     assert not (tmp_path / "moved").exists()
@@ -131,11 +120,11 @@ def test_a_full_disk_leaves_a_sealed_journal_that_can_be_exported_elsewhere(
 
 @pytest.mark.parametrize("use", [inspect_journal, resume_journal])
 def test_a_journal_that_is_not_there_is_not_made_up(path: Path, use: Callable[..., object]) -> None:
-    with pytest.raises(JournalMissing):
+    with pytest.raises(faults.JournalMissing):
         use(path, OWNER, NETWORK)
     assert not path.exists()
     path.touch()
-    with pytest.raises(JournalMissing):
+    with pytest.raises(faults.JournalMissing):
         use(path, OWNER, NETWORK)
 
 
@@ -143,11 +132,11 @@ def test_a_journal_in_use_is_left_alone(tmp_path: Path, source: Path, path: Path
     write(path, range(3))
     export_journal(path, tmp_path / "moved", OWNER, NETWORK)
     open_ = Journal.open(source, OWNER, NETWORK)
-    with pytest.raises(JournalInUse):
+    with pytest.raises(faults.JournalInUse):
         export_journal(source, tmp_path / "other", OWNER, NETWORK)
-    with pytest.raises(JournalInUse):
+    with pytest.raises(faults.JournalInUse):
         import_journal(tmp_path / "moved", source, OWNER, NETWORK)
-    with pytest.raises(JournalInUse):
+    with pytest.raises(faults.JournalInUse):
         inspect_journal(source, OWNER, NETWORK)
     open_.write([("vote", slot(50), b"still ours")])
     open_.close()
@@ -157,7 +146,7 @@ def test_a_changed_entry_is_not_exported(tmp_path: Path, source: Path) -> None:
     other = apsw.Connection(str(source))
     other.execute("UPDATE entries SET value = ? WHERE kind = 'safety'", (b"no",))
     other.close()
-    with pytest.raises(JournalDamaged):
+    with pytest.raises(faults.JournalDamaged):
         export_journal(source, tmp_path / "moved", OWNER, NETWORK)
     assert not inspect_journal(source, OWNER, NETWORK).sealed
 
@@ -169,20 +158,20 @@ def test_a_changed_entry_is_not_exported(tmp_path: Path, source: Path) -> None:
 def test_an_export_of_another_key_or_network_is_refused(
     moved: Path, path: Path, owner: bytes, network: bytes
 ) -> None:
-    with pytest.raises(ExportMismatch):
+    with pytest.raises(faults.ExportMismatch):
         import_journal(moved, path, owner, network)
     assert not path.exists()
 
 
 def test_a_journal_of_another_key_is_not_replaced(moved: Path, path: Path) -> None:
     Journal.open(path, b"x" * 32, NETWORK).close()
-    with pytest.raises(JournalMismatch):
+    with pytest.raises(faults.JournalMismatch):
         import_journal(moved, path, OWNER, NETWORK)
     assert inspect_journal(path, b"x" * 32, NETWORK).owner == b"x" * 32
 
 
 def test_a_missing_export_is_a_sentence(tmp_path: Path, path: Path) -> None:
-    with pytest.raises(StorageUnusable):
+    with pytest.raises(faults.StorageUnusable):
         import_journal(tmp_path / "nothing", path, OWNER, NETWORK)
 
 
@@ -195,7 +184,7 @@ def test_any_changed_byte_is_refused(moved: Path, path: Path, data: st.DataObjec
     changed[place] ^= data.draw(st.integers(1, 255))
     broken = moved.with_name("broken")
     broken.write_bytes(changed)
-    with pytest.raises(ExportDamaged):
+    with pytest.raises(faults.ExportDamaged):
         import_journal(broken, path, OWNER, NETWORK)
     assert not path.exists()
 
@@ -211,7 +200,7 @@ def test_a_missing_or_added_end_is_refused(moved: Path, path: Path, data: st.Dat
             | st.binary(min_size=1, max_size=40).map(lambda more: intact + more)
         )
     )
-    with pytest.raises(ExportDamaged):
+    with pytest.raises(faults.ExportDamaged):
         import_journal(broken, path, OWNER, NETWORK)
     assert not path.exists()
 
@@ -243,7 +232,7 @@ def test_what_no_journal_can_hold_is_refused(
     tmp_path: Path, path: Path, body: bytes, what: str
 ) -> None:
     (tmp_path / "made").write_bytes(sealed_up(body))
-    with pytest.raises(ExportDamaged, match=what):
+    with pytest.raises(faults.ExportDamaged, match=what):
         import_journal(tmp_path / "made", path, OWNER, NETWORK)
     assert not path.exists()
 
@@ -252,7 +241,7 @@ def test_an_oversized_file_is_not_read(
     moved: Path, path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(_transfer, "EXPORT_BYTES_MAX", 100)
-    with pytest.raises(ExportDamaged, match="at most 100"):
+    with pytest.raises(faults.ExportDamaged, match="at most 100"):
         import_journal(moved, path, OWNER, NETWORK)
 
 
@@ -270,7 +259,7 @@ def test_a_journal_that_signed_more_is_not_replaced(
 ) -> None:
     write(path, here, pruned_to=kept, value=value)
     before = contents(path)
-    with pytest.raises(JournalNewer) as caught:
+    with pytest.raises(faults.JournalNewer) as caught:
         import_journal(moved, path, OWNER, NETWORK)
     assert caught.value.code == "E619"
     assert contents(path) == before
@@ -283,7 +272,7 @@ def test_a_kind_that_only_this_journal_has_signed_is_not_lost(moved: Path, path:
     journal = Journal.open(path, OWNER, NETWORK, once=("rollup",))
     journal.write([("rollup", slot(1), b"r")])
     journal.close()
-    with pytest.raises(JournalNewer, match="rollup"):
+    with pytest.raises(faults.JournalNewer, match="rollup"):
         import_journal(moved, path, OWNER, NETWORK)
 
 
@@ -380,7 +369,7 @@ def test_a_journal_moves_there_and_back(
     export_journal(path, tmp_path / "back", OWNER, NETWORK)
     import_journal(tmp_path / "back", source, OWNER, NETWORK)
     assert contents(source)["vote"][slot(11)] == b"signed elsewhere"
-    with pytest.raises(JournalNewer):
+    with pytest.raises(faults.JournalNewer):
         import_journal(moved, source, OWNER, NETWORK)
 
 
@@ -470,7 +459,7 @@ def test_a_closed_slot_never_opens(
     export_journal(folder / "a.db", folder / "moved", OWNER, NETWORK)
     try:
         import_journal(folder / "moved", folder / "b.db", OWNER, NETWORK)
-    except JournalNewer:
+    except faults.JournalNewer:
         assert contents(folder / "b.db") == before
         assert here
     assert closed(folder / "b.db") >= shut

@@ -4,14 +4,7 @@ from collections.abc import Callable, Iterator
 from random import Random
 from typing import Final, NamedTuple
 
-from outcry.primitives.notes.entries import (
-    BOX_BYTES,
-    NO_RECIPIENT,
-    SHIELD_BOX_BYTES,
-    PoolEntry,
-    Shielding,
-    Spending,
-)
+from outcry.primitives.notes import entries
 from outcry.privacy.wallet.records import Kind, Movement
 
 MINUTE_MS: Final = 60_000
@@ -29,7 +22,7 @@ AMOUNT_DIGITS: Final = 4, 7  # of an amount in cents: from 100 to 100,000 tokens
 class Step(NamedTuple):
     """An `entry` of the log, and what it `means` to the wallet that withdraws in the end."""
 
-    entry: PoolEntry
+    entry: entries.PoolEntry
     means: Movement | None
 
 
@@ -45,7 +38,7 @@ class Person:
 
     def new_account(self) -> bytes:
         """One that nobody has seen."""
-        return self._draw.randbytes(len(NO_RECIPIENT))
+        return self._draw.randbytes(len(entries.NO_RECIPIENT))
 
     def round_part(self) -> int:
         """1, 2 or 5 times a power of ten, from a tenth to a half of what was shielded."""
@@ -68,13 +61,15 @@ class Person:
 
     def shield(self) -> Step:
         """Everybody's first step."""
-        secret = bytes(32), bytes(SHIELD_BOX_BYTES)
-        entry = Shielding(self._now_ms, self.account, TOKEN, self.units, *secret)
+        secret = bytes(32), bytes(entries.SHIELD_BOX_BYTES)
+        entry = entries.Shielding(self._now_ms, self.account, TOKEN, self.units, *secret)
         return Step(entry, self._movement(Kind.SHIELDED, self.units, self.account))
 
     def pay(self, units: int) -> Step:
         """As the payee sees it."""
-        return Step(self._spending(0, NO_RECIPIENT), self._movement(Kind.RECEIVED, units, b""))
+        return Step(
+            self._spending(0, entries.NO_RECIPIENT), self._movement(Kind.RECEIVED, units, b"")
+        )
 
     def withdraw(self, units: int, to: bytes) -> Step:
         """The fee comes on top."""
@@ -83,11 +78,11 @@ class Person:
     def _movement(self, kind: Kind, units: int, account: bytes) -> Movement:
         return Movement(0, self._now_ms, kind, TOKEN, units, account=account)
 
-    def _spending(self, units: int, to: bytes) -> Spending:
+    def _spending(self, units: int, to: bytes) -> entries.Spending:
         """Hashes and boxes tell an observer nothing, so they are all alike here."""
         word = bytes(32)
-        secret = (word, word, word), (word, word, word), word, word, bytes(BOX_BYTES)
-        return Spending(self._now_ms, TOKEN, units + FEE, FEE, to, *secret)
+        secret = (word, word, word), (word, word, word), word, word, bytes(entries.BOX_BYTES)
+        return entries.Spending(self._now_ms, TOKEN, units + FEE, FEE, to, *secret)
 
 
 def _to_the_shielding_account(person: Person) -> Iterator[Step]:

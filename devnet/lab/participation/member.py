@@ -14,34 +14,7 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
-from outcry.consensus import (
-    ONCE_KINDS,
-    SENDERS_FAULTS,
-    Block,
-    Broadcast,
-    ChainArrived,
-    DoubleSeen,
-    Effect,
-    Entry,
-    EnvelopesSeen,
-    EpochStarted,
-    Event,
-    Executed,
-    FetchChain,
-    FetchEnvelopes,
-    Finalized,
-    Genesis,
-    LinkUp,
-    Persist,
-    Received,
-    Replica,
-    Send,
-    SetComputed,
-    Tick,
-    Timing,
-    decode_block,
-    decode_epoch_start,
-)
+from outcry import consensus
 from outcry.consensus.faults import JournalContradiction
 from outcry.devnet.lab.participation.profiles import Habit, Setting
 from outcry.exchange import Admitted, BlockResult, Exchange, Refused
@@ -67,8 +40,8 @@ class Foundation:
     """The common start of all members. `judge` is pure: its verdicts are the same for everybody."""
 
     genesis: NetworkGenesis
-    agreement: Callable[[], Genesis]
-    timing: Timing
+    agreement: Callable[[], consensus.Genesis]
+    timing: consensus.Timing
     domain: Domain
     judge: Judge
     numbers: dict[bytes, int]
@@ -127,7 +100,7 @@ class _Disk:
     sets: dict[int, bytes] = field(default_factory=dict)
 
 
-Input = Heard | Arrived | Linked | Event
+Input = Heard | Arrived | Linked | consensus.Event
 Output = Said | Wanted
 
 
@@ -143,7 +116,7 @@ class Member:
     ) -> None:
         self.number = number
         self.habit = habit
-        self.replica: Replica | None = None
+        self.replica: consensus.Replica | None = None
         self.wake_at: int | None = None
         self.fetch: Callable[[Iterable[bytes]], dict[bytes, bytes]] = lambda _ids: {}
         self.epoch = 0
@@ -175,7 +148,7 @@ class Member:
         """The process starts: the replica is made from what the disk holds."""
         foundation, disk = self._foundation, self._disk
         genesis = foundation.agreement()
-        replica = Replica(
+        replica = consensus.Replica(
             genesis, self.habit.operator.signer, self._held.__contains__, foundation.timing
         )
         self.replica, self.wake_at = replica, None
@@ -186,16 +159,16 @@ class Member:
         events: deque[Input] = deque()
         out = self._carry_out(replica.resume(disk.journal, now_ms), events)
         waiting = tuple(name for name in self._held if name not in self._done)
-        events.append(EnvelopesSeen(waiting))
+        events.append(consensus.EnvelopesSeen(waiting))
         if self.execution.next_set is not None:
-            events.append(SetComputed(self.execution.next_set))
+            events.append(consensus.SetComputed(self.execution.next_set))
         return out + self.step(events, now_ms)
 
-    def _begin(self, replica: Replica) -> int:
+    def _begin(self, replica: consensus.Replica) -> int:
         """Begin with the newest epoch whose start block is stored, as nodes do; its height."""
         disk = self._disk
         for _, wire in sorted(disk.journal.get("epoch", {}).items(), reverse=True):
-            height = decode_epoch_start(wire).height
+            height = consensus.decode_epoch_start(wire).height
             if height <= len(disk.blocks):
                 known = ((at, name) for at, ids in disk.batches.items() for name in ids)
                 return replica.begin_at(wire, [item for item in known if item[0] <= height])
@@ -215,13 +188,13 @@ class Member:
                 continue
             try:
                 effects = self.replica.handle(event, now_ms)
-            except SENDERS_FAULTS:
+            except consensus.SENDERS_FAULTS:
                 self.refused += 1
-                effects = self.replica.handle(Tick(), now_ms)
+                effects = self.replica.handle(consensus.Tick(), now_ms)
             out += self._carry_out(effects, queue)
         return out
 
-    def _heard(self, event: Input) -> Event | None:
+    def _heard(self, event: Input) -> consensus.Event | None:
         """The event for the replica; None if it hears nothing of this."""
         if isinstance(event, Heard):
             place = self._places.get(event.sender)
@@ -231,12 +204,12 @@ class Member:
                 event.kind, event.payload, self._setting(place)
             ):
                 return None
-            return Received(event.kind, event.payload, place)
+            return consensus.Received(event.kind, event.payload, place)
         if isinstance(event, Arrived):
-            return EnvelopesSeen(tuple(self._keep(event.wires)))
+            return consensus.EnvelopesSeen(tuple(self._keep(event.wires)))
         if isinstance(event, Linked):
             place = self._places.get(event.other)
-            return None if place is None else LinkUp(place)
+            return None if place is None else consensus.LinkUp(place)
         return event
 
     def _keep(self, wires: Iterable[bytes]) -> list[bytes]:
@@ -251,41 +224,44 @@ class Member:
 
     # Effects
 
-    def _carry_out(self, effects: Iterable[Effect], queue: deque[Input]) -> list[Output]:
+    def _carry_out(self, effects: Iterable[consensus.Effect], queue: deque[Input]) -> list[Output]:
         """Do what the replica asks for; what follows for itself goes into `queue`."""
         out: list[Output] = []
         for effect in effects:
             match effect:
-                case Persist(entries):
+                case consensus.Persist(entries):
                     self._write(entries)
-                case Broadcast(kind, payload):
+                case consensus.Broadcast(kind, payload):
                     others = tuple(n for n in self._places if n != self.number)
                     out += self._say(others, kind, payload)
-                case Send(to, kind, payload):
+                case consensus.Send(to, kind, payload):
                     if to in self._numbers:
                         out += self._say((self._numbers[to],), kind, payload)
-                case Finalized():
+                case consensus.Finalized():
                     queue.extend(self._execute(effect))
-                case EpochStarted():
+                case consensus.EpochStarted():
                     self._meet()
                     self._prune()
-                case FetchChain(peer, height):
+                case consensus.FetchChain(peer, height):
                     if peer in self._numbers:
                         out.append(Wanted((self._numbers[peer],), height))
-                case FetchEnvelopes(ids, reporters):
+                case consensus.FetchEnvelopes(ids, reporters):
                     known = tuple(self._numbers[p] for p in reporters if p in self._numbers)
                     out.append(Wanted(known, 0, ids))
-                case DoubleSeen():
+                case consensus.DoubleSeen():
                     self.doubles += 1
                 case _:
                     pass
         return out
 
-    def _write(self, entries: Iterable[Entry]) -> None:
+    def _write(self, entries: Iterable[consensus.Entry]) -> None:
         """Errors: `JournalContradiction` when something is signed twice in one slot."""
         for entry in entries:
             slots = self._disk.journal.setdefault(entry.kind, {})
-            if slots.get(entry.key, entry.value) != entry.value and entry.kind in ONCE_KINDS:
+            if (
+                slots.get(entry.key, entry.value) != entry.value
+                and entry.kind in consensus.ONCE_KINDS
+            ):
                 raise JournalContradiction(f"a second {entry.kind} for one slot")
             slots[entry.key] = entry.value
 
@@ -321,7 +297,7 @@ class Member:
 
     # Execution
 
-    def _execute(self, commit: Finalized) -> list[Event]:
+    def _execute(self, commit: consensus.Finalized) -> list[consensus.Event]:
         """Record and execute a committed block; what the replica is told of it."""
         disk, block = self._disk, commit.block
         missing = [name for name in commit.batch if name not in self._held]
@@ -335,11 +311,13 @@ class Member:
         if commit.batch:
             disk.batches[block.height] = commit.batch
             self._done.update(commit.batch)
-        events: list[Event] = [Executed(block.height, done.result.root, done.is_checkpoint)]
+        events: list[consensus.Event] = [
+            consensus.Executed(block.height, done.result.root, done.is_checkpoint)
+        ]
         if done.next_set is not None:
             in_force = self.participation.in_force
             disk.sets[in_force.epoch] = codec.encode(in_force)
-            events.append(SetComputed(done.next_set))
+            events.append(consensus.SetComputed(done.next_set))
         return events
 
     # For others
@@ -369,7 +347,7 @@ class Member:
         """The members of the present set."""
         return list(self._places)
 
-    def chain_above(self, height: int) -> ChainArrived | None:
+    def chain_above(self, height: int) -> consensus.ChainArrived | None:
         """Blocks for a member that lacks them."""
         if self.replica is None:
             return None
@@ -379,15 +357,15 @@ class Member:
             tail, high_qc = self.replica.tail(height + len(blocks))
             blocks = blocks + tail
             if len(blocks) <= CHAIN_BLOCKS_ITEMS_MAX:
-                return ChainArrived(tuple(blocks), high_qc)
+                return consensus.ChainArrived(tuple(blocks), high_qc)
         # The next block carries the certificate of the last one that fits.
-        following = decode_block(blocks[CHAIN_BLOCKS_ITEMS_MAX], network)
-        return ChainArrived(tuple(blocks[:CHAIN_BLOCKS_ITEMS_MAX]), following.qc)
+        following = consensus.decode_block(blocks[CHAIN_BLOCKS_ITEMS_MAX], network)
+        return consensus.ChainArrived(tuple(blocks[:CHAIN_BLOCKS_ITEMS_MAX]), following.qc)
 
-    def decoded_blocks(self) -> list[Block]:
+    def decoded_blocks(self) -> list[consensus.Block]:
         """All blocks that it executed."""
         network = self._foundation.domain.network
-        return [decode_block(wire, network) for wire in self._disk.blocks]
+        return [consensus.decode_block(wire, network) for wire in self._disk.blocks]
 
     def envelopes(self, ids: Iterable[bytes]) -> dict[bytes, bytes]:
         """The bytes of those envelopes that it holds."""

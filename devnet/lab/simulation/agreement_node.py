@@ -8,34 +8,7 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
-from outcry.consensus import (
-    ONCE_KINDS,
-    SENDERS_FAULTS,
-    Block,
-    ChainArrived,
-    CheckpointReached,
-    Committee,
-    Effect,
-    Entry,
-    EnvelopesSeen,
-    EpochStarted,
-    Event,
-    Executed,
-    FetchEnvelopes,
-    Finalized,
-    Genesis,
-    Persist,
-    Received,
-    Replica,
-    SetComputed,
-    Signer,
-    Tick,
-    Timing,
-    Validator,
-    ValidatorSet,
-    WatchEnded,
-    decode_block,
-)
+from outcry import consensus
 from outcry.consensus.faults import JournalContradiction
 from outcry.devnet.lab.simulation.node import DiskFault, History, Outgoing, ProcessEnded
 from outcry.devnet.lab.simulation.set_plan import SetPlan
@@ -82,24 +55,24 @@ class AgreementNode:
     def __init__(
         self,
         index: int,
-        genesis: Genesis,
-        key: Signer,
+        genesis: consensus.Genesis,
+        key: consensus.Signer,
         judge: Judge,
-        timing: Timing,
+        timing: consensus.Timing,
         *,
         count: int,
         computing: "Computing | None" = None,
     ) -> None:
         """`count` nodes are there; `computing` where the set of validators changes."""
         self.index = index
-        self.replica: Replica | None = None
+        self.replica: consensus.Replica | None = None
         self._genesis = genesis
         self._key = key
         self._judge = judge
         self._timing = timing
         self._count = count
         self._computing = computing
-        self._sets: dict[int, ValidatorSet] = {}
+        self._sets: dict[int, consensus.ValidatorSet] = {}
         self._disk = _Disk()
         self._fault = DiskFault("none")
         self._flushes = 0
@@ -110,9 +83,9 @@ class AgreementNode:
         """Memory at the start of a process."""
         self._held: dict[bytes, bytes] = {}
         self._executed: set[bytes] = set()
-        self._inbox: deque[Event] = deque()
-        self._arrived: list[Entry] = []
-        self._commits: deque[Finalized] = deque()
+        self._inbox: deque[consensus.Event] = deque()
+        self._arrived: list[consensus.Entry] = []
+        self._commits: deque[consensus.Finalized] = deque()
         self._asked_ms: int | None = None
         self._epoch = 0
         self._due: tuple[int, bytes] | None = None
@@ -124,7 +97,7 @@ class AgreementNode:
         self._forget()
         disk = self._disk
         identity = self._key
-        replica = Replica(self._genesis, identity, self._held.__contains__, self._timing)
+        replica = consensus.Replica(self._genesis, identity, self._held.__contains__, self._timing)
         for wire, batch in zip(disk.blocks, disk.batches, strict=True):
             commit = replica.replay(wire)
             if commit.batch != batch:
@@ -136,19 +109,19 @@ class AgreementNode:
         self._note_set(replica.committee.set)
         held = disk.journal.get(ENVELOPE_KIND, {})
         self._held.update(held)
-        self.post(EnvelopesSeen(tuple(held)))
+        self.post(consensus.EnvelopesSeen(tuple(held)))
         newest = replica.newest_checkpoint
         certified = 0 if newest is None else newest.height
         for height in range(certified + 1, len(disk.roots) + 1):
             if height % CHECKPOINT_HEIGHTS == 0:
-                self.post(Executed(height, disk.roots[height - 1], True))
+                self.post(consensus.Executed(height, disk.roots[height - 1], True))
         return self._flush(effects, now_ms)
 
     def crash(self) -> None:
         self.replica = None
         self._forget()
 
-    def post(self, event: Event) -> None:
+    def post(self, event: consensus.Event) -> None:
         self._inbox.append(event)
 
     def submit(self, wires: list[bytes]) -> None:
@@ -157,19 +130,19 @@ class AgreementNode:
             name = self._judge(wire)
             if name is not None and name not in self._held:
                 self._held[name] = wire
-                self._arrived.append(Entry(ENVELOPE_KIND, name, wire))
+                self._arrived.append(consensus.Entry(ENVELOPE_KIND, name, wire))
                 fresh.append(name)
         if fresh:
-            self.post(EnvelopesSeen(tuple(fresh)))
+            self.post(consensus.EnvelopesSeen(tuple(fresh)))
 
     def step(self, now_ms: int) -> Outgoing:
-        effects: list[Effect] = []
+        effects: list[consensus.Effect] = []
         if self._due is not None and now_ms >= self._due[0]:
             wire, self._due = self._due[1], None
-            self.post(SetComputed(wire))
+            self.post(consensus.SetComputed(wire))
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
             effects += self._handle(self._inbox.popleft(), now_ms)
-        effects += self._handle(Tick(), now_ms)
+        effects += self._handle(consensus.Tick(), now_ms)
         return self._flush(effects, now_ms)
 
     def wake_ms(self) -> int:
@@ -182,13 +155,13 @@ class AgreementNode:
             wake = min(wake, self._due[0])
         return wake
 
-    def _handle(self, event: Event, now_ms: int) -> list[Effect]:
+    def _handle(self, event: consensus.Event, now_ms: int) -> list[consensus.Effect]:
         if self.replica is None:
             return []
         try:
             return self.replica.handle(event, now_ms)
-        except SENDERS_FAULTS:
-            if isinstance(event, Received | ChainArrived):
+        except consensus.SENDERS_FAULTS:
+            if isinstance(event, consensus.Received | consensus.ChainArrived):
                 return []
             raise
 
@@ -197,24 +170,26 @@ class AgreementNode:
     def disk_fault(self, fault: DiskFault) -> None:
         self._fault = fault
 
-    def _flush(self, effects: list[Effect], now_ms: int) -> Outgoing:
+    def _flush(self, effects: list[consensus.Effect], now_ms: int) -> Outgoing:
         """One group commit, then execution; what may leave after it."""
-        entries = [e for effect in effects if isinstance(effect, Persist) for e in effect.entries]
+        entries = [
+            e for effect in effects if isinstance(effect, consensus.Persist) for e in effect.entries
+        ]
         envelopes, self._arrived = self._arrived, []
         wrote = bool(entries or envelopes)
         if wrote:
             self._write([*envelopes, *entries])
-        leaving: list[Effect] = []
+        leaving: list[consensus.Effect] = []
         for effect in effects:
             match effect:
-                case Finalized():
+                case consensus.Finalized():
                     self._commits.append(effect)
-                case CheckpointReached(certificate):
+                case consensus.CheckpointReached(certificate):
                     self._checkpoints[certificate.height] = certificate.root
-                case EpochStarted(_, _, found):
+                case consensus.EpochStarted(_, _, found):
                     self._note_set(found)
                     leaving.append(effect)
-                case Persist() | WatchEnded():
+                case consensus.Persist() | consensus.WatchEnded():
                     pass
                 case _:
                     leaving.append(effect)
@@ -223,7 +198,7 @@ class AgreementNode:
         took_ms = FLUSH_MS + slow_ms if wrote else 0
         return Outgoing(tuple(leaving), tuple(entry.value for entry in envelopes), took_ms)
 
-    def _write(self, entries: Sequence[Entry]) -> None:
+    def _write(self, entries: Sequence[consensus.Entry]) -> None:
         """One transaction: a torn one is rolled back at the start, so it is as if lost."""
         kind = self._fault.kind
         if kind in ("lost", "torn"):
@@ -233,7 +208,7 @@ class AgreementNode:
         for entry in entries:
             slots = self._disk.journal.setdefault(entry.kind, {})
             known = slots.setdefault(entry.key, entry.value)
-            if entry.kind in ONCE_KINDS and known != entry.value:
+            if entry.kind in consensus.ONCE_KINDS and known != entry.value:
                 raise JournalContradiction(f"a second {entry.kind} for one slot")
             slots[entry.key] = entry.value
         self._flushes += 1
@@ -251,7 +226,7 @@ class AgreementNode:
 
     # Execution
 
-    def _execute(self, now_ms: int) -> list[Effect]:
+    def _execute(self, now_ms: int) -> list[consensus.Effect]:
         """Record committed blocks in order; asks for envelopes where a batch lacks some."""
         while self._commits:
             commit = self._commits[0]
@@ -263,14 +238,14 @@ class AgreementNode:
             self._asked_ms = None
         return []
 
-    def _ask(self, missing: tuple[bytes, ...], now_ms: int) -> list[Effect]:
+    def _ask(self, missing: tuple[bytes, ...], now_ms: int) -> list[consensus.Effect]:
         if self._asked_ms is not None and now_ms < self._asked_ms + FETCH_PAUSE_MS:
             return []
         self._asked_ms = now_ms
         others = tuple(i for i in range(self._count) if i != self.index)
-        return [FetchEnvelopes(missing, others)]
+        return [consensus.FetchEnvelopes(missing, others)]
 
-    def _record(self, commit: Finalized, now_ms: int) -> None:
+    def _record(self, commit: consensus.Finalized, now_ms: int) -> None:
         disk, block = self._disk, commit.block
         below = disk.roots[-1] if disk.roots else bytes(32)
         root = digest(_ROOT_DOMAIN, NETWORK, below, block.cid, *commit.batch)
@@ -279,22 +254,22 @@ class AgreementNode:
         disk.batches.append(commit.batch)
         disk.roots.append(root)
         self._executed.update(commit.batch)
-        self.post(Executed(block.height, root, block.height % CHECKPOINT_HEIGHTS == 0))
+        self.post(consensus.Executed(block.height, root, block.height % CHECKPOINT_HEIGHTS == 0))
         self._compute(block, now_ms)
 
-    def _compute(self, block: Block, now_ms: int) -> None:
+    def _compute(self, block: consensus.Block, now_ms: int) -> None:
         """With an epoch's first block begin to compute the set of the next one."""
         if self._computing is not None and block.epoch > self._epoch:
             self._epoch = block.epoch
             self._due = self._computing.due(self.index, block.epoch, now_ms)
 
-    def _note_set(self, found: ValidatorSet | None) -> None:
+    def _note_set(self, found: consensus.ValidatorSet | None) -> None:
         if found is not None:
             self._sets[found.epoch] = found
 
     # For peers and checks
 
-    def chain_above(self, height: int) -> ChainArrived | None:
+    def chain_above(self, height: int) -> consensus.ChainArrived | None:
         if self.replica is None:
             return None
         stored = self._disk.blocks[height : height + CHAIN_BLOCKS_ITEMS_MAX + 1]
@@ -304,9 +279,9 @@ class AgreementNode:
             blocks = stored + tail
         if len(blocks) > CHAIN_BLOCKS_ITEMS_MAX or high_qc is None:
             # The next block carries the certificate of the last one that fits.
-            following = decode_block(blocks[CHAIN_BLOCKS_ITEMS_MAX], NETWORK)
-            return ChainArrived(tuple(blocks[:CHAIN_BLOCKS_ITEMS_MAX]), following.qc)
-        return ChainArrived(tuple(blocks), high_qc)
+            following = consensus.decode_block(blocks[CHAIN_BLOCKS_ITEMS_MAX], NETWORK)
+            return consensus.ChainArrived(tuple(blocks[:CHAIN_BLOCKS_ITEMS_MAX]), following.qc)
+        return consensus.ChainArrived(tuple(blocks), high_qc)
 
     def envelopes_of(self, ids: tuple[bytes, ...]) -> list[bytes]:
         return [self._held[name] for name in ids if name in self._held]
@@ -332,7 +307,7 @@ class Computing:
     There is no exchange here that would tell who has which stake.
     """
 
-    def __init__(self, plan: SetPlan, keys: Sequence[Signer]) -> None:
+    def __init__(self, plan: SetPlan, keys: Sequence[consensus.Signer]) -> None:
         self._plan = plan
         self._keys = keys
 
@@ -356,12 +331,12 @@ class AgreementFleet:
         powers: Sequence[int],
         *,
         signatures: str = "stand-in",
-        timing: Timing | None = None,
+        timing: consensus.Timing | None = None,
         epoch_ms: int = 0,
         schedule: Callable[[int], int] | None = None,
         sets: SetPlan | None = None,
     ) -> None:
-        make: Callable[[bytes], Signer] = StandInKey
+        make: Callable[[bytes], consensus.Signer] = StandInKey
         verify = stand_in_verify
         if signatures == "ed25519":
             make, verify = ed25519.SigningKey, ed25519.verify
@@ -369,16 +344,17 @@ class AgreementFleet:
         self._computing = None if sets is None else Computing(sets, self.keys)
         if sets is not None:
             first = sets.validator_set(self.keys, 1)
-            committee = Committee.of(NETWORK, first, verify=verify, schedule=schedule)
+            committee = consensus.Committee.of(NETWORK, first, verify=verify, schedule=schedule)
         else:
             members = [
-                Validator(key.public, power) for key, power in zip(self.keys, powers, strict=True)
+                consensus.Validator(key.public, power)
+                for key, power in zip(self.keys, powers, strict=True)
             ]
-            committee = Committee(NETWORK, 1, members, verify=verify, schedule=schedule)
-        self.genesis = Genesis(cid_of(b"simulation"), START_MS, committee, epoch_ms)
+            committee = consensus.Committee(NETWORK, 1, members, verify=verify, schedule=schedule)
+        self.genesis = consensus.Genesis(cid_of(b"simulation"), START_MS, committee, epoch_ms)
         self._trader = make(b"\xee" * 32)
         self._verify = verify
-        self._timing = timing or Timing()
+        self._timing = timing or consensus.Timing()
 
     def node(self, index: int) -> AgreementNode:
         return AgreementNode(

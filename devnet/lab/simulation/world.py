@@ -14,18 +14,7 @@ import random
 from collections.abc import Callable, Iterable
 from hashlib import sha256
 
-from outcry.consensus import (
-    Broadcast,
-    ChainArrived,
-    EpochStarted,
-    FetchChain,
-    FetchEnvelopes,
-    Kind,
-    LinkUp,
-    Received,
-    Replica,
-    Send,
-)
+from outcry import consensus
 from outcry.devnet.lab.simulation import checks
 from outcry.devnet.lab.simulation.agreement_node import START_MS
 from outcry.devnet.lab.simulation.byzantine import Adversary
@@ -50,7 +39,7 @@ HEIGHTS_AFTER_HEAL_MIN = 3  # blocks beyond the highest at healing that everybod
 EVENTS_MAX = 5_000_000  # a simulation with more is ended: liveness-after-heal fails
 PACKED_ITEMS_MAX = 512  # envelopes in one message; more are packed into the next
 EVERYBODY = "world"
-_NAMES = {int(kind): kind.name.lower().replace("_", " ") for kind in Kind}
+_NAMES = {int(kind): kind.name.lower().replace("_", " ") for kind in consensus.Kind}
 
 
 class World:
@@ -228,17 +217,17 @@ class World:
 
     def _carry_out(self, process: Process, effect: object) -> None:
         match effect:
-            case Broadcast(kind, payload):
+            case consensus.Broadcast(kind, payload):
                 self._say(process, self.membership.hearers(process), int(kind), payload)
-            case Send(to, kind, payload):
+            case consensus.Send(to, kind, payload):
                 self._say(process, (to,), int(kind), payload)
-            case FetchEnvelopes():
+            case consensus.FetchEnvelopes():
                 self.note(process.index, f"asks for {len(effect.ids)} envelopes")
                 self.requests.envelopes(process.index, effect)
-            case FetchChain():
+            case consensus.FetchChain():
                 self.note(process.index, f"asks v{effect.peer} for blocks above {effect.height}")
                 self.requests.chain(process.index, effect)
-            case EpochStarted(epoch, height, _):
+            case consensus.EpochStarted(epoch, height, _):
                 if self.membership.changes:
                     self.note(process.index, f"begins epoch {epoch} above height {height}")
                     self.membership.epoch_began(process)
@@ -279,7 +268,7 @@ class World:
         if process.adversary is not None:
             said = process.adversary.hears(kind, payload, self.membership.foreign(to))
             self._lie(to, said)
-        process.node.post(Received(kind, payload, sender))
+        process.node.post(consensus.Received(kind, payload, sender))
         self._want_step(process, self._now_ms)
 
     def _lie(self, index: int, said: list[tuple[int, bytes]]) -> None:
@@ -309,7 +298,7 @@ class World:
             process = self.processes[index]
             self.note(index, f"has a link to v{peer} again")
             if stands:
-                process.node.post(LinkUp(peer))
+                process.node.post(consensus.LinkUp(peer))
             self._push(process, (peer,), process.node.waiting())
             if process.adversary is not None:
                 for kind, payload in process.adversary.greets():
@@ -400,7 +389,7 @@ class World:
     def node(self, index: int) -> SimulatedNode:
         return self.processes[index].node
 
-    def replica(self, index: int) -> Replica | None:
+    def replica(self, index: int) -> consensus.Replica | None:
         """The replica of a node that is up."""
         process = self.processes[index]
         return process.node.replica if process.is_up else None
@@ -414,7 +403,7 @@ class World:
         self._want_step(self.processes[index], self._now_ms)
         return [self._ids[wire] for wire in wires if wire in self._ids]
 
-    def chain_arrived(self, index: int, chain: ChainArrived) -> None:
+    def chain_arrived(self, index: int, chain: consensus.ChainArrived) -> None:
         self.note(index, f"gets {len(chain.blocks)} blocks that it asked for")
         adversary, foreign = self.processes[index].adversary, self.membership.foreign(index)
         if adversary is not None and foreign is not None:

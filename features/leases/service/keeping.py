@@ -36,16 +36,7 @@ from outcry.node.reading import read
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import is_cid, to_text
 from outcry.primitives.ipfs.pieces import PIECE_BYTES, PieceTree
-from outcry.storage import BlocksUnavailable, FileInvalid, FileReader, Index
-from outcry.storage.faults import (
-    BlockDamaged,
-    DagInvalid,
-    PinsFull,
-    PinUnknown,
-    QueriesBusy,
-    QueryInvalid,
-    QueryTooSlow,
-)
+from outcry.storage import BlocksUnavailable, FileInvalid, FileReader, Index, faults
 
 LOOK_MS: Final = 500  # between two looks at what is asked, and at what is to be kept
 REST_MS: Final = 5_000  # before a file that did not come is tried again; doubled each time
@@ -229,7 +220,7 @@ class Keeping:
 
     def _forget(self, number: int) -> None:
         """Runs in a thread. It counts as kept until its pin is gone: nobody gets it anew before."""
-        with suppress(PinUnknown):
+        with suppress(faults.PinUnknown):
             self._index.pins.unpin(_name(number))
         self._kept.discard(number)
 
@@ -241,16 +232,16 @@ class Keeping:
         try:
             with trio.move_on_after(patience_s) as turn:
                 await self._get(lease)
-        except (FileInvalid, DagInvalid) as fault:
+        except (FileInvalid, faults.DagInvalid) as fault:
             self._rests[number] = _Rest(math.inf, 0)
             log.warning("lease_unusable", cid=cid, code=fault.code, reason=fault.sentence)
         except (
             BlocksUnavailable,
             FilesFull,
-            PinsFull,
-            QueryInvalid,
-            QueriesBusy,
-            QueryTooSlow,
+            faults.PinsFull,
+            faults.QueryInvalid,
+            faults.QueriesBusy,
+            faults.QueryTooSlow,
         ) as fault:
             rest = self._rests.get(number)
             ms = REST_MS if rest is None else min(2 * rest.ms, REST_MS_MAX)
@@ -300,7 +291,7 @@ class Keeping:
         """Those blocks that this node has, and that are whole. Runs in a thread."""
         found = {}
         for cid in cids:
-            with suppress(BlockDamaged):
+            with suppress(faults.BlockDamaged):
                 data = self._index.blocks.get(cid)
                 if data is not None:
                     found[cid] = data

@@ -12,15 +12,7 @@ from outcry.cli._options import WALLET_DEFAULT
 from outcry.cli._output import print_json, print_rows, print_table, say
 from outcry.cli._shares import ppm_percent
 from outcry.features.loans.cli.operations import amount_of, dealt_row, price_of, print_dealt
-from outcry.features.notes.cli.shielded_wallet import (
-    FeeMaxOption,
-    KeysOption,
-    ThroughAccountOption,
-    ViewingKeyOption,
-    key_of,
-    with_purse,
-    with_sending_purse,
-)
+from outcry.features.notes.cli import shielded_wallet
 
 if TYPE_CHECKING:
     from outcry.client import LoansView, ShieldedWallet, Viewer
@@ -54,9 +46,9 @@ app = App(
 def add(
     options: OwnerOptions,
     amount: LentArgument,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
+    fee_max: shielded_wallet.FeeMaxOption = None,
+    through_account: shielded_wallet.ThroughAccountOption = False,
+    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Turn notes into the lenders' shares. The fee comes on top. You can leave out the word add.
 
@@ -67,7 +59,7 @@ def add(
     async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
         return dealt_row(viewer, await purse.lend(amount, fee_max=fee_max))
 
-    told = with_sending_purse(
+    told = shielded_wallet.with_sending_purse(
         options.node, open_wallet(options.wallet), keys, work, "this loan", own=through_account
     )
     _show(told, as_json=options.as_json)
@@ -77,16 +69,16 @@ def add(
 def redeem(
     options: OwnerOptions,
     amount: LentArgument,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
+    fee_max: shielded_wallet.FeeMaxOption = None,
+    through_account: shielded_wallet.ThroughAccountOption = False,
+    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Turn shares into notes again, as far as their money is free. The fee comes out of it."""
 
     async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
         return dealt_row(viewer, await purse.redeem(amount, fee_max=fee_max))
 
-    told = with_sending_purse(
+    told = shielded_wallet.with_sending_purse(
         options.node,
         open_wallet(options.wallet),
         keys,
@@ -98,7 +90,7 @@ def redeem(
 
 
 @app.command(epilog="Example: outcry lend status")
-def status(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
+def status(options: OwnerOptions, viewing_key: shielded_wallet.ViewingKeyOption = "") -> None:
     """Show what lenders own and earn, the prices of pledges, and your part if you have a wallet."""
 
     async def public(viewer: "Viewer") -> dict[str, Any]:
@@ -110,7 +102,9 @@ def status(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
 
     has_key = bool(viewing_key) or options.wallet.exists() or options.wallet != WALLET_DEFAULT
     told = (
-        with_purse(options.node, key_of(options.wallet, viewing_key), with_own)
+        shielded_wallet.with_purse(
+            options.node, shielded_wallet.key_of(options.wallet, viewing_key), with_own
+        )
         if has_key
         else ask(options.node, public)
     )

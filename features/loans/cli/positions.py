@@ -10,15 +10,7 @@ from outcry.cli._connect import open_wallet
 from outcry.cli._option_groups import OwnerOptions
 from outcry.cli._output import print_json, print_rows, say
 from outcry.features.loans.cli.operations import dealt_row, position_row, print_dealt
-from outcry.features.notes.cli.shielded_wallet import (
-    FeeMaxOption,
-    KeysOption,
-    ThroughAccountOption,
-    ViewingKeyOption,
-    key_of,
-    with_purse,
-    with_sending_purse,
-)
+from outcry.features.notes.cli import shielded_wallet
 
 if TYPE_CHECKING:
     from outcry.client import Dealt, ShieldedWallet, Viewer
@@ -33,9 +25,11 @@ PositionOption = Annotated[
 ]
 
 
-def list_(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
+def list_(options: OwnerOptions, viewing_key: shielded_wallet.ViewingKeyOption = "") -> None:
     """Show your positions. One is liquidated if its health falls below 100%."""
-    rows = with_purse(options.node, key_of(options.wallet, viewing_key), _positions)
+    rows = shielded_wallet.with_purse(
+        options.node, shielded_wallet.key_of(options.wallet, viewing_key), _positions
+    )
     if options.as_json:
         print_json({"positions": rows})
     elif rows:
@@ -50,9 +44,9 @@ def open_(
         str | None,
         typer.Option(metavar="TOKEN", help="Token for the fee; default: a pledge that you hold."),
     ] = None,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
+    fee_max: shielded_wallet.FeeMaxOption = None,
+    through_account: shielded_wallet.ThroughAccountOption = False,
+    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Open an empty position; a note pays the fee. Validators can read it, but not whose it is."""
 
@@ -60,7 +54,7 @@ def open_(
         opened = await purse.open_position(fee_token=fee_token, fee_max=fee_max)
         return position_row(viewer, (await viewer.loans()).token, opened)
 
-    told = with_sending_purse(
+    told = shielded_wallet.with_sending_purse(
         options.node, open_wallet(options.wallet), keys, work, "a position", own=through_account
     )
     if options.as_json:
@@ -75,9 +69,9 @@ def add(
     token: PledgeArgument,
     amount: SomeArgument,
     position: PositionOption = None,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
+    fee_max: shielded_wallet.FeeMaxOption = None,
+    through_account: shielded_wallet.ThroughAccountOption = False,
+    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Pledge notes to a position. The fee comes on top.
 
@@ -95,9 +89,9 @@ def borrow(
     options: OwnerOptions,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 1000.")],
     position: PositionOption = None,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
+    fee_max: shielded_wallet.FeeMaxOption = None,
+    through_account: shielded_wallet.ThroughAccountOption = False,
+    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Borrow notes, until the debt is 70% of the pledges. At 80% the position is liquidated.
 
@@ -116,9 +110,9 @@ def repay(
     options: OwnerOptions,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 500, or all.")],
     position: PositionOption = None,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
+    fee_max: shielded_wallet.FeeMaxOption = None,
+    through_account: shielded_wallet.ThroughAccountOption = False,
+    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Repay a debt from your notes; rounded and sent like a loan. The fees come on top."""
 
@@ -133,9 +127,9 @@ def take_out(
     token: PledgeArgument,
     amount: SomeArgument,
     position: PositionOption = None,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
+    fee_max: shielded_wallet.FeeMaxOption = None,
+    through_account: shielded_wallet.ThroughAccountOption = False,
+    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Turn a pledge into a note again, as far as the debt allows. The fee comes out of it."""
 
@@ -159,7 +153,7 @@ def _change(
         after = (await _positions(viewer, purse))[dealt.movements[-1].position - 1]
         return dealt_row(viewer, dealt) | {"position": after}
 
-    told = with_sending_purse(
+    told = shielded_wallet.with_sending_purse(
         options.node, open_wallet(options.wallet), keys, work, "this change of a position", own=own
     )
     if options.as_json:

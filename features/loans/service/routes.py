@@ -8,20 +8,9 @@ import msgspec
 from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
 from outcry.features.loans.rules import Loans
-from outcry.features.loans.types import queries
+from outcry.features.loans.types import queries, responses
 from outcry.features.loans.types.errors import NoLoans
 from outcry.features.loans.types.queries import BidsQuery, RoundsQuery
-from outcry.features.loans.types.responses import (
-    BidsView,
-    BidView,
-    LendersView,
-    LoansView,
-    PledgeView,
-    RoundsView,
-    RoundView,
-    SaleView,
-    SeizedView,
-)
 from outcry.features.notes.service.relayer import open_pool
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
@@ -39,14 +28,14 @@ def _loans_of(exchange: Exchange) -> Loans:
     return exchange.loans
 
 
-async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
+async def read_loans(call: Call[Nothing, Nothing]) -> responses.LoansView:
     exchange = call.node.exchange
     loans, tokens = _loans_of(exchange), exchange.genesis.tokens
     terms, sale, watch_key = loans.terms, loans.sale, loans.watch.public
     prices, good = loans.quotes.prices, loans.quotes.good
     ceilings, backing = loans.quotes.ceilings, loans.quotes.backing
     pledges = [
-        PledgeView(
+        responses.PledgeView(
             token,
             tokens[token].symbol,
             prices[slot],
@@ -61,13 +50,13 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
         )
         for slot, token in enumerate(terms.pledged)
     ]
-    return LoansView(
+    return responses.LoansView(
         height=exchange.height,
         time_ms=exchange.time_ms,
         token=terms.token,
         symbol=tokens[terms.token].symbol,
         shares=terms.shares,
-        lenders=msgspec.convert(loans.lenders, LendersView, from_attributes=True),
+        lenders=msgspec.convert(loans.lenders, responses.LendersView, from_attributes=True),
         pledges=pledges,
         watch_key=None if watch_key is None else hexed(watch_key),
         is_selling=sale.is_on,
@@ -76,23 +65,23 @@ async def read_loans(call: Call[Nothing, Nothing]) -> LoansView:
     )
 
 
-async def list_rounds(call: Call[RoundsQuery, Nothing]) -> RoundsView:
+async def list_rounds(call: Call[RoundsQuery, Nothing]) -> responses.RoundsView:
     exchange, before = call.node.exchange, call.parameters.before
     loans = _loans_of(exchange)
     count = len(loans.rounds.entries)
     newest = count if before is None else min(count, before - 1)
     numbers = range(newest, 0, -1)[: call.parameters.limit]
-    return RoundsView([_round_view(exchange, loans, number) for number in numbers])
+    return responses.RoundsView([_round_view(exchange, loans, number) for number in numbers])
 
 
-def _round_view(exchange: Exchange, loans: Loans, number: int) -> RoundView:
+def _round_view(exchange: Exchange, loans: Loans, number: int) -> responses.RoundView:
     log, place = open_pool(exchange)[0].entries, loans.rounds.entries[number - 1]
     held, tokens = decode_entry(log[place]), exchange.genesis.tokens
     assert isinstance(held, Round)
     slots = zip(held.tokens, held.taken, held.quote.prices, strict=False)
     first = bisect(loans.sale.entries, place)
     later = loans.sale.entries[first : first + 1]
-    return RoundView(
+    return responses.RoundView(
         number=number,
         entry=place,
         time_ms=held.time_ms,
@@ -100,29 +89,31 @@ def _round_view(exchange: Exchange, loans: Loans, number: int) -> RoundView:
         positions=len(held.positions),
         is_single=len(held.positions) == 1,
         debt=debt_units(held.debt, held.quote.index),
-        seized=[SeizedView(token, tokens[token].symbol, *told) for token, *told in slots],
+        seized=[responses.SeizedView(token, tokens[token].symbol, *told) for token, *told in slots],
         health_percent=held.health_percent,
         sale=_sale_view(later[0], log[later[0]]) if later else None,
     )
 
 
-def _sale_view(place: int, wire: bytes) -> SaleView:
+def _sale_view(place: int, wire: bytes) -> responses.SaleView:
     sold = decode_entry(wire)
     assert isinstance(sold, Sold)
     surplus = sold.proceeds - sold.claim - sold.rewards
     losses = sold.reserve_loss, max(0, -surplus) - sold.reserve_loss
     money = sold.claim, sold.proceeds, sold.rewards, max(0, surplus)
-    return SaleView(place, sold.time_ms, *money, *losses)
+    return responses.SaleView(place, sold.time_ms, *money, *losses)
 
 
-async def list_bids(call: Call[BidsQuery, Nothing]) -> BidsView:
+async def list_bids(call: Call[BidsQuery, Nothing]) -> responses.BidsView:
     exchange = call.node.exchange
     loans, tokens = _loans_of(exchange), exchange.genesis.tokens
     queues = [loans.sale.queue(slot) for slot in range(len(loans.terms.pledged))]
     start, end = call.parameters.after, call.parameters.after + BIDS_PER_TOKEN_ITEMS_MAX
-    return BidsView(
+    return responses.BidsView(
         [
-            BidView(hexed(who.address), token, tokens[token].symbol, bid.discount_ppm, bid.units)
+            responses.BidView(
+                hexed(who.address), token, tokens[token].symbol, bid.discount_ppm, bid.units
+            )
             for token, queue in zip(loans.terms.pledged, queues, strict=True)
             for who, bid in queue[start:end]
         ],

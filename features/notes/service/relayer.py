@@ -20,19 +20,12 @@ from outcry.exchange.types.genesis import PoolTerms
 from outcry.features.loans.types.actions import Deal
 from outcry.features.loans.types.errors import NoLoans
 from outcry.features.notes.rules import Notes
+from outcry.features.notes.service import faults
 from outcry.features.notes.service.account import (
     UNDER_WAY_ITEMS_MAX,
     CarryingAccount,
     Sent,
     loads_of,
-)
-from outcry.features.notes.service.faults import (
-    CarrierBusy,
-    CarrierFeeTooLow,
-    NotCarrying,
-    ProofRefused,
-    SpendEndsTooSoon,
-    SpendUnderWay,
 )
 from outcry.features.notes.service.proofs import Proofs
 from outcry.features.notes.types.actions import Spend
@@ -68,7 +61,7 @@ class _Parcel:
 
     spend: Spend
     done: trio.Event = field(default_factory=trio.Event)
-    outcome: Sent | CarrierBusy | None = None
+    outcome: Sent | faults.CarrierBusy | None = None
     position: int = 0
 
 
@@ -136,7 +129,7 @@ class Relayer:
             await parcel.done.wait()
             sent = parcel.outcome
             if not isinstance(sent, Sent):
-                raise sent or CarrierBusy("it is stopping")
+                raise sent or faults.CarrierBusy("it is stopping")
         except RemoteFault as fault:
             self._refused[fault.code] += 1
             raise
@@ -152,7 +145,7 @@ class Relayer:
             parcels, self._unsent = self._unsent, []
             try:
                 await self._send(parcels)
-            except CarrierBusy as fault:
+            except faults.CarrierBusy as fault:
                 for parcel in parcels:
                     parcel.outcome = fault
             finally:
@@ -164,7 +157,7 @@ class Relayer:
             raise closed
         pool = open_pool(self._exchange)
         if trouble := self.trouble:
-            raise NotCarrying(trouble)
+            raise faults.NotCarrying(trouble)
         return pool
 
     def _fee(self, terms: PoolTerms, token: int) -> int:
@@ -186,7 +179,7 @@ class Relayer:
             parcel = self._by_nullifier.get(nullifier)
             if parcel is not None and not self._is_over(parcel):
                 if parcel.spend != spend:
-                    raise SpendUnderWay
+                    raise faults.SpendUnderWay
                 return parcel
         return None
 
@@ -197,7 +190,7 @@ class Relayer:
         self._unchecked += 1
         try:
             if not await self._proofs.is_right(key, spend.proof, claim):
-                raise ProofRefused(self._account.address)
+                raise faults.ProofRefused(self._account.address)
         finally:
             self._unchecked -= 1
         return self._under_way(spend) or self._hold(spend)
@@ -209,12 +202,12 @@ class Relayer:
             raise NoLoans
         notes.check(spend, self._account.address, height + 1)
         if spend.fee < (asked := self._asked(terms, spend)):
-            raise CarrierFeeTooLow(spend.fee, asked)
+            raise faults.CarrierFeeTooLow(spend.fee, asked)
         if spend.last_valid < height + HEIGHTS_LEFT_MIN:
-            raise SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)
+            raise faults.SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)
         is_full = len(self._parcels) + self._unchecked >= UNDER_WAY_ITEMS_MAX
         if is_full or self._unchecked >= UNCHECKED_ITEMS_MAX:
-            raise CarrierBusy("too many others wait")
+            raise faults.CarrierBusy("too many others wait")
         return terms
 
     def _hold(self, spend: Spend) -> _Parcel:

@@ -6,16 +6,7 @@ from typing import TYPE_CHECKING
 
 from outcry.client.faults import NodeMisbehaved
 from outcry.client.namespace import Namespace
-from outcry.features.perpetuals.types import queries
-from outcry.features.perpetuals.types.responses import (
-    InstalmentView,
-    InsuranceView,
-    LiquidationView,
-    MarginEntryView,
-    MarginView,
-    OracleView,
-    PerpetualView,
-)
+from outcry.features.perpetuals.types import queries, responses
 from outcry.primitives.secp256k1 import checksum_address
 
 if TYPE_CHECKING:
@@ -27,7 +18,7 @@ ROWS_DEFAULT = 100
 class PerpetualsViewer(Namespace):
     """One network's perpetual futures. docs/trading/perpetuals.md has their rules."""
 
-    async def __call__(self) -> list[PerpetualView]:
+    async def __call__(self) -> list[responses.PerpetualView]:
         """All perpetual markets, with their prices and funding. If the network has got them after
         you connected, call it before you trade there.
         """
@@ -43,13 +34,13 @@ class PerpetualsViewer(Namespace):
         """A perpetual market's tiers of margin, highest leverage and collateral, by the genesis."""
         return self._client._known.find_perpetual(market)[1]
 
-    async def market(self, market: str) -> PerpetualView:
+    async def market(self, market: str) -> responses.PerpetualView:
         """One perpetual market."""
         return await self._client.query(queries.PERPETUAL, symbol=self._symbol(market))
 
     async def funding(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
-    ) -> list[InstalmentView]:
+    ) -> list[responses.InstalmentView]:
         """The instalments of a market's funding, newest first."""
         return (
             await self._client.query(
@@ -59,7 +50,7 @@ class PerpetualsViewer(Namespace):
 
     async def liquidations(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
-    ) -> list[LiquidationView]:
+    ) -> list[responses.LiquidationView]:
         """A market's liquidations, newest first."""
         return (
             await self._client.query(
@@ -67,15 +58,15 @@ class PerpetualsViewer(Namespace):
             )
         ).liquidations
 
-    async def insurance(self) -> InsuranceView:
+    async def insurance(self) -> responses.InsuranceView:
         """The money that pays for bankrupt accounts, and a count of all margins."""
         return await self._client.query(queries.INSURANCE)
 
-    async def oracle(self) -> OracleView:
+    async def oracle(self) -> responses.OracleView:
         """The prices that validators have reported, and the sources of the node that answers."""
         return await self._client.query(queries.ORACLE)
 
-    async def account_margins(self, address: bytes) -> list[MarginView]:
+    async def account_margins(self, address: bytes) -> list[responses.MarginView]:
         """An account's margin and positions, then those of its isolated subaccounts."""
         found = (
             await self._client.query(queries.MARGINS, address=checksum_address(address))
@@ -91,7 +82,7 @@ class PerpetualsViewer(Namespace):
         market: str | None = None,
         limit: int = ROWS_DEFAULT,
         before: int | None = None,
-    ) -> list[MarginEntryView]:
+    ) -> list[responses.MarginEntryView]:
         """All that has changed an account's margin, newest first: trades, funding, liquidations."""
         symbol = None if market is None else self.terms(market).market.symbol
         found = await self._client.query(

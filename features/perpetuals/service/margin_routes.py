@@ -18,19 +18,9 @@ from outcry.features.perpetuals.rules.terms import margin_token
 from outcry.features.perpetuals.rules.views import MarginView as Margin
 from outcry.features.perpetuals.rules.views import PositionView as Position
 from outcry.features.perpetuals.service.market_routes import perpetual_id, perpetuals_of
-from outcry.features.perpetuals.types import queries
+from outcry.features.perpetuals.types import queries, responses
 from outcry.features.perpetuals.types.errors import PositionTooLarge
 from outcry.features.perpetuals.types.queries import MarginHistoryQuery, PreviewQuery
-from outcry.features.perpetuals.types.responses import (
-    BackstopView,
-    MarginEntryView,
-    MarginHistory,
-    MarginView,
-    OwnMargins,
-    PositionView,
-    PostedView,
-    PreviewView,
-)
 from outcry.node.api.refusals import action_refusal
 from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.markets import side_text
@@ -41,10 +31,10 @@ from outcry.storage import MARGIN_TOKEN, MarginEntryRow
 _SIDES: Final = {"buy": Side.BUY, "sell": Side.SELL}
 
 
-def own_margins(exchange: Exchange, address: bytes) -> OwnMargins:
+def own_margins(exchange: Exchange, address: bytes) -> responses.OwnMargins:
     """After the newest block. Errors: `NotPerpetual`, `UnknownAccount`."""
     found = perpetuals_of(exchange).margins(address)
-    return OwnMargins([_margin(exchange, item, address) for item in found])
+    return responses.OwnMargins([_margin(exchange, item, address) for item in found])
 
 
 def _token(exchange: Exchange) -> int:
@@ -64,9 +54,9 @@ def _number(exchange: Exchange, address: bytes, asker: bytes) -> int:
     )
 
 
-def _margin(exchange: Exchange, found: Margin, asker: bytes) -> MarginView:
+def _margin(exchange: Exchange, found: Margin, asker: bytes) -> responses.MarginView:
     markets, tokens = exchange.markets, exchange.genesis.tokens
-    return MarginView(
+    return responses.MarginView(
         address=hexed(found.address),
         subaccount=_number(exchange, found.address, asker),
         height=exchange.height,
@@ -82,7 +72,7 @@ def _margin(exchange: Exchange, found: Margin, asker: bytes) -> MarginView:
         health=found.health,
         positions=[_position(item, markets[item.market].symbol) for item in found.positions],
         collateral=[
-            PostedView(
+            responses.PostedView(
                 item.token, tokens[item.token].symbol, item.units, item.worth, item.withdrawable
             )
             for item in found.posted
@@ -101,8 +91,8 @@ def _margin(exchange: Exchange, found: Margin, asker: bytes) -> MarginView:
     )
 
 
-def _position(found: Position, symbol: str) -> PositionView:
-    return PositionView(
+def _position(found: Position, symbol: str) -> responses.PositionView:
+    return responses.PositionView(
         market=symbol,
         size=found.size,
         cost=found.cost,
@@ -118,9 +108,9 @@ def _position(found: Position, symbol: str) -> PositionView:
 
 def backstop_view(
     source: bytes, order: int, request: Place, left: int, symbol: str
-) -> BackstopView:
+) -> responses.BackstopView:
     """A backstop offer that has `left` lots; `symbol` is its market's."""
-    return BackstopView(
+    return responses.BackstopView(
         envelope=hexed(source),
         order=order,
         market=symbol,
@@ -132,8 +122,8 @@ def backstop_view(
     )
 
 
-def _entry(exchange: Exchange, row: MarginEntryRow) -> MarginEntryView:
-    return MarginEntryView(
+def _entry(exchange: Exchange, row: MarginEntryRow) -> responses.MarginEntryView:
+    return responses.MarginEntryView(
         number=row.position,
         time_ms=row.time_ms,
         height=row.height,
@@ -154,12 +144,12 @@ def _check_figures(after: Margin) -> None:
         raise PositionTooLarge(f"the order is worth more than {AMOUNT_MAX} units; make it smaller")
 
 
-async def read_margins(call: Call[AccountQuery, Nothing]) -> OwnMargins:
+async def read_margins(call: Call[AccountQuery, Nothing]) -> responses.OwnMargins:
     """Errors: `NotPerpetual`, `UnknownAccount`."""
     return own_margins(call.node.exchange, unhexed(call.parameters.address))
 
 
-async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> MarginHistory:
+async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> responses.MarginHistory:
     """Errors: `NotPerpetual` and `UnknownMarket`, for a `market`. An account without entries has
     none; that is no error."""
     query, node = call.parameters, call.node
@@ -167,10 +157,10 @@ async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> Margin
     rows = await call.services.read(
         node.index.margin_entries, unhexed(query.address), market, query.limit, query.before
     )
-    return MarginHistory([_entry(node.exchange, row) for row in rows])
+    return responses.MarginHistory([_entry(node.exchange, row) for row in rows])
 
 
-async def read_preview(call: Call[PreviewQuery, Nothing]) -> PreviewView:
+async def read_preview(call: Call[PreviewQuery, Nothing]) -> responses.PreviewView:
     """Errors: `NotPerpetual`, `UnknownMarket`, `UnknownAccount`, `PriceUncertain`,
     `LeverageTooHigh`, `PositionTooLarge`; if isolated `IsolationRefused`, `InsufficientFunds`."""
     query, exchange = call.parameters, call.node.exchange
@@ -183,7 +173,7 @@ async def read_preview(call: Call[PreviewQuery, Nothing]) -> PreviewView:
     _check_figures(found.after)
     refusal: Refusal | None = None if found.refusal is None else action_refusal(*found.refusal)
     after = _margin(exchange, found.after, address)
-    return PreviewView(query.market, found.price, found.fee, found.needed, after, refusal)
+    return responses.PreviewView(query.market, found.price, found.fee, found.needed, after, refusal)
 
 
 ROUTES = [

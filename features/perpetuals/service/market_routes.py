@@ -9,20 +9,9 @@ from outcry.features.perpetuals.rules.feature import Perpetuals as Feature
 from outcry.features.perpetuals.rules.terms import DOLLARS, margin_token
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.price_notes import price_note
-from outcry.features.perpetuals.types import queries
+from outcry.features.perpetuals.types import queries, responses
 from outcry.features.perpetuals.types.errors import NotPerpetual
 from outcry.features.perpetuals.types.queries import PerpetualHistoryQuery, PerpetualQuery
-from outcry.features.perpetuals.types.responses import (
-    CollateralView,
-    Instalments,
-    InstalmentView,
-    InsuranceView,
-    Liquidations,
-    LiquidationView,
-    MarginTierView,
-    Perpetuals,
-    PerpetualView,
-)
 from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.markets import market_id, side_text
 from outcry.node.api.texts import hexed
@@ -53,19 +42,19 @@ def perpetual_id(exchange: Exchange, symbol: str) -> int:
     return number
 
 
-def named_perpetual(exchange: Exchange, symbol: str) -> PerpetualView:
+def named_perpetual(exchange: Exchange, symbol: str) -> responses.PerpetualView:
     """The market after the newest block. Errors: `NotPerpetual`, `UnknownMarket`."""
     return _view(exchange, perpetuals_of(exchange).market(perpetual_id(exchange, symbol)))
 
 
-def _view(exchange: Exchange, found: Perpetual) -> PerpetualView:
+def _view(exchange: Exchange, found: Perpetual) -> responses.PerpetualView:
     terms, tokens = found.terms, exchange.genesis.tokens
     market, collateral = terms.market, None
     if terms.collateral is not None:
         token, lot_units, haircut_ppm = terms.collateral
         symbol = tokens[token].symbol
-        collateral = CollateralView(token, symbol, lot_units, haircut_ppm, found.posted)
-    return PerpetualView(
+        collateral = responses.CollateralView(token, symbol, lot_units, haircut_ppm, found.posted)
+    return responses.PerpetualView(
         id=found.market,
         symbol=market.symbol,
         asset=terms.asset,
@@ -76,7 +65,7 @@ def _view(exchange: Exchange, found: Perpetual) -> PerpetualView:
         maker_ppm=market.maker_ppm,
         taker_ppm=market.taker_ppm,
         leverage_max=terms.leverage_max,
-        tiers=[MarginTierView(*tier) for tier in terms.tiers],
+        tiers=[responses.MarginTierView(*tier) for tier in terms.tiers],
         collateral=collateral,
         state=found.state,
         note=price_note(found),
@@ -91,8 +80,8 @@ def _view(exchange: Exchange, found: Perpetual) -> PerpetualView:
     )
 
 
-def liquidation_view(row: LiquidationRow) -> LiquidationView:
-    return LiquidationView(
+def liquidation_view(row: LiquidationRow) -> responses.LiquidationView:
+    return responses.LiquidationView(
         number=row.position,
         time_ms=row.time_ms,
         height=row.height,
@@ -104,10 +93,10 @@ def liquidation_view(row: LiquidationRow) -> LiquidationView:
     )
 
 
-def _insurance(exchange: Exchange) -> InsuranceView:
+def _insurance(exchange: Exchange) -> responses.InsuranceView:
     """Counts all accounts. Errors: `NotPerpetual`."""
     funds, tokens = perpetuals_of(exchange).funds(), exchange.genesis.tokens
-    return InsuranceView(
+    return responses.InsuranceView(
         height=exchange.height,
         token=funds.token,
         address=hexed(funds.insurance_address),
@@ -122,41 +111,43 @@ def _insurance(exchange: Exchange) -> InsuranceView:
     )
 
 
-async def list_perpetuals(call: Call[Nothing, Nothing]) -> Perpetuals:
+async def list_perpetuals(call: Call[Nothing, Nothing]) -> responses.Perpetuals:
     """A network without any has none; that is no error."""
     exchange = call.node.exchange
     found = [] if exchange.perpetuals is None else exchange.perpetuals.markets()
-    return Perpetuals(exchange.height, exchange.time_ms, [_view(exchange, item) for item in found])
+    return responses.Perpetuals(
+        exchange.height, exchange.time_ms, [_view(exchange, item) for item in found]
+    )
 
 
-async def read_perpetual(call: Call[PerpetualQuery, Nothing]) -> PerpetualView:
+async def read_perpetual(call: Call[PerpetualQuery, Nothing]) -> responses.PerpetualView:
     """Errors: `NotPerpetual`, `UnknownMarket`."""
     return named_perpetual(call.node.exchange, call.parameters.symbol)
 
 
-async def list_instalments(call: Call[PerpetualHistoryQuery, Nothing]) -> Instalments:
+async def list_instalments(call: Call[PerpetualHistoryQuery, Nothing]) -> responses.Instalments:
     """Errors: `NotPerpetual`, `UnknownMarket`."""
     query, node = call.parameters, call.node
     market = perpetual_id(node.exchange, query.symbol)
     rows = await call.services.read(node.index.instalments, market, query.limit, query.before)
-    return Instalments(
+    return responses.Instalments(
         query.symbol,
         [
-            InstalmentView(row.position, row.time_ms, row.height, row.rate_ppm, row.mark)
+            responses.InstalmentView(row.position, row.time_ms, row.height, row.rate_ppm, row.mark)
             for row in rows
         ],
     )
 
 
-async def list_liquidations(call: Call[PerpetualHistoryQuery, Nothing]) -> Liquidations:
+async def list_liquidations(call: Call[PerpetualHistoryQuery, Nothing]) -> responses.Liquidations:
     """Errors: `NotPerpetual`, `UnknownMarket`."""
     query, node = call.parameters, call.node
     market = perpetual_id(node.exchange, query.symbol)
     rows = await call.services.read(node.index.liquidations, market, query.limit, query.before)
-    return Liquidations(query.symbol, [liquidation_view(row) for row in rows])
+    return responses.Liquidations(query.symbol, [liquidation_view(row) for row in rows])
 
 
-async def read_insurance(call: Call[Nothing, Nothing]) -> InsuranceView:
+async def read_insurance(call: Call[Nothing, Nothing]) -> responses.InsuranceView:
     """As of a recent block, whose height it tells. Errors: `NotPerpetual`."""
     exchange = call.node.exchange
     return call.services.insurance.get(exchange.height, partial(_insurance, exchange))

@@ -11,18 +11,8 @@ from outcry.exchange.types.actions import (
     PRICE_TICKS_MAX,
     SIZE_LOTS_MAX,
 )
+from outcry.features.perpetuals.types import responses
 from outcry.features.perpetuals.types.actions import Leverage
-from outcry.features.perpetuals.types.responses import (
-    Instalments,
-    InsuranceView,
-    Liquidations,
-    MarginHistory,
-    OracleView,
-    OwnMargins,
-    Perpetuals,
-    PerpetualView,
-    PreviewView,
-)
 
 ROWS: Final = 100
 
@@ -61,45 +51,49 @@ class PreviewQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 PERPETUALS = Query(
     "/v1/perpetuals",
     "All perpetual markets with their terms, prices, funding and open interest",
-    Perpetuals,
+    responses.Perpetuals,
 )
-PERPETUAL = Query("/v1/perpetuals/{symbol}", "A perpetual market", PerpetualView, PerpetualQuery)
+PERPETUAL = Query(
+    "/v1/perpetuals/{symbol}", "A perpetual market", responses.PerpetualView, PerpetualQuery
+)
 INSTALMENTS = Query(
     "/v1/perpetuals/{symbol}/funding",
     "The instalments of a perpetual market's funding, newest first",
-    Instalments,
+    responses.Instalments,
     PerpetualHistoryQuery,
 )
 LIQUIDATIONS = Query(
     "/v1/perpetuals/{symbol}/liquidations",
     "The liquidations in a perpetual market, newest first",
-    Liquidations,
+    responses.Liquidations,
     PerpetualHistoryQuery,
 )
 INSURANCE = Query(
-    "/v1/insurance", "The insurance of perpetual markets, and a count of all margin", InsuranceView
+    "/v1/insurance",
+    "The insurance of perpetual markets, and a count of all margin",
+    responses.InsuranceView,
 )
 ORACLE = Query(
     "/v1/oracle",
     "The prices that each validator has reported, and the sources of this node",
-    OracleView,
+    responses.OracleView,
 )
 MARGINS = Query(
     "/v1/accounts/{address}/margin",
     "The margin and positions of an account, and of its isolated subaccounts",
-    OwnMargins,
+    responses.OwnMargins,
     AccountQuery,
 )
 MARGIN_ENTRIES = Query(
     "/v1/accounts/{address}/margin/history",
     "All that has changed an account's margin, newest first",
-    MarginHistory,
+    responses.MarginHistory,
     MarginHistoryQuery,
 )
 PREVIEW = Query(
     "/v1/accounts/{address}/margin/preview",
     "The margin and the liquidation price that an account would have after an order",
-    PreviewView,
+    responses.PreviewView,
     PreviewQuery,
 )
 QUERIES = [

@@ -26,20 +26,8 @@ from outcry.exchange.types.network import (
 )
 from outcry.features.staking.service.participation import Participation, Proof
 from outcry.features.staking.service.scores import Scores, ScoresStatistics
+from outcry.features.staking.types import responses
 from outcry.features.staking.types.errors import NoStaking
-from outcry.features.staking.types.responses import (
-    ContradictionView,
-    KeysView,
-    ListingView,
-    NextMemberView,
-    NextSetView,
-    SaidView,
-    ScoreView,
-    SealingView,
-    State,
-    UnbondingView,
-    ValidatorView,
-)
 from outcry.node.api.faults import NoSuchValidator
 from outcry.node.execution.recording import set_mark
 from outcry.primitives import codec
@@ -77,7 +65,7 @@ class Validators:
         self._certified: tuple[int, SetCertificate | None] = (FIRST_EPOCH, None)  # told last
         self._own = b""  # the operator of this node's validator, once it was looked for
 
-    async def listing(self) -> ListingView:
+    async def listing(self) -> responses.ListingView:
         """Everybody. Errors: `NoStaking`."""
         known, epoch = self._participation(), -1
         while epoch != known.epoch:  # that an epoch ends meanwhile is rare, but it happens
@@ -90,7 +78,7 @@ class Validators:
         members = known.in_force.members
         inside = [self._view(item.operator, registered.get(item.operator)) for item in members]
         held = {item.operator for item in members}
-        return ListingView(
+        return responses.ListingView(
             epoch=known.epoch,
             height=self._exchange.height,
             time_ms=self._exchange.time_ms,
@@ -120,7 +108,7 @@ class Validators:
         stakes = [registered[one.operator].stake for one in members if one.operator in registered]
         return max(wanted, min(stakes, default=0) + 1)
 
-    async def sealing(self, epoch: int | None = None) -> SealingView:
+    async def sealing(self, epoch: int | None = None) -> responses.SealingView:
         """To whom to seal in `epoch`, unless told in the one that runs. Errors: `NoStaking`."""
         known = self._participation()
         began_ms = await self._began_ms(known)
@@ -128,7 +116,7 @@ class Validators:
         if self._certified[0] != since:
             self._certified = since, await trio.to_thread.run_sync(self._certificate, since)
         certificate = self._certified[1]
-        return SealingView(
+        return responses.SealingView(
             epoch=FIRST_EPOCH if certificate is None else certificate.following().epoch,
             left_ms=max(0, began_ms + self._genesis.epoch_ms - self._exchange.time_ms),
             certificate="" if certificate is None else "0x" + codec.encode(certificate).hex(),
@@ -144,7 +132,7 @@ class Validators:
         found = keepers(key, members, self._genesis.exchange.storage.copies)
         return [decode_node_record(item.node).name for item in found]
 
-    def validator(self, who: str) -> ValidatorView:
+    def validator(self, who: str) -> responses.ValidatorView:
         """One of them, by name or operator. Errors: `NoStaking`, `NoSuchValidator`."""
         operator = self._find(who)
         registered = {item.operator: item for item in self._registrations()}
@@ -177,7 +165,7 @@ class Validators:
             needed=not shown.is_outside,
         )
 
-    async def score(self, who: str, epoch: int | None = None) -> ScoreView:
+    async def score(self, who: str, epoch: int | None = None) -> responses.ScoreView:
         """What one of them did in an epoch.
 
         Errors: `NoStaking`, `NoSuchValidator`, and those of `Scores.score`.
@@ -186,7 +174,7 @@ class Validators:
         assert self._scores is not None  # `_find`
         return await self._scores.score(operator, epoch)
 
-    def proofs(self) -> list[ContradictionView]:
+    def proofs(self) -> list[responses.ContradictionView]:
         """Contradictions that committed blocks prove, the newest first. Errors: `NoStaking`."""
         return [self._proof(item) for item in reversed(self._participation().proofs)]
 
@@ -220,7 +208,9 @@ class Validators:
 
     # ---- views --------------------------------------------------------------------------------
 
-    def _view(self, operator: bytes, registered: RegistrationView | None) -> ValidatorView:
+    def _view(
+        self, operator: bytes, registered: RegistrationView | None
+    ) -> responses.ValidatorView:
         """A member of the set in force, or a registration, or both."""
         known = self._participation()
         member = known.in_force.member(operator)
@@ -232,7 +222,7 @@ class Validators:
         name = registered.name if registered else _record(member).name
         power_next = None if following is None else (later.power if later else 0)
         reasons: Mapping[bytes, str] = known.election.reasons if known.election else {}
-        return ValidatorView(
+        return responses.ValidatorView(
             operator="0x" + operator.hex(),
             name=name,
             status=status,
@@ -243,7 +233,7 @@ class Validators:
             power_next=power_next,
             stake=registered.stake if registered else 0,
             unbonding=[
-                UnbondingView(units, epoch)
+                responses.UnbondingView(units, epoch)
                 for units, epoch in (registered.unbonding if registered else ())
             ],
             score=standing.score,
@@ -260,25 +250,25 @@ class Validators:
             return None
         return known.election.set
 
-    def _following(self) -> NextSetView | None:
+    def _following(self) -> responses.NextSetView | None:
         found = self._computed()
         if found is None:
             return None
-        return NextSetView(
+        return responses.NextSetView(
             found.epoch,
             self._participation().decides_since(found.epoch) == found.epoch,
             [
-                NextMemberView(
+                responses.NextMemberView(
                     "0x" + item.operator.hex(), _record(item).name, item.place, item.power
                 )
                 for item in found.members
             ],
         )
 
-    def _proof(self, found: Proof) -> ContradictionView:
+    def _proof(self, found: Proof) -> responses.ContradictionView:
         evidence, member = found.evidence, found.member
         wire = codec.encode(evidence)
-        return ContradictionView(
+        return responses.ContradictionView(
             id=proof_id(self._network, wire),
             kind=Slot(evidence.slot).name.lower(),
             epoch=evidence.epoch,
@@ -288,10 +278,10 @@ class Validators:
             operator="0x" + member.operator.hex(),
             name=_record(member).name,
             key="0x" + member.consensus.hex(),
-            first=SaidView(
+            first=responses.SaidView(
                 "0x" + evidence.first.content.hex(), "0x" + evidence.first.signature.hex()
             ),
-            second=SaidView(
+            second=responses.SaidView(
                 "0x" + evidence.second.content.hex(), "0x" + evidence.second.signature.hex()
             ),
             wire="0x" + wire.hex(),
@@ -345,7 +335,7 @@ def _status(
     standing: Standing,
     *,
     will_enter: bool,
-) -> State:
+) -> responses.State:
     if registered is not None and registered.unbonding:
         return "unbonding"
     if registered is None or registered.leaving:
@@ -372,7 +362,7 @@ def _reason(
 
 def _keys(
     member: Member | None, registered: RegistrationView | None
-) -> tuple[KeysView, KeysView | None]:
+) -> tuple[responses.KeysView, responses.KeysView | None]:
     """The keys that are in force, and those that replace them."""
     theirs = None if member is None else _keys_view(member.consensus, _record(member))
     if registered is None:
@@ -382,8 +372,8 @@ def _keys(
     return (given, None) if theirs in (None, given) else (theirs or given, given)
 
 
-def _keys_view(consensus: bytes, node: NodeRecord) -> KeysView:
-    return KeysView(
+def _keys_view(consensus: bytes, node: NodeRecord) -> responses.KeysView:
+    return responses.KeysView(
         consensus="0x" + consensus.hex(),
         peer_id=node.peer_id,
         address=node.address,

@@ -25,20 +25,7 @@ from outcry.consensus.participation.remembered import (
     VotesRecord,
     WitnessRecord,
 )
-from outcry.features.staking.service.remembered import (
-    ChallengesRecord,
-    ElectionRecord,
-    EpochRecord,
-    ParticipationRecord,
-    ProofRecord,
-    QuestionRecord,
-    SeedRecord,
-    SeedsRecord,
-    ShownRecord,
-    SpanRecord,
-    TalliesRecord,
-    VerdictRecord,
-)
+from outcry.features.staking.service import remembered
 from outcry.primitives import codec
 from outcry.primitives.codec import Record
 from outcry.primitives.first_release import Thing
@@ -47,21 +34,21 @@ from outcry.primitives.sealing import Sealed
 R = TypeVar("R", bound=Record)
 
 
-def read_first_release(stored: Thing) -> ParticipationRecord:
+def read_first_release(stored: Thing) -> remembered.ParticipationRecord:
     """The record of a stored `node.participation.Participation`.
 
     Errors: those of `primitives.first_release.DAMAGED` for anything else.
     """
     witness, election = stored._witness, stored.election
     oldest = stored.reports[0].opening if stored.reports else witness.opening
-    return ParticipationRecord(
+    return remembered.ParticipationRecord(
         before=_set(oldest.before),
         epochs=[_epoch(report) for report in stored.reports],
         running=_running(witness),
         standings=_standings(stored._standings),
         election=None
         if election is None
-        else ElectionRecord(
+        else remembered.ElectionRecord(
             _record(ValidatorSet, election.set), list(election.released), election.median
         ),
         agreed=_spans(stored._agreed_for),
@@ -69,7 +56,9 @@ def read_first_release(stored: Thing) -> ParticipationRecord:
         seeds=_seeds(stored.seeds),
         challenges=_challenges(stored.challenges),
         proofs=[
-            ProofRecord(item.height, _record(Evidence, item.evidence), _record(Member, item.member))
+            remembered.ProofRecord(
+                item.height, _record(Evidence, item.evidence), _record(Member, item.member)
+            )
             for item in stored.proofs
         ],
     )
@@ -87,13 +76,13 @@ def _standings(found: Mapping[bytes, bytes]) -> list[Standing]:
     return [_record(Standing, found[operator]) for operator in sorted(found)]
 
 
-def _spans(epochs: Iterable[int]) -> list[SpanRecord]:
-    spans: list[SpanRecord] = []
+def _spans(epochs: Iterable[int]) -> list[remembered.SpanRecord]:
+    spans: list[remembered.SpanRecord] = []
     for epoch in epochs:
         if spans and epoch <= spans[-1].last + 1:
-            spans[-1] = SpanRecord(spans[-1].first, epoch)
+            spans[-1] = remembered.SpanRecord(spans[-1].first, epoch)
         else:
-            spans.append(SpanRecord(epoch, epoch))
+            spans.append(remembered.SpanRecord(epoch, epoch))
     return spans
 
 
@@ -113,28 +102,28 @@ def _convictions(found: Iterable[Thing]) -> list[ConvictionRecord]:
     return [ConvictionRecord(item.operator, item.epoch, item.slot, item.height) for item in found]
 
 
-def _shown(stored: Thing | None) -> ShownRecord | None:
+def _shown(stored: Thing | None) -> remembered.ShownRecord | None:
     if stored is None:
         return None
-    return ShownRecord(stored.height, stored.asked, stored.answered)
+    return remembered.ShownRecord(stored.height, stored.asked, stored.answered)
 
 
-def _epoch(report: Thing) -> EpochRecord:
+def _epoch(report: Thing) -> remembered.EpochRecord:
     opening, measured, judgement = _opening(report.opening), report.measured, report.judgement
     operators = [member.operator for member in opening.members.members]
     duties = []
     for name in measured.duties[operators[0]]:
         tallies = [measured.duties[operator][name] for operator in operators]
         hits = [item.hits for item in tallies]
-        duties.append(TalliesRecord(name, hits, [item.chances for item in tallies]))
-    return EpochRecord(
+        duties.append(remembered.TalliesRecord(name, hits, [item.chances for item in tallies]))
+    return remembered.EpochRecord(
         opening=opening,
         duties=duties,
         convicted=_convictions(measured.convicted),
         qualities=[judgement.qualities[operator] for operator in operators],
         weights=[weight for _, weight in judgement.weights],
         verdicts=[
-            VerdictRecord(item.operator, item.slash_ppm, item.jailed, item.reason)
+            remembered.VerdictRecord(item.operator, item.slash_ppm, item.jailed, item.reason)
             for item in judgement.verdicts
         ],
         standings=_standings(judgement.standings),
@@ -192,20 +181,20 @@ def _shares(duty: Thing) -> SharesRecord:
     return SharesRecord(chances, withheld)
 
 
-def _seeds(stored: Thing) -> SeedsRecord:
+def _seeds(stored: Thing) -> remembered.SeedsRecord:
     found = stored._found
     dealt = (
         None
         if found is None
-        else [SeedRecord(item.place, _record(Sealed, item.sealed)) for item in found]
+        else [remembered.SeedRecord(item.place, _record(Sealed, item.sealed)) for item in found]
     )
-    return SeedsRecord(stored._epoch, stored._closes_ms, dealt)
+    return remembered.SeedsRecord(stored._epoch, stored._closes_ms, dealt)
 
 
-def _challenges(stored: Thing) -> ChallengesRecord:
+def _challenges(stored: Thing) -> remembered.ChallengesRecord:
     """`_answered` counts only while there are questions: the last numbers were left in it."""
     questions = [
-        QuestionRecord(
+        remembered.QuestionRecord(
             place=item.place,
             lease=item.lease,
             cid=item.cid,
@@ -216,4 +205,6 @@ def _challenges(stored: Thing) -> ChallengesRecord:
         )
         for number, item in enumerate(stored.questions)
     ]
-    return ChallengesRecord(stored._epoch, stored._closes_ms, questions, _shown(stored.shown))
+    return remembered.ChallengesRecord(
+        stored._epoch, stored._closes_ms, questions, _shown(stored.shown)
+    )

@@ -37,14 +37,7 @@ from outcry.consensus.participation.score import share_done
 from outcry.exchange.types.network import decode_node_record
 from outcry.features.staking.service.challenges import Shown
 from outcry.features.staking.service.participation import EpochReport, Participation
-from outcry.features.staking.types.responses import (
-    ConvictionView,
-    CostView,
-    DutyView,
-    MissedView,
-    ScoreView,
-    VerdictView,
-)
+from outcry.features.staking.types import responses
 from outcry.node.api.faults import EpochNotKept, EpochTooLong, NotInSet
 from outcry.node.execution.recording import stored_wires
 from outcry.node.faults import TooManyRequests
@@ -121,7 +114,7 @@ class Scores:
         self._began: list[float] = []
         self._blocks = self._count = self._refused = 0
 
-    async def score(self, operator: bytes, epoch: int | None = None) -> ScoreView:
+    async def score(self, operator: bytes, epoch: int | None = None) -> responses.ScoreView:
         """The score of a validator in `epoch`, or in the newest one that is over and in whose set
         it was; without such a one in the one that runs.
 
@@ -148,7 +141,7 @@ class Scores:
         )
         return _told(operator, judged, look)
 
-    async def _running(self, operator: bytes) -> ScoreView:
+    async def _running(self, operator: bytes) -> responses.ScoreView:
         """The epoch that runs, judged as if its newest block were its last."""
         kept = self._participation
         opening, members, standings = self._opening(kept.epoch), kept.in_force, kept.standings
@@ -292,7 +285,7 @@ def _check_member(operator: bytes, members: ValidatorSet) -> None:
         raise NotInSet(operator, members.epoch)
 
 
-def _told(operator: bytes, judged: _Epoch, look: _Look | None) -> ScoreView:
+def _told(operator: bytes, judged: _Epoch, look: _Look | None) -> responses.ScoreView:
     member = judged.members.member(operator)
     assert member is not None  # `_check_member`
     judgement = judged.judgement
@@ -303,7 +296,7 @@ def _told(operator: bytes, judged: _Epoch, look: _Look | None) -> ScoreView:
     costs = _Costs(operator, judged, duties, {item.slot for item in convicted}, before)
     misses = look.misses[operator] if look is not None and look.last == judged.last else None
     verdict = next((item for item in judgement.verdicts if item.operator == operator), None)
-    return ScoreView(
+    return responses.ScoreView(
         operator="0x" + operator.hex(),
         name=decode_node_record(member.node).name,
         place=member.place,
@@ -320,12 +313,12 @@ def _told(operator: bytes, judged: _Epoch, look: _Look | None) -> ScoreView:
         jailed_until=after.jailed_until,
         duties=[_duty(name, duties, misses, costs) for name in DUTY_WEIGHTS if name in duties],
         convictions=[
-            ConvictionView(Slot(item.slot).name.lower(), item.epoch, item.height)
+            responses.ConvictionView(Slot(item.slot).name.lower(), item.epoch, item.height)
             for item in convicted
         ],
         verdict=None
         if verdict is None
-        else VerdictView(verdict.reason, verdict.slash_ppm, verdict.jailed),
+        else responses.VerdictView(verdict.reason, verdict.slash_ppm, verdict.jailed),
         note=_note(judged, look),
     )
 
@@ -373,17 +366,17 @@ def _duty(
     duties: Mapping[str, Tally],
     misses: Mapping[str, list[Missed]] | None,
     costs: "_Costs",
-) -> DutyView:
+) -> responses.DutyView:
     tally = duties[name]
     missed = tally.chances - tally.hits
     listed = [] if misses is None else misses.get(name, [])
-    return DutyView(
+    return responses.DutyView(
         name=name,
         weight=DUTY_WEIGHTS[name],
         hits=tally.hits,
         chances=tally.chances,
         share=share_done(name, tally) if tally.chances else None,
-        missed=[MissedView(item.height, item.round, item.passed_over) for item in listed],
+        missed=[responses.MissedView(item.height, item.round, item.passed_over) for item in listed],
         cut=len(listed) < missed,
         cost_each=costs.of(name, min(1, missed)),
         cost_all=costs.of(name, missed),
@@ -411,7 +404,7 @@ class _Costs:
         self._before = before
         self._quality = judged.judgement.qualities[operator]
 
-    def of(self, name: str, more: int) -> CostView:
+    def of(self, name: str, more: int) -> responses.CostView:
         """What `more` times of the duty would have brought."""
         tally = self._duties[name]
         done = {**self._duties, name: Tally(tally.hits + more, tally.chances)}
@@ -419,7 +412,7 @@ class _Costs:
         power = None
         if self._before is not None:
             power = self._factor(self._before, better) - self._factor(self._before, self._quality)
-        return CostView(
+        return responses.CostView(
             better - self._quality, self.reward(better) - self.reward(self._quality), power
         )
 

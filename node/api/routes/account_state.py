@@ -4,15 +4,7 @@ from typing import Final
 
 import trio
 
-from outcry.answers.accounts import (
-    AccountView,
-    BalanceView,
-    KeyView,
-    ProofView,
-    RestingNameView,
-    RootSignatureView,
-    SignedProofView,
-)
+from outcry.answers import accounts
 from outcry.answers.orders import (
     OpenOrderView,
     ParentOrderView,
@@ -26,14 +18,7 @@ from outcry.exchange import ParentView as ParentOrder
 from outcry.exchange import WaitingView as WaitingOrder
 from outcry.exchange.envelope import NOBODY
 from outcry.exchange.orders.brackets import order_of
-from outcry.exchange.types.actions import (
-    Conditional,
-    Lifetime,
-    Participate,
-    Reduce,
-    Trigger,
-    Twap,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.faults import UnknownAccount
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.fees import standing_view
@@ -51,18 +36,18 @@ def broker_text(broker: bytes) -> Hex20 | None:
     return None if broker == NOBODY else hexed(broker)
 
 
-def balances(node: NodeInterface, account: Account) -> list[BalanceView]:
+def balances(node: NodeInterface, account: Account) -> list[accounts.BalanceView]:
     """All tokens, also those of which the account has none."""
     tokens = node.genesis.exchange.tokens
     return [
-        BalanceView(number, tokens[number].symbol, free, reserved)
+        accounts.BalanceView(number, tokens[number].symbol, free, reserved)
         for number, (free, reserved) in enumerate(account.balances)
     ]
 
 
-def account_view(node: NodeInterface, account: Account) -> AccountView:
+def account_view(node: NodeInterface, account: Account) -> accounts.AccountView:
     """The account after the newest executed block."""
-    return AccountView(
+    return accounts.AccountView(
         address=hexed(account.address),
         owner=hexed(account.owner),
         subaccount=account.number,
@@ -70,7 +55,7 @@ def account_view(node: NodeInterface, account: Account) -> AccountView:
         height=node.exchange.height,
         balances=balances(node, account),
         keys=[
-            KeyView(
+            accounts.KeyView(
                 key=hexed(key.key),
                 scope=key.scope,
                 expires_ms=key.expires_ms,
@@ -90,11 +75,11 @@ def account_view(node: NodeInterface, account: Account) -> AccountView:
         cancel_at_ms=account.cancel_at_ms,
         fees=standing_view(node, account),
         name=account.name,
-        resting_names=[RestingNameView(*item) for item in account.resting],
+        resting_names=[accounts.RestingNameView(*item) for item in account.resting],
     )
 
 
-def known_account(node: NodeInterface, address: bytes) -> AccountView:
+def known_account(node: NodeInterface, address: bytes) -> accounts.AccountView:
     """Errors: `UnknownAccount`."""
     account = node.exchange.account(address)
     if account is None:
@@ -144,22 +129,22 @@ def waiting_order(waiting: WaitingOrder, symbol: str) -> WaitingOrderView:
     """One of them; `symbol` is its market's."""
     request, order = waiting.request, order_of(waiting.request)
     when: WhenText = "filled"
-    if isinstance(request, Conditional):
-        when = "rises" if request.when == Trigger.RISES else "falls"
+    if isinstance(request, actions.Conditional):
+        when = "rises" if request.when == actions.Trigger.RISES else "falls"
     return WaitingOrderView(
         envelope=hexed(waiting.source),
         order=waiting.order,
         market=symbol,
         when=when,
         trigger=waiting.trigger,
-        trail=request.trail if isinstance(request, Conditional) else 0,
+        trail=request.trail if isinstance(request, actions.Conditional) else 0,
         side=side_text(order.side),
         price=waiting.limit,
         size=waiting.size,
-        lifetime=Lifetime(order.lifetime).name.lower(),
+        lifetime=actions.Lifetime(order.lifetime).name.lower(),
         client_id=order.client_id,
-        other=request.other if isinstance(request, Conditional) else "",
-        reduce_only=isinstance(order, Reduce),
+        other=request.other if isinstance(request, actions.Conditional) else "",
+        reduce_only=isinstance(order, actions.Reduce),
         entry=waiting.entry,
     )
 
@@ -186,18 +171,18 @@ def parent_order(parent: ParentOrder, symbol: str) -> ParentOrderView:
         size=order.size,
         filled=parent.filled,
         client_id=order.client_id,
-        slices=request.slices if isinstance(request, Twap) else 0,
-        rate_ppm=request.rate_ppm if isinstance(request, Participate) else 0,
+        slices=request.slices if isinstance(request, actions.Twap) else 0,
+        rate_ppm=request.rate_ppm if isinstance(request, actions.Participate) else 0,
         until_ms=parent.until_ms,
     )
 
 
-def account_proof(node: NodeInterface, address: bytes) -> ProofView:
+def account_proof(node: NodeInterface, address: bytes) -> accounts.ProofView:
     """Errors: `UnknownAccount`."""
     exchange = node.exchange
     index, leaf, path = exchange.account_proof(address)
     accounts_root, history, counters = exchange.root_parts
-    return ProofView(
+    return accounts.ProofView(
         height=exchange.height,
         root=hexed(exchange.root),
         accounts_root=hexed(accounts_root),
@@ -210,7 +195,7 @@ def account_proof(node: NodeInterface, address: bytes) -> ProofView:
     )
 
 
-async def signed_proof(node: NodeInterface, address: bytes) -> SignedProofView:
+async def signed_proof(node: NodeInterface, address: bytes) -> accounts.SignedProofView:
     """As of the next state that validators sign, which they do every few heights.
 
     Errors: `UnknownAccount`.
@@ -223,7 +208,8 @@ async def signed_proof(node: NodeInterface, address: bytes) -> SignedProofView:
                 while (signed := node.checkpoint(height)) is None:
                     await trio.sleep(_LOOK_S)
                 signatures = [
-                    RootSignatureView(one.voter, hexed(one.signature)) for one in signed.signatures
+                    accounts.RootSignatureView(one.voter, hexed(one.signature))
+                    for one in signed.signatures
                 ]
-                return SignedProofView(proof, signed.epoch, signatures)
+                return accounts.SignedProofView(proof, signed.epoch, signatures)
         await trio.sleep(_LOOK_S)

@@ -17,6 +17,7 @@ from typing import Any
 import msgspec
 import structlog
 
+from outcry import storage
 from outcry.consensus import EpochStart, decode_epoch_start
 from outcry.exchange import Exchange
 from outcry.exchange.orders.brackets import Exit
@@ -35,17 +36,6 @@ from outcry.primitives.codec import Malformed, Oversized
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.ipfs.dagcbor import Link
 from outcry.primitives.runtime.collector import quiet_collector
-from outcry.storage import (
-    BlockRow,
-    ChainRecord,
-    Index,
-    KeyRow,
-    OrderRow,
-    RoomRow,
-    Snapshot,
-    SnapshotFolder,
-    SnapshotMalformed,
-)
 
 log = structlog.get_logger(__name__)
 
@@ -63,7 +53,7 @@ def parts(history: History, state: Path) -> list[bytes | Path]:
     return [len(wire).to_bytes(_LENGTH_BYTES, "big") + wire, state]
 
 
-def read_head(snapshot: Snapshot, network: bytes) -> EpochStart:
+def read_head(snapshot: storage.Snapshot, network: bytes) -> EpochStart:
     """The start of the epoch that begins on it.
 
     Errors: `SnapshotInvalid` for that of another network, and for anything else.
@@ -79,7 +69,7 @@ def read_head(snapshot: Snapshot, network: bytes) -> EpochStart:
     raise SnapshotInvalid("it belongs to another network, or its head is malformed")
 
 
-def load(snapshot: Snapshot, genesis: NetworkGenesis) -> tuple[State, History]:
+def load(snapshot: storage.Snapshot, genesis: NetworkGenesis) -> tuple[State, History]:
     """The state, and what belongs to it. Takes seconds where there are a million orders.
 
     Errors: `SnapshotInvalid`.
@@ -90,7 +80,7 @@ def load(snapshot: Snapshot, genesis: NetworkGenesis) -> tuple[State, History]:
         value = memoryview(snapshot.read())
         end = _LENGTH_BYTES + int.from_bytes(value[:_LENGTH_BYTES], "big")
         history = msgspec.msgpack.decode(value[_LENGTH_BYTES:end], type=History)
-    except (SnapshotMalformed, *codec.UNDECODABLE) as error:
+    except (storage.SnapshotMalformed, *codec.UNDECODABLE) as error:
         raise SnapshotInvalid(f"it is damaged: {error}") from None
     state = read_state(value[end:], genesis)
     if (state.exchange.height, state.exchange.network) != (start.height, network):
@@ -102,7 +92,7 @@ def install(
     state: State,
     history: History,
     blocks: Sequence[bytes],
-    index: Index,
+    index: storage.Index,
     sets: Sequence[tuple[str, bytes]],
 ) -> State:
     """Let an empty index begin with what a snapshot holds, in one durable transaction; the state.
@@ -114,8 +104,8 @@ def install(
     """
     exchange, (block, batch) = state.exchange, map(cid_of, blocks)
     with quiet_collector():
-        record = ChainRecord(
-            BlockRow(exchange.height, block, batch, exchange.time_ms, exchange.root),
+        record = storage.ChainRecord(
+            storage.BlockRow(exchange.height, block, batch, exchange.time_ms, exchange.root),
             blocks=list(zip((block, batch), blocks, strict=True)),
             orders=[*_open_orders(exchange), *_waiting_orders(exchange)],
             keys=[
@@ -132,12 +122,12 @@ def install(
     return replace(state, batch=batch)
 
 
-def _open_orders(exchange: Exchange) -> Iterator[OrderRow]:
+def _open_orders(exchange: Exchange) -> Iterator[storage.OrderRow]:
     """Those in the books, oldest first; which envelope they came with is not known any more."""
     for book in exchange.engine.books:
         orders = [order for side in (book.bids, book.asks) for order in side.orders()]
         for order in sorted(orders, key=lambda order: order.number):
-            yield OrderRow(
+            yield storage.OrderRow(
                 order=order.number,
                 account=order.account.address,
                 market=book.market,
@@ -152,7 +142,7 @@ def _open_orders(exchange: Exchange) -> Iterator[OrderRow]:
             )
 
 
-def _waiting_orders(exchange: Exchange) -> Iterator[OrderRow]:
+def _waiting_orders(exchange: Exchange) -> Iterator[storage.OrderRow]:
     """Those outside the books, of which no more is known."""
     for account in exchange.accounts.by_index:
         for item in account.waiting.values():
@@ -164,7 +154,7 @@ def _waiting_orders(exchange: Exchange) -> Iterator[OrderRow]:
             yield row
 
 
-def _keys(exchange: Exchange, known: Container[tuple[bytes, bytes]]) -> Iterator[KeyRow]:
+def _keys(exchange: Exchange, known: Container[tuple[bytes, bytes]]) -> Iterator[storage.KeyRow]:
     """What keys may do of which nothing better is known, as if they always had."""
     for account in exchange.accounts.by_index:
         if account.number:
@@ -172,17 +162,19 @@ def _keys(exchange: Exchange, known: Container[tuple[bytes, bytes]]) -> Iterator
         for public, key in sorted(account.keys.items()):
             address = subaccount_address(exchange.network, account.address, key.subaccount)
             if (address, public) not in known:
-                yield KeyRow(address, public, 0, key.scope, key.expires_ms)
+                yield storage.KeyRow(address, public, 0, key.scope, key.expires_ms)
 
 
-def _rooms(exchange: Exchange) -> Iterator[RoomRow]:
+def _rooms(exchange: Exchange) -> Iterator[storage.RoomRow]:
     """Those that are open, as if they had always been as they are; what is known better follows."""
     for room in exchange.rooms():
         said = room.since_ms, room.owner, room.slow_ms, room.keep_hours, b"".join(room.moderators)
-        yield RoomRow(chat_name(room.name), 0, room.since_ms, *said)
+        yield storage.RoomRow(chat_name(room.name), 0, room.since_ms, *said)
 
 
-def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) -> State:
+def newest_state(
+    folder: storage.SnapshotFolder, index: storage.Index, genesis: NetworkGenesis
+) -> State:
     """The state with which a node starts again: that of its newest snapshot, or of the genesis.
 
     Errors: `StorageMismatch` when no snapshot is usable, and the index does not reach back to the

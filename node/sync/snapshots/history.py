@@ -16,21 +16,13 @@ from typing import Annotated, Final
 
 import msgspec
 
+from outcry import storage
 from outcry.node.agreement.recovery import sequenced_up_to
 from outcry.node.settlement.signers import SIGNERS_BYTES_MAX
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.storage import (
-    QUERY_ROWS_MAX,
-    Index,
-    KeyRow,
-    RollupRow,
-    RoomRow,
-    TransactionRow,
-    WithdrawalRow,
-)
 
 ROLLUPS_ITEMS_MAX: Final = 4_096  # the withdrawals of older ones are known to whoever was there
-ROOM_CHANGES_ITEMS_MAX: Final = QUERY_ROWS_MAX  # likewise older changes of community rooms
+ROOM_CHANGES_ITEMS_MAX: Final = storage.QUERY_ROWS_MAX  # likewise older changes of community rooms
 
 KEY_CHANGES_ITEMS_MAX: Final = 20_000  # likewise older changes of keys; each takes some 80 bytes
 
@@ -56,32 +48,32 @@ class History(Record):
 
     sequenced: list[tuple[Unsigned, list[Bytes32]]]
     rollups: list[RolledUp]
-    rooms: list[RoomRow]
-    keys: list[KeyRow]
+    rooms: list[storage.RoomRow]
+    keys: list[storage.KeyRow]
 
-    def transactions(self) -> list[TransactionRow]:
+    def transactions(self) -> list[storage.TransactionRow]:
         """Rows for the ids; what became of them is not known, and pruning need not wait for it."""
         return [
-            TransactionRow(name, height, position, "sequenced", "", height)
+            storage.TransactionRow(name, height, position, "sequenced", "", height)
             for height, names in self.sequenced
             for position, name in enumerate(names)
         ]
 
-    def rollup_rows(self) -> list[RollupRow]:
+    def rollup_rows(self) -> list[storage.RollupRow]:
         return [
-            RollupRow(*(getattr(item, name) for name in item.__struct_fields__[:-1]))
+            storage.RollupRow(*(getattr(item, name) for name in item.__struct_fields__[:-1]))
             for item in self.rollups
         ]
 
-    def withdrawal_rows(self) -> list[WithdrawalRow]:
+    def withdrawal_rows(self) -> list[storage.WithdrawalRow]:
         return [
-            WithdrawalRow(item.number, leaf, *withdrawal)
+            storage.WithdrawalRow(item.number, leaf, *withdrawal)
             for item in self.rollups
             for leaf, withdrawal in enumerate(item.withdrawals)
         ]
 
 
-def history_up_to(index: Index, height: int) -> History:
+def history_up_to(index: storage.Index, height: int) -> History:
     """What an index knows of it after the block at `height`; later ones may be there already."""
     return History(
         [
@@ -94,10 +86,10 @@ def history_up_to(index: Index, height: int) -> History:
     )
 
 
-def _rollups(index: Index, height: int) -> Iterator[RolledUp]:
+def _rollups(index: storage.Index, height: int) -> Iterator[RolledUp]:
     """The newest first."""
     count, before = 0, None
-    while rows := index.rollups(QUERY_ROWS_MAX, before):
+    while rows := index.rollups(storage.QUERY_ROWS_MAX, before):
         for row in rows:
             if row.height > height:
                 continue
@@ -109,8 +101,8 @@ def _rollups(index: Index, height: int) -> Iterator[RolledUp]:
         before = rows[-1].number
 
 
-def _leaves(index: Index, row: RollupRow) -> Iterator[WithdrawalRow]:
+def _leaves(index: storage.Index, row: storage.RollupRow) -> Iterator[storage.WithdrawalRow]:
     after = None
-    while rows := index.rollup_withdrawals(row.number, QUERY_ROWS_MAX, after):
+    while rows := index.rollup_withdrawals(row.number, storage.QUERY_ROWS_MAX, after):
         yield from rows
         after = rows[-1].leaf

@@ -16,17 +16,8 @@ from nacl.bindings import (
 )
 from nacl.bindings import crypto_scalarmult_ed25519_base_noclamp as multiple
 
+from outcry.chat import faults
 from outcry.chat.bodies import Hide, Say
-from outcry.chat.faults import (
-    BadSignature,
-    ChatFault,
-    ClockSkew,
-    GroupFull,
-    KeyNotAuthorized,
-    NotPermitted,
-    UnknownGroup,
-    Unreadable,
-)
 from outcry.chat.private._cipher import KEY_BYTES, encrypt
 from outcry.chat.private._group import Group
 from outcry.chat.private._letters import slot_for
@@ -136,7 +127,7 @@ def test_what_was_forged_or_cut_changes_nothing(data):
     payload[data.draw(st.integers(0, len(payload) - 1))] ^= data.draw(st.integers(1, 255))
     forged = [changed(one, payload=bytes(payload)), changed(one, payload=payload[:-1])]
     for it in [*forged, put(bob, data.draw(st.binary(max_size=400)))]:
-        with pytest.raises(ChatFault):
+        with pytest.raises(faults.ChatFault):
             bob.device.receive(it, world.now_ms)
     assert bob.device._memory == before
 
@@ -150,7 +141,7 @@ def test_a_stranger_who_finds_the_room_gets_no_keys(world, talk):
     for ticket in (forged, card_of(mallory).ticket):
         card = msgspec.structs.replace(card_of(eve), ticket=ticket)
         card = eve.device._me.sign_card(group, card)
-        with pytest.raises((KeyNotAuthorized, BadSignature)):
+        with pytest.raises((faults.KeyNotAuthorized, faults.BadSignature)):
             alice.device.receive(put(eve, Letter(card, [], [], b"")), world.now_ms)
     bob.say(group, "without her")
     world.settle()
@@ -164,7 +155,7 @@ def test_a_removed_member_cannot_come_back_by_the_help_of_a_traitor(world, talk)
     world.settle()
     world.betray(group)
     hello = put(mallory, Letter(card_of(mallory), [], [], b""))
-    with pytest.raises(NotPermitted):
+    with pytest.raises(faults.NotPermitted):
         bob.device.receive(hello, world.now_ms)
 
 
@@ -183,7 +174,7 @@ def test_nobody_passes_off_words_of_others_as_his(world, talk):
     (speech,) = [
         it for it in read(bob) if isinstance(it, Speech) and known[it.session].key == bob.key
     ]
-    with pytest.raises(Unreadable):
+    with pytest.raises(faults.Unreadable):
         alice.device.receive(put(mallory, Speech(claimed, speech.message)), world.now_ms)
 
 
@@ -206,7 +197,7 @@ def test_who_gets_a_letter_cannot_put_other_words_into_those_of_others(world, ta
     _, opening, _ = post._open(post.peers[alice.key], slot)
     words = Words(alice.key, world.now_ms, 0, 0, [], Say("i am a fool"))
     forged = encrypt(opening[:KEY_BYTES], codec.encode(Note(words)))
-    with pytest.raises(Unreadable):
+    with pytest.raises(faults.Unreadable):
         put_to(bob, mallory, msgspec.structs.replace(letter, content=forged))
     bob.catch_up()
     assert said.id in bob.heard()  # the right one still opens
@@ -234,7 +225,7 @@ def test_only_the_owner_makes_a_room(world, talk):
     ticket = next(
         it.card.ticket for it in read(mallory) if isinstance(it, Letter) and it.card.key == bob.key
     )
-    for pretended, fault in ((mallory, NotPermitted), (alice, BadSignature)):
+    for pretended, fault in ((mallory, faults.NotPermitted), (alice, faults.BadSignature)):
         invitation = Invitation(
             group,
             "friends",
@@ -261,7 +252,7 @@ def test_a_card_belongs_to_one_group_and_one_key(world, talk):
         msgspec.structs.replace(card, time_ms=card.time_ms + 1),
         mallory.device._me.sign_card(b"g" * 32, card),
     ):
-        with pytest.raises(BadSignature):
+        with pytest.raises(faults.BadSignature):
             alice.device.receive(put(mallory, Letter(forged, [], [], b"")), world.now_ms)
 
 
@@ -269,7 +260,7 @@ def test_a_card_from_the_future_is_refused(world, talk):
     """Since the newest card of a device counts, it would be the last one for long."""
     alice, _, mallory, _ = talk
     card = Speaker(mallory.device._me, memory_of(mallory)).card(world.now_ms + DAY_MS)
-    with pytest.raises(ClockSkew):
+    with pytest.raises(faults.ClockSkew):
         alice.device.receive(put(mallory, Letter(card, [], [], b"")), world.now_ms)
 
 
@@ -319,9 +310,9 @@ def test_a_key_that_cannot_be_invited_cannot_come(world, talk):
     unsigned = msgspec.structs.replace(card, key=twisted.public, signature=bytes(64))
     signature = twisted.sign(mallory.device._me._signed("outcry/group-card/1", group, unsigned))
     forged = msgspec.structs.replace(unsigned, signature=signature)
-    with pytest.raises(BadSignature):
+    with pytest.raises(faults.BadSignature):
         alice.device.receive(put(mallory, Letter(forged, [], [], b"")), world.now_ms)
-    with pytest.raises(BadSignature):
+    with pytest.raises(faults.BadSignature):
         alice.device.invite(group, mallory.account, [twisted.public], world.now_ms)
 
 
@@ -334,15 +325,15 @@ def test_only_the_owner_decides(world, talk):
         lambda: mallory.device.say(group, Hide(cid_of(b"x"), True, "rude"), world.now_ms),
         lambda: alice.device.remove(group, alice.account),
     ):
-        with pytest.raises(NotPermitted):
+        with pytest.raises(faults.NotPermitted):
             forbidden()
 
 
 def test_who_has_no_key_cannot_be_invited_and_who_has_no_group_cannot_speak(world, talk):
     alice, *_, group = talk
-    with pytest.raises(KeyNotAuthorized):
+    with pytest.raises(faults.KeyNotAuthorized):
         alice.device.invite(group, b"e" * 20, [b"k" * 32], world.now_ms)
-    with pytest.raises(UnknownGroup):
+    with pytest.raises(faults.UnknownGroup):
         alice.device.say(b"g" * 32, Say("hello"), world.now_ms)
 
 
@@ -351,7 +342,7 @@ def test_a_group_has_room_for_so_many(world):
     group = alice.found()
     others = [world.phone(f"p{number}") for number in range(MEMBERS_ITEMS_MAX)]
     alice.invite(group, *others[:-1])
-    with pytest.raises(GroupFull):
+    with pytest.raises(faults.GroupFull):
         alice.invite(group, others[-1])
     alice.remove(group, others[0])
     alice.invite(group, others[-1])

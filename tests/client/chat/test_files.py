@@ -9,15 +9,7 @@ from pathlib import Path
 import pytest
 import trio
 
-from outcry.client import (
-    FileUnproven,
-    NodeUnreachable,
-    RefusedByNode,
-    Trader,
-    Viewer,
-    Wallet,
-    files,
-)
+from outcry import client
 from outcry.client.files import no_progress
 from outcry.client.transport.http import Nodes
 from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
@@ -35,17 +27,17 @@ def root_of(content: bytes, profile: Profile = UNIXFS_V1) -> str:
 
 @pytest.mark.long
 async def test_a_file_is_put_listed_got_and_removed(network: SingleNode, tmp_path: Path) -> None:
-    wallet, told = Wallet.create(), []
+    wallet, told = client.Wallet.create(), []
     network.bank.fund(wallet, 10**10)
     path = tmp_path / "fu\u0308r Mai\u202f2026.txt"  # as a Mac writes names
     path.write_bytes(CONTENT)
     with trio.fail_after(DEADLINE_S):
         async with (
-            Trader.connect(network.url, wallet, evm=network.bank.url) as trader,
-            Viewer.connect(network.url) as viewer,
+            client.Trader.connect(network.url, wallet, evm=network.bank.url) as trader,
+            client.Viewer.connect(network.url) as viewer,
         ):
             await trader.wait_credited(await trader.deposit("USD", "1"))
-            with pytest.raises(RefusedByNode) as refused:
+            with pytest.raises(client.RefusedByNode) as refused:
                 await trader.put_file(path)
             assert refused.value.code == "E109"
             await trader.wait_executed((await trader.authorize()).id)
@@ -69,13 +61,13 @@ async def test_a_file_is_put_listed_got_and_removed(network: SingleNode, tmp_pat
 async def test_a_file_comes_from_a_node_that_does_not_have_it(
     network: SingleNode, tmp_path: Path
 ) -> None:
-    wallet = Wallet.create()
+    wallet = client.Wallet.create()
     network.bank.fund(wallet, 10**10)
     (tmp_path / "numbers.txt").write_bytes(CONTENT)
     with trio.fail_after(DEADLINE_S), running_gateway(network, tmp_path) as gateway:
         async with (
-            Trader.connect(network.url, wallet, evm=network.bank.url) as trader,
-            Viewer.connect(gateway) as viewer,
+            client.Trader.connect(network.url, wallet, evm=network.bank.url) as trader,
+            client.Viewer.connect(gateway) as viewer,
         ):
             await trader.wait_credited(await trader.deposit("USD", "1"))
             await trader.wait_executed((await trader.authorize()).id)
@@ -89,8 +81,8 @@ async def test_a_large_file_that_is_refused_says_why(network: SingleNode, tmp_pa
     with (tmp_path / "large").open("wb") as file:
         file.truncate(100_000_000)
     with trio.fail_after(DEADLINE_S):
-        async with Trader.connect(network.url, Wallet.create()) as trader:
-            with pytest.raises(RefusedByNode) as refused:
+        async with client.Trader.connect(network.url, client.Wallet.create()) as trader:
+            with pytest.raises(client.RefusedByNode) as refused:
                 await trader.put_file(tmp_path / "large")
     assert refused.value.code == "E109"
 
@@ -119,7 +111,9 @@ async def answering(body: bytes, status: str = "200 OK") -> AsyncIterator[str]:
 )
 async def test_a_file_is_known_however_it_was_cut(tmp_path: Path, cid: str) -> None:
     async with answering(CONTENT) as url:
-        assert await files.get(Nodes([url]), cid, tmp_path / "got", no_progress) == len(CONTENT)
+        assert await client.files.get(Nodes([url]), cid, tmp_path / "got", no_progress) == len(
+            CONTENT
+        )
     assert (tmp_path / "got").read_bytes() == CONTENT
 
 
@@ -130,10 +124,12 @@ async def test_a_node_that_sends_something_else_is_passed_over(tmp_path: Path) -
         answering(b"", "404 Not Found") as ignorant,
         answering(CONTENT) as honest,
     ):
-        await files.get(Nodes([liar, ignorant, honest]), cid, tmp_path / "got", no_progress)
+        await client.files.get(Nodes([liar, ignorant, honest]), cid, tmp_path / "got", no_progress)
         assert (tmp_path / "got").read_bytes() == CONTENT
-        with pytest.raises(FileUnproven):
-            await files.get(Nodes([ignorant, liar]), cid, tmp_path / "none", no_progress)
-        with pytest.raises(NodeUnreachable):
-            await files.get(Nodes(["http://127.0.0.1:1"]), cid, tmp_path / "none", no_progress)
+        with pytest.raises(client.FileUnproven):
+            await client.files.get(Nodes([ignorant, liar]), cid, tmp_path / "none", no_progress)
+        with pytest.raises(client.NodeUnreachable):
+            await client.files.get(
+                Nodes(["http://127.0.0.1:1"]), cid, tmp_path / "none", no_progress
+            )
     assert os.listdir(tmp_path) == ["got"]

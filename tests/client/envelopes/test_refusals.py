@@ -3,22 +3,13 @@
 import pytest
 import trio
 
-from outcry.client import (
-    NodeMisbehaved,
-    NodeUnreachable,
-    OrderRejected,
-    RefusedByNode,
-    Scope,
-    Side,
-    Trader,
-    Wallet,
-)
+from outcry import client
 from outcry.client.envelopes import outcomes
 
 
 @pytest.fixture
 def wallet():
-    return Wallet.create()
+    return client.Wallet.create()
 
 
 @pytest.mark.parametrize(
@@ -39,10 +30,10 @@ async def test_an_order_beyond_the_funds_says_what_is_missing(
 ):
     node = await serve_node()
     node.outcome = {"state": "executed", "code": "", "rejections": [(0, "E105")]}
-    async with Trader.connect(node.url, wallet) as trader:
+    async with client.Trader.connect(node.url, wallet) as trader:
         sent = await getattr(trader, side)("BTC-USD", "0.1", price)
         assert (await trader.wait_executed(sent.id)).state == "executed", "as old programs know it"
-        with pytest.raises(OrderRejected, match=told) as caught:
+        with pytest.raises(client.OrderRejected, match=told) as caught:
             await trader.confirm(sent)
     assert (caught.value.code, caught.value.rejections) == ("E105", [(0, "E105")])
     assert advice in caught.value.advice
@@ -54,9 +45,11 @@ async def test_orders_that_hold_the_money_are_named_with_the_command_that_ends_t
     node = await serve_node()
     node.outcome = {"state": "executed", "code": "", "rejections": [(1, "E105")]}
     node.reserved = 70_000
-    async with Trader.connect(node.url, wallet) as trader:
-        orders = [trader.order("BTC-USD", Side.BUY, "0.1", price) for price in ("1", "50")]
-        with pytest.raises(OrderRejected, match=r"action 2 .* needs 5 USD.* reserve 7 USD") as told:
+    async with client.Trader.connect(node.url, wallet) as trader:
+        orders = [trader.order("BTC-USD", client.Side.BUY, "0.1", price) for price in ("1", "50")]
+        with pytest.raises(
+            client.OrderRejected, match=r"action 2 .* needs 5 USD.* reserve 7 USD"
+        ) as told:
             await trader.subaccount(3).confirm(await trader.subaccount(3).batch(orders))
     assert "outcry order cancel-all --subaccount 3" in told.value.advice
 
@@ -72,8 +65,8 @@ async def test_orders_that_hold_the_money_are_named_with_the_command_that_ends_t
 async def test_another_refusal_names_the_command_that_shows_why(serve_node, wallet, code, command):
     node = await serve_node()
     node.outcome = {"state": "executed", "code": "", "rejections": [(0, code)]}
-    async with Trader.connect(node.url, wallet) as trader:
-        with pytest.raises(OrderRejected) as told:
+    async with client.Trader.connect(node.url, wallet) as trader:
+        with pytest.raises(client.OrderRejected) as told:
             await trader.confirm((await trader.buy("BTC-USD", "0.1", "5")).id)
     assert command in told.value.advice
 
@@ -81,10 +74,10 @@ async def test_another_refusal_names_the_command_that_shows_why(serve_node, wall
 async def test_a_key_without_the_scope_hears_which_command_gives_it(serve_node, wallet):
     """Nodes cannot say so earlier: nobody reads what is sealed before it has its place."""
     node = await serve_node()
-    node.trading, node.scope = wallet.trading.public, int(Scope.TRADE | Scope.CHAT)
+    node.trading, node.scope = wallet.trading.public, int(client.Scope.TRADE | client.Scope.CHAT)
     node.outcome = {"state": "rejected", "code": "E109", "rejections": []}
-    async with Trader.connect(node.url, wallet) as trader:
-        with pytest.raises(RefusedByNode) as told:
+    async with client.Trader.connect(node.url, wallet) as trader:
+        with pytest.raises(client.RefusedByNode) as told:
             await trader.confirm(await trader.withdraw("USD", "5"))
     assert told.value.advice == "outcry wallet authorize --scope trade,withdraw,chat"
 
@@ -92,9 +85,9 @@ async def test_a_key_without_the_scope_hears_which_command_gives_it(serve_node, 
 @pytest.mark.parametrize(
     "fault",
     [
-        NodeUnreachable("http://127.0.0.1:1", "it is away"),
-        NodeMisbehaved("http://127.0.0.1:1", "a page"),
-        RefusedByNode("E429", "too fast", status=429),
+        client.NodeUnreachable("http://127.0.0.1:1", "it is away"),
+        client.NodeMisbehaved("http://127.0.0.1:1", "a page"),
+        client.RefusedByNode("E429", "too fast", status=429),
         None,
     ],
 )
@@ -111,10 +104,13 @@ async def test_a_refused_action_comes_out_even_if_no_node_explains_it(
     node = await serve_node()
     node.outcome = {"state": "executed", "code": "", "rejections": [(1, "E105")]}
     monkeypatch.setattr(outcomes, "EXPLAINED_DEADLINE_S", 0.1, raising=False)
-    async with Trader.connect(node.url, wallet) as trader:
-        sent = await trader.batch([trader.order("BTC-USD", Side.BUY, "1", "9")] * 2)
+    async with client.Trader.connect(node.url, wallet) as trader:
+        sent = await trader.batch([trader.order("BTC-USD", client.Side.BUY, "1", "9")] * 2)
         monkeypatch.setattr(trader, "account", away)
-        with trio.fail_after(5), pytest.raises(OrderRejected, match="does not cover") as caught:
+        with (
+            trio.fail_after(5),
+            pytest.raises(client.OrderRejected, match="does not cover") as caught,
+        ):
             await trader.confirm(sent)
     assert (caught.value.code, caught.value.rejections) == ("E105", [(1, "E105")])
     assert "deposit more" in caught.value.advice
@@ -123,15 +119,15 @@ async def test_a_refused_action_comes_out_even_if_no_node_explains_it(
 @pytest.mark.parametrize(
     "fault",
     [
-        RefusedByNode("E429", "too fast", status=429),
-        NodeMisbehaved("http://127.0.0.1:1", "a page"),
+        client.RefusedByNode("E429", "too fast", status=429),
+        client.NodeMisbehaved("http://127.0.0.1:1", "a page"),
     ],
 )
 async def test_a_question_that_is_refused_is_no_refusal_of_the_order(
     serve_node, wallet, monkeypatch, fault
 ):
     node = await serve_node()
-    async with Trader.connect(node.url, wallet) as trader:
+    async with client.Trader.connect(node.url, wallet) as trader:
         sent, ask, faults = await trader.cancel_all(), trader.envelope, [fault]
 
         async def busy(identity):

@@ -9,16 +9,7 @@ import msgspec
 import pytest
 import trio
 
-from outcry.client import (
-    Chain,
-    ChainRefused,
-    ChainUnreachable,
-    NodeMisbehaved,
-    Reverted,
-    Unmined,
-    Wallet,
-    WrongChain,
-)
+from outcry import client
 from outcry.client.evm.chain import ALLOWANCE, APPROVE, BALANCE_OF, CLAIM, DEPOSIT, IS_CLAIMED
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.bls import AnchorKey
@@ -57,7 +48,7 @@ def test_a_call_is_encoded_as_the_published_example_says() -> None:
 
 async def test_a_deposit_moves_tokens_into_the_vault(bank: Any, funded: Any) -> None:
     wallet = funded()
-    async with Chain.connect([bank.url], wallet, bank.genesis) as chain:
+    async with client.Chain.connect([bank.url], wallet, bank.genesis) as chain:
         before = await chain.token_balance(0)
         mined = await chain.deposit(0, 5_000)
         assert mined.gas > 0
@@ -70,7 +61,7 @@ async def test_a_token_without_permits_takes_an_approval(
     bank: Any, funded: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("outcry.client.evm.chain.NONCES", "no_such_function(address)")
-    async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
+    async with client.Chain.connect([bank.url], funded(), bank.genesis) as chain:
         await chain.deposit(0, 5_000)
         assert chain.statistics().transactions == 2
 
@@ -87,7 +78,7 @@ async def test_a_token_whose_approvals_must_be_zero_first_is_deposited(
         deployer._wait(deployer._sender.submit(token, issue))
         old = TokenDeployment("OLD", checksum_address(token), 4, 100)
         deployment = deployer.deploy(signers, [old, bank.deployment.tokens[1]])
-    async with Chain.connect([bank.url], wallet, genesis_of(deployment)) as chain:
+    async with client.Chain.connect([bank.url], wallet, genesis_of(deployment)) as chain:
         await chain.approve(0, 5)  # left over from something else
         await chain.deposit(0, 700)
         assert chain.statistics().transactions == 4
@@ -95,7 +86,7 @@ async def test_a_token_whose_approvals_must_be_zero_first_is_deposited(
 
 
 async def test_deposits_of_one_token_side_by_side_both_arrive(bank: Any, funded: Any) -> None:
-    async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
+    async with client.Chain.connect([bank.url], funded(), bank.genesis) as chain:
         before = await chain.token_balance(0)
         async with trio.open_nursery() as nursery:
             for units in (100, 200, 300):
@@ -111,7 +102,7 @@ async def test_the_chains_own_coin_needs_no_approval(
         deployment = deployer.deploy(
             [(AnchorKey(NODE_SEED).public, 1)], [coin, bank.deployment.tokens[1]]
         )
-    async with Chain.connect([bank.url], funded(), genesis_of(deployment)) as chain:
+    async with client.Chain.connect([bank.url], funded(), genesis_of(deployment)) as chain:
         before = await chain.token_balance(0)
         assert before == await chain.balance()
         mined = await chain.deposit(0, 5_000)
@@ -128,14 +119,14 @@ async def test_the_chains_own_coin_needs_no_approval(
 async def test_a_deposit_beyond_the_balance_gives_the_contracts_reason(
     bank: Any, funded: Any
 ) -> None:
-    async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
-        with pytest.raises(Reverted, match="balance too small") as caught:
+    async with client.Chain.connect([bank.url], funded(), bank.genesis) as chain:
+        with pytest.raises(client.Reverted, match="balance too small") as caught:
             await chain.deposit(0, 10**12)
         assert caught.value.reason == "balance too small"
 
 
 async def test_two_deposits_side_by_side_both_arrive(bank: Any, funded: Any) -> None:
-    async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
+    async with client.Chain.connect([bank.url], funded(), bank.genesis) as chain:
         await chain.approve(0, 300)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(chain.deposit, 0, 100)
@@ -174,7 +165,7 @@ async def commit(bank: Any, account: bytes, units: int) -> tuple[int, list[bytes
 
 async def test_a_withdrawal_is_claimed_once(bank: Any, funded: Any) -> None:
     wallet = funded()
-    async with Chain.connect([bank.url], wallet, bank.genesis) as chain:
+    async with client.Chain.connect([bank.url], wallet, bank.genesis) as chain:
         await chain.deposit(0, 900)
         number, leaves = await commit(bank, wallet.account, 700)
         proof = keccak_tree.proof(leaves, 0)
@@ -186,44 +177,44 @@ async def test_a_withdrawal_is_claimed_once(bank: Any, funded: Any) -> None:
         assert await chain.is_claimed(number, 0)
         assert await chain.payment(number, 0) == mined
         assert await chain.payment(number, 1) is None
-        with pytest.raises(Reverted, match="already claimed"):
+        with pytest.raises(client.Reverted, match="already claimed"):
             await chain.claim(number, 0, wallet.account, 0, 700, 0, proof)
-        with pytest.raises(Reverted, match="wrong proof"):
+        with pytest.raises(client.Reverted, match="wrong proof"):
             await chain.claim(number, 1, wallet.account, 0, 700, 0, proof)
 
 
 async def test_the_next_endpoint_is_asked_when_one_is_away(bank: Any, funded: Any) -> None:
     endpoints = [NOBODY, bank.url]
-    async with Chain.connect(endpoints, funded(), bank.genesis) as chain:
+    async with client.Chain.connect(endpoints, funded(), bank.genesis) as chain:
         assert await chain.block_number() > 0
         assert chain.statistics().failed == 1
 
 
 async def test_a_chain_that_is_away_is_said_to_be(genesis: NetworkGenesis) -> None:
-    with pytest.raises(ChainUnreachable, match=NOBODY):
-        async with Chain.connect([NOBODY], Wallet.create(), genesis):
+    with pytest.raises(client.ChainUnreachable, match=NOBODY):
+        async with client.Chain.connect([NOBODY], client.Wallet.create(), genesis):
             pass
 
 
 async def test_another_chain_is_refused(bank: Any, genesis: NetworkGenesis) -> None:
     exchange = msgspec.structs.replace(genesis.exchange, chain_id=1)
     other = msgspec.structs.replace(genesis, exchange=exchange)
-    with pytest.raises(WrongChain, match="31337"):
-        async with Chain.connect([bank.url], Wallet.create(), other):
+    with pytest.raises(client.WrongChain, match="31337"):
+        async with client.Chain.connect([bank.url], client.Wallet.create(), other):
             pass
 
 
 async def test_a_vault_without_code_is_noticed(
     bank: Any, genesis_of: Callable[..., NetworkGenesis]
 ) -> None:
-    async with Chain.connect([bank.url], Wallet.create(), genesis_of()) as chain:
-        with pytest.raises(NodeMisbehaved, match="number was expected"):
+    async with client.Chain.connect([bank.url], client.Wallet.create(), genesis_of()) as chain:
+        with pytest.raises(client.NodeMisbehaved, match="number was expected"):
             await chain.token_balance(0)
 
 
 async def test_an_account_without_gas_money_is_refused_by_the_chain(bank: Any) -> None:
-    async with Chain.connect([bank.url], Wallet.create(), bank.genesis) as chain:
-        with pytest.raises(ChainRefused, match="eth_sendRawTransaction"):
+    async with client.Chain.connect([bank.url], client.Wallet.create(), bank.genesis) as chain:
+        with pytest.raises(client.ChainRefused, match="eth_sendRawTransaction"):
             await chain.approve(0, 1)
 
 
@@ -231,14 +222,14 @@ async def test_a_transaction_that_is_never_mined_ends_the_waiting(
     bank: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("outcry.client.evm.chain.RECEIPT_DEADLINE_S", 0.2)
-    async with Chain.connect([bank.url], Wallet.create(), bank.genesis) as chain:
-        with pytest.raises(Unmined, match="under way") as caught:
+    async with client.Chain.connect([bank.url], client.Wallet.create(), bank.genesis) as chain:
+        with pytest.raises(client.Unmined, match="under way") as caught:
             await chain.wait_mined(b"\x01" * 32)
     assert caught.value.tx == b"\x01" * 32
 
 
 async def test_a_deposit_tells_its_number(bank: Any, funded: Any) -> None:
-    async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
+    async with client.Chain.connect([bank.url], funded(), bank.genesis) as chain:
         first = await chain.deposit(0, 1)
         second = await chain.deposit(1, 1)
         assert first.entry is not None

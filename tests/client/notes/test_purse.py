@@ -7,17 +7,7 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.client import (
-    InvalidKey,
-    NodeUnreachable,
-    PaidToNobody,
-    RefusedByNode,
-    Trader,
-    Unanswered,
-    Viewer,
-    Wallet,
-    synchronous,
-)
+from outcry import client
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.transport.http import Nodes
 from outcry.features.notes.client import faults, keys, log, relayers, spending
@@ -40,7 +30,7 @@ from tests.still_node import still_node
 def saved(net, tmp_path):
     """Starts the program of an owner of two notes of 10 USD anew: its wallet comes from a file."""
     net.owner(10, 10).save(tmp_path / "wallet.json", "secret", light=True)
-    return lambda: Wallet.load(tmp_path / "wallet.json", "secret")
+    return lambda: client.Wallet.load(tmp_path / "wallet.json", "secret")
 
 
 def offers(net, node: int, **changes) -> None:
@@ -63,7 +53,7 @@ def carries(net, carry, nodes=(0, 1)) -> None:
 
 async def test_money_goes_in_to_somebody_without_an_account_and_out(net, payee) -> None:
     alice, account = net.trader(), net.newcomer().account
-    async with Trader.connect(net.urls, alice) as trader:
+    async with client.Trader.connect(net.urls, alice) as trader:
         await trader.confirm(await trader.shield("USD", "100", memo="savings"))
         purse = trader.purse(alice)
         sent = await purse.pay("usd", "12.5", payee.address, memo="invoice 17")
@@ -90,7 +80,7 @@ async def test_no_request_names_the_owner_or_asks_for_its_entry(net, payee, monk
     net.owner(1)
     before = net.entries
     monkeypatch.setattr(Nodes, "_attempt", listening)
-    async with Viewer.connect(net.urls) as viewer:
+    async with client.Viewer.connect(net.urls) as viewer:
         await viewer.purse(wallet).pay("USD", "1", payee.address)
     assert not any(wallet.account.hex() in request for request in asked)
     pages = [request.split()[2] for request in asked if "/entries" in request]
@@ -126,10 +116,10 @@ async def test_what_cannot_be_sent_is_refused_before_any_proof(net, viewer, paye
         await purse.pay("USD", "200000", payee.address)
     with pytest.raises(faults.NotesTooSmall, match="hold 0 BTC"):
         await purse.pay("BTC", "all", payee.address)
-    with pytest.raises(PaidToNobody):
+    with pytest.raises(client.PaidToNobody):
         await purse.withdraw("USD", "1", viewer.genesis.vault)
     for call in (purse.withdraw, purse.assess):
-        with pytest.raises(InvalidKey, match="parse_address"):
+        with pytest.raises(client.InvalidKey, match="parse_address"):
             await call("USD", "1", "0x" + "72" * 20)
     net.nodes[0].pool.view = lambda: replace(
         told := net.pool.view(), tokens=[replace(one, may_leave=USD) for one in told.tokens]
@@ -167,16 +157,16 @@ async def test_an_account_carries_if_no_node_does(net, viewer, payee) -> None:
 
 
 async def test_only_the_owner_shields(net) -> None:
-    async with Trader.connect(net.urls, net.newcomer()) as broker:
+    async with client.Trader.connect(net.urls, net.newcomer()) as broker:
         with pytest.raises(faults.ShieldedForOther):
             await broker.acting_for(net.patron.address).shield("USD", "1")
 
 
 async def test_a_network_without_a_pool_says_so() -> None:
     with still_node({}) as node:
-        async with Viewer.connect(node.url) as viewer:
+        async with client.Viewer.connect(node.url) as viewer:
             with pytest.raises(faults.NoPool):
-                await viewer.purse(Wallet.create()).balances()
+                await viewer.purse(client.Wallet.create()).balances()
 
 
 async def test_others_check_a_payment_and_an_origin(net, viewer, payee) -> None:
@@ -195,7 +185,7 @@ async def test_others_check_a_payment_and_an_origin(net, viewer, payee) -> None:
 
 
 def test_plain_python_pays_too(net) -> None:
-    with synchronous.Viewer.connect(net.urls) as viewer:
+    with client.synchronous.Viewer.connect(net.urls) as viewer:
         purse, payee = viewer.purse(net.owner(10)), viewer.purse(net.newcomer())
         assert purse.pay("USD", "1", payee.address).fees == FEE
         assert [balance.units for balance in payee.balances()] == [USD]
@@ -216,7 +206,7 @@ async def test_a_node_cannot_change_the_log(net, viewer, lie) -> None:
     net.nodes[0].pool.page = lambda *asked: replace(
         page := net.pool.page(*asked), entries=lie(page.entries)
     )
-    async with Viewer.connect(net.urls[0]) as alone:
+    async with client.Viewer.connect(net.urls[0]) as alone:
         with pytest.raises(faults.LogUnproven):
             await alone.purse(wallet).balances()
     assert await held(viewer.purse(wallet)) == 3 * USD, "the next node is asked"
@@ -226,7 +216,7 @@ async def test_nor_name_other_keys(net) -> None:
     told = net.pool.view()
     other = "0x" + codec.encode(replace(keys.development_keys(), proving=bytes(32))).hex()
     net.nodes[0].pool.view = lambda: replace(told, keys=replace(told.keys, verifying=other))
-    async with Viewer.connect(net.urls[0]) as alone:
+    async with client.Viewer.connect(net.urls[0]) as alone:
         with pytest.raises(faults.LogUnproven, match="other keys"):
             await alone.purse(net.newcomer()).balances()
 
@@ -280,7 +270,7 @@ async def test_nor_feed_it_slowly_or_without_end(net, monkeypatch, swollen) -> N
         return replace(pages[-1], entries=swollen(pages[-1].entries))
 
     net.nodes[0].pool.page = page
-    async with Viewer.connect(net.urls[0]) as alone:
+    async with client.Viewer.connect(net.urls[0]) as alone:
         with pytest.raises(faults.LogUnproven):
             await alone.purse(wallet).balances()
     assert len(pages) == 1
@@ -359,7 +349,7 @@ async def test_a_carrier_that_never_finishes_its_answer_is_left(monkeypatch) -> 
 
     monkeypatch.setattr(relayers, "EXECUTED_DEADLINE_S", 0.01)
     monkeypatch.setattr(Nodes, "_attempt", drip)
-    with pytest.raises(Unanswered):
+    with pytest.raises(client.Unanswered):
         await NodeCarrier(NOBODY, bytes(20), FEE).last_valid()
 
 
@@ -422,14 +412,14 @@ async def test_a_carrier_that_refused_cannot_pay_later(net, viewer, payee, saved
         raise SpendEndsTooSoon(1, 2)
 
     carries(net, keep)
-    with pytest.raises(RefusedByNode):
+    with pytest.raises(client.RefusedByNode):
         await viewer.purse(saved()).pay(*payment)
     net.be_honest()
     net.give(saved(), 10, 11)
     offers(net, 0, fees=[fee] * 3)
     offers(net, 1, fees=[fee] * 3)
     assert (await viewer.purse(saved()).pay(*payment)).begun_ms is None
-    with pytest.raises(RefusedByNode, match=r"spent|used"):
+    with pytest.raises(client.RefusedByNode, match=r"spent|used"):
         await NodeCarrier(net.urls[0], net.carrier, FEE).carry(kept[0])
     assert await held(payee) == 9.98 * USD
 
@@ -464,7 +454,7 @@ async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
 
     async def fall_silent(carrier, spend):
         await carry(carrier, spend)
-        raise NodeUnreachable(NOBODY, "it has gone")
+        raise client.NodeUnreachable(NOBODY, "it has gone")
 
     monkeypatch.setattr(NodeCarrier, "carry", fall_silent)
     assert (await viewer.purse(saved()).pay("USD", "1", payee.address)).begun_ms is None

@@ -5,25 +5,7 @@ later steps deliver it. What a Byzantine validator signs is made here with its k
 are proposals of a replica that is told only what the block shall stand on.
 """
 
-from outcry.consensus import (
-    ONCE_KINDS,
-    SENDERS_FAULTS,
-    Broadcast,
-    ChainArrived,
-    Committee,
-    EnvelopesSeen,
-    Finalized,
-    Genesis,
-    Kind,
-    Persist,
-    Received,
-    Replica,
-    Send,
-    Tick,
-    Timing,
-    Validator,
-    decode_block,
-)
+from outcry import consensus
 from outcry.consensus.certificate import (
     QuorumCertificate,
     Timeout,
@@ -49,7 +31,7 @@ PAUSE_MS = 10_000
 MESSAGE_BYTES_MAX = 65_536
 
 
-class ByHand(Timing):
+class ByHand(consensus.Timing):
     """Nothing happens by the clock but proposals, after `PAUSE_MS`; patience ends by hand."""
 
     impatient = False
@@ -84,7 +66,9 @@ class Member:
     def start(self):
         """A new replica from what is durable; its first effects."""
         self.timing = by_hand()
-        self.replica = Replica(self._genesis, self._identity, lambda _id: True, self.timing)
+        self.replica = consensus.Replica(
+            self._genesis, self._identity, lambda _id: True, self.timing
+        )
         for wire in self.stored:
             self.replica.replay(wire)
         return self.replica.resume(self.journal, self.now_ms)
@@ -92,16 +76,16 @@ class Member:
     def handle(self, event):
         try:
             return self.replica.handle(event, self.now_ms)
-        except SENDERS_FAULTS:
-            return self.replica.handle(Tick(), self.now_ms)
+        except consensus.SENDERS_FAULTS:
+            return self.replica.handle(consensus.Tick(), self.now_ms)
 
     def propose(self):
         self.now_ms += 2 * PAUSE_MS
-        return self.handle(Tick())
+        return self.handle(consensus.Tick())
 
     def lose_patience(self):
         type(self.timing).impatient = True
-        effects = self.handle(Tick())
+        effects = self.handle(consensus.Tick())
         type(self.timing).impatient = False
         return effects
 
@@ -117,12 +101,13 @@ class Cluster:
     def __init__(self, powers, leaders, byzantine):
         self.keys = [SigningKey(bytes([index + 101]) * 32) for index in range(len(powers))]
         validators = [
-            Validator(key.public, power) for key, power in zip(self.keys, powers, strict=True)
+            consensus.Validator(key.public, power)
+            for key, power in zip(self.keys, powers, strict=True)
         ]
-        self.committee = Committee(
+        self.committee = consensus.Committee(
             NETWORK, EPOCH, validators, schedule=lambda round_: leaders[round_ % len(leaders)]
         )
-        self.genesis = Genesis(GENESIS_CID, START_MS, self.committee)
+        self.genesis = consensus.Genesis(GENESIS_CID, START_MS, self.committee)
         self.byzantine = byzantine
         self.cids = {0: GENESIS_CID}  # by the model's number of the block
         self.wires = {}
@@ -159,7 +144,7 @@ class Cluster:
 
     def _do_byzantine(self, step):
         shape = self.shapes[step["block"]]
-        block = decode_block(self._forged_block(step["block"], shape), NETWORK)
+        block = consensus.decode_block(self._forged_block(step["block"], shape), NETWORK)
         tc_round = 0 if block.tc is None else block.tc.round
         assert (block.round, block.author, tc_round) == (
             shape["round"],
@@ -170,16 +155,19 @@ class Cluster:
 
     def _do_proposal(self, step):
         wire = self.wires[step["block"]]
-        self._each(step, Received(Kind.PROPOSAL, wire, self.shapes[step["block"]]["author"]))
+        self._each(
+            step,
+            consensus.Received(consensus.Kind.PROPOSAL, wire, self.shapes[step["block"]]["author"]),
+        )
 
     def _do_vote(self, step):
         vote = self._vote(step["voter"], step["block"])
-        self._each(step, Received(Kind.VOTE, vote, step["voter"]))
+        self._each(step, consensus.Received(consensus.Kind.VOTE, vote, step["voter"]))
 
     def _do_certificate(self, step):
         number = step["qc"]["block"]
         payload = self.quorums.get(number) or codec.encode(self._certificate(step["qc"]))
-        self._each(step, Received(Kind.CERTIFICATE, payload, 0))
+        self._each(step, consensus.Received(consensus.Kind.CERTIFICATE, payload, 0))
 
     def _do_timer(self, step):
         for index in sorted(step["who"]):
@@ -191,18 +179,18 @@ class Cluster:
             payload = codec.encode(self._byzantine_timeout(voter, step["round"], step["qc"]))
         else:
             payload = self.timeouts[voter, step["round"]]
-        self._each(step, Received(Kind.TIMEOUT, payload, voter))
+        self._each(step, consensus.Received(consensus.Kind.TIMEOUT, payload, voter))
 
     def _do_timeout_certificate(self, step):
         payload = self._timeout_certificate(step["tc"])
-        self._each(step, Received(Kind.TIMEOUT_CERTIFICATE, payload, 0))
+        self._each(step, consensus.Received(consensus.Kind.TIMEOUT_CERTIFICATE, payload, 0))
 
     def _do_chain(self, step):
         (index,) = step["who"]
         member, peer = self.members[index], self.members[step["voter"]]
         tail, high_qc = peer.replica.tail(len(peer.stored))
         blocks = tuple(peer.stored[len(member.stored) :] + tail)
-        self._carry_out(member, member.handle(ChainArrived(blocks, high_qc)))
+        self._carry_out(member, member.handle(consensus.ChainArrived(blocks, high_qc)))
 
     def _do_restart(self, step):
         for index in sorted(step["who"]):
@@ -213,32 +201,32 @@ class Cluster:
     def _carry_out(self, member, effects):
         for effect in effects:
             match effect:
-                case Persist(entries):
+                case consensus.Persist(entries):
                     for entry in entries:
                         kept = member.journal.setdefault(entry.kind, {})
-                        if entry.kind in ONCE_KINDS:
+                        if entry.kind in consensus.ONCE_KINDS:
                             assert kept.get(entry.key, entry.value) == entry.value, entry.kind
                         kept[entry.key] = entry.value
-                case Broadcast(kind, payload) | Send(_, kind, payload):
+                case consensus.Broadcast(kind, payload) | consensus.Send(_, kind, payload):
                     self._know(kind, payload)
-                case Finalized(block, _):
+                case consensus.Finalized(block, _):
                     member.stored.append(block.wire)
 
     def _know(self, kind, payload):
         """Put what an honest validator sent where later steps find it."""
         numbers = {cid: number for number, cid in self.cids.items()}
-        if kind == Kind.PROPOSAL and cid_of(payload) not in numbers:
+        if kind == consensus.Kind.PROPOSAL and cid_of(payload) not in numbers:
             self._know_block(self._next_number, payload)
-        elif kind == Kind.VOTE:
+        elif kind == consensus.Kind.VOTE:
             vote = codec.decode(Vote, payload, bytes_max=MESSAGE_BYTES_MAX)
             self.votes.setdefault((vote.voter, numbers[vote.block]), payload)
-        elif kind == Kind.TIMEOUT:
+        elif kind == consensus.Kind.TIMEOUT:
             timeout = codec.decode(Timeout, payload, bytes_max=MESSAGE_BYTES_MAX)
             assert self.timeouts.setdefault((timeout.voter, timeout.round), payload) == payload
-        elif kind == Kind.TIMEOUT_CERTIFICATE:
+        elif kind == consensus.Kind.TIMEOUT_CERTIFICATE:
             tc = codec.decode(TimeoutCertificate, payload, bytes_max=MESSAGE_BYTES_MAX)
             self.certificates.setdefault((tc.round, numbers[tc.high_qc.block]), payload)
-        elif kind == Kind.CERTIFICATE:
+        elif kind == consensus.Kind.CERTIFICATE:
             qc = codec.decode(QuorumCertificate, payload, bytes_max=MESSAGE_BYTES_MAX)
             number = numbers[qc.block]
             voters = [item.voter for item in qc.signatures]
@@ -302,17 +290,19 @@ class Cluster:
         """What a replica with the leader's key proposes when it knows just this; an envelope in
         its report makes two blocks of a round differ."""
         author = shape["author"]
-        twin = Replica(self.genesis, self.keys[author], lambda _id: True, by_hand())
+        twin = consensus.Replica(self.genesis, self.keys[author], lambda _id: True, by_hand())
         twin.resume({}, START_MS)
         envelope = digest("outcry/test/1", NETWORK, number.to_bytes(8, "big"))
-        twin.handle(EnvelopesSeen((envelope,)), START_MS)
+        twin.handle(consensus.EnvelopesSeen((envelope,)), START_MS)
         path = tuple(self.wires[below] for below in self._chain(shape["qc"]["block"]))
-        twin.handle(ChainArrived(path, self._certificate(shape["qc"])), START_MS)
+        twin.handle(consensus.ChainArrived(path, self._certificate(shape["qc"])), START_MS)
         if shape["tc"]["round"]:
             payload = self._timeout_certificate(shape["tc"])
-            twin.handle(Received(Kind.TIMEOUT_CERTIFICATE, payload, 0), START_MS)
-        for effect in twin.handle(Tick(), START_MS + 2 * PAUSE_MS):
-            if isinstance(effect, Broadcast) and effect.kind == Kind.PROPOSAL:
+            twin.handle(
+                consensus.Received(consensus.Kind.TIMEOUT_CERTIFICATE, payload, 0), START_MS
+            )
+        for effect in twin.handle(consensus.Tick(), START_MS + 2 * PAUSE_MS):
+            if isinstance(effect, consensus.Broadcast) and effect.kind == consensus.Kind.PROPOSAL:
                 return effect.payload
         raise AssertionError("the Byzantine block could not be made")
 

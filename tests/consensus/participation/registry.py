@@ -3,19 +3,12 @@
 from hypothesis import strategies as st
 from msgspec import structs
 
-from outcry.consensus.participation import (
-    POWER_TOTAL,
-    SCORE_ONE,
-    Candidate,
-    Rules,
-    Standing,
-    elect,
-)
+from outcry.consensus import participation
 from outcry.primitives.validator_set import Member, ValidatorSet, check_validator_set
 
 STAKE = 1_000_000
-RULES = Rules(stake_min=1_000)
-FULL = SCORE_ONE
+RULES = participation.Rules(stake_min=1_000)
+FULL = participation.SCORE_ONE
 
 
 def operator(number):
@@ -28,11 +21,11 @@ def key(number):
 
 def candidate(number, stake=STAKE, **given):
     given = {"leaving": False, "unjail": False, "consensus": key(number), "node": b""} | given
-    return Candidate(operator=operator(number), stake=stake, **given)
+    return participation.Candidate(operator=operator(number), stake=stake, **given)
 
 
 def standing(number, score=FULL, idle=0, below=0, jailed_until=0, waits=0):
-    return Standing(operator(number), score, idle, below, jailed_until, waits)
+    return participation.Standing(operator(number), score, idle, below, jailed_until, waits)
 
 
 def standings(*items):
@@ -45,7 +38,10 @@ def of_score(numbers, score=FULL):
 
 def founded(count, epoch=1, powers=None):
     """A set of validators 0, 1, ... on places 0, 1, ... with equal powers, if none are given."""
-    powers = powers or [POWER_TOTAL // count + (i < POWER_TOTAL % count) for i in range(count)]
+    powers = powers or [
+        participation.POWER_TOTAL // count + (i < participation.POWER_TOTAL % count)
+        for i in range(count)
+    ]
     members = [Member(operator(i), i, key(i), powers[i], 0, b"") for i in range(count)]
     return ValidatorSet(epoch, members)
 
@@ -66,7 +62,7 @@ def place(found, number):
 
 def elected(in_force, known, candidates, rules=RULES):
     """The election for the next epoch; what must hold for any election is asserted."""
-    election = elect(rules, in_force, known, candidates, in_force.epoch + 1)
+    election = participation.elect(rules, in_force, known, candidates, in_force.epoch + 1)
     check_validator_set(election.set)
     return election
 
@@ -85,7 +81,7 @@ def voted(known):
     return {name: structs.replace(item, idle=0) for name, item in known.items()}
 
 
-scores = st.integers(SCORE_ONE // 100, SCORE_ONE)
+scores = st.integers(participation.SCORE_ONE // 100, participation.SCORE_ONE)
 stakes = st.one_of(
     st.integers(0, 3 * STAKE),
     st.integers(STAKE * 80 // 100, STAKE * 130 // 100),

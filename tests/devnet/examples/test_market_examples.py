@@ -7,26 +7,7 @@ import pytest
 from msgspec.structs import astuple, replace
 
 from outcry.devnet.markets import read_markets
-from outcry.exchange.types.actions import (
-    Accept,
-    Action,
-    AllOrNone,
-    Bracket,
-    CancelAll,
-    Conditional,
-    Iceberg,
-    Lifetime,
-    Offer,
-    ParentAction,
-    Participate,
-    Place,
-    Reduce,
-    Replace,
-    SelfTrade,
-    Side,
-    Trigger,
-    Twap,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.genesis import Market
 from tests.exchange.world import BASE, QUOTE, Trader, World, codes, place, sell
@@ -84,18 +65,20 @@ def test_an_example_comes_out_as_printed(example):
     assert not said
 
 
-def action(asked: str, traders: dict[str, Trader]) -> Action:
+def action(asked: str, traders: dict[str, Trader]) -> actions.Action:
     """What a line asks for. The first offer of an example is order number 2."""
     if offer := OFFER.fullmatch(asked):
         order = sell(int(offer["price"]), int(offer["size"]))
-        return Offer(order, traders[offer["to"]].address, 0)
+        return actions.Offer(order, traders[offer["to"]].address, 0)
     if accepted := ACCEPT.fullmatch(asked):
-        return Accept(0, 2, int(accepted["size"]))
+        return actions.Accept(0, 2, int(accepted["size"]))
     if asked == "cancels":
-        return CancelAll(None)
+        return actions.CancelAll(None)
     if change := CHANGE.fullmatch(asked):
         price, size = int(change["price"]), int(change["size"])
-        return Replace(0, change["name"], price, size, False, SelfTrade.CANCEL_RESTING)
+        return actions.Replace(
+            0, change["name"], price, size, False, actions.SelfTrade.CANCEL_RESTING
+        )
     if parent := PARENT.fullmatch(asked):
         return _parent(parent)
     found = ORDER.fullmatch(asked)
@@ -103,39 +86,41 @@ def action(asked: str, traders: dict[str, Trader]) -> Action:
     order = _order(found)
     if found["profit"]:
         profit = sell(int(found["profit"]), order.size, client_id="profit")
-        stop = sell(0, order.size, lifetime=Lifetime.IOC)
-        late = Conditional(stop, Trigger.FALLS, int(found["stop"]), 0, "profit")
-        return Bracket(order, [profit, late])
+        stop = sell(0, order.size, lifetime=actions.Lifetime.IOC)
+        late = actions.Conditional(stop, actions.Trigger.FALLS, int(found["stop"]), 0, "profit")
+        return actions.Bracket(order, [profit, late])
     if found["when"]:
-        when, price = Trigger[found["when"].upper()], int(found["trigger"])
-        return Conditional(order, when, price, int(found["trail"] or 0), found["other"] or "")
-    return Iceberg(order, int(found["visible"])) if found["visible"] else order
+        when, price = actions.Trigger[found["when"].upper()], int(found["trigger"])
+        return actions.Conditional(
+            order, when, price, int(found["trail"] or 0), found["other"] or ""
+        )
+    return actions.Iceberg(order, int(found["visible"])) if found["visible"] else order
 
 
-def _parent(found: re.Match[str]) -> ParentAction:
+def _parent(found: re.Match[str]) -> actions.ParentAction:
     asked = ORDER.fullmatch(found["order"])
     assert asked, found["order"]
     order = _order(asked)
     if found["slices"]:
-        order = replace(order, lifetime=Lifetime.IOC)
-        return Twap(order, int(found["slices"]), int(found["span"]) * 1_000)
+        order = replace(order, lifetime=actions.Lifetime.IOC)
+        return actions.Twap(order, int(found["slices"]), int(found["span"]) * 1_000)
     if found["percent"]:
-        order = replace(order, lifetime=Lifetime.IOC)
-        return Participate(order, int(found["percent"]) * 10_000, 3_600_000)
-    return AllOrNone(replace(order, lifetime=Lifetime.FOK))
+        order = replace(order, lifetime=actions.Lifetime.IOC)
+        return actions.Participate(order, int(found["percent"]) * 10_000, 3_600_000)
+    return actions.AllOrNone(replace(order, lifetime=actions.Lifetime.FOK))
 
 
-def _order(found: re.Match[str]) -> Place:
+def _order(found: re.Match[str]) -> actions.Place:
     is_market = found["price"] == "market"
     lifetime = found["lifetime"] or ("ioc" if is_market else "gtc")
     order = place(
-        Side[found["side"].upper()],
+        actions.Side[found["side"].upper()],
         0 if is_market else int(found["price"]),
         int(found["size"]),
-        lifetime=Lifetime[lifetime.replace("-", "_").upper()],
+        lifetime=actions.Lifetime[lifetime.replace("-", "_").upper()],
         client_id=found["name"] or "",
     )
-    return Reduce(*astuple(order)) if found["reduces"] else order
+    return actions.Reduce(*astuple(order)) if found["reduces"] else order
 
 
 def test_there_is_one_for_each_way():

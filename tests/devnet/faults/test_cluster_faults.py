@@ -7,19 +7,8 @@ import msgspec
 import psutil
 import pytest
 
-from outcry.devnet import processes
+from outcry.devnet import faults, processes
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.faults import (
-    CheckFailed,
-    ClusterRunning,
-    DemoFailed,
-    DevnetFault,
-    NoCluster,
-    NotReadyInTime,
-    ProcessDied,
-    ReportUnreadable,
-    UnknownNode,
-)
 from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.devnet.replay import replay
 from outcry.devnet.report import load_report, percentile
@@ -59,14 +48,14 @@ def state(**changes):
 
 
 def test_a_directory_without_a_cluster_says_how_to_make_one(tmp_path):
-    with pytest.raises(NoCluster, match="outcry devnet up"):
+    with pytest.raises(faults.NoCluster, match="outcry devnet up"):
         _ = Cluster(tmp_path).state
 
 
 @pytest.mark.parametrize("data", [b"", b"[]", b'{"network": 5}', b"\xff", b" " * 2_000_000])
 def test_a_damaged_cluster_file_is_refused(tmp_path, data):
     (tmp_path / "cluster.json").write_bytes(data)
-    with pytest.raises(NoCluster):
+    with pytest.raises(faults.NoCluster):
         Layout(tmp_path).load()
 
 
@@ -75,7 +64,7 @@ def test_a_running_cluster_is_not_started_twice(tmp_path):
     try:
         cluster = Cluster(tmp_path)
         cluster.layout.save(state(evm_pid=pid))
-        with pytest.raises(ClusterRunning, match="outcry devnet status"):
+        with pytest.raises(faults.ClusterRunning, match="outcry devnet status"):
             cluster.up(None)
         cluster.down()
         assert processes.find(pid, "outcry.settlement.evm") is None
@@ -97,16 +86,16 @@ def test_a_pid_that_belongs_to_somebody_else_is_left_alone(tmp_path):
 def test_an_unknown_node_is_refused_with_the_known_ones(tmp_path):
     cluster = Cluster(tmp_path)
     cluster.layout.save(state())
-    with pytest.raises(UnknownNode, match="choose one of: v0"):
+    with pytest.raises(faults.UnknownNode, match="choose one of: v0"):
         cluster.kill("v9")
 
 
 def test_a_process_that_dies_or_never_answers_is_reported_with_its_log(tmp_path):
     log = tmp_path / "log"
     log.write_text("the reason")
-    with pytest.raises(ProcessDied, match="the reason"):
+    with pytest.raises(faults.ProcessDied, match="the reason"):
         processes.wait_until(lambda: False, lambda: False, "it", log, 1_000)
-    with pytest.raises(NotReadyInTime, match="the reason"):
+    with pytest.raises(faults.NotReadyInTime, match="the reason"):
         processes.wait_until(lambda: False, lambda: True, "it", log, 10)
 
 
@@ -115,7 +104,7 @@ def test_a_file_that_is_no_report_is_refused(tmp_path, data):
     path = tmp_path / "report.json"
     if data is not None:
         path.write_bytes(data)
-    with pytest.raises(ReportUnreadable):
+    with pytest.raises(faults.ReportUnreadable):
         load_report(path)
 
 
@@ -124,13 +113,13 @@ def test_an_archive_without_a_chain_fails_the_check(tmp_path):
     block = b"\xa0"
     with path.open("wb") as file:
         write_archive(file, cid_of(block), [(cid_of(block), block)])
-    with pytest.raises(CheckFailed, match="no blocks"):
+    with pytest.raises(faults.CheckFailed, match="no blocks"):
         replay(path, make_genesis())
 
 
 def test_all_of_them_can_be_caught_as_one():
-    for kind in (DemoFailed, NoCluster, CheckFailed):
-        with pytest.raises(DevnetFault):
+    for kind in (faults.DemoFailed, faults.NoCluster, faults.CheckFailed):
+        with pytest.raises(faults.DevnetFault):
             raise kind("as one")
 
 

@@ -3,15 +3,7 @@
 import pytest
 
 from outcry.exchange.matching.halts import FOLLOW_MS, OPEN_RATIO
-from outcry.exchange.types.actions import (
-    Cancel,
-    CancelAll,
-    Conditional,
-    Lifetime,
-    Replace,
-    SelfTrade,
-    Trigger,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Closed, Filled, Halted, Reopened
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import Market, MarketRules
@@ -20,7 +12,7 @@ from tests.exchange.world import World, buy, codes, sell
 
 HALT_MS = 1_000
 BAND = MarketRules(band_ppm=100_000, halt_ms=HALT_MS)
-IOC, FOK = Lifetime.IOC, Lifetime.FOK
+IOC, FOK = actions.Lifetime.IOC, actions.Lifetime.FOK
 
 
 def open_world(rules: MarketRules = BAND) -> World:
@@ -112,7 +104,7 @@ def test_nobody_gets_an_offer_that_is_too_good(world):
     assert codes(world.run(world.bob.envelope(buy(0, 9, lifetime=IOC)))) == ["E281"]
     assert codes(world.run(world.bob.envelope(buy(10, 9, lifetime=FOK)))) == ["E206"]
     assert fills(world.run(world.bob.envelope(buy(10, 9)))) == []
-    world.run(world.alice.envelope(CancelAll(0)))
+    world.run(world.alice.envelope(actions.CancelAll(0)))
     assert fills(wait(world, HALT_MS)) == []
 
 
@@ -166,10 +158,10 @@ def test_an_ioc_order_is_good_for_the_auction_that_ends_a_halt(world):
 
 def test_orders_are_replaced_and_cancelled_in_a_halt(world):
     halt(world)  # by order 4
-    change = Replace(0, 4, 117, 4, False, SelfTrade.CANCEL_RESTING)
+    change = actions.Replace(0, 4, 117, 4, False, actions.SelfTrade.CANCEL_RESTING)
     assert codes(world.run(world.bob.envelope(change))) == []
     assert world.exchange.book(0).auction == (117, 3, 1)
-    world.run(world.alice.envelope(Cancel(0, 3)))
+    world.run(world.alice.envelope(actions.Cancel(0, 3)))
     assert fills(wait(world, HALT_MS)) == []
     assert world.exchange.book(0).band == (90, 110)  # no trade, no other reference price
 
@@ -197,7 +189,7 @@ def test_a_halt_lasts_twice_as_long_if_the_price_would_be_two_bands_away(world):
 
 def test_a_market_does_not_halt_again_before_it_was_open_for_some_time(world):
     halt(world)
-    world.run(world.bob.envelope(CancelAll(0)))
+    world.run(world.bob.envelope(actions.CancelAll(0)))
     wait(world, HALT_MS)
     result = world.run(world.bob.envelope(buy(130, 5)))
     assert (fills(result), ends(result)) == ([], [(5, "band")])
@@ -210,7 +202,7 @@ def test_a_market_does_not_halt_again_before_it_was_open_for_some_time(world):
 
 
 def test_a_stop_loss_that_was_triggered_before_a_halt_is_placed_after_its_auction(world):
-    stop = Conditional(sell(0, 2, lifetime=IOC), Trigger.FALLS, 95, 0, "")
+    stop = actions.Conditional(sell(0, 2, lifetime=IOC), actions.Trigger.FALLS, 95, 0, "")
     world.run(world.alice.envelope(stop), world.bob.envelope(buy(95, 1), buy(80, 9)))
     result = world.run(world.alice.envelope(sell(80, 4)))
     assert fills(result) == [(95, 1)]
@@ -220,7 +212,9 @@ def test_a_stop_loss_that_was_triggered_before_a_halt_is_placed_after_its_auctio
 
 def test_the_auction_triggers_orders(world):
     world.run(world.alice.envelope(sell(130, 1)))
-    world.run(world.bob.envelope(Conditional(buy(140, 1), Trigger.RISES, 119, 0, "")))
+    world.run(
+        world.bob.envelope(actions.Conditional(buy(140, 1), actions.Trigger.RISES, 119, 0, ""))
+    )
     halt(world)
     assert fills(wait(world, HALT_MS)) == [(120, 3), (130, 1)]
 

@@ -6,18 +6,7 @@ from msgspec import structs
 from outcry.exchange import BlockInput, EntryKind
 from outcry.exchange.admission import by_rules_of
 from outcry.exchange.envelope import Refused
-from outcry.exchange.types.actions import (
-    Cancel,
-    CancelAll,
-    CloseAccount,
-    Conditional,
-    Lifetime,
-    PlaceUntil,
-    Side,
-    Transfer,
-    Trigger,
-    Twap,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Closed, Filled
 from outcry.exchange.types.genesis import MarketRules, Token
 from outcry.features.listings import rules
@@ -92,9 +81,11 @@ def test_people_trade_in_a_market_that_somebody_has_opened(world, alice, bob):
     assert told == MarketOpened(told.source, alice.address, NEW, STAKE_MIN)
     assert world.balance(alice, BASE) == (FUNDS - STAKE_MIN, STAKE_MIN)
     assert world.exchange.markets[NEW].symbol == "BASE-THIRD"
-    world.ask(alice, order(Side.SELL, 50, 7))
+    world.ask(alice, order(actions.Side.SELL, 50, 7))
     fills = [
-        event for event in world.ask(bob, order(Side.BUY, 50, 7)).events if type(event) is Filled
+        event
+        for event in world.ask(bob, order(actions.Side.BUY, 50, 7)).events
+        if type(event) is Filled
     ]
     assert [(fill.market, fill.size) for fill in fills] == [(NEW, 7)]
     assert world.balance(bob, THIRD) == (FUNDS - 7 * 50 * 2, 0)
@@ -102,12 +93,12 @@ def test_people_trade_in_a_market_that_somebody_has_opened(world, alice, bob):
 
 def test_every_kind_of_order_works_there(world, alice, bob):
     world.ask(alice, LISTED)
-    for trader, side, price in ((bob, Side.BUY, 40), (alice, Side.SELL, 60)):
+    for trader, side, price in ((bob, actions.Side.BUY, 40), (alice, actions.Side.SELL, 60)):
         world.ask(trader, order(side, price, 100))
     asked = [
-        PlaceUntil(order(Side.BUY, 41, 1), world.exchange.time_ms + 60_000),
-        Conditional(order(Side.BUY, 70, 1), Trigger.RISES, 65, 0, ""),
-        Twap(order(Side.BUY, 60, 10, lifetime=Lifetime.IOC), 2, 1_000),
+        actions.PlaceUntil(order(actions.Side.BUY, 41, 1), world.exchange.time_ms + 60_000),
+        actions.Conditional(order(actions.Side.BUY, 70, 1), actions.Trigger.RISES, 65, 0, ""),
+        actions.Twap(order(actions.Side.BUY, 60, 10, lifetime=actions.Lifetime.IOC), 2, 1_000),
     ]
     assert codes(world.ask(bob, *asked)) == []
     for _ in range(8):  # a copy is made of a snapshot on the way
@@ -154,8 +145,8 @@ def test_nobody_closes_a_market_in_which_people_trade(world, alice, bob):
         "E201",
     ]
     idle(world)
-    world.ask(alice, order(Side.SELL, 50, 2))
-    world.ask(bob, order(Side.BUY, 50, 1))
+    world.ask(alice, order(actions.Side.SELL, 50, 2))
+    world.ask(bob, order(actions.Side.BUY, 50, 1))
     assert codes(world.ask(alice, CloseMarket(NEW))) == ["E288"]
     idle(world, IDLE_EPOCHS)
     assert codes(world.ask(alice, CloseMarket(NEW))) == ["E288"]
@@ -165,14 +156,14 @@ def test_nobody_closes_a_market_in_which_people_trade(world, alice, bob):
 
 def test_anybody_closes_a_market_that_nobody_uses_and_everybody_gets_his_money(world, alice, bob):
     world.ask(alice, LISTED)
-    waiting = Conditional(order(Side.BUY, 70, 1), Trigger.RISES, 65, 0, "")
-    parent = Twap(order(Side.BUY, 60, 10, lifetime=Lifetime.IOC), 2, 60_000)
-    world.ask(bob, order(Side.BUY, 40, 5), waiting, parent)
+    waiting = actions.Conditional(order(actions.Side.BUY, 70, 1), actions.Trigger.RISES, 65, 0, "")
+    parent = actions.Twap(order(actions.Side.BUY, 60, 10, lifetime=actions.Lifetime.IOC), 2, 60_000)
+    world.ask(bob, order(actions.Side.BUY, 40, 5), waiting, parent)
     idle(world)
     (told,) = world.ask(bob, CloseMarket(NEW)).events
     assert told == MarketClosed(told.source, alice.address, NEW, STAKE_MIN)
     assert world.balance(alice, BASE) == (FUNDS, 0)
-    assert codes(world.ask(alice, order(Side.SELL, 50, 2))) == ["E201"]
+    assert codes(world.ask(alice, order(actions.Side.SELL, 50, 2))) == ["E201"]
     assert world.balance(bob, THIRD) == (FUNDS, 0)
     assert world.exchange.account(bob.address).open_orders == 0
     assert not world.exchange.is_open(NEW)
@@ -185,7 +176,7 @@ def test_many_orders_leave_a_closed_market_in_several_blocks(world, alice, monke
     monkeypatch.setattr(rules, "CANCELLED_PER_BLOCK_ITEMS_MAX", 2)
     world.ask(alice, LISTED)
     for trader in world.outsiders[1:]:
-        world.ask(trader, *(order(Side.BUY, 40 + place, 1) for place in range(3)))
+        world.ask(trader, *(order(actions.Side.BUY, 40 + place, 1) for place in range(3)))
     idle(world)
     world.ask(alice, CloseMarket(NEW))
     left = []
@@ -210,10 +201,10 @@ def test_the_bond_of_who_leaves_is_free_as_late_as_a_stake_and_the_market_stays(
 
 def test_one_bond_cannot_open_one_market_after_the_other(world, alice):
     """Whoever closes an account has all at home at once, but for bonds."""
-    world.ask(alice, Transfer(BASE, STAKE_MIN, 1))
-    asked = alice.envelope(LISTED, CloseAccount(), subaccount=1)
+    world.ask(alice, actions.Transfer(BASE, STAKE_MIN, 1))
+    asked = alice.envelope(LISTED, actions.CloseAccount(), subaccount=1)
     assert codes(world.run(asked)) == ["E284"]
-    world.ask(alice, LISTED, CloseAccount())
+    world.ask(alice, LISTED, actions.CloseAccount())
     assert world.balance(alice, BASE) == (0, STAKE_MIN)
 
 
@@ -221,12 +212,14 @@ def test_nodes_that_began_with_a_snapshot_end_orders_in_the_same_sequence(world,
     """However long ago, and in which order, people came to wait in the market."""
 
     def waiting(price):
-        return Conditional(order(Side.BUY, 70, 1), Trigger.RISES, price, 0, "")
+        return actions.Conditional(
+            order(actions.Side.BUY, 70, 1), actions.Trigger.RISES, price, 0, ""
+        )
 
     world.ask(alice, LISTED)
     (armed,) = world.ask(alice, waiting(65)).events
     world.ask(bob, waiting(66))
-    world.ask(alice, waiting(67), Cancel(NEW, armed.order))
+    world.ask(alice, waiting(67), actions.Cancel(NEW, armed.order))
     idle(world)
     world.ask(bob, CloseMarket(NEW))
     twin = restored(world.exchange)
@@ -236,7 +229,7 @@ def test_nodes_that_began_with_a_snapshot_end_orders_in_the_same_sequence(world,
 
 def test_a_snapshot_knows_them(world, alice, bob):
     world.ask(alice, LISTED)
-    world.ask(bob, order(Side.BUY, 40, 5))
+    world.ask(bob, order(actions.Side.BUY, 40, 5))
     idle(world)
     world.ask(bob, CloseMarket(NEW), structs.replace(LISTED, symbol="BASE-THIRD2"))
     twin = restored(world.exchange)
@@ -250,13 +243,13 @@ def test_the_first_version_takes_all_of_it_for_malformed():
     for asked in (
         LISTED,
         CloseMarket(0),
-        order(Side.BUY, 1, 1),
-        CancelAll(64),
+        order(actions.Side.BUY, 1, 1),
+        actions.CancelAll(64),
     ):
         item = Trader(1).envelope(asked)
         verdict = by_rules_of(1, item)
         assert verdict == (item if item.version == 1 else Refused(item.id, "E101"))
-    assert Trader(1).envelope(CancelAll(64)).version == 2
+    assert Trader(1).envelope(actions.CancelAll(64)).version == 2
 
 
 def test_it_trades_by_the_rules_of_a_market_without_regular_auctions():

@@ -2,18 +2,8 @@
 
 from dataclasses import dataclass
 
+from outcry.exchange.types import events
 from outcry.exchange.types.actions import Side
-from outcry.exchange.types.events import (
-    Closed,
-    Displayed,
-    Event,
-    Filled,
-    Halted,
-    Placed,
-    Reopened,
-    Replaced,
-    Resized,
-)
 from outcry.exchange.types.genesis import Market
 
 
@@ -24,7 +14,7 @@ class Told:
     `turn` is its place in the queue. An iceberg shows `visible` lots at most, now `shown`.
     """
 
-    placed: Placed
+    placed: events.Placed
     size: int
     turn: int
     filled: int = 0
@@ -70,33 +60,33 @@ class ToldBooks:
         """The lots that are left of each open order."""
         return {number: order.left for number, order in self.orders.items()}
 
-    def hear(self, event: Event) -> None:
+    def hear(self, event: events.Event) -> None:
         """Errors: `AssertionError` when it cannot have happened."""
         orders = self.orders
         self._turns += 1
-        if isinstance(event, Placed):
+        if isinstance(event, events.Placed):
             self._reopening.clear()  # nobody is placed before the auction is over
             orders[event.order] = Told(event, event.size, self._turns)
-        elif isinstance(event, Filled):
+        elif isinstance(event, events.Filled):
             self._trade(event)
-        elif isinstance(event, Closed):
+        elif isinstance(event, events.Closed):
             assert orders.pop(event.order).left == event.remaining
-        elif isinstance(event, Resized):
+        elif isinstance(event, events.Resized):
             assert orders[event.order].filled < event.size <= orders[event.order].size
             orders[event.order].size = event.size
             orders[event.order].shown = min(orders[event.order].shown, orders[event.order].left)
-        elif isinstance(event, Displayed):
+        elif isinstance(event, events.Displayed):
             orders[event.order].show(event.visible)
-        elif isinstance(event, Replaced) and event.by in orders:
+        elif isinstance(event, events.Replaced) and event.by in orders:
             orders[event.by].size += event.filled
             orders[event.by].filled += event.filled
-        elif isinstance(event, Halted):
+        elif isinstance(event, events.Halted):
             self._calling.add(event.market)
-        elif isinstance(event, Reopened):
+        elif isinstance(event, events.Reopened):
             self._calling.remove(event.market)
             self._reopening.add(event.market)
 
-    def _trade(self, event: Filled) -> None:
+    def _trade(self, event: events.Filled) -> None:
         maker, taker = self.orders[event.maker], self.orders[event.taker]
         assert event.maker < event.taker
         assert event.market not in self._calling

@@ -10,15 +10,7 @@ from outcry.exchange.envelope import Scope, seal_envelope
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types import faults
 from outcry.features.notes.rules import feature
-from outcry.features.notes.types.errors import (
-    CarrierBondMissing,
-    NotAScalar,
-    NoteSpent,
-    PoolFeeWrong,
-    RootUnknown,
-    SpendExpired,
-    TreeFull,
-)
+from outcry.features.notes.types import errors
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
@@ -58,7 +50,7 @@ def test_shielding_needs_a_token_and_a_scalar():
     world = PoolWorld()
     world.refuses(world.alice, world.shield(1, token=2), faults.UnknownToken)
     beyond = structs.replace(world.shield(1), address=to_word(ORDER))
-    world.refuses(world.alice, beyond, NotAScalar)
+    world.refuses(world.alice, beyond, errors.NotAScalar)
 
 
 @pytest.mark.parametrize("scope", [Scope.TRADE, Scope.TRANSFER, Scope.WITHDRAW])
@@ -97,8 +89,8 @@ def test_who_carries_for_itself_still_pays_the_network():
 
 def test_the_fee_covers_that_of_the_network_and_is_part_of_what_becomes_public():
     world = filled()
-    world.refuses(world.bob, world.spend(5, STRANGER, fee=FEE - 1), PoolFeeWrong)
-    world.refuses(world.bob, world.spend(to=STRANGER, out=FEE - 1), PoolFeeWrong)
+    world.refuses(world.bob, world.spend(5, STRANGER, fee=FEE - 1), errors.PoolFeeWrong)
+    world.refuses(world.bob, world.spend(to=STRANGER, out=FEE - 1), errors.PoolFeeWrong)
     world.refuses(world.bob, world.spend(token=2), faults.UnknownToken)
 
 
@@ -119,24 +111,24 @@ def test_nothing_is_paid_to_an_address_that_can_have_no_account():
 def test_a_proof_holds_up_to_its_last_height():
     world = filled()
     assert codes(world.carry(world.spend(last_valid=world.exchange.height + 1))) == []
-    world.refuses(world.bob, world.spend(last_valid=world.exchange.height), SpendExpired)
+    world.refuses(world.bob, world.spend(last_valid=world.exchange.height), errors.SpendExpired)
 
 
 def test_each_nullifier_is_taken_once():
     world = filled()
     first = world.spend()
-    assert codes(world.carry(first, first)) == [NoteSpent.code]
+    assert codes(world.carry(first, first)) == [errors.NoteSpent.code]
     for place, used in enumerate([*first.nullifiers[1:], first.nullifiers[0]]):
         fresh = [world.scalar() for _ in range(3)]
         fresh[place] = used
-        world.refuses(world.bob, world.spend(nullifiers=tuple(fresh)), NoteSpent)
+        world.refuses(world.bob, world.spend(nullifiers=tuple(fresh)), errors.NoteSpent)
 
 
 def test_the_nullifiers_of_one_payment_differ():
     world = filled()
     one, other = world.scalar(), world.scalar()
     for nullifiers in ((one, one, other), (one, other, one), (other, one, one)):
-        world.refuses(world.bob, world.spend(nullifiers=nullifiers), NoteSpent)
+        world.refuses(world.bob, world.spend(nullifiers=nullifiers), errors.NoteSpent)
 
 
 def test_no_hash_has_a_second_spelling():
@@ -151,7 +143,7 @@ def test_no_hash_has_a_second_spelling():
         words = getattr(spend, name)
         changes += [{name: (*words[:at], beyond(words[at]), *words[at + 1 :])} for at in range(3)]
     for change in changes:
-        world.refuses(world.bob, structs.replace(spend, **change), NotAScalar)
+        world.refuses(world.bob, structs.replace(spend, **change), errors.NotAScalar)
 
 
 def test_a_root_holds_for_ever():
@@ -167,16 +159,16 @@ def test_a_root_holds_for_ever():
 
 def test_a_tree_of_ones_own_is_refused():
     world = filled()
-    world.refuses(world.bob, world.spend(root=world.scalar()), RootUnknown)
+    world.refuses(world.bob, world.spend(root=world.scalar()), errors.RootUnknown)
 
 
 def test_a_full_tree_takes_no_notes_and_lets_whole_ones_out():
     world = filled()
     with patch.object(feature, "KEPT_LEAVES_MAX", 5):
         assert codes(world.carry(world.spend())) == []
-        world.refuses(world.bob, world.spend(), TreeFull)
+        world.refuses(world.bob, world.spend(), errors.TreeFull)
         assert codes(world.fill()) == []
-        world.refuses(world.alice, world.shield(1), TreeFull)
+        world.refuses(world.alice, world.shield(1), errors.TreeFull)
     with patch.object(feature, "KEPT_LEAVES_MAX", 4):  # liquidations go beyond it
         assert codes(world.carry(world.spend(900, STRANGER, box=NO_NOTES))) == []
     assert world.notes.view().leaves == 5
@@ -186,7 +178,7 @@ def test_a_payment_that_makes_nothing_cannot_end_a_position():
     world = filled()
     whole = world.spend(900, STRANGER, box=NO_NOTES)
     world.carry(whole)
-    world.refuses(world.bob, whole, NoteSpent)
+    world.refuses(world.bob, whole, errors.NoteSpent)
     position = (world.scalar(), world.scalar(), whole.nullifiers[2])
     assert codes(world.carry(world.spend(nullifiers=position))) == []
 
@@ -217,7 +209,7 @@ def test_a_carrier_learns_what_the_block_would_say_and_changes_nothing():
     world.notes.check(spend, world.bob.address, height)
     assert world.state() == before
     world.carry(spend)
-    with pytest.raises(NoteSpent):
+    with pytest.raises(errors.NoteSpent):
         world.notes.check(spend, world.bob.address, height + 1)
-    with pytest.raises(CarrierBondMissing):
+    with pytest.raises(errors.CarrierBondMissing):
         world.notes.check(world.spend(), STRANGER, height + 1)

@@ -3,30 +3,12 @@
 import pytest
 
 from outcry.exchange.orders import places, triggers
-from outcry.exchange.types.actions import (
-    Action,
-    AllOrNone,
-    Bracket,
-    Cancel,
-    CancelAfter,
-    CancelAll,
-    CancelClient,
-    Conditional,
-    Fence,
-    Lifetime,
-    Place,
-    PlaceUntil,
-    Reduce,
-    Replace,
-    SelfTrade,
-    Together,
-    Trigger,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Armed, Disarmed, Placed
 from outcry.exchange.types.genesis import Market, MarketRules
 from tests.exchange.world import BASE, QUOTE, World, buy, codes, sell
 
-IOC = Lifetime.IOC
+IOC = actions.Lifetime.IOC
 MARKETS = [
     Market("PLAIN", BASE, QUOTE, 1_000, 2, 0, 0),
     Market("DEAR", BASE, QUOTE, 10, 2, 1_000, 2_000),
@@ -43,17 +25,17 @@ def world() -> World:
     return world
 
 
-def stop(price: int = 95, size: int = 5, **order) -> Conditional:
+def stop(price: int = 95, size: int = 5, **order) -> actions.Conditional:
     other = order.pop("other", "profit")
     exit_ = sell(0, size, lifetime=IOC, client_id="stop", **order)
-    return Conditional(exit_, Trigger.FALLS, price, 0, other)
+    return actions.Conditional(exit_, actions.Trigger.FALLS, price, 0, other)
 
 
-def bracket(entry: Action | None = None, market: int = PLAIN) -> Bracket:
+def bracket(entry: actions.Action | None = None, market: int = PLAIN) -> actions.Bracket:
     """Buy five at 100, sell them at 105, or when the price has fallen to 95."""
     entry = entry or buy(100, 5, client_id="entry", market=market)
     profit = sell(105, 5, client_id="profit", market=market)
-    return Bracket(entry, [profit, stop(market=market)])
+    return actions.Bracket(entry, [profit, stop(market=market)])
 
 
 def waiting(world: World) -> list[tuple[str, int, int]]:
@@ -112,7 +94,7 @@ def test_while_it_is_filled_in_part_they_wait_and_once_it_ends_are_for_that_part
     world.run(world.alice.envelope(bracket()))
     world.run(world.bob.envelope(sell(100, 2)))
     assert [name for name, _, _ in waiting(world)] == ["profit", "stop"]
-    world.run(world.alice.envelope(CancelClient(PLAIN, "entry")))
+    world.run(world.alice.envelope(actions.CancelClient(PLAIN, "entry")))
     assert open_orders(world) == [("profit", 2)]
     assert waiting(world) == [("stop", 2, 0)]
 
@@ -125,17 +107,17 @@ def test_what_it_bought_counts_less_the_fees_in_whole_lots(world):
 
 def test_an_entry_may_sell(world):
     exit_ = buy(99, 5, client_id="back")
-    world.run(world.alice.envelope(Bracket(sell(105, 3), [exit_])))
-    world.run(world.bob.envelope(CancelAll(None), buy(105, 3)))
+    world.run(world.alice.envelope(actions.Bracket(sell(105, 3), [exit_])))
+    world.run(world.bob.envelope(actions.CancelAll(None), buy(105, 3)))
     assert open_orders(world) == [("back", 3)]
 
 
 @pytest.mark.parametrize(
     ("end", "reason"),
     [
-        (CancelClient(PLAIN, "entry"), "unfilled"),
-        (CancelAll(None), "cancelled"),
-        (Fence(), "cancelled"),
+        (actions.CancelClient(PLAIN, "entry"), "unfilled"),
+        (actions.CancelAll(None), "cancelled"),
+        (actions.Fence(), "cancelled"),
     ],
 )
 def test_an_entry_that_ends_without_a_trade_ends_them(world, end, reason):
@@ -145,21 +127,21 @@ def test_an_entry_that_ends_without_a_trade_ends_them(world, end, reason):
 
 
 def test_so_does_one_that_finds_nobody(world):
-    for before in ([], [buy(98, 1), CancelClient(PLAIN, "none")]):
+    for before in ([], [buy(98, 1), actions.CancelClient(PLAIN, "none")]):
         entry = buy(100, 5, lifetime=IOC)
         result = world.run(world.alice.envelope(*before, bracket(entry)))
         assert reasons(result) == ["unfilled", "unfilled"]
 
 
 def test_when_its_time_is_over_what_it_has_bought_has_exits(world):
-    world.run(world.alice.envelope(bracket(PlaceUntil(buy(100, 5), 1_000))), time_ms=100)
+    world.run(world.alice.envelope(bracket(actions.PlaceUntil(buy(100, 5), 1_000))), time_ms=100)
     world.run(world.bob.envelope(sell(100, 1)), time_ms=200)
     world.run(time_ms=1_000)
     assert open_orders(world) == [("profit", 1)]
 
 
 def test_a_switch_ends_all_of_it(world):
-    world.run(world.alice.envelope(bracket(), CancelAfter(5_000)), time_ms=100)
+    world.run(world.alice.envelope(bracket(), actions.CancelAfter(5_000)), time_ms=100)
     world.run(world.bob.envelope(sell(100, 1)), time_ms=200)
     assert reasons(world.run(time_ms=9_000)) == ["cancelled", "cancelled"]
     assert open_orders(world) == []
@@ -168,8 +150,8 @@ def test_a_switch_ends_all_of_it(world):
 # ---- a replaced entry -------------------------------------------------------------------------
 
 
-def change(price: int, size: int) -> Replace:
-    return Replace(PLAIN, "entry", price, size, False, SelfTrade.CANCEL_RESTING)
+def change(price: int, size: int) -> actions.Replace:
+    return actions.Replace(PLAIN, "entry", price, size, False, actions.SelfTrade.CANCEL_RESTING)
 
 
 def test_they_stay_with_what_replaces_the_entry(world):
@@ -188,12 +170,12 @@ def test_a_replacement_may_fill_it_or_end_it(world):
         world.run(world.bob.envelope(sell(100, 2), sell(110, 5)))
         world.run(world.alice.envelope(ask))
         assert open_orders(world) == [("profit", lots)]
-        world.run(world.alice.envelope(CancelAll(None)))
+        world.run(world.alice.envelope(actions.CancelAll(None)))
 
 
 def test_who_replaces_the_entry_and_drops_the_exits_leaves_nothing_behind(world):
     world.run(world.alice.envelope(bracket()))
-    drop = CancelClient(PLAIN, "profit"), CancelClient(PLAIN, "stop")
+    drop = actions.CancelClient(PLAIN, "profit"), actions.CancelClient(PLAIN, "stop")
     world.run(world.alice.envelope(change(101, 5), *drop))
     world.run(world.bob.envelope(sell(101, 5)))
     assert open_orders(world) == waiting(world) == []
@@ -203,7 +185,7 @@ def test_who_replaces_the_entry_and_drops_the_exits_leaves_nothing_behind(world)
 
 
 def test_a_stop_that_the_market_has_passed_already_is_placed_at_once(world):
-    world.run(world.bob.envelope(CancelAll(None)))
+    world.run(world.bob.envelope(actions.CancelAll(None)))
     world.run(world.alice.envelope(bracket(), buy(93, 5, client_id="low")))
     result = world.run(world.bob.envelope(sell(93, 6, client_id="sweep")))
     assert [event.client_id for event in said(result, Placed)] == ["sweep", "profit", "stop"]
@@ -212,14 +194,14 @@ def test_a_stop_that_the_market_has_passed_already_is_placed_at_once(world):
 
 def test_one_that_is_cancelled_leaves_the_other_alone(world):
     world.run(world.alice.envelope(bracket()))
-    world.run(world.alice.envelope(CancelClient(PLAIN, "profit")))
+    world.run(world.alice.envelope(actions.CancelClient(PLAIN, "profit")))
     assert codes(world.run(world.bob.envelope(sell(100, 5)))) == []
     assert waiting(world) == [("stop", 5, 0)]
 
 
 def test_one_that_is_refused_leaves_the_other_alone(world):
-    profit = sell(105, 5, client_id="profit", lifetime=Lifetime.FOK)
-    world.run(world.alice.envelope(Bracket(buy(100, 5), [profit, stop()])))
+    profit = sell(105, 5, client_id="profit", lifetime=actions.Lifetime.FOK)
+    world.run(world.alice.envelope(actions.Bracket(buy(100, 5), [profit, stop()])))
     assert codes(world.run(world.bob.envelope(sell(100, 5)))) == ["E206"]
     assert waiting(world) == [("stop", 5, 0)]
 
@@ -227,15 +209,15 @@ def test_one_that_is_refused_leaves_the_other_alone(world):
 def test_one_that_is_filled_at_once_ends_the_other(world):
     world.run(world.bob.envelope(sell(100, 5)))
     profit = sell(98, 5, client_id="profit")
-    result = world.run(world.alice.envelope(Bracket(buy(100, 5), [profit, stop()])))
+    result = world.run(world.alice.envelope(actions.Bracket(buy(100, 5), [profit, stop()])))
     assert reasons(result) == ["other"]
     assert waiting(world) == open_orders(world) == []
 
 
 def test_one_that_is_filled_in_part_at_once_leaves_the_rest_to_the_other(world):
-    world.run(world.bob.envelope(CancelAll(None), sell(100, 5), buy(99, 2)))
+    world.run(world.bob.envelope(actions.CancelAll(None), sell(100, 5), buy(99, 2)))
     profit = sell(99, 5, client_id="profit")
-    world.run(world.alice.envelope(Bracket(buy(100, 5), [profit, stop()])))
+    world.run(world.alice.envelope(actions.Bracket(buy(100, 5), [profit, stop()])))
     assert open_orders(world) == [("profit", 3)]
     assert waiting(world) == [("stop", 3, 0)]
 
@@ -252,8 +234,8 @@ def test_exits_beyond_the_limit_of_a_block_come_first_in_the_next(world, monkeyp
 # ---- what is refused --------------------------------------------------------------------------
 
 
-def one(*exits: Action, entry: Place | None = None) -> Bracket:
-    return Bracket(entry or buy(100, 5), list(exits))
+def one(*exits: actions.Action, entry: actions.Place | None = None) -> actions.Bracket:
+    return actions.Bracket(entry or buy(100, 5), list(exits))
 
 
 @pytest.mark.parametrize(
@@ -270,7 +252,7 @@ def one(*exits: Action, entry: Place | None = None) -> Bracket:
         (one(stop(110, other=""), entry=buy(0, 5, lifetime=IOC)), "E245"),
         (one(sell(0, 5)), "E207"),
         (one(sell(2**40, 2**40)), "E207"),
-        (one(Reduce(0, 1, 5, 5, 1, 1, ""), entry=sell(100, 5)), "E273"),
+        (one(actions.Reduce(0, 1, 5, 5, 1, 1, ""), entry=sell(100, 5)), "E273"),
         (one(sell(105, 5), entry=buy(100, 10**6)), "E105"),
         (one(sell(105, 5, market=CALL), entry=buy(100, 5, market=CALL)), "E211"),
         (one(sell(105, 5), entry=buy(100, 5, market=9)), "E201"),
@@ -290,18 +272,18 @@ def test_exits_count_among_the_orders_that_wait(world, monkeypatch):
 
 
 def test_no_other_order_is_paired_with_one_that_waits_for_its_entry(world):
-    outsider = Conditional(sell(90, 1), Trigger.FALLS, 90, 0, "profit")
+    outsider = actions.Conditional(sell(90, 1), actions.Trigger.FALLS, 90, 0, "profit")
     assert codes(world.run(world.alice.envelope(bracket(), outsider))) == ["E203"]
 
 
 def test_a_single_exit_is_cancelled_by_its_number(world):
     armed = said(world.run(world.alice.envelope(bracket())), Armed)
-    world.run(world.alice.envelope(Cancel(PLAIN, armed[0].order)))
+    world.run(world.alice.envelope(actions.Cancel(PLAIN, armed[0].order)))
     assert [name for name, _, _ in waiting(world)] == ["stop"]
 
 
 def test_it_is_not_known_beforehand_whether_all_of_it_is_possible(world):
-    assert codes(world.run(world.alice.envelope(Together(), bracket()))) == ["E242", "E242"]
+    assert codes(world.run(world.alice.envelope(actions.Together(), bracket()))) == ["E242", "E242"]
 
 
 # ---- when something happens between the first exit and the second ------------------------------
@@ -321,22 +303,22 @@ def test_what_the_first_exit_has_traded_before_the_second_lives_counts(
 def test_so_does_what_it_traded_before_it_was_cancelled(world, monkeypatch):
     monkeypatch.setattr(triggers, "TRIGGERED_ORDERS_PER_BLOCK_MAX", 1)
     world.run(world.alice.envelope(bracket()))
-    cancel = world.alice.envelope(CancelClient(PLAIN, "profit"))
+    cancel = world.alice.envelope(actions.CancelClient(PLAIN, "profit"))
     world.run(world.bob.envelope(sell(100, 5)), world.bob.envelope(buy(105, 2)), cancel)
     world.run()
     assert waiting(world) == [("stop", 3, 0)]
 
 
 def test_a_first_exit_that_could_not_wait_leaves_the_rest_to_the_second(world):
-    world.run(world.bob.envelope(CancelAll(None), sell(100, 5), buy(99, 2)))
+    world.run(world.bob.envelope(actions.CancelAll(None), sell(100, 5), buy(99, 2)))
     profit = sell(99, 5, client_id="profit", lifetime=IOC)
-    world.run(world.alice.envelope(Bracket(buy(100, 5), [profit, stop()])))
+    world.run(world.alice.envelope(actions.Bracket(buy(100, 5), [profit, stop()])))
     assert open_orders(world) == []
     assert waiting(world) == [("stop", 3, 0)]
 
 
 def test_what_was_named_after_a_cancelled_exit_is_not_the_other_of_the_next(world):
-    whole = AllOrNone(sell(120, 2, client_id="profit", lifetime=Lifetime.FOK))
-    world.run(world.alice.envelope(bracket(), CancelClient(PLAIN, "profit"), whole))
+    whole = actions.AllOrNone(sell(120, 2, client_id="profit", lifetime=actions.Lifetime.FOK))
+    world.run(world.alice.envelope(bracket(), actions.CancelClient(PLAIN, "profit"), whole))
     assert codes(world.run(world.bob.envelope(sell(100, 5)))) == []
     assert ("stop", 5, 0) in waiting(world)

@@ -3,20 +3,12 @@
 import pytest
 
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
-from outcry.exchange.types.actions import (
-    Cancel,
-    CancelAll,
-    CancelClient,
-    Lifetime,
-    Place,
-    SelfTrade,
-    Side,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import ActionRejected, Closed, Filled, Placed
 from outcry.exchange.types.faults import UnknownMarket
 from tests.exchange.world import BASE, QUOTE, World, buy, codes, sell
 
-IOC, FOK, POST_ONLY = Lifetime.IOC, Lifetime.FOK, Lifetime.POST_ONLY
+IOC, FOK, POST_ONLY = actions.Lifetime.IOC, actions.Lifetime.FOK, actions.Lifetime.POST_ONLY
 
 
 @pytest.fixture
@@ -41,7 +33,7 @@ def test_a_trade_happens_at_the_makers_price_and_each_side_pays_from_what_it_get
     world.run(world.alice.envelope(sell(100, 10)))
     result = world.run(world.bob.envelope(buy(120, 10)))
     (fill,) = [event for event in result.events if isinstance(event, Filled)]
-    assert (fill.price, fill.size, fill.side, fill.trade) == (100, 10, Side.BUY, 1)
+    assert (fill.price, fill.size, fill.side, fill.trade) == (100, 10, actions.Side.BUY, 1)
     assert (fill.maker_fee, fill.taker_fee) == (2, 1)  # 0.1% of 2000 quote, 0.2% of 100 base
     assert world.balance(world.bob, QUOTE) == (1_000_000 - 2_000, 0)
     assert world.balance(world.bob, BASE) == (1_000_000 + 99, 0)
@@ -78,9 +70,9 @@ def test_fok_fills_whole_or_is_refused_with_e206(world):
 @pytest.mark.parametrize(
     ("mode", "fills"),
     [
-        (SelfTrade.CANCEL_RESTING, True),
-        (SelfTrade.CANCEL_INCOMING, False),
-        (SelfTrade.CANCEL_BOTH, False),
+        (actions.SelfTrade.CANCEL_RESTING, True),
+        (actions.SelfTrade.CANCEL_INCOMING, False),
+        (actions.SelfTrade.CANCEL_BOTH, False),
     ],
 )
 def test_fok_passes_its_own_orders_only_when_these_would_be_cancelled(world, mode, fills):
@@ -92,7 +84,7 @@ def test_fok_passes_its_own_orders_only_when_these_would_be_cancelled(world, mod
 
 def test_fok_ahead_of_its_own_order_fills_and_leaves_that_order_alone(world):
     world.run(world.alice.envelope(sell(100, 2)), world.bob.envelope(sell(100, 1)))
-    order = buy(100, 2, lifetime=FOK, self_trade=SelfTrade.CANCEL_BOTH)
+    order = buy(100, 2, lifetime=FOK, self_trade=actions.SelfTrade.CANCEL_BOTH)
     assert codes(world.run(world.bob.envelope(order))) == []
     assert len(world.exchange.open_orders(world.bob.address)) == 1
 
@@ -132,11 +124,11 @@ def test_a_market_order_that_must_fill_is_refused_when_it_costs_too_much(world):
         (buy(2**40, 2**40), "E207"),
         (buy(0, 1, market=1, lifetime=IOC), "E209"),
         (sell(0, 1, market=1, lifetime=FOK), "E209"),
-        (Cancel(0, 99), "E203"),
-        (Cancel(5, 99), "E201"),
-        (CancelClient(0, "nobody"), "E203"),
-        (CancelClient(9, "nobody"), "E201"),
-        (CancelAll(9), "E201"),
+        (actions.Cancel(0, 99), "E203"),
+        (actions.Cancel(5, 99), "E201"),
+        (actions.CancelClient(0, "nobody"), "E203"),
+        (actions.CancelClient(9, "nobody"), "E201"),
+        (actions.CancelAll(9), "E201"),
     ],
 )
 def test_a_refused_action_says_its_code_and_changes_nothing(world, order, code):
@@ -166,7 +158,7 @@ def test_a_client_id_is_unique_among_the_open_orders_of_an_account_in_a_market(w
         world.alice.envelope(buy(5, 1, client_id="a"), buy(5, 1, client_id="a")),
         world.alice.envelope(buy(5, 1, market=1, client_id="a")),
         world.bob.envelope(buy(5, 1, client_id="a")),
-        world.alice.envelope(CancelClient(0, "a"), buy(5, 1, client_id="a")),
+        world.alice.envelope(actions.CancelClient(0, "a"), buy(5, 1, client_id="a")),
     )
     assert codes(result) == ["E204"]
     rejected = next(event for event in result.events if isinstance(event, ActionRejected))
@@ -175,31 +167,35 @@ def test_a_client_id_is_unique_among_the_open_orders_of_an_account_in_a_market(w
 
 def test_one_cannot_cancel_the_order_of_another_or_in_another_market(world):
     world.run(world.alice.envelope(buy(5, 1)))
-    result = world.run(world.bob.envelope(Cancel(0, 1)), world.alice.envelope(Cancel(1, 1)))
+    result = world.run(
+        world.bob.envelope(actions.Cancel(0, 1)), world.alice.envelope(actions.Cancel(1, 1))
+    )
     assert codes(result) == ["E203", "E203"]
-    assert kinds(world.run(world.alice.envelope(Cancel(0, 1)))) == [("Closed", "cancelled")]
+    assert kinds(world.run(world.alice.envelope(actions.Cancel(0, 1)))) == [("Closed", "cancelled")]
     assert world.balance(world.alice, QUOTE) == (1_000_000, 0)
 
 
 def test_cancel_all_goes_in_the_order_of_placement_and_keeps_to_its_market(world):
     orders = [buy(5, 1), sell(9, 1), buy(5, 1, market=1), buy(7, 1)]
     world.run(world.alice.envelope(*orders), world.bob.envelope(buy(5, 1)))
-    result = world.run(world.alice.envelope(CancelAll(0)))
+    result = world.run(world.alice.envelope(actions.CancelAll(0)))
     assert [event.order for event in result.events] == [1, 2, 4]
-    assert [event.order for event in world.run(world.alice.envelope(CancelAll(None))).events] == [3]
-    assert world.run(world.alice.envelope(CancelAll(None))).events == ()
+    assert [
+        event.order for event in world.run(world.alice.envelope(actions.CancelAll(None))).events
+    ] == [3]
+    assert world.run(world.alice.envelope(actions.CancelAll(None))).events == ()
 
 
 @pytest.mark.parametrize(
     ("mode", "said", "resting"),
     [
         (
-            SelfTrade.CANCEL_RESTING,
+            actions.SelfTrade.CANCEL_RESTING,
             ["Placed", ("Closed", "self"), "Filled", ("Closed", "filled")],
             {3},
         ),
-        (SelfTrade.CANCEL_INCOMING, ["Placed", ("Closed", "self")], {1, 2}),
-        (SelfTrade.CANCEL_BOTH, ["Placed", ("Closed", "self"), ("Closed", "self")], {2}),
+        (actions.SelfTrade.CANCEL_INCOMING, ["Placed", ("Closed", "self")], {1, 2}),
+        (actions.SelfTrade.CANCEL_BOTH, ["Placed", ("Closed", "self"), ("Closed", "self")], {2}),
     ],
 )
 def test_an_account_never_trades_with_itself(world, mode, said, resting):
@@ -246,9 +242,9 @@ def test_placed_repeats_the_order_as_it_was_asked_for(world):
     admitted = world.alice.envelope(order)
     (event,) = world.run(admitted).events
     assert event == Placed(
-        admitted.id, 1, world.alice.address, 0, Side.BUY, 5, 3, Lifetime.GTC, "mine"
+        admitted.id, 1, world.alice.address, 0, actions.Side.BUY, 5, 3, actions.Lifetime.GTC, "mine"
     )
-    assert isinstance(order, Place)
+    assert isinstance(order, actions.Place)
 
 
 def _crc(text: str) -> int:

@@ -12,15 +12,7 @@ from msgspec.structs import replace
 
 from outcry.exchange.orders import all_or_none, triggers, twaps
 from outcry.exchange.orders import percentage_of_volume as participation
-from outcry.exchange.types.actions import (
-    Action,
-    AllOrNone,
-    Lifetime,
-    Participate,
-    Place,
-    Side,
-    Twap,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import ChildPlaced, Event, Filled, ParentEnded, ParentStarted
 from outcry.exchange.types.genesis import PPM
 from tests.exchange.orders.test_trigger_invariants import MARKET, Flow, play, random_flow
@@ -38,18 +30,20 @@ def flow_with_parents(seed: int) -> Flow:
     """A random flow in which every third order is a parent, of some kind."""
     dice = Random(seed)
 
-    def grown(action: Action) -> Action:
-        if type(action) is not Place or not action.price or dice.random() < 0.6:
+    def grown(action: actions.Action) -> actions.Action:
+        if type(action) is not actions.Place or not action.price or dice.random() < 0.6:
             return action
         order, span_ms = replace(action, size=dice.randint(2, 9)), 1_000 * dice.randint(1, 4)
         kind = dice.randrange(3)
         if kind == 0:
-            return AllOrNone(replace(order, lifetime=Lifetime.FOK))
-        order = replace(order, lifetime=Lifetime.IOC)
+            return actions.AllOrNone(replace(order, lifetime=actions.Lifetime.FOK))
+        order = replace(order, lifetime=actions.Lifetime.IOC)
         if kind == 1:
-            return Twap(order, 2, span_ms)
-        far = order.price + 3 if order.side is Side.BUY else max(order.price - 3, 1)
-        return Participate(replace(order, price=far), dice.choice([300_000, 500_000]), 60_000)
+            return actions.Twap(order, 2, span_ms)
+        far = order.price + 3 if order.side is actions.Side.BUY else max(order.price - 3, 1)
+        return actions.Participate(
+            replace(order, price=far), dice.choice([300_000, 500_000]), 60_000
+        )
 
     return [[(who, list(map(grown, asked))) for who, asked in block] for block in random_flow(seed)]
 
@@ -83,14 +77,14 @@ def difference(flow: Flow, most: int = 1_000) -> str:
         elif isinstance(event, Filled):
             traded.update({parent_of.get(event.maker, 0): event.size})
             traded.update({parent_of.get(event.taker, 0): event.size})
-            if not isinstance(asked.get(parent_of.get(event.taker, 0)), Participate):
+            if not isinstance(asked.get(parent_of.get(event.taker, 0)), actions.Participate):
                 volume += event.size
     for number, action in asked.items():
         lots, size = traded[number], action.order.size
         if lots > size or (ended.get(number) == "filled" and lots < size):
             return f"order {number} of {size} lots has traded {lots}"
         others = volume - begin[number]
-        if isinstance(action, Participate) and lots > others * action.rate_ppm // PPM:
+        if isinstance(action, actions.Participate) and lots > others * action.rate_ppm // PPM:
             return f"order {number} has traded {lots} lots of a volume of {others}"
     people = world.alice.address, world.bob.address
     waiting = {view.order for one in people for view in world.exchange.account(one).parent_orders}
@@ -122,7 +116,7 @@ def test_slices_come_to_exactly_the_size_when_there_are_offers_for_all(size, sli
     world.run(world.bob.envelope(buy(2, size)))
     span_ms = gap * (slices - 1)
     begin_ms = world.exchange.time_ms + 10
-    asked = Twap(sell(1, size, lifetime=Lifetime.IOC), slices, span_ms)
+    asked = actions.Twap(sell(1, size, lifetime=actions.Lifetime.IOC), slices, span_ms)
     events = list(world.run(world.alice.envelope(asked)).events)
     while world.exchange.time_ms < begin_ms + span_ms:
         events += world.run(time_ms=world.exchange.time_ms + dice.randint(1, gap)).events

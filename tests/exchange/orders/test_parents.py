@@ -4,27 +4,13 @@ import pytest
 
 from outcry.exchange.orders import all_or_none, places, twaps
 from outcry.exchange.orders import percentage_of_volume as participation
-from outcry.exchange.types.actions import (
-    AllOrNone,
-    Cancel,
-    CancelAll,
-    CancelClient,
-    Conditional,
-    Lifetime,
-    Participate,
-    Place,
-    Replace,
-    SelfTrade,
-    Trigger,
-    Twap,
-    Withdraw,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import ChildPlaced, Filled, ParentEnded, ParentStarted, Unplaced
 from outcry.exchange.types.genesis import Market, MarketRules
 from tests.exchange.test_bounds import steps
 from tests.exchange.world import BASE, QUOTE, Trader, World, buy, codes, sell
 
-IOC, FOK = Lifetime.IOC, Lifetime.FOK
+IOC, FOK = actions.Lifetime.IOC, actions.Lifetime.FOK
 MARKETS = [
     Market("PLAIN", BASE, QUOTE, 10, 2, 0, 0),
     Market("CALL", BASE, QUOTE, 10, 2, 0, 0, MarketRules(auction_ms=1_000)),
@@ -41,8 +27,8 @@ def carol(world) -> Trader:
     return world.newcomer()
 
 
-def twap(order: Place, slices: int = 5, span_ms: int = 4_000) -> Twap:
-    return Twap(order, slices, span_ms)
+def twap(order: actions.Place, slices: int = 5, span_ms: int = 4_000) -> actions.Twap:
+    return actions.Twap(order, slices, span_ms)
 
 
 def said(result, kind) -> list:
@@ -95,7 +81,7 @@ def test_when_blocks_stood_still_the_slices_missed_come_as_one(world):
 
 def test_it_trades_its_part_of_what_others_have_and_not_of_its_own(world, carol):
     world.run(world.bob.envelope(buy(100, 100), sell(110, 100)))
-    taking = Participate(sell(90, 50, lifetime=IOC), 250_000, 60_000)
+    taking = actions.Participate(sell(90, 50, lifetime=IOC), 250_000, 60_000)
     world.run(world.alice.envelope(taking))
     seen = [trades(world.run(carol.envelope(sell(100, lots)))) for lots in (8, 1, 1, 1, 1, 40)]
     assert [items[1:] for items in seen] == [
@@ -106,7 +92,7 @@ def test_it_trades_its_part_of_what_others_have_and_not_of_its_own(world, carol)
 
 def test_two_of_them_do_not_feed_each_other(world, carol):
     world.run(world.bob.envelope(buy(100, 1_000)))
-    taking = Participate(sell(90, 500, lifetime=IOC), 500_000, 60_000)
+    taking = actions.Participate(sell(90, 500, lifetime=IOC), 500_000, 60_000)
     world.run(world.alice.envelope(taking, taking))
     result = world.run(carol.envelope(sell(100, 8)))
     assert trades(result) == [(8, 100), (4, 100), (4, 100)]
@@ -114,7 +100,7 @@ def test_two_of_them_do_not_feed_each_other(world, carol):
 
 
 def test_it_does_not_catch_up_and_ends_with_its_time(world, carol):
-    taking = Participate(buy(101, 50, lifetime=IOC), 500_000, 1_000)
+    taking = actions.Participate(buy(101, 50, lifetime=IOC), 500_000, 1_000)
     world.run(world.alice.envelope(taking), world.bob.envelope(sell(102, 50)))
     assert trades(world.run(carol.envelope(buy(102, 20)))) == [(20, 102)]
     world.run(world.bob.envelope(sell(101, 30)))
@@ -126,7 +112,7 @@ def test_it_does_not_catch_up_and_ends_with_its_time(world, carol):
 
 
 def test_it_waits_until_all_of_it_is_offered(world):
-    world.run(world.alice.envelope(AllOrNone(buy(100, 10, lifetime=FOK))))
+    world.run(world.alice.envelope(actions.AllOrNone(buy(100, 10, lifetime=FOK))))
     assert trades(world.run(world.bob.envelope(sell(99, 6)))) == []
     assert trades(world.run(world.bob.envelope(sell(101, 6)))) == []
     result = world.run(world.bob.envelope(sell(100, 6)))
@@ -135,7 +121,7 @@ def test_it_waits_until_all_of_it_is_offered(world):
 
 
 def test_the_best_price_comes_first_then_the_oldest(world):
-    waiting = [AllOrNone(buy(price, 5, lifetime=FOK)) for price in (100, 102, 100, 102)]
+    waiting = [actions.AllOrNone(buy(price, 5, lifetime=FOK)) for price in (100, 102, 100, 102)]
     begun = said(world.run(world.alice.envelope(*waiting)), ParentStarted)
     result = world.run(world.bob.envelope(sell(100, 17)))
     numbers = [event.order for event in begun]
@@ -147,7 +133,7 @@ def test_the_best_price_comes_first_then_the_oldest(world):
 def test_a_block_tries_a_limited_number_and_the_next_goes_on(world, monkeypatch):
     monkeypatch.setattr(all_or_none, "TRIES_PER_BLOCK_MAX", 2)
     sizes = (50, 50, 50, 50, 3, 50, 4)
-    waiting = [AllOrNone(buy(100, size, lifetime=FOK)) for size in sizes]
+    waiting = [actions.AllOrNone(buy(100, size, lifetime=FOK)) for size in sizes]
     world.run(world.alice.envelope(*waiting))
     results = [world.run(world.bob.envelope(sell(100, 7))), *[world.run() for _ in range(5)]]
     assert [trades(result) for result in results] == [[], [], [(3, 100)], [(4, 100)], [], []]
@@ -162,7 +148,7 @@ def test_a_block_tries_a_limited_number_and_the_next_goes_on(world, monkeypatch)
         (
             participation,
             "CHILD_ORDERS_PER_BLOCK_MAX",
-            Participate(sell(90, 10, lifetime=IOC), 500_000, 60_000),
+            actions.Participate(sell(90, 10, lifetime=IOC), 500_000, 60_000),
         ),
     ],
 )
@@ -186,7 +172,9 @@ def test_slices_beyond_the_limit_of_a_block_come_first_in_the_next(world, monkey
 
 def test_whose_time_is_over_trades_no_more_even_if_too_many_end_with_him(world, carol, monkeypatch):
     monkeypatch.setattr(participation, "CHILD_ORDERS_PER_BLOCK_MAX", 1)
-    taking = [Participate(sell(90, 50, lifetime=IOC), ppm, 1_000) for ppm in (100_000, 500_000)]
+    taking = [
+        actions.Participate(sell(90, 50, lifetime=IOC), ppm, 1_000) for ppm in (100_000, 500_000)
+    ]
     world.run(world.bob.envelope(buy(100, 100)), world.alice.envelope(*taking))
     later_ms = world.exchange.time_ms + 1_000
     assert trades(world.run(carol.envelope(sell(100, 8)), time_ms=later_ms)) == [(8, 100)]
@@ -207,8 +195,8 @@ def test_what_is_not_due_makes_no_block_longer(price):
         world = World()
         waiting = [
             twap(buy(price, 10, lifetime=IOC), 2, 60_000),
-            Participate(buy(price, 10, lifetime=IOC), 1, 60_000),
-            AllOrNone(buy(price, 1_000, lifetime=FOK)),
+            actions.Participate(buy(price, 10, lifetime=IOC), 1, 60_000),
+            actions.AllOrNone(buy(price, 1_000, lifetime=FOK)),
         ]
         world.run(world.alice.envelope(*waiting * parents))
         world.run(world.bob.envelope(sell(101, 10)))
@@ -221,18 +209,23 @@ def test_what_is_not_due_makes_no_block_longer(price):
 
 KINDS = [
     twap(sell(100, 12, lifetime=IOC, client_id="mine")),
-    Participate(sell(100, 12, lifetime=IOC, client_id="mine"), 100_000, 5_000),
-    AllOrNone(sell(100, 12, lifetime=FOK, client_id="mine")),
+    actions.Participate(sell(100, 12, lifetime=IOC, client_id="mine"), 100_000, 5_000),
+    actions.AllOrNone(sell(100, 12, lifetime=FOK, client_id="mine")),
 ]
 
 
 @pytest.mark.parametrize("action", KINDS, ids=lambda action: type(action).__name__)
 def test_it_is_cancelled_by_number_by_client_id_or_with_all_and_nothing_is_left(world, action):
     before = world.balance(world.alice, BASE)
-    for cancel in (Cancel, CancelClient, CancelAll, lambda *_: CancelAll(None)):
+    for cancel in (
+        actions.Cancel,
+        actions.CancelClient,
+        actions.CancelAll,
+        lambda *_: actions.CancelAll(None),
+    ):
         (started,) = said(world.run(world.alice.envelope(action)), ParentStarted)
         assert codes(world.run(world.alice.envelope(sell(99, 1, client_id="mine")))) == ["E204"]
-        name = {Cancel: (started.order,), CancelClient: ("mine",)}.get(cancel, ())
+        name = {actions.Cancel: (started.order,), actions.CancelClient: ("mine",)}.get(cancel, ())
         result = world.run(world.alice.envelope(cancel(0, *name)))
         assert (codes(result), ended(result)) == ([], ["cancelled"])
         assert world.balance(world.alice, BASE) == before
@@ -241,7 +234,7 @@ def test_it_is_cancelled_by_number_by_client_id_or_with_all_and_nothing_is_left(
 
 @pytest.mark.parametrize("action", KINDS, ids=lambda action: type(action).__name__)
 def test_if_the_money_is_gone_a_child_is_refused_and_its_parent_ends(world, carol, action):
-    world.run(world.alice.envelope(Withdraw(BASE, 999_999, b"a" * 20)))
+    world.run(world.alice.envelope(actions.Withdraw(BASE, 999_999, b"a" * 20)))
     offers = world.bob.envelope(buy(100, 50), sell(110, 50))
     result = world.run(offers, world.alice.envelope(action), carol.envelope(buy(110, 40)))
     assert (codes(result), ended(result)) == (["E105"], ["refused"])
@@ -253,15 +246,15 @@ def test_if_the_money_is_gone_a_child_is_refused_and_its_parent_ends(world, caro
 @pytest.mark.parametrize(
     ("action", "code"),
     [
-        (AllOrNone(sell(100, 12, market=9, lifetime=FOK)), "E201"),
-        (AllOrNone(sell(100, 12, client_id="mine", lifetime=FOK)), "E204"),
-        (AllOrNone(sell(100, 12, lifetime=IOC)), "E207"),
-        (AllOrNone(sell(0, 12, lifetime=FOK)), "E207"),
-        (AllOrNone(sell(2**40, 2**40, lifetime=FOK)), "E207"),
-        (AllOrNone(sell(100, 12, market=1, lifetime=FOK)), "E211"),
+        (actions.AllOrNone(sell(100, 12, market=9, lifetime=FOK)), "E201"),
+        (actions.AllOrNone(sell(100, 12, client_id="mine", lifetime=FOK)), "E204"),
+        (actions.AllOrNone(sell(100, 12, lifetime=IOC)), "E207"),
+        (actions.AllOrNone(sell(0, 12, lifetime=FOK)), "E207"),
+        (actions.AllOrNone(sell(2**40, 2**40, lifetime=FOK)), "E207"),
+        (actions.AllOrNone(sell(100, 12, market=1, lifetime=FOK)), "E211"),
         (twap(sell(100, 12, lifetime=IOC), 6, 4_999), "E265"),
-        (Conditional(sell(90, 1), Trigger.FALLS, 90, 0, "mine"), "E203"),
-        (Replace(0, "mine", 101, 5, False, SelfTrade.CANCEL_RESTING), "E203"),
+        (actions.Conditional(sell(90, 1), actions.Trigger.FALLS, 90, 0, "mine"), "E203"),
+        (actions.Replace(0, "mine", 101, 5, False, actions.SelfTrade.CANCEL_RESTING), "E203"),
     ],
 )
 def test_what_is_refused_changes_nothing(world, action, code):
@@ -272,6 +265,6 @@ def test_what_is_refused_changes_nothing(world, action, code):
 
 def test_they_count_among_those_that_wait(world, monkeypatch):
     monkeypatch.setattr(places, "PLACES_PER_ACCOUNT_MAX", 2)
-    stop = Conditional(sell(80, 1), Trigger.FALLS, 80, 0, "")
-    other = AllOrNone(sell(100, 12, lifetime=FOK))
+    stop = actions.Conditional(sell(80, 1), actions.Trigger.FALLS, 80, 0, "")
+    other = actions.AllOrNone(sell(100, 12, lifetime=FOK))
     assert codes(world.run(world.alice.envelope(stop, other, other, stop))) == ["E246", "E246"]

@@ -3,20 +3,12 @@
 import pytest
 
 from outcry.exchange.orders import places
-from outcry.exchange.types.actions import (
-    AllOrNone,
-    Bracket,
-    CancelAll,
-    Conditional,
-    Lifetime,
-    Transfer,
-    Trigger,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Armed, Disarmed, Triggered
 from tests.exchange.test_bounds import steps
 from tests.exchange.world import QUOTE, Trader, World, buy, codes, sell
 
-STOP = Conditional(sell(80, 1), Trigger.FALLS, 90, 0, "")
+STOP = actions.Conditional(sell(80, 1), actions.Trigger.FALLS, 90, 0, "")
 
 
 @pytest.fixture
@@ -63,26 +55,30 @@ def test_the_places_of_a_market_are_bounded(world):
 
 def test_all_accounts_of_an_owner_share_his_places(world):
     alice = world.alice
-    world.run(alice.envelope(Transfer(QUOTE, 1_000, 1)))
-    whole = AllOrNone(buy(10, 4, lifetime=Lifetime.FOK))
+    world.run(alice.envelope(actions.Transfer(QUOTE, 1_000, 1)))
+    whole = actions.AllOrNone(buy(10, 4, lifetime=actions.Lifetime.FOK))
     asked = alice.envelope(whole, whole), alice.envelope(STOP, STOP, STOP, subaccount=1)
     assert codes(world.run(*asked)) == ["E246"]
-    assert codes(world.run(alice.envelope(CancelAll(None)), alice.envelope(STOP, STOP))) == []
+    assert (
+        codes(world.run(alice.envelope(actions.CancelAll(None)), alice.envelope(STOP, STOP))) == []
+    )
 
 
 def test_an_account_has_fifty_in_all_markets():
     world = World()
     orders = [sell(80, 1, market=number % 2) for number in range(51)]
-    stops = [Conditional(order, Trigger.FALLS, 90, 0, "") for order in orders]
+    stops = [actions.Conditional(order, actions.Trigger.FALLS, 90, 0, "") for order in orders]
     assert codes(world.run(world.alice.envelope(*stops))) == ["E246"]
 
 
 def test_no_exit_loses_its_place_because_others_have_come(world):
     """It waits for its entry first, and for its price then."""
     alice, bob = world.alice, world.bob
-    stop = Conditional(sell(0, 5, lifetime=Lifetime.IOC), Trigger.FALLS, 90, 0, "")
-    profit = Conditional(sell(110, 5), Trigger.RISES, 105, 0, "")
-    world.run(alice.envelope(Bracket(buy(100, 5), [stop, profit])))
+    stop = actions.Conditional(
+        sell(0, 5, lifetime=actions.Lifetime.IOC), actions.Trigger.FALLS, 90, 0, ""
+    )
+    profit = actions.Conditional(sell(110, 5), actions.Trigger.RISES, 105, 0, "")
+    world.run(alice.envelope(actions.Bracket(buy(100, 5), [stop, profit])))
     for person in crowd(world, 30):
         fill(world, person)
     events = world.run(bob.envelope(sell(100, 5))).events

@@ -2,24 +2,20 @@
 
 import pytest
 
-from outcry.exchange.types.actions import (
-    Conditional,
-    Lifetime,
-    PlaceUntil,
-    Reduce,
-    Side,
-    Together,
-    Trigger,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Filled, Placed
 from tests.exchange.world import BASE, SelfTrade, World, buy, codes
 
 LOTS = 100_000  # what Alice has, in a market of 10 units a lot
 
 
-def reduce(size: int, *, side: Side = Side.SELL, price: int = 1, **more) -> Reduce:
-    lifetime = more.get("lifetime", Lifetime.GTC)
-    return Reduce(0, side, price, size, lifetime, SelfTrade.CANCEL_RESTING, more.get("name", ""))
+def reduce(
+    size: int, *, side: actions.Side = actions.Side.SELL, price: int = 1, **more
+) -> actions.Reduce:
+    lifetime = more.get("lifetime", actions.Lifetime.GTC)
+    return actions.Reduce(
+        0, side, price, size, lifetime, SelfTrade.CANCEL_RESTING, more.get("name", "")
+    )
 
 
 @pytest.fixture
@@ -48,18 +44,18 @@ def test_with_less_than_a_lot_it_is_refused(world):
     "ask",
     [
         lambda order: order,
-        lambda order: PlaceUntil(order, 10**9),
-        lambda order: Conditional(order, Trigger.FALLS, 1, 0, ""),
+        lambda order: actions.PlaceUntil(order, 10**9),
+        lambda order: actions.Conditional(order, actions.Trigger.FALLS, 1, 0, ""),
     ],
 )
 def test_a_purchase_is_refused_however_it_is_asked_for(world, ask):
-    order = reduce(1, side=Side.BUY)
+    order = reduce(1, side=actions.Side.BUY)
     assert codes(world.run(world.alice.envelope(ask(order)))) == ["E273"]
 
 
 def test_it_is_cut_when_it_is_triggered_not_before(world):
-    stop = reduce(2 * LOTS, lifetime=Lifetime.IOC, price=0)
-    world.run(world.alice.envelope(Conditional(stop, Trigger.FALLS, 5, 0, "")))
+    stop = reduce(2 * LOTS, lifetime=actions.Lifetime.IOC, price=0)
+    world.run(world.alice.envelope(actions.Conditional(stop, actions.Trigger.FALLS, 5, 0, "")))
     world.run(world.bob.envelope(buy(5, 2), buy(4, 9)))
     result = world.run(world.alice.envelope(reduce(1, price=5)))
     assert placed(result) == [1, LOTS - 1]
@@ -67,17 +63,17 @@ def test_it_is_cut_when_it_is_triggered_not_before(world):
 
 
 def test_one_that_ends_by_itself_is_cut_too(world):
-    result = world.run(world.alice.envelope(PlaceUntil(reduce(2 * LOTS), 10**9)))
+    result = world.run(world.alice.envelope(actions.PlaceUntil(reduce(2 * LOTS), 10**9)))
     assert placed(result) == [LOTS]
 
 
 def test_fill_or_kill_means_all_that_is_left_after_the_cut(world):
     world.run(world.bob.envelope(buy(1, LOTS)))
-    result = world.run(world.alice.envelope(reduce(2 * LOTS, lifetime=Lifetime.FOK)))
+    result = world.run(world.alice.envelope(reduce(2 * LOTS, lifetime=actions.Lifetime.FOK)))
     assert placed(result) == [LOTS]
     assert codes(result) == []
 
 
 def test_nobody_can_say_beforehand_how_much_that_is(world):
-    post_only = reduce(1, lifetime=Lifetime.POST_ONLY)
-    assert codes(world.run(world.alice.envelope(Together(), post_only))) == ["E242", "E242"]
+    post_only = reduce(1, lifetime=actions.Lifetime.POST_ONLY)
+    assert codes(world.run(world.alice.envelope(actions.Together(), post_only))) == ["E242", "E242"]

@@ -4,16 +4,7 @@ import pytest
 
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.orders.commitments import commitment
-from outcry.exchange.types.actions import (
-    PRICE_TICKS_MAX,
-    Action,
-    Cancel,
-    Commit,
-    Lifetime,
-    Replace,
-    Reveal,
-    SelfTrade,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Closed, Filled, Placed, Replaced, Resized
 from outcry.exchange.types.genesis import REVEAL_MS_MIN, Market, MarketRules
 from tests.exchange.world import BASE, NETWORK, QUOTE, Trader, World, buy, codes, sell
@@ -26,9 +17,9 @@ def world() -> World:
     return World()
 
 
-def to(price: int, size: int, order: int | str = "x", **changes) -> Replace:
-    given = {"post_only": False, "self_trade": SelfTrade.CANCEL_RESTING, "market": 0}
-    return Replace(order=order, price=price, size=size, **(given | changes))
+def to(price: int, size: int, order: int | str = "x", **changes) -> actions.Replace:
+    given = {"post_only": False, "self_trade": actions.SelfTrade.CANCEL_RESTING, "market": 0}
+    return actions.Replace(order=order, price=price, size=size, **(given | changes))
 
 
 def held(world: World, trader: Trader) -> list[tuple[int, int, int, int, str]]:
@@ -48,7 +39,7 @@ def test_a_smaller_order_keeps_its_place_and_its_number(world):
     result = world.run(alice.envelope(to(100, 3)))
     assert [(type(event), event.size) for event in result.events] == [(Resized, 3)]
     assert world.balance(alice, BASE) == (1_000_000 - 30, 30)
-    assert makers(world.run(bob.envelope(buy(100, 3, lifetime=Lifetime.IOC)))) == [1]
+    assert makers(world.run(bob.envelope(buy(100, 3, lifetime=actions.Lifetime.IOC)))) == [1]
 
 
 @pytest.mark.parametrize(("price", "size"), [(100, 6), (99, 5), (101, 1)])
@@ -78,10 +69,10 @@ def test_a_fill_that_overtakes_replacements_makes_nobody_trade_more_than_he_aske
     assert [(event.order, event.remaining, event.reason) for event in last] == [(4, 3, "cancelled")]
 
 
-REFUSED: list[tuple[Action, str]] = [
+REFUSED: list[tuple[actions.Action, str]] = [
     (to(101, 5, post_only=True), "E205"),
     (to(50_000, 11), "E105"),
-    (to(PRICE_TICKS_MAX, 2**40), "E207"),
+    (to(actions.PRICE_TICKS_MAX, 2**40), "E207"),
     (to(100, 5, "y"), "E203"),
     (to(100, 5, 2), "E203"),
     (to(100, 5, market=7), "E201"),
@@ -130,7 +121,7 @@ def test_in_an_auction_a_replaced_order_stays_as_long_as_the_old_one_would():
     rules = MarketRules(auction_ms=1_000)
     world = World(markets=[Market("CALL", BASE, QUOTE, 10, 2, 0, 0, rules)])
     alice, bob = world.alice, world.bob
-    passing = buy(100, 5, client_id="x", lifetime=Lifetime.IOC)
+    passing = buy(100, 5, client_id="x", lifetime=actions.Lifetime.IOC)
     world.run(alice.envelope(passing), bob.envelope(sell(101, 2)))
     result = world.run(alice.envelope(to(101, 5)))
     assert [type(event) for event in result.events] == [Placed, Closed, Replaced]
@@ -144,11 +135,13 @@ def test_once_a_book_has_closed_no_order_is_replaced_before_the_auction():
     world = World(markets=[Market("CALL", BASE, QUOTE, 10, 2, 0, 0, rules)])
     alice, bob, hidden = world.alice, world.bob, buy(100, 3)
     name = commitment(NETWORK, bob.address, hidden, SALT)
-    world.run(alice.envelope(sell(100, 5, client_id="x")), bob.envelope(Commit(0, name, (50, 50))))
+    world.run(
+        alice.envelope(sell(100, 5, client_id="x")), bob.envelope(actions.Commit(0, name, (50, 50)))
+    )
     world.run(time_ms=10_000)
     asked = alice.envelope(to(200, 5))
     assert world.run(asked).waiting == {asked.id}
-    result = world.run(bob.envelope(Reveal(hidden, SALT)))
+    result = world.run(bob.envelope(actions.Reveal(hidden, SALT)))
     assert makers(result) == [1]
     assert held(world, alice) == [(3, 200, 5, 2, "x")]
 
@@ -159,6 +152,6 @@ def test_where_cancels_come_first_a_replacement_keeps_its_place():
     world = World(markets=[Market("FIRST", BASE, QUOTE, 10, 2, 0, 0, rules)])
     alice, bob = world.alice, world.bob
     world.run(alice.envelope(sell(100, 1, client_id="x"), sell(100, 1)))
-    take = bob.envelope(buy(100, 2, lifetime=Lifetime.IOC))
-    assert makers(world.run(take, alice.envelope(to(101, 2), Cancel(0, 2)))) == [1]
+    take = bob.envelope(buy(100, 2, lifetime=actions.Lifetime.IOC))
+    assert makers(world.run(take, alice.envelope(to(101, 2), actions.Cancel(0, 2)))) == [1]
     assert codes(world.run(alice.envelope(to(101, 1)))) == ["E203"]

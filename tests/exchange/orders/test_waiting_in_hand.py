@@ -3,22 +3,7 @@
 import pytest
 
 from outcry.exchange.orders.commitments import commitment
-from outcry.exchange.types.actions import (
-    Action,
-    Cancel,
-    CancelAfter,
-    CancelAll,
-    CancelClient,
-    Commit,
-    Conditional,
-    Fence,
-    Lifetime,
-    PlaceUntil,
-    Replace,
-    SelfTrade,
-    Together,
-    Trigger,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import REVEAL_MS_MIN, Market, MarketRules
 from tests.exchange.world import BASE, NETWORK, QUOTE, World, buy, codes, sell
 
@@ -37,9 +22,9 @@ def world() -> World:
     return World(markets=MARKETS)
 
 
-def stop(client_id: str = "stop", other: str = "") -> Conditional:
-    order = sell(0, 10, lifetime=Lifetime.IOC, client_id=client_id)
-    return Conditional(order, Trigger.FALLS, STOP, 0, other)
+def stop(client_id: str = "stop", other: str = "") -> actions.Conditional:
+    order = sell(0, 10, lifetime=actions.Lifetime.IOC, client_id=client_id)
+    return actions.Conditional(order, actions.Trigger.FALLS, STOP, 0, other)
 
 
 def pair(world: World) -> None:
@@ -48,8 +33,10 @@ def pair(world: World) -> None:
     assert codes(world.run(world.alice.envelope(profit, stop(other="profit")))) == []
 
 
-def to(price: int, size: int, name: int | str = "profit", *, post_only: bool = False) -> Replace:
-    return Replace(PLAIN, name, price, size, post_only, SelfTrade.CANCEL_RESTING)
+def to(
+    price: int, size: int, name: int | str = "profit", *, post_only: bool = False
+) -> actions.Replace:
+    return actions.Replace(PLAIN, name, price, size, post_only, actions.SelfTrade.CANCEL_RESTING)
 
 
 def waiting(world: World) -> list[int]:
@@ -66,7 +53,7 @@ def open_sizes(world: World) -> list[int]:
 def close_a_book(world: World) -> None:
     """Have another market wait for an order that is hidden."""
     name = commitment(NETWORK, world.bob.address, buy(100, 3, market=CALL), b"s" * 32)
-    world.run(world.bob.envelope(Commit(CALL, name, (50, 50))))
+    world.run(world.bob.envelope(actions.Commit(CALL, name, (50, 50))))
     world.run(time_ms=AUCTION_MS)
     assert world.exchange.book(CALL).closed
 
@@ -75,7 +62,9 @@ def close_a_book(world: World) -> None:
 
 
 @pytest.mark.parametrize("is_closed", [False, True])
-@pytest.mark.parametrize("action", [CancelAll(None), CancelAll(PLAIN), Fence()])
+@pytest.mark.parametrize(
+    "action", [actions.CancelAll(None), actions.CancelAll(PLAIN), actions.Fence()]
+)
 def test_who_cancels_all_has_nothing_waiting_also_where_another_book_has_closed(
     world, action, is_closed
 ):
@@ -91,7 +80,7 @@ def test_who_falls_silent_has_nothing_waiting_either(world, is_closed):
     if is_closed:
         close_a_book(world)
     pair(world)
-    world.run(world.alice.envelope(CancelAfter(5_000)))
+    world.run(world.alice.envelope(actions.CancelAfter(5_000)))
     silent_ms = world.exchange.time_ms + 5_000
     world.run(time_ms=silent_ms - 1)
     assert waiting(world) == [10]
@@ -102,7 +91,7 @@ def test_who_falls_silent_has_nothing_waiting_either(world, is_closed):
 def test_what_waits_counts_for_how_many_orders_a_block_cancels_for_the_silent(world, monkeypatch):
     monkeypatch.setattr("outcry.exchange.orders.switches.CANCELLED_PER_BLOCK_ITEMS_MAX", 3)
     stops = [stop(name) for name in "abc"]
-    asked = [item.envelope(*stops, CancelAfter(5_000)) for item in (world.bob, world.alice)]
+    asked = [item.envelope(*stops, actions.CancelAfter(5_000)) for item in (world.bob, world.alice)]
     world.run(*asked, time_ms=1_000)
     world.run(time_ms=6_000)
     assert world.exchange.statistics().waiting_orders == 3
@@ -157,7 +146,7 @@ def test_a_refused_replacement_leaves_the_pair_as_it_was(world):
 
 
 def test_an_order_that_ends_at_its_time_leaves_the_one_that_waits(world):
-    profit = PlaceUntil(sell(PROFIT, 10, client_id="profit"), 1_000)
+    profit = actions.PlaceUntil(sell(PROFIT, 10, client_id="profit"), 1_000)
     world.run(world.alice.envelope(profit, stop(other="profit")))
     world.run(time_ms=1_000)
     assert (waiting(world), open_sizes(world)) == ([10], [])
@@ -167,21 +156,26 @@ def test_what_waits_is_not_replaced_but_cancelled_and_asked_for_again(world):
     pair(world)
     assert codes(world.run(world.alice.envelope(to(95, 5, "stop")))) == ["E203"]
     assert waiting(world) == [10]
-    again = world.alice.envelope(CancelClient(PLAIN, "stop"), stop(other="profit"))
+    again = world.alice.envelope(actions.CancelClient(PLAIN, "stop"), stop(other="profit"))
     assert codes(world.run(again)) == []
 
 
 # ---- all or none ------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("action", [CancelClient(PLAIN, "stop"), Cancel(PLAIN, 2)])
-def test_nothing_that_waits_can_be_named_where_all_or_none_is_asked_for(world, action: Action):
+@pytest.mark.parametrize("action", [actions.CancelClient(PLAIN, "stop"), actions.Cancel(PLAIN, 2)])
+def test_nothing_that_waits_can_be_named_where_all_or_none_is_asked_for(
+    world, action: actions.Action
+):
     pair(world)
-    assert codes(world.run(world.alice.envelope(Together(), action))) == ["E242", "E242"]
+    assert codes(world.run(world.alice.envelope(actions.Together(), action))) == ["E242", "E242"]
 
 
 def test_there_too_cancelling_all_ends_what_waits_and_frees_its_name(world):
     pair(world)
-    quote = sell(PROFIT, 3, lifetime=Lifetime.POST_ONLY, client_id="stop")
-    assert codes(world.run(world.alice.envelope(Together(), CancelAll(PLAIN), quote))) == []
+    quote = sell(PROFIT, 3, lifetime=actions.Lifetime.POST_ONLY, client_id="stop")
+    assert (
+        codes(world.run(world.alice.envelope(actions.Together(), actions.CancelAll(PLAIN), quote)))
+        == []
+    )
     assert (waiting(world), open_sizes(world)) == ([], [3])

@@ -3,16 +3,7 @@
 import pytest
 
 from outcry.exchange import BlockInput
-from outcry.exchange.types.actions import (
-    Bracket,
-    Cancel,
-    CancelAll,
-    Replace,
-    SelfTrade,
-    Side,
-    Together,
-    Trigger,
-)
+from outcry.exchange.types import actions
 from outcry.exchange.types.events import Closed, Disarmed, Triggered
 from outcry.features.perpetuals.rules import liquidations
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin
@@ -58,7 +49,11 @@ def test_a_position_without_leverage_has_no_liquidation_price():
 
 def test_its_orders_are_cancelled_first_but_for_its_stops():
     world, alice, _ = long_and_short()
-    world.must(alice, sell(700_000, 10, market=BTC), stop(Side.SELL, Trigger.FALLS, 500_000))
+    world.must(
+        alice,
+        sell(700_000, 10, market=BTC),
+        stop(actions.Side.SELL, actions.Trigger.FALLS, 500_000),
+    )
     (result,) = world.set_price(595_000)
     kinds = [type(event).__name__ for event in result.events]
     assert (kinds[:3], of(result, Closed)[0].reason) == (
@@ -91,11 +86,11 @@ def test_a_backstop_offer_ends_if_its_account_cannot_afford_the_lots():
 def test_the_account_can_neither_change_nor_get_rid_of_its_liquidation():
     world, alice, _ = long_and_short()
     (found,) = of(world.set_price(595_000), Liquidating)
-    smaller = Replace(BTC, found.order, 592_510, 1, False, SelfTrade.CANCEL_RESTING)
-    cancel = Cancel(BTC, found.order)
-    assert codes(world.act(alice, smaller, cancel, CancelAll(BTC))) == ["E249"] * 2
-    assert codes(world.act(alice, Together(), cancel))[0] == "E249"
-    world.must(alice, Together(), CancelAll(BTC))
+    smaller = actions.Replace(BTC, found.order, 592_510, 1, False, actions.SelfTrade.CANCEL_RESTING)
+    cancel = actions.Cancel(BTC, found.order)
+    assert codes(world.act(alice, smaller, cancel, actions.CancelAll(BTC))) == ["E249"] * 2
+    assert codes(world.act(alice, actions.Together(), cancel))[0] == "E249"
+    world.must(alice, actions.Together(), actions.CancelAll(BTC))
     assert world.exchange.book(BTC).asks == [(592_510, 185)]
 
 
@@ -245,8 +240,8 @@ def test_a_liquidation_spares_the_stop_loss_of_a_bracket_whose_entry_is_partly_f
     world = BookedWorld()
     alice, bob = world.trader(900 * USD), world.trader(100_000 * USD)
     world.must(bob, sell(600_000, 1_000, market=BTC))
-    exit_ = stop(Side.SELL, Trigger.FALLS, 594_000, 1_001)
-    world.must(alice, Bracket(buy(600_000, 1_001, market=BTC), [exit_]))
+    exit_ = stop(actions.Side.SELL, actions.Trigger.FALLS, 594_000, 1_001)
+    world.must(alice, actions.Bracket(buy(600_000, 1_001, market=BTC), [exit_]))
     world.set_price(595_000)
     world.must(bob, buy(594_000, 1_000, market=BTC))
     assert of(world.set_price(594_000), Triggered)

@@ -5,15 +5,7 @@ from typing import Any
 
 import msgspec
 
-from outcry.exchange import (
-    Admitted,
-    BlockInput,
-    BlockResult,
-    EpochInput,
-    Exchange,
-    VerdictInput,
-    WeightInput,
-)
+from outcry import exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.genesis import FeeRules, OperatorGenesis, StakingGenesis
@@ -154,10 +146,10 @@ class StakingWorld(World):
                 *(trader.authorize(STAKER) for trader in self.traders), report=self.chain.entries
             )
 
-    def make_exchange(self, **changes: Any) -> Exchange:
-        return Exchange(make_genesis(**changes), NETWORK, VALIDATORS, VAULT)
+    def make_exchange(self, **changes: Any) -> exchange.Exchange:
+        return exchange.Exchange(make_genesis(**changes), NETWORK, VALIDATORS, VAULT)
 
-    def ask(self, trader: Trader, *actions: Action) -> BlockResult:
+    def ask(self, trader: Trader, *actions: Action) -> exchange.BlockResult:
         return self.run(trader.envelope(*actions, last_valid=self.exchange.height + 100))
 
     def begin(
@@ -170,26 +162,26 @@ class StakingWorld(World):
         holders: list[bytes] | None = None,
         powers: list[int] | None = None,
         after_ms: int = 10,
-        transactions: tuple[Admitted, ...] = (),
-    ) -> BlockResult:
+        transactions: tuple[exchange.Admitted, ...] = (),
+    ) -> exchange.BlockResult:
         """The first block of the next epoch."""
         if holders is None:
             holders = [trader.address for trader in self.operators]
         blamed = sorted({*(slashes or {}), *jailed})
         self.epoch += 1
-        block = BlockInput(
+        block = exchange.BlockInput(
             self.exchange.height + 1,
             self.exchange.time_ms + after_ms,
             transactions,
             (),
-            EpochInput(
+            exchange.EpochInput(
                 self.epoch,
                 [
-                    VerdictInput(item, (slashes or {}).get(item, 0), item in jailed)
+                    exchange.VerdictInput(item, (slashes or {}).get(item, 0), item in jailed)
                     for item in blamed
                 ],
                 list(released),
-                [WeightInput(item, weight) for item, weight in (weights or {}).items()],
+                [exchange.WeightInput(item, weight) for item, weight in (weights or {}).items()],
                 holders,
                 powers or [int(bool(holder)) for holder in holders],
                 b"b" * 32,

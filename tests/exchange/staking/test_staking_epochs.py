@@ -15,15 +15,8 @@ from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.events import Filled, RollupCut
 from outcry.exchange.types.faults import EntryMismatch, EpochInvalid
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types import events
 from outcry.features.staking.types.actions import Leave
-from outcry.features.staking.types.events import (
-    EpochClosed,
-    Jailed,
-    Released,
-    Rewarded,
-    Slashed,
-    StakeChanged,
-)
 from tests.exchange.staking.staking_world import FUNDS, STAKER, YEAR_MS, StakingWorld
 from tests.exchange.world import (
     BASE,
@@ -55,8 +48,8 @@ def of_kind(result, kind) -> list:
     return [event for event in result.events if isinstance(event, kind)]
 
 
-def closed(result) -> EpochClosed:
-    (event,) = of_kind(result, EpochClosed)
+def closed(result) -> events.EpochClosed:
+    (event,) = of_kind(result, events.EpochClosed)
     return event
 
 
@@ -66,8 +59,8 @@ def closed(result) -> EpochClosed:
 def test_a_slash_goes_to_the_reserve_rounded_down(world):
     trader = world.operators[0]
     result = world.begin(slashes={trader.address: 50_099}, jailed=(trader.address,))
-    assert of_kind(result, Slashed) == [Slashed(trader.address, 500, 50_099)]
-    assert of_kind(result, Jailed) == [Jailed(trader.address, 2)]
+    assert of_kind(result, events.Slashed) == [events.Slashed(trader.address, 500, 50_099)]
+    assert of_kind(result, events.Jailed) == [events.Jailed(trader.address, 2)]
     assert world.stake(trader) == (FUNDS - 10_000, 9_500, 0)
     assert free(world, RESERVE) == 50_500
 
@@ -79,7 +72,7 @@ def test_unbonding_units_are_slashed_too(world):
     world.begin(holders=rest, slashes={trader.address: 100_000})
     assert world.stake(trader) == (FUNDS - 10_000, 0, 9_000)
     result = world.begin(holders=rest)
-    assert StakeChanged(trader.address, 9_000, "released", "leave") in result.events
+    assert events.StakeChanged(trader.address, 9_000, "released", "leave") in result.events
     assert world.stake(trader) == (FUNDS - 1_000, 0, 0)
 
 
@@ -105,14 +98,14 @@ def test_a_verdict_on_somebody_who_is_gone_does_nothing(world):
     result = world.begin(
         slashes={stranger: 50_000}, jailed=(stranger,), released=(world.outsiders[0].address,)
     )
-    assert [type(event) for event in result.events] == [EpochClosed, RollupCut]
+    assert [type(event) for event in result.events] == [events.EpochClosed, RollupCut]
 
 
 def test_a_release_is_told(world):
     trader = world.operators[0]
     world.begin(jailed=(trader.address,))
-    assert of_kind(world.begin(released=(trader.address,)), Released) == [
-        Released(trader.address, 3)
+    assert of_kind(world.begin(released=(trader.address,)), events.Released) == [
+        events.Released(trader.address, 3)
     ]
 
 
@@ -124,7 +117,9 @@ def test_a_year_emits_two_percent_of_what_is_outside_the_reserve():
     trader = world.operators[0]
     result = world.begin(weights={trader.address: 7}, after_ms=YEAR_MS)
     assert closed(result).emitted == 8 * FUNDS * 20_000 // 1_000_000 == 160_000
-    assert of_kind(result, Rewarded) == [Rewarded(trader.address, BASE, 160_000, "emission")]
+    assert of_kind(result, events.Rewarded) == [
+        events.Rewarded(trader.address, BASE, 160_000, "emission")
+    ]
     assert free(world, RESERVE) == 840_000
     assert world.stake(trader) == (FUNDS - 10_000 + 160_000, 10_000, 0)
 
@@ -158,7 +153,7 @@ def test_rewards_are_split_by_weight_and_what_is_left_stays():
     first, second = world.operators[:2]
     weights = {first.address: 2, second.address: 1}
     result = world.begin(weights=weights, after_ms=YEAR_MS)
-    assert [event.units for event in of_kind(result, Rewarded)] == [66, 33]
+    assert [event.units for event in of_kind(result, events.Rewarded)] == [66, 33]
     assert closed(result).emitted == 99
     assert free(world, RESERVE) == 1
 
@@ -167,7 +162,7 @@ def test_who_earned_nothing_is_not_told_of_a_reward():
     world = StakingWorld(reserve=100)
     first, second = world.operators[:2]
     result = world.begin(weights={first.address: 1, second.address: 0}, after_ms=YEAR_MS)
-    assert [event.operator for event in of_kind(result, Rewarded)] == [first.address]
+    assert [event.operator for event in of_kind(result, events.Rewarded)] == [first.address]
 
 
 def test_the_part_of_an_operator_without_an_account_stays():
@@ -232,7 +227,7 @@ def test_an_epoch_pays_the_pool_out_by_weight(world):
     assert [free(world, POOL, token) for token in (BASE, QUOTE)] == [
         pool[token] - paid[token] for token in (BASE, QUOTE)
     ]
-    told = [event for event in of_kind(result, Rewarded) if event.source == "fees"]
+    told = [event for event in of_kind(result, events.Rewarded) if event.source == "fees"]
     assert [sum(e.units for e in told if e.token == token) for token in (BASE, QUOTE)] == paid
 
 

@@ -12,17 +12,8 @@ from outcry.exchange import BlockInput, BlockResult
 from outcry.exchange.types.actions import CancelAll, Withdraw
 from outcry.exchange.types.events import Deposited, Filled, Withdrawn
 from outcry.features.staking.rules.rewards import pool_address, reserve_address
+from outcry.features.staking.types import events
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
-from outcry.features.staking.types.events import (
-    EpochClosed,
-    Jailed,
-    KeysRotated,
-    Released,
-    Rewarded,
-    Slashed,
-    StakeChanged,
-    Unjailed,
-)
 from tests.exchange.staking.staking_world import STAKE_MIN, StakingWorld, make_keys
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE, Trader, buy, sell
 
@@ -64,22 +55,22 @@ class Stakes(RuleBasedStateMachine):
                 self.supply[event.token] += event.units
             elif isinstance(event, Withdrawn):
                 self.supply[event.token] -= event.units
-            elif isinstance(event, StakeChanged):
+            elif isinstance(event, events.StakeChanged):
                 if event.change == "bonded":
                     self.staked[event.operator] += event.units
                 elif event.change == "released":
                     earned = self.staked.pop(event.operator, 0)
                     assert event.units == earned - self.lost.pop(event.operator, 0)
-            elif isinstance(event, Slashed):
+            elif isinstance(event, events.Slashed):
                 self.lost[event.operator] += event.units
                 assert self.lost[event.operator] <= self.staked[event.operator]
             elif isinstance(event, Filled):
                 got = (QUOTE, BASE) if event.side == 1 else (BASE, QUOTE)
                 self.fees[got[0]] += event.maker_fee
                 self.fees[got[1]] += event.taker_fee
-            elif isinstance(event, Rewarded):
+            elif isinstance(event, events.Rewarded):
                 told[event.token] += event.units
-            elif isinstance(event, EpochClosed):
+            elif isinstance(event, events.EpochClosed):
                 assert told == [event.fees[BASE] + event.emitted, event.fees[QUOTE]]
                 self.paid = [old + new for old, new in zip(self.paid, event.fees, strict=True)]
                 self.emitted += event.emitted
@@ -126,7 +117,7 @@ class Stakes(RuleBasedStateMachine):
         self.close(holders=holders, jailed=(trader.address,))
         result = self.ask(number, Unjail())
         found = self.world.registration(trader)
-        asked = any(isinstance(event, Unjailed) for event in result.events)
+        asked = any(isinstance(event, events.Unjailed) for event in result.events)
         assert asked == (found is not None and not found.leaving)
 
     @rule(number=TRADERS)
@@ -157,7 +148,7 @@ class Stakes(RuleBasedStateMachine):
         found = self.world.registration(trader)
         evm = found.node.evm if found else b"e" * 20
         result = self.ask(number, RotateKeys(self.fresh_keys(trader, evm=evm)))
-        if any(isinstance(event, KeysRotated) for event in result.events):
+        if any(isinstance(event, events.KeysRotated) for event in result.events):
             after = self.world.registration(trader)
             assert after is not None
             assert after.node.name == f"node-{self.keys}"
@@ -225,19 +216,21 @@ class Stakes(RuleBasedStateMachine):
             holders=[address[number] if number in members else b"" for number in range(8)],
             after_ms=hours * HOUR_MS,
         )
-        taken = sum(event.units for event in result.events if isinstance(event, Slashed))
-        (closed,) = [event for event in result.events if isinstance(event, EpochClosed)]
+        taken = sum(event.units for event in result.events if isinstance(event, events.Slashed))
+        (closed,) = [event for event in result.events if isinstance(event, events.EpochClosed)]
         assert self.free(RESERVE) == reserve + taken - closed.emitted
         for number in jailed:
             assert (address[number] in registered) == any(
-                isinstance(event, Jailed) and event.operator == address[number]
+                isinstance(event, events.Jailed) and event.operator == address[number]
                 for event in result.events
             )
         for number in released - jailed:
             found = world.registration(world.traders[number])
             assert found is None or not found.jailed
         assert all(
-            event.operator in registered for event in result.events if isinstance(event, Released)
+            event.operator in registered
+            for event in result.events
+            if isinstance(event, events.Released)
         )
 
     @invariant()

@@ -16,20 +16,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from itertools import islice
 
-from outcry.consensus import (
-    Block,
-    Committee,
-    EpochStarted,
-    FetchChain,
-    Genesis,
-    Kind,
-    LinkUp,
-    Member,
-    Received,
-    Timing,
-    ValidatorSet,
-    Voice,
-)
+from outcry import consensus
 from outcry.consensus.block import decode_block, make_block
 from outcry.consensus.certificate import VOTE_DOMAIN, Vote
 from outcry.consensus.evidence import Said, Slot, contradiction, statement
@@ -55,7 +42,9 @@ POWER = 100  # of each
 SLOW_MS = 400  # how late the votes of the slow one come: more than ten rounds
 LATE_ROUNDS_MAX = 10
 REPORT_BLOCKS_MAX = 10
-BUSY = Timing(idle_interval_ms=60, report_idle_ms=10)  # a link of everybody in every block
+BUSY = consensus.Timing(
+    idle_interval_ms=60, report_idle_ms=10
+)  # a link of everybody in every block
 OLD, NEW, ROTATED, FORMER_KEY, NEW_KEY = 0, 6, 2, 2, 7  # see `planned`
 SLOW, RESTARTED, EQUIVOCATOR, LIAR = 5, 3, 3, 4
 FALSE_ROUND = 10_000  # for proofs of votes that no round saw
@@ -116,7 +105,7 @@ class _Sets(SetWorld):
         self, count: int, plan: Callable[[int], dict[int, tuple[int, int]]], given: Changing
     ) -> None:
         self.given, self.wanted_epoch = given, 0
-        self.started: list[tuple[int, int, list[Member], tuple[int, ...]]] = []
+        self.started: list[tuple[int, int, list[consensus.Member], tuple[int, ...]]] = []
         self.submitted: list[bytes] = []
         self.heights: dict[int, int] = {}
         self._half_known = b""
@@ -125,7 +114,7 @@ class _Sets(SetWorld):
         super().__init__(
             count,
             lambda keys, epoch: [
-                Member(bytes([who + 1]) * 20, place, keys[key].public, POWER, 1, b"")
+                consensus.Member(bytes([who + 1]) * 20, place, keys[key].public, POWER, 1, b"")
                 for place, (who, key) in sorted(plan(epoch).items())
             ],
             epoch_ms=LONG_EPOCH_MS if given.slow else EPOCH_MS,
@@ -133,12 +122,16 @@ class _Sets(SetWorld):
             seed=given.seed,
         )
 
-    def start(self, index: int, voice: Voice = Voice.SPEAKING, from_epoch: bool = True) -> None:
+    def start(
+        self, index: int, voice: consensus.Voice = consensus.Voice.SPEAKING, from_epoch: bool = True
+    ) -> None:
         if self.genesis.committee.set is None:
             self.keys = [StandInKey(bytes([number + 1]) * 32) for number in range(len(self.keys))]
-            first = ValidatorSet(1, self.plan(self.keys, 1))
-            committee = Committee.of(NETWORK, first, verify=verify)
-            self.genesis = Genesis(GENESIS_CID, START_MS, committee, self.genesis.epoch_ms)
+            first = consensus.ValidatorSet(1, self.plan(self.keys, 1))
+            committee = consensus.Committee.of(NETWORK, first, verify=verify)
+            self.genesis = consensus.Genesis(
+                GENESIS_CID, START_MS, committee, self.genesis.epoch_ms
+            )
             if self.given.unsure:
                 self.computes = lambda who, epoch: who < 2 or epoch != 2
         super().start(index, voice, from_epoch)
@@ -199,7 +192,9 @@ class _Sets(SetWorld):
             vote = sign_set(key, NETWORK, epoch, content, EQUIVOCATOR)
             for member in self.members:
                 if member.index != EQUIVOCATOR:
-                    event = Received(Kind.SET_VOTE, codec.encode(vote), EQUIVOCATOR)
+                    event = consensus.Received(
+                        consensus.Kind.SET_VOTE, codec.encode(vote), EQUIVOCATOR
+                    )
                     self._later(60, member.index, event)
 
     def _prove_late(self, epoch: int) -> None:
@@ -225,20 +220,20 @@ class _Sets(SetWorld):
         if here.committee.place_of(self.keys[to].public) is None:
             return
         slow = self.given.slow and sender == SLOW and here.committee.epoch == 3
-        if slow and kind == Kind.PROPOSAL:
+        if slow and kind == consensus.Kind.PROPOSAL:
             return
-        late = slow and kind == Kind.VOTE
+        late = slow and kind == consensus.Kind.VOTE
         delay = self.random.randint(*self.delay_ms) + late * SLOW_MS
-        event = Received(int(kind), payload, here.place if place is None else place)
+        event = consensus.Received(int(kind), payload, here.place if place is None else place)
         self._later(delay, to, event)
 
     def _later(self, ms: int, index: int, event: object) -> None:
-        if isinstance(event, LinkUp):  # a process that starts is named by its place
+        if isinstance(event, consensus.LinkUp):  # a process that starts is named by its place
             there = self.members[index].replica
             place = there.committee.place_of(self.keys[event.validator].public)
             if place is None:
                 return
-            event = LinkUp(place)
+            event = consensus.LinkUp(place)
         super()._later(ms, index, event)
 
     def _deliver(self, index: int, event: object) -> None:
@@ -247,7 +242,7 @@ class _Sets(SetWorld):
         if event == ("poll",) and member.replica is not None and member.replica.place is not None:
             height = member.replica.height
             if self.heights.get(index) == height:
-                super()._carry_out(member, [FetchChain(1, height)])
+                super()._carry_out(member, [consensus.FetchChain(1, height)])
             self.heights[index] = height
             self._later(POLL_MS, index, event)
         else:
@@ -263,11 +258,11 @@ class _Sets(SetWorld):
     def _carry_out(self, member, effects) -> None:
         replica, translated = member.replica, []
         for effect in effects:
-            if isinstance(effect, FetchChain):
+            if isinstance(effect, consensus.FetchChain):
                 index = self._index(replica, effect.peer)
                 index = 1 if self.members[index].replica is None else index
                 effect = replace(effect, peer=index)  # by index from here on
-            elif isinstance(effect, EpochStarted):
+            elif isinstance(effect, consensus.EpochStarted):
                 standing = tuple(item.count for item in replica._state._root.standing)
                 members = list(effect.set.members)
                 self.started.append((member.index, effect.epoch, members, standing))
@@ -276,11 +271,11 @@ class _Sets(SetWorld):
             translated.append(effect)
         super()._carry_out(member, translated)
 
-    def chain(self) -> list[Block]:
+    def chain(self) -> list[consensus.Block]:
         """What validator 1 committed: it is in every set."""
         return [decode_block(wire, NETWORK) for wire in self.members[1].stored]
 
-    def sets(self) -> dict[int, ValidatorSet]:
+    def sets(self) -> dict[int, consensus.ValidatorSet]:
         """By epoch, those in force, as the chain says."""
         found = {1: self.genesis.committee.set}
         for block in self.chain():
@@ -292,7 +287,7 @@ class _Sets(SetWorld):
         return found
 
 
-def _repeated(make, identity, parent) -> Block:
+def _repeated(make, identity, parent) -> consensus.Block:
     """The block that would be built, with late votes that an ancestor carries already."""
     block = make(identity, parent)
     again = [
@@ -410,7 +405,7 @@ def _evidence(world: _Sets) -> Iterator[str]:
 
 def _measured(world: _Sets) -> Iterator[str]:
     witness, sets = Witness.first(world.genesis.committee), world.sets()
-    epochs: dict[int, list[Block]] = defaultdict(list)
+    epochs: dict[int, list[consensus.Block]] = defaultdict(list)
     for block in world.chain():
         epochs[block.epoch].append(block)
         found = witness.see(block)
@@ -440,7 +435,7 @@ def _measured(world: _Sets) -> Iterator[str]:
             yield f"epoch {found.epoch}: others are convicted than the proofs name"
 
 
-def _counted_again(blocks: list[Block], place: int) -> dict[str, tuple[int, int]]:
+def _counted_again(blocks: list[consensus.Block], place: int) -> dict[str, tuple[int, int]]:
     """(hits, chances) at voting and reporting."""
     votes: dict[int, bool] = {}
     for block in blocks:

@@ -7,18 +7,9 @@ from msgspec.structs import replace
 
 from outcry.chat import Say, sign_message
 from outcry.exchange.envelope import Scope, sign_envelope
+from outcry.exchange.types import genesis
 from outcry.exchange.types.actions import Action, Lifetime, Place, SelfTrade, Side, Withdraw
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, sign_file_request
-from outcry.exchange.types.genesis import (
-    ExchangeGenesis,
-    FeeRules,
-    FeeTier,
-    Market,
-    MarketRules,
-    OperatorGenesis,
-    StakingGenesis,
-    Token,
-)
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.node.keys import NodeKeys
 from outcry.primitives.ed25519 import SigningKey
@@ -28,8 +19,8 @@ from outcry.primitives.secp256k1 import EvmKey
 START_MS = 1_700_000_000_000
 MARKET = "BTC-USD"
 CALL = "BTC-CALL"  # number 2: every tenth block holds an auction
-BAND_RULES = MarketRules(band_ppm=100_000, halt_ms=3_000)  # of ETH-USD, number 1
-CALL_RULES = MarketRules(auction_ms=10_000, reveal_ms=2_000, bond_units=1_000)
+BAND_RULES = genesis.MarketRules(band_ppm=100_000, halt_ms=3_000)  # of ETH-USD, number 1
+CALL_RULES = genesis.MarketRules(auction_ms=10_000, reveal_ms=2_000, bond_units=1_000)
 ALL_SCOPES = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW | Scope.CHAT | Scope.STAKE
 STAKE_TOKEN = 2
 STAKE_MIN = 1_000 * 10**8
@@ -104,7 +95,9 @@ def withdraw(token: int, units: int, recipient: bytes) -> Withdraw:
     return Withdraw(token, units, recipient)
 
 
-FEE_RULES = FeeRules(0, [FeeTier(10**9, 500_000, 200_000)], 100_000, 50_000, b"\xfd" * 20, 100_000)
+FEE_RULES = genesis.FeeRules(
+    0, [genesis.FeeTier(10**9, 500_000, 200_000)], 100_000, 50_000, b"\xfd" * 20, 100_000
+)
 
 
 def operator(number: int) -> Trader:
@@ -113,11 +106,12 @@ def operator(number: int) -> Trader:
 
 
 def make_genesis(keys: list[NodeKeys], *, staked: bool) -> NetworkGenesis:
-    staking = StakingGenesis(
+    staking = genesis.StakingGenesis(
         token=STAKE_TOKEN,
         stake_min=STAKE_MIN,
         operators=[
-            OperatorGenesis(operator(number).address, 2 * STAKE_MIN) for number in range(len(keys))
+            genesis.OperatorGenesis(operator(number).address, 2 * STAKE_MIN)
+            for number in range(len(keys))
         ],
         inflation_ppm=20_000,
         fee_share_ppm=700_000,
@@ -127,13 +121,13 @@ def make_genesis(keys: list[NodeKeys], *, staked: bool) -> NetworkGenesis:
     return NetworkGenesis(
         name="test",
         time_ms=START_MS,
-        exchange=ExchangeGenesis(
+        exchange=genesis.ExchangeGenesis(
             chain_id=1337,
-            tokens=[Token("USD", 6), Token("BTC", 8), Token("ETH", 8)],
+            tokens=[genesis.Token("USD", 6), genesis.Token("BTC", 8), genesis.Token("ETH", 8)],
             markets=[
-                Market(MARKET, 1, 0, 10_000, 100, 100, 500),
-                Market("ETH-USD", 2, 0, 10_000, 100, 100, 500, BAND_RULES),
-                Market(CALL, 1, 0, 10_000, 100, 100, 500, CALL_RULES),
+                genesis.Market(MARKET, 1, 0, 10_000, 100, 100, 500),
+                genesis.Market("ETH-USD", 2, 0, 10_000, 100, 100, 500, BAND_RULES),
+                genesis.Market(CALL, 1, 0, 10_000, 100, 100, 500, CALL_RULES),
             ],
             fee_account=b"\xfe" * 20,
             powers=[250_000] * len(keys),

@@ -15,15 +15,8 @@ from outcry.node.faults import ConfigInvalid, HistoryPruned, StorageMismatch
 from outcry.node.files import pruning
 from outcry.node.files.pruning import Pruning
 from outcry.node.opening import keep_genesis
+from outcry.node.sync import wire
 from outcry.node.sync.requests import Sync
-from outcry.node.sync.wire import (
-    PROTOCOL_BATCHES,
-    PROTOCOL_CHAIN,
-    BatchesAnswer,
-    BatchesWanted,
-    ChainAnswer,
-    ChainWanted,
-)
 from outcry.p2p import RequestRefused
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import RAW, cid_of
@@ -114,11 +107,11 @@ async def test_who_asks_for_what_was_removed_is_sent_on(index):
     members = SimpleNamespace(peers=dict)  # none of them asks
     Sync(network, replica, None, index, members, None, NETWORK).serve()
     with pytest.raises(HistoryPruned, match="from height 31 on"):
-        await served[PROTOCOL_CHAIN]("peer", codec.encode(ChainWanted(25)))
-    answer = await served[PROTOCOL_CHAIN]("peer", codec.encode(ChainWanted(30)))
-    assert len(codec.decode(ChainAnswer, answer, bytes_max=len(answer)).blocks) == 10
-    answer = await served[PROTOCOL_BATCHES]("peer", codec.encode(BatchesWanted(25, 10)))
-    assert codec.decode(BatchesAnswer, answer, bytes_max=len(answer)).batches == []
+        await served[wire.PROTOCOL_CHAIN]("peer", codec.encode(wire.ChainWanted(25)))
+    answer = await served[wire.PROTOCOL_CHAIN]("peer", codec.encode(wire.ChainWanted(30)))
+    assert len(codec.decode(wire.ChainAnswer, answer, bytes_max=len(answer)).blocks) == 10
+    answer = await served[wire.PROTOCOL_BATCHES]("peer", codec.encode(wire.BatchesWanted(25, 10)))
+    assert codec.decode(wire.BatchesAnswer, answer, bytes_max=len(answer)).batches == []
 
 
 async def test_who_was_away_for_too_long_is_told_what_to_do(index, nursery):

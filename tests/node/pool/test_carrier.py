@@ -7,15 +7,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.exchange.envelope import Envelope, Scope, SealedEnvelope, sign_authorization
-from outcry.features.notes.service import account, relayer
-from outcry.features.notes.service.faults import (
-    CarrierBusy,
-    CarrierFeeTooLow,
-    NotCarrying,
-    ProofRefused,
-    SpendEndsTooSoon,
-    SpendUnderWay,
-)
+from outcry.features.notes.service import account, faults, relayer
 from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.service import Pool
 from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, RootUnknown, SpendExpired
@@ -106,7 +98,7 @@ async def test_spends_are_refused_and_can_come_again_if_the_authorization_takes_
     spend = world.spend()
     with monkeypatch.context() as hurried:
         hurried.setattr(account, "AUTHORIZING_S_MAX", 0)
-        with pytest.raises(CarrierBusy):
+        with pytest.raises(faults.CarrierBusy):
             await world.node.pool.carry(spend)
     await world.block()
     assert kinds(await world.carry(spend)) == [CarriedView]
@@ -118,8 +110,8 @@ async def test_nothing_is_sent_that_a_block_would_refuse_or_that_pays_too_little
         RootUnknown: world.spend(root=world.scalar()),
         SpendExpired: world.spend(last_valid=height),
         DayLimitReached: world.spend(out=HIDDEN, recipient=STRANGER),
-        CarrierFeeTooLow: world.spend(fee=ASKED - 1),
-        SpendEndsTooSoon: world.spend(last_valid=height + HEIGHTS_LEFT_MIN - 1),
+        faults.CarrierFeeTooLow: world.spend(fee=ASKED - 1),
+        faults.SpendEndsTooSoon: world.spend(last_valid=height + HEIGHTS_LEFT_MIN - 1),
     }
     world.notes._day = replace(world.notes._day, staying=[HIDDEN // 2, 0, 0])
     assert kinds(await world.carry(*refused.values())) == [*refused]
@@ -136,7 +128,7 @@ async def test_a_wrong_proof_is_not_sent_and_holds_no_note_of_anybody(world):
         replace(right, last_valid=right.last_valid + 1),
         world.spend(by=world.alice, nullifiers=right.nullifiers),
     ]
-    assert kinds(await world.carry(*wrong)) == [ProofRefused] * 3
+    assert kinds(await world.carry(*wrong)) == [faults.ProofRefused] * 3
     assert kinds(await world.carry(right)) == [CarriedView]
     await world.block()
     assert world.notes.view().wrong_proofs == 0
@@ -155,7 +147,7 @@ async def test_another_spend_of_a_note_waits_for_the_first(world):
     first = world.spend()
     second = world.spend(nullifiers=(world.scalar(), first.nullifiers[0], world.scalar()))
     await world.carry(first)
-    assert kinds(await world.carry(second)) == [SpendUnderWay]
+    assert kinds(await world.carry(second)) == [faults.SpendUnderWay]
 
 
 async def test_a_spend_that_another_carrier_overtakes_costs_nothing(world):
@@ -202,7 +194,7 @@ async def test_a_restarted_node_uses_no_nonce_of_what_is_still_under_way(world):
 async def test_a_node_holds_only_so_many_spends(world, monkeypatch, bound):
     monkeypatch.setattr(relayer, bound, 2)
     answers = kinds(await world.carry(*(world.spend() for _ in range(3))))
-    assert (answers.count(CarriedView), answers.count(CarrierBusy)) == (2, 1)
+    assert (answers.count(CarriedView), answers.count(faults.CarrierBusy)) == (2, 1)
     await world.block()
     assert kinds(await world.carry(world.spend())) == [CarriedView]
 
@@ -211,7 +203,7 @@ async def test_a_node_has_no_more_envelopes_under_way_than_bonds(tmp_path):
     async with open_pool_world(tmp_path, bonds=1) as world:
         second = world.spend()
         await world.carry(world.spend())
-        assert kinds(await world.carry(second)) == [CarrierBusy]
+        assert kinds(await world.carry(second)) == [faults.CarrierBusy]
         await world.block()
         assert kinds(await world.carry(second)) == [CarriedView]
 
@@ -221,7 +213,7 @@ async def test_a_node_carries_as_soon_as_its_account_has_a_bond(tmp_path):
         pool = world.node.pool
         assert pool.view().carrier is None
         assert world.carrier.address.hex() in pool.status().not_carrying
-        assert kinds(await world.carry(world.spend())) == [NotCarrying]
+        assert kinds(await world.carry(world.spend())) == [faults.NotCarrying]
         world.deposit(world.carrier, USD, BOND)
         await world.block()
         assert pool.status().not_carrying == ""
@@ -231,13 +223,13 @@ async def test_a_node_carries_as_soon_as_its_account_has_a_bond(tmp_path):
 async def test_a_node_does_not_carry_if_it_is_told_so(tmp_path):
     async with open_pool_world(tmp_path, carry=False) as world:
         assert world.node.pool.view().carrier is None
-        assert kinds(await world.carry(world.spend())) == [NotCarrying]
+        assert kinds(await world.carry(world.spend())) == [faults.NotCarrying]
 
 
 async def test_a_node_does_not_carry_without_its_evm_key(world):
     node = world.node
     pool = Pool(node, with_keys(world.keys[0], evm=b""), node.ledger.proofs, node.ledger.groups)
-    with pytest.raises(NotCarrying, match="signer"):
+    with pytest.raises(faults.NotCarrying, match="signer"):
         await pool.carry(world.spend())
 
 

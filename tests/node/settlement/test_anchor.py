@@ -7,6 +7,7 @@ import pytest
 import trio
 from msgspec import structs
 
+from outcry import settlement
 from outcry.exchange.types.network import TokenContract
 from outcry.node.agreement.members import Members
 from outcry.node.config import EvmSection
@@ -18,14 +19,6 @@ from outcry.primitives.bls import AnchorKey, aggregate
 from outcry.primitives.evm.anchors import data_hash, keccak, withdrawal_leaf, word
 from outcry.primitives.evm.anchors import signers_hash as anchors_hash
 from outcry.primitives.evm.log_spans import LogSpans
-from outcry.settlement import (
-    Deployer,
-    PublishedWithdrawal,
-    RollupStatement,
-    _inbox,
-    dev_key,
-    publication,
-)
 from outcry.settlement.evm import local_chain
 from outcry.settlement.faults import ChainBehind, TransactionReverted
 from tests.client.single_node import CHAIN_ID, GAS_WEI, PLANS
@@ -49,7 +42,7 @@ def validators(evm, tmp_path, monkeypatch):
     open_now = []
 
     def make(silence_s=1_000, confirmations=0, endpoints=None, window_s=0):
-        with Deployer(evm, dev_key(0)) as deployer:
+        with settlement.Deployer(evm, settlement.dev_key(0)) as deployer:
             signers = [(item.anchor, item.power) for item in GENESIS.validators]
             vault = deployer.deploy(signers, PLANS, silence_s=silence_s, window_s=window_s)
             deployer.send_gas([key.evm_key().address for key in KEYS], GAS_WEI)
@@ -139,7 +132,7 @@ async def test_a_rollup_is_final_when_it_is_deep_enough(validators, evm):
     with trio.fail_after(PATIENCE_S):
         while not anchor.committed_height:
             await anchor.step()
-    with Deployer(evm, dev_key(1)) as somebody:
+    with settlement.Deployer(evm, settlement.dev_key(1)) as somebody:
         found = []
         for _ in range(3):
             await anchor.step()
@@ -153,9 +146,9 @@ def long_inbox(evm, monkeypatch):
     """Makes a validator's chain one whose history takes several calls to read."""
 
     def make(chain):
-        with Deployer(evm, dev_key(0)) as deployer:
+        with settlement.Deployer(evm, settlement.dev_key(0)) as deployer:
             deployer.fund(chain.deployment, 0, [(bytes([i]) * 20, 5) for i in range(1, 4)])
-        monkeypatch.setattr(_inbox, "SPANS_PER_CALL_MAX", 1)
+        monkeypatch.setattr(settlement._inbox, "SPANS_PER_CALL_MAX", 1)
         chain._ledger._logs._spans = LogSpans(1)
         return chain
 
@@ -203,7 +196,7 @@ SIGNERS = [(item.anchor, item.power) for item in GENESIS.validators]
 def stated(vault, number, height, **changed):
     """What validators mean to sign, or somebody else who has their keys."""
     row, signers_hash = rollup(number, height), anchors_hash(SIGNERS)
-    made = RollupStatement(CHAIN_ID, vault, *row[:8], signers_hash)
+    made = settlement.RollupStatement(CHAIN_ID, vault, *row[:8], signers_hash)
     return structs.replace(made, **changed)
 
 
@@ -211,7 +204,7 @@ async def steal(chain, *statements, parts=None):
     """Commit what all keys have signed."""
     for statement in statements:
         signed = [AnchorKey(key.anchor).sign(statement.digest()) for key in KEYS]
-        told = parts or publication.parts([], CHANGES)
+        told = parts or settlement.publication.parts([], CHANGES)
         await chain.post_rollup(statement, told, SIGNERS, 0, aggregate(signed))
 
 
@@ -250,7 +243,9 @@ async def test_validators_dispute_what_was_signed_before_they_did(thieves):
 async def test_a_withdrawal_that_nobody_made_is_disputed_though_all_balances_are_right(thieves):
     houses, anchors, chain = thieves
     await cut(houses, 1, 5)
-    parts = publication.parts([PublishedWithdrawal(b"\x66" * 20, 0, 100)], CHANGES)
+    parts = settlement.publication.parts(
+        [settlement.PublishedWithdrawal(b"\x66" * 20, 0, 100)], CHANGES
+    )
     leaf = withdrawal_leaf(1, 0, b"\x66" * 20, 0, 100, 0)
     changed = {"withdrawal_root": leaf, "data_hash": data_hash(parts)}
     await steal(chain, stated(chain.deployment.vault_bytes, 1, 5, **changed), parts=parts)

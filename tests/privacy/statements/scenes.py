@@ -8,31 +8,9 @@ from typing import Any
 from outcry.primitives.bn254.field import ORDER, unpack_scalars
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.tree import NoteTree
+from outcry.privacy import statements
 from outcry.privacy.circuit import Statement
 from outcry.privacy.circuit.witness import solve
-from outcry.privacy.statements import (
-    ASSOCIATION,
-    ASSOCIATION_DEPTH,
-    LIQUIDATION,
-    OPENING,
-    TRANSACTION,
-    AssociationSecrets,
-    Blank,
-    LiquidationSecrets,
-    Loan,
-    MadeNote,
-    NoPosition,
-    OpeningSecrets,
-    Ownership,
-    Position,
-    PositionChange,
-    SpentNote,
-    TransactionSecrets,
-    association_claim,
-    liquidation_claim,
-    opening_claim,
-    transaction_claim,
-)
 from tests.privacy.circuit.reading import rows_of, value
 
 ONE = 1 << 32
@@ -102,7 +80,9 @@ def planted(*leaves):
 def position(pledges=PLEDGES, debt=100, origin=CLEAN, beside=()):
     secret = blank(origin, Z_RANDOMNESS)
     tree = planted(*beside, formulas.position_of(pledges, debt, secret, SINCE))
-    return Position(pledges, debt, secret, SINCE, tree.size - 1, tree.path(tree.size - 1)), tree
+    return statements.Position(
+        pledges, debt, secret, SINCE, tree.size - 1, tree.path(tree.size - 1)
+    ), tree
 
 
 def _notes(units, origins):
@@ -110,56 +90,67 @@ def _notes(units, origins):
     owned = [*enumerate(zip(units, origins, strict=False))]
     leaves = [formulas.note_of(TOKEN, each, blank(origin, 70 + n)) for n, (each, origin) in owned]
     return leaves, lambda tree: (
-        *(SpentNote(each, origin, 70 + n, 6 + n, tree.path(6 + n)) for n, (each, origin) in owned),
-        *(SpentNote.empty(80 + n) for n in range(len(units), 2)),
+        *(
+            statements.SpentNote(each, origin, 70 + n, 6 + n, tree.path(6 + n))
+            for n, (each, origin) in owned
+        ),
+        *(statements.SpentNote.empty(80 + n) for n in range(len(units), 2)),
     )
 
 
 def _transaction(tree, spent, made, kept, change, out, loan):
-    notes = MadeNote(made[0], kept[0], 91), MadeNote(made[1], kept[1], 92)
-    secrets = TransactionSecrets(SPENDING, READING, spent, notes, Blank(kept[2], 93), change)
+    notes = statements.MadeNote(made[0], kept[0], 91), statements.MadeNote(made[1], kept[1], 92)
+    secrets = statements.TransactionSecrets(
+        SPENDING, READING, spent, notes, statements.Blank(kept[2], 93), change
+    )
     public = {"root": tree.root, "token": TOKEN, "out": out, "context": CONTEXT, "loan": loan}
-    return Scene.of(TRANSACTION, transaction_claim(secrets, **public), secrets)
+    return Scene.of(
+        statements.TRANSACTION, statements.transaction_claim(secrets, **public), secrets
+    )
 
 
 def payment(spent=(900, 400), made=(1000, 290), origins=(CLEAN, CLEAN), kept=(0, 0, 0), out=10):
     """`kept` are the origins of the new notes and of the blank."""
     leaves, notes = _notes(spent, origins)
     tree = planted(*leaves)
-    return _transaction(tree, notes(tree), made, kept, NoPosition(94), out, Loan())
+    return _transaction(
+        tree, notes(tree), made, kept, statements.NoPosition(94), out, statements.Loan()
+    )
 
 
 def loan(pledged=0, debt=0, slot=0, origins=(CLEAN, CLEAN), kept=(0, 0, 0), held=PLEDGES, **terms):
     """A note of 900 units and a position with a debt of 100; `origins` are theirs."""
     leaves, notes = _notes([900], origins)
     before, tree = position(held, origin=origins[1], beside=leaves)
-    change = PositionChange(before, origins[1], Z_RANDOMNESS, pledged)
+    change = statements.PositionChange(before, origins[1], Z_RANDOMNESS, pledged)
     slots = [int(number == slot) for number in range(4)]
-    public = replace(Loan(0, debt, debt, ONE, slots, PRICES), **terms)
+    public = replace(statements.Loan(0, debt, debt, ONE, slots, PRICES), **terms)
     return _transaction(tree, notes(tree), (890 + debt - pledged, 0), kept, change, 10, public)
 
 
 def liquidation(debt=WORTH * 87 // 100, pledges=PLEDGES, prices=PRICES, limit=LIMIT, factor=FACTOR):
-    secrets = LiquidationSecrets(position(pledges, debt)[0], (1, 2, 3, 4, 5), 95, 96)
-    claim = liquidation_claim(secrets, prices=prices, limit=limit, factor=factor, context=CONTEXT)
-    return Scene.of(LIQUIDATION, claim, secrets)
+    secrets = statements.LiquidationSecrets(position(pledges, debt)[0], (1, 2, 3, 4, 5), 95, 96)
+    claim = statements.liquidation_claim(
+        secrets, prices=prices, limit=limit, factor=factor, context=CONTEXT
+    )
+    return Scene.of(statements.LIQUIDATION, claim, secrets)
 
 
-OWNERSHIP = Ownership(SPENDING, READING, CLEAN, Z_RANDOMNESS)
+OWNERSHIP = statements.Ownership(SPENDING, READING, CLEAN, Z_RANDOMNESS)
 
 
 def opening(ownership=OWNERSHIP):
-    secrets = OpeningSecrets(position()[0], ownership)
-    return Scene.of(OPENING, opening_claim(secrets, context=CONTEXT), secrets)
+    secrets = statements.OpeningSecrets(position()[0], ownership)
+    return Scene.of(statements.OPENING, statements.opening_claim(secrets, context=CONTEXT), secrets)
 
 
 def association(origin=CLEAN):
     """Its place is that of `CLEAN`, or for no origin that of an empty leaf."""
-    tree, place = NoteTree(ASSOCIATION_DEPTH), 2 if origin else 3
+    tree, place = NoteTree(statements.ASSOCIATION_DEPTH), 2 if origin else 3
     tree.append([11, 12, CLEAN, 0])
-    secrets = AssociationSecrets(origin, 97, place, tree.path(place))
-    claim = association_claim(secrets, context=CONTEXT)._replace(root=tree.root)
-    return Scene.of(ASSOCIATION, claim, secrets)
+    secrets = statements.AssociationSecrets(origin, 97, place, tree.path(place))
+    claim = statements.association_claim(secrets, context=CONTEXT)._replace(root=tree.root)
+    return Scene.of(statements.ASSOCIATION, claim, secrets)
 
 
 TRUE = {

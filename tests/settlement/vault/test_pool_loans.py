@@ -12,21 +12,7 @@ from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import OpeningClaim, exit_context
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.tree import NoteTree
-from outcry.privacy.statements import (
-    OPENING,
-    TRANSACTION,
-    Blank,
-    MadeNote,
-    NoPosition,
-    OpeningSecrets,
-    Ownership,
-    Position,
-    SpentNote,
-    TransactionSecrets,
-    opening_claim,
-    seizure,
-    transaction_claim,
-)
+from outcry.privacy import statements
 from outcry.settlement.pool import OPEN, PRESENT, collect_call, present_call, unlock_call
 from tests.privacy.proving import prove
 from tests.settlement.conftest import CHAIN_ID
@@ -104,16 +90,20 @@ def test_the_pool_takes_real_proofs_of_both_statements(make_bench):
     end.commit([1_070, 19, 0, 0], notes=to_word(tree.root), loans=LOANS).stop().open()
     context = exit_context(CHAIN_ID, end.pool.address, owner, 0)
 
-    spent = SpentNote(70, 0, 1, 0, tree.path(0)), SpentNote.empty(3)
-    made = MadeNote(0, 0, 4), MadeNote(0, 0, 5)
-    secrets = TransactionSecrets(spending, reading, spent, made, Blank(0, 6), NoPosition(7))
-    claim = transaction_claim(secrets, root=tree.root, token=DOLLAR, out=70, context=context)
-    end.send(end.taking(claim, owner, proof=prove(TRANSACTION, claim, secrets)))
+    spent = statements.SpentNote(70, 0, 1, 0, tree.path(0)), statements.SpentNote.empty(3)
+    made = statements.MadeNote(0, 0, 4), statements.MadeNote(0, 0, 5)
+    secrets = statements.TransactionSecrets(
+        spending, reading, spent, made, statements.Blank(0, 6), statements.NoPosition(7)
+    )
+    claim = statements.transaction_claim(
+        secrets, root=tree.root, token=DOLLAR, out=70, context=context
+    )
+    end.send(end.taking(claim, owner, proof=prove(statements.TRANSACTION, claim, secrets)))
 
-    position = Position(pledges, 10, blanks[1], 0, 1, tree.path(1))
-    opened = OpeningSecrets(position, Ownership(spending, reading, 0, 2))
-    claim = opening_claim(opened, context=context)
-    proof = prove(OPENING, claim, opened)
+    position = statements.Position(pledges, 10, blanks[1], 0, 1, tree.path(1))
+    opened = statements.OpeningSecrets(position, statements.Ownership(spending, reading, 0, 2))
+    claim = statements.opening_claim(opened, context=context)
+    proof = prove(statements.OPENING, claim, opened)
     end.provide(DOLLAR, 11)
     end.send(unlock_call(end.keys, claim, proof, owner, 0, end.gap(claim.nullifier)))
     assert (end.units(owner, DOLLAR), end.units(owner, BITCOIN)) == (70, 9)
@@ -175,7 +165,9 @@ def test_lenders_get_of_a_position_what_a_liquidation_without_penalty_would_take
         before = [end.pool.left(token) for token in (BITCOIN, COIN)]
         end.send(end.settle(end.position(pledges, debt)))
         gone = [was - end.pool.left(token) for token, was in enumerate(before, BITCOIN)]
-        due = seizure(Position(pledges, debt, 0, 0, 0, ()), LOANS.prices, LOANS.index)
+        due = statements.seizure(
+            statements.Position(pledges, debt, 0, 0, 0, ()), LOANS.prices, LOANS.index
+        )
         assert gone == list(due.taken[:2])
 
 

@@ -20,24 +20,7 @@ from outcry.devnet.lab.simulation.standin import verify as stand_in_verify
 from outcry.exchange import envelope_id
 from outcry.exchange.envelope import Scope, sign_authorization, sign_envelope
 from outcry.exchange.money.inbox import deposited
-from outcry.exchange.types.actions import (
-    Action,
-    CancelAll,
-    Lifetime,
-    Place,
-    SelfTrade,
-    Side,
-    Withdraw,
-)
-from outcry.exchange.types.genesis import (
-    FEE_SHARE_DEFAULT_PPM,
-    INFLATION_DEFAULT_PPM,
-    ExchangeGenesis,
-    Market,
-    OperatorGenesis,
-    StakingGenesis,
-    Token,
-)
+from outcry.exchange.types import actions, genesis
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
 from outcry.features.staking.rules.rewards import reserve_address
 from outcry.node.execution.upgrading import KNOWN
@@ -207,21 +190,21 @@ def _common(powers: tuple[int, ...], signatures: str, staking: bool) -> _Common:
     return _Common(powers, signatures, staking)
 
 
-def _staking(count: int) -> StakingGenesis:
+def _staking(count: int) -> genesis.StakingGenesis:
     """Operators whose stakes are close to each other: nobody is out for having too little."""
     operators = [
-        OperatorGenesis(
+        genesis.OperatorGenesis(
             EvmKey(_secret("operator", number)).address,
             STAKE_MIN_UNITS + number * STAKE_STEP_UNITS,
         )
         for number in range(count)
     ]
-    return StakingGenesis(
+    return genesis.StakingGenesis(
         token=0,
         stake_min=STAKE_MIN_UNITS,
         operators=operators,
-        inflation_ppm=INFLATION_DEFAULT_PPM,
-        fee_share_ppm=FEE_SHARE_DEFAULT_PPM,
+        inflation_ppm=genesis.INFLATION_DEFAULT_PPM,
+        fee_share_ppm=genesis.FEE_SHARE_DEFAULT_PPM,
         unbonding_epochs=UNBONDING_EPOCHS,
     )
 
@@ -236,7 +219,7 @@ def _stakes(network: NetworkGenesis) -> list[tuple[bytes, int, int]]:
 
 
 def _network(
-    keys: Sequence[Signer], powers: Sequence[int], staking: StakingGenesis | None
+    keys: Sequence[Signer], powers: Sequence[int], staking: genesis.StakingGenesis | None
 ) -> NetworkGenesis:
     """A genesis whose keys beside those of consensus belong to nobody: nothing here uses them."""
     validators = [
@@ -252,9 +235,9 @@ def _network(
         )
         for index, (key, power) in enumerate(zip(keys, powers, strict=True))
     ]
-    market = Market("XOM-USD", 0, 1, 10, 1, 1_000, 2_000)
-    tokens = [Token("XOM", 8), Token("USD", 6)]
-    exchange = ExchangeGenesis(
+    market = genesis.Market("XOM-USD", 0, 1, 10, 1, 1_000, 2_000)
+    tokens = [genesis.Token("XOM", 8), genesis.Token("USD", 6)]
+    exchange = genesis.ExchangeGenesis(
         1, tokens, [market], b"\x0f" * 20, list(powers), ROLLUP_INTERVAL_MS, staking
     )
     contracts = [TokenContract(bytes([number + 2]) * 20, 1) for number in range(_TOKENS)]
@@ -270,15 +253,17 @@ def _network(
     )
 
 
-def _action(number: int, owner: bytes) -> Action:
+def _action(number: int, owner: bytes) -> actions.Action:
     """Orders around one price that often match, now and then a cancellation or a withdrawal."""
     if number % 13 == 12:
-        return Withdraw(number % _TOKENS, 1 + number, owner)
+        return actions.Withdraw(number % _TOKENS, 1 + number, owner)
     if number % 9 == 8:
-        return CancelAll(None)
-    side = Side.BUY if (number // TRADERS + number) % 2 else Side.SELL
+        return actions.CancelAll(None)
+    side = actions.Side.BUY if (number // TRADERS + number) % 2 else actions.Side.SELL
     price, size = 95 + number * 7 % 11, 1 + number % 5
-    return Place(0, side, price, size, Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
+    return actions.Place(
+        0, side, price, size, actions.Lifetime.GTC, actions.SelfTrade.CANCEL_RESTING, ""
+    )
 
 
 def _secret(use: str, number: int) -> bytes:

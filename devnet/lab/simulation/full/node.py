@@ -17,32 +17,7 @@ from functools import lru_cache
 
 import apsw
 
-from outcry.consensus import (
-    RESUME_KINDS,
-    SENDERS_FAULTS,
-    Announced,
-    Block,
-    ChainArrived,
-    CheckpointReached,
-    Effect,
-    EnvelopesSeen,
-    EpochStarted,
-    Event,
-    Executed,
-    FetchEnvelopes,
-    Finalized,
-    Genesis,
-    Observed,
-    Persist,
-    Received,
-    Replica,
-    SetComputed,
-    Signer,
-    Tick,
-    Timing,
-    Voice,
-    WatchEnded,
-)
+from outcry import consensus
 from outcry.consensus.upgrades import Upgrades, first_record, first_unknown
 from outcry.devnet.lab.simulation.disk import SYNC_MS, Disk, Fate
 from outcry.devnet.lab.simulation.full.audit import imbalance
@@ -81,7 +56,7 @@ from outcry.storage.faults import StorageUnusable
 FETCH_PAUSE_MS = 250  # execution asks again for missing envelopes after this
 WANTED_ITEMS_MAX = 4_096  # ids asked for and not arrived; beyond, the oldest are forgotten
 VERDICTS_ITEMS_MAX = 4_096  # verdicts remembered by all nodes together; the least used goes
-_KINDS = (*RESUME_KINDS, ENVELOPE_KIND)
+_KINDS = (*consensus.RESUME_KINDS, ENVELOPE_KIND)
 
 # Verdicts are pure functions of the bytes: what one node computed, the others need not.
 _admit = lru_cache(VERDICTS_ITEMS_MAX)(admit)
@@ -96,7 +71,7 @@ class FullGenesis:
     that the chain holds, in order, with their running hash.
     """
 
-    agreed: Genesis
+    agreed: consensus.Genesis
     network: NetworkGenesis
     deposits: Sequence[Entry]
 
@@ -113,8 +88,8 @@ class FullNode:
         self,
         index: int,
         genesis: FullGenesis,
-        key: Signer,
-        timing: Timing,
+        key: consensus.Signer,
+        timing: consensus.Timing,
         rng: random.Random,
         *,
         image: Mapping[str, bytes] | None = None,
@@ -123,7 +98,7 @@ class FullNode:
     ) -> None:
         self.index = index
         self.known = tuple(known)
-        self.replica: Replica | None = None
+        self.replica: consensus.Replica | None = None
         self.disk = Disk(rng, image)
         self._genesis = genesis
         self._domain = genesis.network.domain()
@@ -147,18 +122,18 @@ class FullNode:
             process = self._open()
             self._process = process
             held = process.mempool.__contains__
-            replica = Replica(self._genesis.agreed, self._key, held, self._timing)
+            replica = consensus.Replica(self._genesis.agreed, self._key, held, self._timing)
             entries = {kind: process.journal.read(kind) for kind in _KINDS}
             recover_replica(replica, process.index, entries)
             self._replay(process)
             self._look_ahead(replica)
-            voice = Voice.WATCHING if process.journal.watch else Voice.SPEAKING
+            voice = consensus.Voice.WATCHING if process.journal.watch else consensus.Voice.SPEAKING
             effects = replica.resume(entries, now_ms, voice)
             self.replica = replica
             self._record.in_force(replica.committee.set)
             self._keep(process.pending.resume(entries[ENVELOPE_KIND]), judged=True)
             if self._execution is not None and self._execution.next_set is not None:
-                self.post(SetComputed(self._execution.next_set))
+                self.post(consensus.SetComputed(self._execution.next_set))
             return self._flush(effects)
 
     def _open(self) -> FullProcess:
@@ -183,7 +158,7 @@ class FullNode:
         """Execute what storage holds; the history begins anew from it."""
         self._record.begin()
 
-        def on_block(block: Block) -> None:
+        def on_block(block: consensus.Block) -> None:
             self._record.followed(block, self._execution)
             if block.checkpoint is not None:
                 self._record.checkpoints[block.checkpoint.height] = block.checkpoint.root
@@ -207,7 +182,7 @@ class FullNode:
             for row in process.index.heights(first, last, HEIGHTS_PER_READ):
                 self._record.executed(row.block, tuple(batches.get(row.height, ())), row.root)
 
-    def _look_ahead(self, replica: Replica) -> None:
+    def _look_ahead(self, replica: consensus.Replica) -> None:
         """Sign nothing by rules that this program does not know."""
         if self._execution is not None:
             unknown = first_unknown(self._execution.upgrades.starts, self.known)
@@ -250,7 +225,7 @@ class FullNode:
 
     # Input
 
-    def post(self, event: Event) -> None:
+    def post(self, event: consensus.Event) -> None:
         if self._process is not None:
             self._process.inbox.append(event)
 
@@ -286,7 +261,7 @@ class FullNode:
         if arrived:
             process.pending.arrived(arrived)
             process.pending.hurry()
-            self.post(EnvelopesSeen(tuple(name for name, _ in arrived)))
+            self.post(consensus.EnvelopesSeen(tuple(name for name, _ in arrived)))
         return [wire for _, wire in arrived]
 
     # Steps
@@ -297,11 +272,11 @@ class FullNode:
         if process is None or replica is None:
             return Outgoing()
         with self._ending():
-            effects: list[Effect] = self._execute(process, now_ms)
+            effects: list[consensus.Effect] = self._execute(process, now_ms)
             self._observe(process, now_ms)
             for _ in range(min(len(process.inbox), EVENTS_PER_FLUSH_MAX)):
                 effects += _handle(replica, process.inbox.popleft(), now_ms)
-            effects += _handle(replica, Tick(), now_ms)
+            effects += _handle(replica, consensus.Tick(), now_ms)
             return self._flush(effects)
 
     def wake_ms(self) -> int:
@@ -318,7 +293,7 @@ class FullNode:
             wake = 0 if reported is None else min(wake, reported + HEARTBEAT_MS)
         return wake
 
-    def _flush(self, effects: list[Effect]) -> Outgoing:
+    def _flush(self, effects: list[consensus.Effect]) -> Outgoing:
         """One group commit, then what may leave after it."""
         process = self._process
         if process is None:
@@ -328,21 +303,21 @@ class FullNode:
             if self._fault.kind == "behind":
                 self.disk.cut()
                 raise apsw.IOError("the power fails behind the journal's write")
-        leaving: list[Effect] = []
+        leaving: list[consensus.Effect] = []
         for effect in effects:
             match effect:
-                case Finalized():
+                case consensus.Finalized():
                     process.commits.append(effect)
-                case CheckpointReached(certificate):
+                case consensus.CheckpointReached(certificate):
                     self._record.checkpoints[certificate.height] = certificate.root
-                case Persist():
+                case consensus.Persist():
                     pass
-                case WatchEnded():
+                case consensus.WatchEnded():
                     process.journal.end_watch()
-                case EpochStarted(_, _, found):
+                case consensus.EpochStarted(_, _, found):
                     self._record.in_force(found)
                     leaving.append(effect)
-                case FetchEnvelopes(ids):
+                case consensus.FetchEnvelopes(ids):
                     self._want(process, ids)
                     leaving.append(effect)
                 case _:
@@ -368,12 +343,12 @@ class FullNode:
         # Nothing here is about rollup blocks: the vault has all of them.
         seen = count, bytes(32), count, last.accumulator, list(fresh)
         observation = Observation(*seen, AMOUNT_MAX)
-        self.post(Observed(codec.encode(observation)))
+        self.post(consensus.Observed(codec.encode(observation)))
         process.reported, process.reported_ms = start + len(fresh), now_ms
 
     # Execution
 
-    def _execute(self, process: FullProcess, now_ms: int) -> list[Effect]:
+    def _execute(self, process: FullProcess, now_ms: int) -> list[consensus.Effect]:
         """Execute and record committed blocks in order; asks for envelopes that are missing."""
         while process.commits:
             commit = process.commits[0]
@@ -385,14 +360,16 @@ class FullNode:
             process.asked_ms = None
         return []
 
-    def _ask(self, process: FullProcess, wanted: list[bytes], now_ms: int) -> list[Effect]:
+    def _ask(
+        self, process: FullProcess, wanted: list[bytes], now_ms: int
+    ) -> list[consensus.Effect]:
         if process.asked_ms is not None and now_ms < process.asked_ms + FETCH_PAUSE_MS:
             return []
         process.asked_ms = now_ms
         nodes = range(len(self._genesis.network.validators))
-        return [FetchEnvelopes(tuple(wanted), tuple(i for i in nodes if i != self.index))]
+        return [consensus.FetchEnvelopes(tuple(wanted), tuple(i for i in nodes if i != self.index))]
 
-    def _execute_one(self, process: FullProcess, commit: Finalized) -> None:
+    def _execute_one(self, process: FullProcess, commit: consensus.Finalized) -> None:
         if self._execution is None:
             return
         block = commit.block
@@ -403,12 +380,14 @@ class FullNode:
         self._record.executed(block.cid, done.batch, done.result.root)
         self._record.followed(block, self._execution)
         process.pending.finished(process.mempool.executed(commit.batch, block.height))
-        self.post(Executed(block.height, done.result.root, done.is_checkpoint))
+        self.post(consensus.Executed(block.height, done.result.root, done.is_checkpoint))
         if done.next_set is not None:
-            self.post(SetComputed(done.next_set))
+            self.post(consensus.SetComputed(done.next_set))
         if process.announced != block.epoch:
             process.announced = block.epoch
-            self.post(Announced(block.epoch, self._execution.upgrades.announcement(self.known)))
+            self.post(
+                consensus.Announced(block.epoch, self._execution.upgrades.announcement(self.known))
+            )
             if self.replica is not None:
                 self._look_ahead(self.replica)
 
@@ -432,7 +411,7 @@ class FullNode:
 
     # For peers and checks
 
-    def chain_above(self, height: int) -> ChainArrived | None:
+    def chain_above(self, height: int) -> consensus.ChainArrived | None:
         process, replica = self._process, self.replica
         if process is None or replica is None:
             return None
@@ -491,10 +470,12 @@ class FullNode:
         return self._audited[1]
 
 
-def _handle(replica: Replica, event: Event, now_ms: int) -> list[Effect]:
+def _handle(
+    replica: consensus.Replica, event: consensus.Event, now_ms: int
+) -> list[consensus.Effect]:
     try:
         return replica.handle(event, now_ms)
-    except SENDERS_FAULTS:
-        if isinstance(event, Received | ChainArrived):
+    except consensus.SENDERS_FAULTS:
+        if isinstance(event, consensus.Received | consensus.ChainArrived):
             return []
         raise

@@ -19,15 +19,7 @@ contradiction, crash
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from outcry.consensus import (
-    Block,
-    Committee,
-    Evidence,
-    Finalized,
-    Kind,
-    ReplicaStatistics,
-    decode_block,
-)
+from outcry import consensus
 from outcry.consensus.certificate import Timeout, TimeoutCertificate, Vote
 from outcry.consensus.evidence import check_evidence
 from outcry.primitives import codec
@@ -61,19 +53,19 @@ def read(kind: int, payload: bytes, author: int, proposals: dict[bytes, int]) ->
 
     `proposals` maps bytes of blocks to their rounds, known from the journal.
     """
-    if kind == Kind.VOTE:
+    if kind == consensus.Kind.VOTE:
         vote = codec.decode(Vote, payload, bytes_max=STATEMENT_BYTES_MAX)
         return Statement(kind, vote.voter, vote.round, vote.block)
-    if kind == Kind.PROPOSAL:
+    if kind == consensus.Kind.PROPOSAL:
         round_ = proposals.get(payload)
         if round_ is None:
             raise LookupError("a proposal left that was not journaled")
         return Statement(kind, author, round_, payload)
-    if kind == Kind.TIMEOUT:
+    if kind == consensus.Kind.TIMEOUT:
         timeout = codec.decode(Timeout, payload, bytes_max=STATEMENT_BYTES_MAX)
         claimed = timeout.high_qc.round.to_bytes(8, "big")
         return Statement(kind, timeout.voter, timeout.round, claimed)
-    if kind == Kind.TIMEOUT_CERTIFICATE:
+    if kind == consensus.Kind.TIMEOUT_CERTIFICATE:
         certificate = codec.decode(TimeoutCertificate, payload, bytes_max=STATEMENT_BYTES_MAX)
         return Statement(kind, author, certificate.round, b"")
     return None
@@ -82,7 +74,7 @@ def read(kind: int, payload: bytes, author: int, proposals: dict[bytes, int]) ->
 class Checks:
     """The record of one scenario; the first violation ends it."""
 
-    def __init__(self, honest: frozenset[int], committee: Committee) -> None:
+    def __init__(self, honest: frozenset[int], committee: consensus.Committee) -> None:
         self._honest = honest
         self._committee = committee
         self._validators = len(committee)
@@ -91,11 +83,11 @@ class Checks:
         self._voters: dict[bytes, set[int]] = {}
         self._signed: dict[tuple[int, int, int], bytes] = {}
         self._given_up: set[tuple[int, int]] = set()
-        self._blocks: dict[bytes, Block] = {}
+        self._blocks: dict[bytes, consensus.Block] = {}
         self._proposals: dict[int, list[bytes]] = {}
         self._shown: dict[tuple[int, int, int, int], bytes] = {}
         self._owed: list[tuple[int, Statement]] = []
-        self._decided: list[tuple[int, Block]] = []
+        self._decided: list[tuple[int, consensus.Block]] = []
         self.violations: list[Violation] = []
 
     def fail(self, check: str, slot: int, sentence: str) -> None:
@@ -105,51 +97,53 @@ class Checks:
 
     def sent(self, slot: int, said: Statement) -> None:
         """A replica broadcast a statement."""
-        if said.kind == Kind.VOTE:
+        if said.kind == consensus.Kind.VOTE:
             self._voters.setdefault(said.subject, set()).add(said.author)
-        elif said.kind == Kind.PROPOSAL:
+        elif said.kind == consensus.Kind.PROPOSAL:
             self._proposals.setdefault(said.round, []).append(said.subject)
         if slot not in self._honest:
             return
         place = (said.kind, slot, said.round)
-        if said.kind == Kind.TIMEOUT:
+        if said.kind == consensus.Kind.TIMEOUT:
             self._given_up.add((slot, said.round))
-        if said.kind != Kind.TIMEOUT_CERTIFICATE:
+        if said.kind != consensus.Kind.TIMEOUT_CERTIFICATE:
             first = self._signed.get(place)
             if first is None:
                 self._signed[place] = said.subject
-                if said.kind == Kind.VOTE and (slot, said.round) in self._given_up:
+                if said.kind == consensus.Kind.VOTE and (slot, said.round) in self._given_up:
                     self.fail("signature", slot, f"voted in round {said.round} after giving it up")
             elif first != said.subject:
-                name = Kind(said.kind).name.lower()
+                name = consensus.Kind(said.kind).name.lower()
                 self.fail("signature", slot, f"signed two {name}s in round {said.round}")
 
-    def shown(self, slot: int, said: Statement, known: Callable[[], ReplicaStatistics]) -> None:
+    def shown(
+        self, slot: int, said: Statement, known: Callable[[], consensus.ReplicaStatistics]
+    ) -> None:
         """An honest replica is about to get a statement; `known` tells where it stands.
 
         With two contradictory ones it owes evidence, unless its round is over there (what came
         late may be dropped unread), or a proposal is no higher than what is final there.
         """
-        if said.kind == Kind.TIMEOUT_CERTIFICATE:
+        if said.kind == consensus.Kind.TIMEOUT_CERTIFICATE:
             return
         place = (slot, said.kind, said.author, said.round)
         first = self._shown.setdefault(place, said.subject)
         if first == said.subject:
             return
         stands = known()
-        if said.kind == Kind.VOTE:
+        if said.kind == consensus.Kind.VOTE:
             due = stands.high_qc_round < said.round
         else:
             due = stands.round <= said.round
-        if due and said.kind == Kind.PROPOSAL:
-            both = (decode_block(wire, self._network) for wire in (first, said.subject))
+        if due and said.kind == consensus.Kind.PROPOSAL:
+            both = (consensus.decode_block(wire, self._network) for wire in (first, said.subject))
             due = min(block.height for block in both) > stands.height
         if due:
             self._owed.append((slot, said))
 
     # Decisions
 
-    def committed(self, slot: int, commits: list[Finalized]) -> None:
+    def committed(self, slot: int, commits: list[consensus.Finalized]) -> None:
         """An honest replica made these blocks final, in this order."""
         for commit in commits:
             block = commit.block
@@ -171,7 +165,7 @@ class Checks:
 
     # At the end
 
-    def finish(self, evidence: dict[int, list[Evidence]]) -> None:
+    def finish(self, evidence: dict[int, list[consensus.Evidence]]) -> None:
         """Judge what can only be judged at the end. `evidence` is that of honest replicas."""
         judged: set[bytes] = set()
         for slot, block in self._decided:
@@ -186,7 +180,7 @@ class Checks:
         for slot, proofs in evidence.items():
             self._judge_evidence(slot, proofs)
 
-    def _is_decided(self, block: Block) -> bool:
+    def _is_decided(self, block: consensus.Block) -> bool:
         if not self._is_certified(block.cid):
             return False
         return any(
@@ -197,14 +191,14 @@ class Checks:
     def _is_certified(self, cid: bytes) -> bool:
         return 3 * len(self._voters.get(cid, ())) > 2 * self._validators
 
-    def _blocks_of(self, round_: int) -> Iterator[Block]:
+    def _blocks_of(self, round_: int) -> Iterator[consensus.Block]:
         for block in self._blocks.values():
             if block.round == round_:
                 yield block
         for wire in self._proposals.get(round_, []):
-            yield decode_block(wire, self._network)
+            yield consensus.decode_block(wire, self._network)
 
-    def _judge_evidence(self, slot: int, proofs: list[Evidence]) -> None:
+    def _judge_evidence(self, slot: int, proofs: list[consensus.Evidence]) -> None:
         accused = set()
         for proof in proofs:
             accused.add(proof.signer)
@@ -216,7 +210,7 @@ class Checks:
                 self.fail("evidence", slot, f"accuses the honest validator {proof.signer}")
         for owing, said in self._owed:
             if owing == slot and said.author not in accused:
-                name = Kind(said.kind).name.lower()
+                name = consensus.Kind(said.kind).name.lower()
                 self.fail(
                     "evidence",
                     slot,

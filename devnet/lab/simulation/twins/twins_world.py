@@ -28,32 +28,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Final
 
-from outcry.consensus import (
-    ONCE_KINDS,
-    SENDERS_FAULTS,
-    Broadcast,
-    ChainArrived,
-    Committee,
-    Effect,
-    EnvelopesSeen,
-    Event,
-    Executed,
-    FetchChain,
-    FetchEnvelopes,
-    Finalized,
-    Genesis,
-    Kind,
-    LinkUp,
-    Observed,
-    Persist,
-    Received,
-    Replica,
-    Send,
-    Signer,
-    Tick,
-    Timing,
-    Validator,
-)
+from outcry import consensus
 from outcry.devnet.lab.simulation import standin
 from outcry.devnet.lab.simulation.standin import StandInKey
 from outcry.devnet.lab.simulation.twins.twins_checks import Checks, Statement, Violation, read
@@ -73,7 +48,7 @@ NETWORK = digest("outcry/twins-network/1", bytes(32))
 GENESIS_CID = cid_of(b"twins")
 
 _NO_LINKS: Final = 2**60
-AGREEMENT_TIMING = Timing(
+AGREEMENT_TIMING = consensus.Timing(
     block_interval_ms=0,
     idle_interval_ms=1,
     report_interval_ms=0,
@@ -81,7 +56,7 @@ AGREEMENT_TIMING = Timing(
     round_timeout_ms=1_000,
     resend_ms=1_000,
 )
-ENVELOPES_TIMING = Timing(
+ENVELOPES_TIMING = consensus.Timing(
     block_interval_ms=1,
     idle_interval_ms=1,
     report_interval_ms=1,
@@ -96,7 +71,7 @@ class Scheme:
     """A signature scheme: how keys are made from 32 bytes, how signatures are checked."""
 
     name: str
-    key: Callable[[bytes], Signer]
+    key: Callable[[bytes], consensus.Signer]
     verify: Callable[[bytes, bytes, bytes], bool]
 
 
@@ -136,7 +111,7 @@ class _Member:
     slot: int
     index: int
     honest: bool
-    replica: Replica
+    replica: consensus.Replica
     envelopes: dict[bytes, None] = field(default_factory=dict)
     journal: dict[tuple[str, bytes], bytes] = field(default_factory=dict)
     stored: list[bytes] = field(default_factory=list)
@@ -152,7 +127,7 @@ class _Arrival:
     """An event for the replica in `slot`; of a message also where it came from and what it says."""
 
     slot: int
-    event: Event
+    event: consensus.Event
     origin: int = -1
     said: Statement | None = None
 
@@ -184,11 +159,11 @@ class TwinsWorld:
         self._events = 0
         self._trace: list[str] | None = [] if traced else None
 
-    def _member(self, slot: int, genesis: Genesis, timing: Timing) -> _Member:
+    def _member(self, slot: int, genesis: consensus.Genesis, timing: consensus.Timing) -> _Member:
         index = self.shape.index_of(slot)
         envelopes: dict[bytes, None] = {}
         identity = self._keys[index]
-        replica = Replica(genesis, identity, envelopes.__contains__, timing)
+        replica = consensus.Replica(genesis, identity, envelopes.__contains__, timing)
         return _Member(slot, index, index >= self.shape.twinned, replica, envelopes)
 
     def _leader(self, round_: int) -> int:
@@ -245,14 +220,14 @@ class TwinsWorld:
         fresh = tuple(name for name in names if name not in held)
         if fresh:
             held.update(dict.fromkeys(fresh))
-            self._queue.append(_Arrival(slot, EnvelopesSeen(fresh)))
+            self._queue.append(_Arrival(slot, consensus.EnvelopesSeen(fresh)))
 
     def _distinguish(self, member: _Member) -> None:
         """Let a twin see what the other one of its pair does not."""
         if not member.honest:
             member.seen += 1
             seen = b"%d/%d" % (member.slot, member.seen)
-            self._queue.append(_Arrival(member.slot, Observed(seen)))
+            self._queue.append(_Arrival(member.slot, consensus.Observed(seen)))
 
     def _advance(self) -> None:
         """Deliver votes that waited; else jump to the next moment at which a replica acts."""
@@ -266,7 +241,7 @@ class TwinsWorld:
         self.now_ms = max(self.now_ms, min(wakes))
         for member, wake in zip(self._members, wakes, strict=True):
             if wake <= self.now_ms:
-                self._queue.append(_Arrival(member.slot, Tick()))
+                self._queue.append(_Arrival(member.slot, consensus.Tick()))
 
     def _handle(self, arrival: _Arrival) -> None:
         self._events += 1
@@ -277,10 +252,10 @@ class TwinsWorld:
             self._note(member, arrival)
         try:
             effects = member.replica.handle(arrival.event, self.now_ms)
-        except SENDERS_FAULTS as fault:
+        except consensus.SENDERS_FAULTS as fault:
             if self._trace is not None:
                 self._say(f"  {member.slot} refuses it: {fault}")
-            effects = member.replica.handle(Tick(), self.now_ms)
+            effects = member.replica.handle(consensus.Tick(), self.now_ms)
         except LocalFault as fault:
             self._checks.fail("contradiction", member.slot, fault.sentence)
             return
@@ -288,23 +263,23 @@ class TwinsWorld:
 
     # Effects
 
-    def _carry_out(self, member: _Member, effects: list[Effect], origin: int) -> None:
-        commits: list[Finalized] = []
+    def _carry_out(self, member: _Member, effects: list[consensus.Effect], origin: int) -> None:
+        commits: list[consensus.Finalized] = []
         for effect in effects:
             match effect:
-                case Broadcast(kind, payload):
+                case consensus.Broadcast(kind, payload):
                     self._broadcast(member, kind, payload)
-                case Persist(entries):
+                case consensus.Persist(entries):
                     for entry in entries:
-                        if entry.kind in ONCE_KINDS:
+                        if entry.kind in consensus.ONCE_KINDS:
                             self._keep(member, entry.kind, entry.key, entry.value)
-                case Finalized():
+                case consensus.Finalized():
                     commits.append(effect)
-                case FetchChain(peer, _):
+                case consensus.FetchChain(peer, _):
                     self._fetch_chain(member, origin if origin >= 0 else peer)
-                case FetchEnvelopes(names, reporters):
+                case consensus.FetchEnvelopes(names, reporters):
                     self._fetch_envelopes(member, names, reporters)
-                case Send(to, kind, payload):
+                case consensus.Send(to, kind, payload):
                     self._send(member, to, kind, payload)
                 case _:
                     pass  # reached checkpoints, ended watches: nobody here waits for them
@@ -318,16 +293,16 @@ class TwinsWorld:
         if kind == "proposal":
             self._proposals[value] = int.from_bytes(key[8:], "big")
 
-    def _broadcast(self, member: _Member, kind: Kind, payload: bytes) -> None:
-        if kind == Kind.LINK and not self.case.envelopes:
+    def _broadcast(self, member: _Member, kind: consensus.Kind, payload: bytes) -> None:
+        if kind == consensus.Kind.LINK and not self.case.envelopes:
             return
         said = read(kind, payload, member.index, self._proposals)
-        if kind == Kind.PROPOSAL:
+        if kind == consensus.Kind.PROPOSAL:
             self._distinguish(member)
         targets = self._targets(member, kind, said)
         if said is not None:
             self._checks.sent(member.slot, said)
-        event = Received(int(kind), payload, member.index)
+        event = consensus.Received(int(kind), payload, member.index)
         own = member.slot
         arrivals = [_Arrival(slot, event, own, said) for slot in targets if slot != own]
         if said is not None and self._is_late(said):
@@ -337,17 +312,19 @@ class TwinsWorld:
 
     def _is_late(self, said: Statement) -> bool:
         """Whether votes of this round wait until somebody gives the round up."""
-        if said.kind != Kind.VOTE or said.round > self.case.rounds:
+        if said.kind != consensus.Kind.VOTE or said.round > self.case.rounds:
             return False
         return self.script[said.round - 1].votes == Votes.NEXT_LEADER_LATE
 
-    def _send(self, member: _Member, to: int, kind: Kind, payload: bytes) -> None:
-        event = Received(int(kind), payload, member.index)
+    def _send(self, member: _Member, to: int, kind: consensus.Kind, payload: bytes) -> None:
+        event = consensus.Received(int(kind), payload, member.index)
         for slot in self._reached(member):
             if slot != member.slot and self._members[slot].index == to:
                 self._queue.append(_Arrival(slot, event, member.slot))
 
-    def _targets(self, member: _Member, kind: Kind, said: Statement | None) -> tuple[int, ...]:
+    def _targets(
+        self, member: _Member, kind: consensus.Kind, said: Statement | None
+    ) -> tuple[int, ...]:
         """The slots that hear a broadcast."""
         if said is None:
             return self._reached(member)
@@ -357,13 +334,13 @@ class TwinsWorld:
             if not self._healed:
                 self._heal()
             return self._everybody
-        if kind == Kind.TIMEOUT:
+        if kind == consensus.Kind.TIMEOUT:
             self._given_up = max(self._given_up, said.round)
             if member.timed_out == said.round:
                 return self._everybody
             member.timed_out = said.round
         reached = self._reach[said.round - 1][member.slot]
-        if kind == Kind.VOTE and self.script[said.round - 1].votes != Votes.ALL:
+        if kind == consensus.Kind.VOTE and self.script[said.round - 1].votes != Votes.ALL:
             leader = self._leader(said.round + 1)
             return tuple(slot for slot in reached if self._members[slot].index == leader)
         return reached
@@ -383,7 +360,7 @@ class TwinsWorld:
             self._give(member.slot, tuple(self._submitted))
             for other in self._members:
                 if other.index != member.index:
-                    self._queue.append(_Arrival(member.slot, LinkUp(other.index)))
+                    self._queue.append(_Arrival(member.slot, consensus.LinkUp(other.index)))
 
     def _fetch_chain(self, member: _Member, origin: int) -> None:
         """Ask the replica whose message showed that blocks are missing."""
@@ -391,7 +368,7 @@ class TwinsWorld:
         tail, high_qc = peer.replica.tail(len(peer.stored))
         above = len(member.stored)
         blocks = tuple(peer.stored[above:] + tail)
-        self._queue.append(_Arrival(member.slot, ChainArrived(blocks, high_qc), origin))
+        self._queue.append(_Arrival(member.slot, consensus.ChainArrived(blocks, high_qc), origin))
 
     def _fetch_envelopes(
         self, member: _Member, names: tuple[bytes, ...], reporters: tuple[int, ...]
@@ -401,7 +378,7 @@ class TwinsWorld:
             if self._members[slot].index in reporters:
                 self._give(member.slot, tuple(name for name in names if name in held))
 
-    def _commit(self, member: _Member, commits: list[Finalized]) -> None:
+    def _commit(self, member: _Member, commits: list[consensus.Finalized]) -> None:
         for commit in commits:
             block = commit.block
             member.stored.append(block.wire)
@@ -409,7 +386,9 @@ class TwinsWorld:
             member.sequenced += len(commit.batch)
             if self.case.envelopes:
                 root = digest("outcry/twins-root/1", NETWORK, block.cid)
-                self._queue.append(_Arrival(member.slot, Executed(block.height, root, True)))
+                self._queue.append(
+                    _Arrival(member.slot, consensus.Executed(block.height, root, True))
+                )
         if self._trace is not None:
             ends = f"{commits[0].block.height} to {commits[-1].block.height}"
             self._say(f"  {member.slot} commits heights {ends}")
@@ -424,9 +403,9 @@ class TwinsWorld:
 
     def _note(self, member: _Member, arrival: _Arrival) -> None:
         what = type(arrival.event).__name__
-        if isinstance(arrival.event, Received):
+        if isinstance(arrival.event, consensus.Received):
             about = "" if arrival.said is None else f" of round {arrival.said.round}"
-            what = f"{Kind(arrival.event.kind).name}{about} from {arrival.origin}"
+            what = f"{consensus.Kind(arrival.event.kind).name}{about} from {arrival.origin}"
         round_ = member.replica.statistics().round
         self._say(f"{self.now_ms - START_MS:>7} ms  {member.slot} (round {round_}): {what}")
 
@@ -451,12 +430,12 @@ def _reach(move: Move, slots: int) -> list[tuple[int, ...]]:
 
 def _genesis(
     shape: Shape, scheme: Scheme, schedule: Callable[[int], int]
-) -> tuple[list[Signer], Genesis]:
+) -> tuple[list[consensus.Signer], consensus.Genesis]:
     keys = _keys(shape.validators, scheme)
-    members = [Validator(key.public, 1) for key in keys]
-    committee = Committee(NETWORK, 1, members, verify=scheme.verify, schedule=schedule)
-    return keys, Genesis(GENESIS_CID, START_MS, committee)
+    members = [consensus.Validator(key.public, 1) for key in keys]
+    committee = consensus.Committee(NETWORK, 1, members, verify=scheme.verify, schedule=schedule)
+    return keys, consensus.Genesis(GENESIS_CID, START_MS, committee)
 
 
-def _keys(count: int, scheme: Scheme) -> list[Signer]:
+def _keys(count: int, scheme: Scheme) -> list[consensus.Signer]:
     return [scheme.key(bytes([number + 1]) * 32) for number in range(count)]

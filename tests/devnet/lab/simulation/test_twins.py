@@ -14,14 +14,7 @@ from outcry.consensus.replica.collectors import ProposalCollector, TimeoutCollec
 from outcry.consensus.replica.safety import Safety
 from outcry.consensus.replica.tree import BlockTree
 from outcry.devnet.faults import NoSuchScenario, TwinsFailed, TwinsFileUnreadable
-from outcry.devnet.lab.simulation.twins.search import (
-    Plan,
-    describe,
-    guarded,
-    load_failure,
-    sweep,
-    write_failure,
-)
+from outcry.devnet.lab.simulation.twins import search
 from outcry.devnet.lab.simulation.twins.twins_space import Move, Shape, Space, Votes
 from outcry.devnet.lab.simulation.twins.twins_world import Case, play
 from tests.devnet.lab.simulation.time_to_search import turns
@@ -121,11 +114,11 @@ def test_there_is_nothing_outside_the_space():
     with pytest.raises(IndexError):
         Space(4, 2).script(Space(4, 2).size)
     with pytest.raises(NoSuchScenario):
-        describe(Case(4, 2, 10**9))
+        search.describe(Case(4, 2, 10**9))
     with pytest.raises(NoSuchScenario):
-        sweep(Plan(4, 1, scenarios=1_000, seed=None))
+        search.sweep(search.Plan(4, 1, scenarios=1_000, seed=None))
     with pytest.raises(NoSuchScenario):
-        sweep(Plan(3))
+        search.sweep(search.Plan(3))
 
 
 # Playing
@@ -140,20 +133,20 @@ def test_without_faults_every_round_is_decided():
 
 @pytest.mark.long
 def test_a_case_is_its_own_replay():
-    for case in Plan(4, scenarios=20, seed=11).cases():
+    for case in search.Plan(4, scenarios=20, seed=11).cases():
         assert play(case, traced=True) == play(case, traced=True)
 
 
 @pytest.mark.long
 def test_twins_contradict_themselves_and_are_convicted():
-    outcomes = [play(case) for case in Plan(4, scenarios=60, seed=2).cases()]
+    outcomes = [play(case) for case in search.Plan(4, scenarios=60, seed=2).cases()]
     convicted = sum(any(outcome.evidence[1:4]) for outcome in outcomes)
     assert convicted > 10, "scenarios in which nobody lies test little"
 
 
 @pytest.mark.long
 def test_envelopes_are_ordered_alike_by_all_honest_replicas():
-    for case in Plan(4, scenarios=10, seed=4, envelopes_every=1).cases():
+    for case in search.Plan(4, scenarios=10, seed=4, envelopes_every=1).cases():
         outcome = play(case)
         assert outcome.violations == ()
         for history in outcome.history[1:4]:
@@ -162,7 +155,7 @@ def test_envelopes_are_ordered_alike_by_all_honest_replicas():
 
 @pytest.mark.long
 def test_no_scenario_with_faults_in_two_rounds_breaks_a_promise():
-    report = sweep(Plan(4, 6, scenarios=200, seed=None))
+    report = search.sweep(search.Plan(4, 6, scenarios=200, seed=None))
     assert report.violations == ()
 
 
@@ -170,8 +163,8 @@ def test_no_scenario_with_faults_in_two_rounds_breaks_a_promise():
 @pytest.mark.parametrize("validators", [4, 5, 7])
 def test_no_scenario_that_there_is_time_for_breaks_a_promise(validators):
     for turn in turns():
-        plan = Plan(validators, scenarios=LONG_BATCH, seed=2, start=turn * LONG_BATCH)
-        report = sweep(plan)
+        plan = search.Plan(validators, scenarios=LONG_BATCH, seed=2, start=turn * LONG_BATCH)
+        report = search.sweep(plan)
         assert (report.violations, report.scenarios) == ((), LONG_BATCH)
         assert report.with_envelopes == (plan.start + LONG_BATCH) // 16 - plan.start // 16
 
@@ -241,7 +234,7 @@ def look_at_no_second_proposal(monkeypatch):
 
 def first_caught(plan):
     for case in plan.cases():
-        outcome = guarded(case)
+        outcome = search.guarded(case)
         if outcome.violations:
             return outcome
     return None
@@ -281,7 +274,7 @@ def hear_no_certificate_from_those_who_give_up(monkeypatch):
 def test_a_broken_replica_is_caught(monkeypatch, broken, validators, checks):
     broken(monkeypatch)
     assert play(Case(validators, 6, 0)).violations == (), "nothing shows without faults"
-    outcome = first_caught(Plan(validators, 6, scenarios=300, seed=1))
+    outcome = first_caught(search.Plan(validators, 6, scenarios=300, seed=1))
     assert outcome is not None
     assert outcome.violations[0].check in checks
     monkeypatch.undo()
@@ -312,9 +305,9 @@ def test_a_script_written_by_hand_has_an_index_and_passes():
 
 def test_a_failure_becomes_a_file_that_replays_it(monkeypatch, tmp_path):
     commit_by_parents_alone(monkeypatch)
-    case = first_caught(Plan(4, 6, scenarios=50, seed=1)).case
-    path = write_failure(tmp_path / "failures", case)
-    kept = load_failure(path)
+    case = first_caught(search.Plan(4, 6, scenarios=50, seed=1)).case
+    path = search.write_failure(tmp_path / "failures", case)
+    kept = search.load_failure(path)
     assert kept.case == case
     assert len(kept.script) == 6
     assert kept.trace
@@ -328,7 +321,7 @@ def test_what_is_no_failure_is_refused(tmp_path):
     path.write_text('{"case": 1}')
     for wrong in (path, tmp_path / "missing.json"):
         with pytest.raises(TwinsFileUnreadable):
-            load_failure(wrong)
+            search.load_failure(wrong)
 
 
 def test_a_crash_of_a_replica_is_a_violation(monkeypatch):
@@ -336,7 +329,7 @@ def test_a_crash_of_a_replica_is_a_violation(monkeypatch):
         raise KeyError("lost")
 
     monkeypatch.setattr(Safety, "may_vote", crash)
-    assert guarded(Case(4, 6, 0)).violations[0].check == "crash"
+    assert search.guarded(Case(4, 6, 0)).violations[0].check == "crash"
 
 
 @pytest.mark.long
@@ -358,8 +351,8 @@ def test_the_command_plays_one_scenario_step_by_step():
 
 @pytest.mark.process
 def test_workers_find_what_one_process_finds():
-    plan = Plan(4, scenarios=200, seed=9)
-    one, two = sweep(plan), sweep(plan, workers=2)
+    plan = search.Plan(4, scenarios=200, seed=9)
+    one, two = search.sweep(plan), search.sweep(plan, workers=2)
     assert (one.events, one.commits, one.with_evidence) == (
         two.events,
         two.commits,

@@ -13,15 +13,7 @@ from outcry.features.perpetuals.service.oracle.settings import (
     NOISE_PPM_MAX,
     SOURCES_MAX,
 )
-from outcry.node.config import (
-    API_WORKERS_MAX,
-    CONFIG_BYTES_MAX,
-    EVM_ENDPOINTS_MAX,
-    STRANGERS_MAX,
-    EvmSection,
-    StorageSection,
-    TimingSection,
-)
+from outcry.node import config
 from outcry.node.directory import ADDRESSES_MAX, KEY_CHARS_MIN
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX
 
@@ -34,22 +26,22 @@ def range_of(section: type[msgspec.Struct], name: str) -> tuple[int, int]:
     return number.ge, number.le
 
 
-_least_ms, _most_ms = range_of(TimingSection, "idle_interval_ms")
+_least_ms, _most_ms = range_of(config.TimingSection, "idle_interval_ms")
 assert Timing().patience(1) == 1.5 * Timing().patience(0)
 
 FIGURES = [
-    f"a file of more than {CONFIG_BYTES_MAX // 1_024} KiB",
+    f"a file of more than {config.CONFIG_BYTES_MAX // 1_024} KiB",
     f'`outcry init` writes `"{P2P_DEFAULT}"`',
     f'`outcry init` writes `"{API_DEFAULT}"`',
-    f"Processes, up to {API_WORKERS_MAX}, that check the signatures",
+    f"Processes, up to {config.API_WORKERS_MAX}, that check the signatures",
     f"Processes, up to {WORKERS_MAX}, that check proofs",
     f"Processes, up to {WORKERS_MAX}, that prove liquidations; without it one for each core, up to "
     f"{PROVERS_USUAL_ITEMS_MAX}.",
-    f"Connections, up to {STRANGERS_MAX}, of peers",
-    f"Up to {EVM_ENDPOINTS_MAX} JSON-RPC endpoints",
-    f"Blocks that have to follow, up to {range_of(EvmSection, 'confirmations')[1]:,},",
-    f"blocks from outside, up to {range_of(StorageSection, 'pinned_gb')[1]:,} GB",
-    f"of each account, up to {range_of(StorageSection, 'file_gb_per_account')[1]} GB",
+    f"Connections, up to {config.STRANGERS_MAX}, of peers",
+    f"Up to {config.EVM_ENDPOINTS_MAX} JSON-RPC endpoints",
+    f"Blocks that have to follow, up to {range_of(config.EvmSection, 'confirmations')[1]:,},",
+    f"blocks from outside, up to {range_of(config.StorageSection, 'pinned_gb')[1]:,} GB",
+    f"of each account, up to {range_of(config.StorageSection, 'file_gb_per_account')[1]} GB",
     f"or a list of up to {SOURCES_MAX} sources",
     f"so long ago, up to {LAG_MS_MAX:,} ms",
     f"this bound, up to {NOISE_PPM_MAX:,} millionths",

@@ -23,17 +23,7 @@ from outcry.exchange.orders.places import (
 )
 from outcry.exchange.orders.switches import CANCELLED_PER_BLOCK_ITEMS_MAX, SWITCH_MS_MIN
 from outcry.exchange.orders.triggers import TRIGGERED_ORDERS_PER_BLOCK_MAX
-from outcry.exchange.types.actions import (
-    ACTIONS_ITEMS_MAX,
-    CLIENT_ID_CHARS_MAX,
-    EXITS_ITEMS_MAX,
-    PRICE_TICKS_MAX,
-    RATE_PPM_MAX,
-    SIZE_LOTS_MAX,
-    SLICES_MAX,
-    SPAN_MS_MAX,
-    SWITCH_MS_MAX,
-)
+from outcry.exchange.types import actions
 from outcry.features.perpetuals.rules.desk import ORDERS_PER_MARKET_MAX
 from outcry.node.orders.forecast import WAIT_MS_MAX
 from outcry.primitives.codec import AMOUNT_MAX
@@ -51,17 +41,17 @@ def days(ms: int) -> str:
     return "a day"
 
 
-assert SCALED.max == ACTIONS_ITEMS_MAX
+assert SCALED.max == actions.ACTIONS_ITEMS_MAX
 assert SCALED.default == inspect.signature(Trader.scale).parameters["orders"].default
 
 FIGURES = [
-    f"`trader.batch` sends up to {ACTIONS_ITEMS_MAX} actions",
-    f"of at most {CLIENT_ID_CHARS_MAX} characters",
+    f"`trader.batch` sends up to {actions.ACTIONS_ITEMS_MAX} actions",
+    f"of at most {actions.CLIENT_ID_CHARS_MAX} characters",
     f"more than {FAR_PERCENT}% worse",
     f"at most {OPEN_ORDERS_PER_ACCOUNT_MAX:,} open orders",
     f"{ORDERS_PER_MARKET_MAX} in one perpetual market",
-    f"at most 2^{PRICE_TICKS_MAX.bit_length() - 1} ticks",
-    f"at most 2^{SIZE_LOTS_MAX.bit_length() - 1} lots",
+    f"at most 2^{actions.PRICE_TICKS_MAX.bit_length() - 1} ticks",
+    f"at most 2^{actions.SIZE_LOTS_MAX.bit_length() - 1} lots",
     f"less than 2^{AMOUNT_MAX.bit_length()} units",
     f"would wait for more than {WAIT_MS_MAX // 1_000} seconds",
     f"for {BUSY_S:g} seconds. An accepted order",
@@ -76,17 +66,17 @@ FIGURES = [
     f"{percentage_of_volume.CHILD_ORDERS_PER_BLOCK_MAX} parts of the volume",
     f"{at_market.CHILD_ORDERS_PER_BLOCK_MAX} orders that a band had stopped",
     f"tries {all_or_none.TRIES_PER_BLOCK_MAX} all-or-none orders",
-    f"one or {NUMBERS[EXITS_ITEMS_MAX]} *exits*",
+    f"one or {NUMBERS[actions.EXITS_ITEMS_MAX]} *exits*",
     f"at most {NUMBERS[twaps.CATCH_UP_SLICES_MAX]} even slices at once",
-    f"2 to {SLICES_MAX:,} slices",
+    f"2 to {actions.SLICES_MAX:,} slices",
     f"by default one every {SLICE_S_DEFAULT} seconds",
     f"at least {NUMBERS[SLICE_MS_MIN // 1_000]} second apart",
-    f"the whole takes at most {days(SPAN_MS_MAX)}",
-    f"at most {RATE_PPM_MAX // 10_000}%, of what others have traded",
-    f"It ends after {days(SPAN_MS_MAX)}",
+    f"the whole takes at most {days(actions.SPAN_MS_MAX)}",
+    f"at most {actions.RATE_PPM_MAX // 10_000}%, of what others have traded",
+    f"It ends after {days(actions.SPAN_MS_MAX)}",
     f"with {FOK_MAKERS_MAX} other orders at most",
     f"A block ends at most {ENDS_PER_BLOCK_ITEMS_MAX:,} orders",
-    f"from {SWITCH_MS_MIN // 1_000} seconds to {days(SWITCH_MS_MAX)}",
+    f"from {SWITCH_MS_MIN // 1_000} seconds to {days(actions.SWITCH_MS_MAX)}",
     f"repeats it {NUMBERS[SIGNS_OF_LIFE]} times in that span",
     f"A block cancels about {CANCELLED_PER_BLOCK_ITEMS_MAX:,} orders",
     f"{FENCE_NONCES:,} nonces ahead",

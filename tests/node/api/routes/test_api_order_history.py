@@ -2,16 +2,7 @@
 
 import pytest
 
-from outcry.exchange.types.actions import (
-    Accept,
-    AllOrNone,
-    CancelAll,
-    Conditional,
-    Lifetime,
-    Offer,
-    Trigger,
-    Twap,
-)
+from outcry.exchange.types import actions
 from tests.node.api.api_client import connected
 from tests.node.api.api_world import MARKET, Trader, buy, sell
 from tests.node.api.routes.test_api_orders import done, trading
@@ -29,7 +20,7 @@ async def world(tmp_path):
 
 
 def stop(price, size=2, **order):
-    return Conditional(sell(90, size, **order), Trigger.FALLS, price, 0, "")
+    return actions.Conditional(sell(90, size, **order), actions.Trigger.FALLS, price, 0, "")
 
 
 async def history(world, number=1):
@@ -40,7 +31,7 @@ async def history(world, number=1):
 async def test_a_stop_that_was_cancelled_stays(world):
     await world.do(world.alice, stop(95, client_id="stop"))
     assert await history(world) == []
-    await world.do(world.alice, CancelAll(None))
+    await world.do(world.alice, actions.CancelAll(None))
     (ended,) = await history(world)
     assert (ended.kind, ended.status, ended.client_id) == ("conditional", "cancelled", "stop")
     assert (ended.trigger, ended.size, ended.traded) == (95, 2, 0)
@@ -49,7 +40,7 @@ async def test_a_stop_that_was_cancelled_stays(world):
 
 async def test_a_stop_that_was_triggered_says_what_came_of_it(world):
     await world.do(world.alice, stop(100, 4))
-    await world.do(world.alice, sell(100, 3, lifetime=Lifetime.IOC))
+    await world.do(world.alice, sell(100, 3, lifetime=actions.Lifetime.IOC))
     placed, _, waited = await history(world)
     assert (waited.kind, waited.status, waited.filled) == ("conditional", "triggered", 4)
     assert (placed.kind, placed.status, placed.placed_for) == ("", "filled", waited.order)
@@ -59,8 +50,10 @@ async def test_a_stop_that_was_triggered_says_what_came_of_it(world):
 
 
 async def test_what_rests_after_a_trigger_adds_to_it_in_later_blocks(world):
-    await world.do(world.alice, Conditional(sell(100, 4), Trigger.FALLS, 100, 0, ""))
-    await world.do(world.alice, sell(100, 3, lifetime=Lifetime.IOC))
+    await world.do(
+        world.alice, actions.Conditional(sell(100, 4), actions.Trigger.FALLS, 100, 0, "")
+    )
+    await world.do(world.alice, sell(100, 3, lifetime=actions.Lifetime.IOC))
     await world.do(world.bob, buy(100, 1))
     placed, _, waited = await history(world)
     assert (placed.status, placed.filled, waited.filled, waited.traded) == ("open", 3, 3, 3)
@@ -68,7 +61,7 @@ async def test_what_rests_after_a_trigger_adds_to_it_in_later_blocks(world):
 
 async def test_one_that_was_refused_when_its_turn_came_is_there_once_with_the_reason(world):
     await world.do(world.alice, stop(100, 10**9))
-    await world.do(world.alice, sell(100, 3, lifetime=Lifetime.IOC))
+    await world.do(world.alice, sell(100, 3, lifetime=actions.Lifetime.IOC))
     _, refused = await history(world)
     assert (refused.kind, refused.status, refused.code) == ("conditional", "refused", "E105")
 
@@ -88,8 +81,8 @@ async def test_exits_that_were_not_needed_stay(world):
 
 
 async def test_a_parent_has_what_its_children_traded(world):
-    order = sell(98, 9, lifetime=Lifetime.IOC)
-    await world.do(world.alice, Twap(order, 3, 2_000))
+    order = sell(98, 9, lifetime=actions.Lifetime.IOC)
+    await world.do(world.alice, actions.Twap(order, 3, 2_000))
     for _ in range(5):
         await world.block()
     *children, parent = await history(world)
@@ -101,18 +94,18 @@ async def test_a_parent_has_what_its_children_traded(world):
 
 
 async def test_a_parent_that_was_cancelled_stays(world):
-    await world.do(world.alice, AllOrNone(sell(100, 99, lifetime=Lifetime.FOK)))
-    await world.do(world.alice, CancelAll(None))
+    await world.do(world.alice, actions.AllOrNone(sell(100, 99, lifetime=actions.Lifetime.FOK)))
+    await world.do(world.alice, actions.CancelAll(None))
     (parent,) = await history(world)
     assert (parent.kind, parent.status, parent.filled) == ("all-or-none", "cancelled", 0)
 
 
 async def test_an_offer_has_what_others_took_of_it(world):
-    await world.do(world.alice, Offer(sell(120, 5), world.bob.address, 0))
+    await world.do(world.alice, actions.Offer(sell(120, 5), world.bob.address, 0))
     async with trading(world) as trader:
         (offer,) = await trader.account_offers(trader.address)
-    await world.do(world.bob, Accept(0, offer.offer, 2))
-    await world.do(world.alice, CancelAll(None))
+    await world.do(world.bob, actions.Accept(0, offer.offer, 2))
+    await world.do(world.alice, actions.CancelAll(None))
     (ended,) = await history(world)
     assert (ended.kind, ended.status, ended.filled) == ("offer", "cancelled", 2)
     assert ended.quote_volume == 2 * 120 * 100
@@ -131,14 +124,16 @@ async def test_an_order_that_would_have_met_ones_own_is_said_and_kept(world):
 
 
 async def test_older_programs_see_the_orders_that_they_saw(world):
-    await world.do(world.alice, stop(95), AllOrNone(sell(100, 99, lifetime=Lifetime.FOK)))
-    await world.do(world.alice, CancelAll(None))
+    await world.do(
+        world.alice, stop(95), actions.AllOrNone(sell(100, 99, lifetime=actions.Lifetime.FOK))
+    )
+    await world.do(world.alice, actions.CancelAll(None))
     async with trading(world) as trader:
         assert await trader.orders(closed=True) == []
 
 
 async def test_the_mean_price_is_that_of_all_trades(world):
-    await world.do(world.alice, sell(98, 10, lifetime=Lifetime.IOC))
+    await world.do(world.alice, sell(98, 10, lifetime=actions.Lifetime.IOC))
     async with trading(world) as trader:
         (order,) = await trader.order_history()
         grid = trader.grid(MARKET)
