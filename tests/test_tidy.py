@@ -9,18 +9,24 @@ import re
 import subprocess
 import tomllib
 import warnings
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
+from typing import get_args
 
 import pytest
+
+from outcry import features
 
 pytestmark = pytest.mark.lint
 
 ROOT = Path(__file__).resolve().parent.parent
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 PACKAGES = [*PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
+PARTS = get_args(features.Part)
+FOLDER_FILES_MAX = 30
 FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 WHOLE = {  # state machines, which read best in one piece
@@ -282,6 +288,11 @@ def test_the_project_keeps(reading: Reading, rule: Rule, paths: list[Path]) -> N
     assert not found, "\n" + "\n".join(found)
 
 
+def test_no_folder_has_too_many_files() -> None:
+    counts = Counter(str(path.parent) for path in FILES)
+    assert {folder: count for folder, count in counts.items() if count > FOLDER_FILES_MAX} == {}
+
+
 # ---- and each can fail ------------------------------------------------------------------------
 
 BAD: list[tuple[Rule, str, str]] = [
@@ -373,6 +384,7 @@ def unused_modules(mentions: dict[Path, set[str]], entries: set[str]) -> list[st
 
 def test_no_module_is_dead(reading: Reading) -> None:
     entries = {entry.partition(":")[0] for entry in PROJECT["project"]["scripts"].values()}
+    entries |= {f"outcry.features.{name}.{part}" for name in features.NAMES for part in PARTS}
     assert not unused_modules(reading.mentioned, entries)
 
 

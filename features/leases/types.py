@@ -142,4 +142,3 @@ FILE_LEASES = Query(
     LeasesOfFile,
     FileQuery,
 )
-QUERIES = [LEASES, FILE_LEASES]

@@ -76,4 +76,3 @@ class AccountsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 NAMES = Query("/v1/names", "The names of the owners of accounts", Names, AccountsQuery)
 NAME = Query("/v1/names/{name}", "The owner with this name", NameView, NameQuery)
-QUERIES = [NAMES, NAME]

@@ -92,4 +92,3 @@ class CloseRoom(Action, tag=47):
 
 
 ROOMS = Query("/v1/rooms", "The rooms of the chat", Rooms)
-QUERIES = [ROOMS]

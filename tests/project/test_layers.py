@@ -1,5 +1,6 @@
 """Packages import only downwards; the contract is also shown to refuse what it forbids."""
 
+import re
 import subprocess
 import sys
 import tomllib
@@ -10,6 +11,7 @@ import pytest
 from importlinter.cli import lint_imports
 
 from outcry import features
+from tests.test_tidy import PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -83,3 +85,21 @@ def test_an_import_from_a_higher_layer_is_refused(tmp_path: Path, package: str, 
     run = lint_skeleton(tmp_path, {package: line + "\n"})
     assert run.returncode == 1, run.stdout + run.stderr
     assert "BROKEN" in run.stdout
+
+
+def test_the_core_imports_no_further_feature() -> None:
+    """Protocol versions have to list the features, and devnets run scenarios with them."""
+    found = []
+    for path in PRODUCT:
+        if not str(path).startswith(("features/", "devnet/", "exchange/protocol/")):
+            source = (ROOT / path).read_text()
+            names = re.findall(r"^ *(?:from|import) outcry\.features\.(\w+)", source, re.M)
+            if names:
+                found.append(" ".join([str(path), *sorted(set(names))]))
+    known = Path(__file__).with_name("core_imports.txt").read_text().splitlines()[1:]
+    assert sorted(found) == known
+
+
+def test_the_list_of_features_has_every_folder() -> None:
+    folders = {path.parent.name for path in ROOT.glob("features/*/__init__.py")}
+    assert sorted(features.NAMES) == sorted(folders)

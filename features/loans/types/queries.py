@@ -32,4 +32,3 @@ ROUNDS = Query(
     "/v1/loans/rounds", "Liquidation rounds with their sums, newest first", RoundsView, RoundsQuery
 )
 BIDS = Query("/v1/loans/bids", "The bids for seized pledges", BidsView, BidsQuery)
-QUERIES = [LOANS, ROUNDS, BIDS]

@@ -96,14 +96,3 @@ PREVIEW = Query(
     responses.PreviewView,
     PreviewQuery,
 )
-QUERIES = [
-    PERPETUALS,
-    PERPETUAL,
-    INSTALMENTS,
-    LIQUIDATIONS,
-    INSURANCE,
-    ORACLE,
-    MARGINS,
-    MARGIN_ENTRIES,
-    PREVIEW,
-]

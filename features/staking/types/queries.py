@@ -72,4 +72,3 @@ RESOLUTIONS = Query(
     "The votes of operators, and the network that succeeds this one",
     ResolutionsView,
 )
-QUERIES = [VALIDATORS, VALIDATOR, SCORE, SEALING, EVIDENCE, RESOLUTIONS]

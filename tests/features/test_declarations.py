@@ -1,0 +1,53 @@
+"""What follows from a feature's declarations."""
+
+import pytest
+
+from outcry import features
+from outcry.answers.queries import Query
+from outcry.exchange.feature import Feature
+from outcry.exchange.protocol import FEATURE_OF
+from outcry.exchange.types.events import AccountEvent, Event
+from outcry.features.staking.types import queries
+from outcry.node.api.application import ROUTES
+
+
+def test_every_query_has_its_route():
+    modules = [module for name in features.NAMES for module in features.type_modules(name)]
+    declared = {one for module in modules for one in vars(module).values() if type(one) is Query}
+    served = {(one.path, one.answer, one.parameters) for one in ROUTES if one.method == "GET"}
+    assert len(declared) > 20
+    assert {(one.path, one.response, one.parameters) for one in declared} <= served
+
+
+def test_a_parameter_of_the_path_stays_one_segment():
+    found = queries.SCORE.request({"who": "../a b?", "epoch": 3})
+    assert found == ("/v1/validators/..%2Fa%20b%3F/score", {"epoch": 3})
+
+
+@pytest.mark.parametrize(("given", "word"), [({}, "who"), ({"who": "v0", "era": 3}, "era")])
+def test_a_missing_or_unknown_parameter_is_named(given, word):
+    with pytest.raises(TypeError, match=word):
+        queries.SCORE.request(given)
+
+
+def test_each_optional_feature_refuses_with_its_released_code():
+    """Blocks of released versions bind these codes."""
+    optional = {
+        one for one in FEATURE_OF.values() if one.is_in.__func__ is not Feature.is_in.__func__
+    }
+    assert {one.__name__: type(one.refusal()).__name__ for one in optional} == {
+        "Leases": "NoStaking",
+        "Listings": "NoStaking",
+        "Loans": "NoLoans",
+        "Notes": "PoolClosed",
+        "Perpetuals": "NotPerpetual",
+        "Resolutions": "NoStaking",
+        "ResumeVotes": "NoStaking",
+        "Staking": "NoStaking",
+    }
+
+
+def test_no_two_events_share_a_tag():
+    kinds = [*Event.__subclasses__(), *AccountEvent.kinds().values()]
+    tags = [kind.__struct_config__.tag for kind in kinds if kind.__module__.startswith("outcry.")]
+    assert len(set(tags)) == len(tags)
