@@ -13,7 +13,7 @@ import msgspec
 from outcry.consensus import Block
 from outcry.exchange import BlockInput, BlockResult, Exchange, Rollup
 from outcry.exchange.types.events import Withdrawn
-from outcry.node.api.channels import make_channels
+from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
 from outcry.node.execution.batch import Batch

@@ -108,7 +108,7 @@ MISTAKES = [  # the topic of the histories, the mistake, and the beginning of it
     ("money", changed(Rollups, "_leaf", publishes_for_nobody), "rollup"),
     ("orders", changed(Expiries, "restore", lambda *_: None), "twin"),
     ("orders", changed(recording, "_trade", fails), "recorder"),
-    ("orders", changed(account_events, "tell", fails), "streams"),
+    ("orders", changed(account_events, "notify", fails), "streams"),
 ]
 
 

@@ -21,7 +21,7 @@ def test_the_command_stops_after_its_blocks_and_writes_its_report(tmp_path, caps
 
 
 def test_a_finding_is_one_line_with_the_command_that_replays_it(monkeypatch, capsys):
-    monkeypatch.setattr(account_events, "tell", lambda *_: 1 / 0)
+    monkeypatch.setattr(account_events, "notify", lambda *_: 1 / 0)
     assert main(["--seeds", "3:5"]) == 1
     _, line, _ = capsys.readouterr().out.splitlines()
     assert main(line.partition("#")[0].split()[3:]) == 1

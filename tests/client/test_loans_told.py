@@ -6,7 +6,7 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from outcry.client import NodeMisbehaved
+from outcry.client import NodeMisbehaved, Viewer
 from outcry.features.loans.client import viewer as _loans
 from outcry.features.loans.service import routes
 from outcry.features.loans.types import responses
@@ -30,7 +30,7 @@ def told(monkeypatch):
         async def get(_path, shape, **_):
             return msgspec.json.decode(msgspec.json.encode(view), type=shape)
 
-        viewer = _loans.Loans()
+        viewer = Viewer.__new__(Viewer)  # without a genesis
         viewer.genesis, viewer._nodes = None, SimpleNamespace(get=get, endpoints=["node"])
         return viewer
 
@@ -74,7 +74,7 @@ async def test_all_bids_are_read_page_by_page(monkeypatch):
         call = SimpleNamespace(node=world, parameters=BidsQuery(**query))
         return await routes.list_bids(call)
 
-    viewer = _loans.Loans()
+    viewer = Viewer.__new__(Viewer)  # without a genesis
     viewer.genesis = SimpleNamespace(exchange=world.exchange.genesis)
     viewer._nodes = SimpleNamespace(get=get)
     assert [bid.discount_ppm // 10_000 for bid in await viewer.loan_bids()] == [1, 2, 3, 4, 5]

@@ -4,10 +4,10 @@ import pytest
 
 from outcry.exchange.envelope import envelope_id, seal_envelope
 from outcry.exchange.money.void_bonds import VoidBonds
-from outcry.exchange.types import actions
 from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.network import group_of
 from outcry.exchange.types.receipt import Receipt
+from outcry.features.staking.types import actions as staking_actions
 from outcry.features.staking.types.actions import Join
 from outcry.node.faults import ReceiptMissing
 from outcry.node.keys import create_keys
@@ -37,13 +37,13 @@ async def world(tmp_path):
 def proofs(monkeypatch):
     """Every look at the proofs of a registration, which takes as long as forty signatures."""
     seen = []
-    check = actions.check_keys
+    check = staking_actions.check_keys
 
     def counted(*arguments):
         seen.append(arguments)
         check(*arguments)
 
-    monkeypatch.setattr(actions, "check_keys", counted)
+    monkeypatch.setattr(staking_actions, "check_keys", counted)
     return seen
 
 

@@ -136,4 +136,4 @@ def test_a_threshold_is_drawn_where_its_alert_rings():
 def test_the_links_of_the_description_lead_somewhere():
     links = re.findall(r"\]\(([^)#]+)\)", PAGE)
     assert links
-    assert [link for link in links if not (FOLDER.parent / link).exists()] == []
+    assert [link for link in links if not (FOLDER / link).exists()] == []

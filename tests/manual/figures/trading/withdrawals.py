@@ -1,7 +1,7 @@
 """Limits and defaults in docs/trading/withdrawals.md."""
 
-from outcry.cli import main
 from outcry.cli.exits.commands import CLAIMS_ITEMS_MAX
+from outcry.cli.registry import all_commands
 from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.evm.pending import KEPT_MS
@@ -16,7 +16,7 @@ from outcry.settlement.pool import GRACE_S
 
 _HOURS = {6: "six"}
 assert SILENCE_S == DEADLINE_S == 86_400
-_INSISTING = [f"`{name}`" for name in sorted(main._THROUGH_VAULT)]
+_INSISTING = [f"`{name}`" for name, one in sorted(all_commands().items()) if one.through_vault]
 
 FIGURES = [
     f"{DUST_VOID_BONDS} times its `void_bond`",
