@@ -1,4 +1,4 @@
-"""What can be said of a transaction's bytes without the exchange's state.
+"""Stateless validation of a transaction's bytes.
 
     admitted = admit(wire, domain)                    # or a RemoteFault
     admitted = unsealed(admitted, plain)              # after the validators have opened it

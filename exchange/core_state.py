@@ -17,7 +17,7 @@ from outcry.primitives.sections import Form
 
 
 class TimeRecord(Record):
-    """Where an exchange is: its last block, and the version of the protocol that it lives by."""
+    """The stored head of an exchange: its last block, and the protocol version in force."""
 
     version: Unsigned
     height: Unsigned
@@ -28,7 +28,10 @@ class TimeRecord(Record):
 
 
 class KeptKey(Record):
-    """A `TradingKey`, and its public key. `gaps` are those of the window of nonces, big-endian."""
+    """The stored form of a `TradingKey`, with its public key.
+
+    `gaps` are those of the window of nonces, big-endian.
+    """
 
     public: Bytes32
     subaccount: Unsigned
@@ -42,8 +45,11 @@ class KeptKey(Record):
 
 
 class KeptAccount(Record):
-    """An `Account`. `wallets` have (free, reserved, day) by token, `subaccounts` the indexes of
-    those of a main account, in the order in which they were opened."""
+    """The stored form of an `Account`.
+
+    `wallets` have (free, reserved, day) by token, `subaccounts` the indexes of those of a main
+    account, in the order in which they were opened.
+    """
 
     address: Bytes20
     owner: Unsigned
@@ -81,7 +87,10 @@ class KeptSide(Record):
 
 
 class KeptBook(Record):
-    """A `Book`. `passing` are the numbers of the open orders that its next auction ends."""
+    """The stored form of a `Book`.
+
+    `passing` are the numbers of the open orders that its next auction ends.
+    """
 
     trades: Unsigned
     is_calling: bool

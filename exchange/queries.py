@@ -1,4 +1,4 @@
-"""What can be asked about an exchange between two blocks; no answer changes anything.
+"""Read-only queries of an exchange between two blocks.
 
 exchange.book(0), exchange.account(address), exchange.statistics()
 """

@@ -1,4 +1,4 @@
-"""What the exchange shows to those who ask: copies that later blocks do not change."""
+"""Views of the exchange's state: copies that later blocks do not change."""
 
 from bisect import bisect_left
 from dataclasses import dataclass

@@ -23,8 +23,10 @@ _NO_ASK: Final = (2**62, 0)  # above every price
 
 
 class Clearing(NamedTuple):
-    """`lots` trade at `price`, in ticks. `imbalance` more are wanted there, or offered where it is
-    negative."""
+    """The result of an auction: `lots` trade at `price`, in ticks.
+
+    `imbalance` more are wanted there, or offered where it is negative.
+    """
 
     price: int
     lots: int

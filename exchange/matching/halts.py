@@ -231,7 +231,7 @@ class Halts(Feature):
 
 
 class NoBandsWhenClosed(Feature):
-    """A closed market has no band and no call to follow, and so costs later blocks nothing."""
+    """The rule that a closed market has no band and no call, and so costs later blocks nothing."""
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)

@@ -24,9 +24,9 @@ if TYPE_CHECKING:
 
 
 class Hidden:
-    """What an order does not show: `lots` of those that remain. It shows `visible` at most.
+    """The hidden part of an iceberg order: `lots` of those that remain.
 
-    `taker` is the newest order that it has met.
+    The order shows `visible` at most. `taker` is the newest order that it has met.
     """
 
     __slots__ = ("lots", "taker", "visible")
@@ -83,7 +83,7 @@ def leave(order: Order, hidden: Hidden) -> None:
 
 
 def shrink(order: Order, hidden: Hidden, lots: int) -> None:
-    """Likewise for `lots` that an order has less; what it hides goes first."""
+    """Correct the level after an order was reduced by `lots`; its hidden lots go first."""
     less = min(lots, hidden.lots)
     hidden.lots -= less
     order.level.quantity += less

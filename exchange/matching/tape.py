@@ -1,4 +1,4 @@
-"""What happens in a block, in order, and who hears of it before the block is over.
+"""The ordered events of the current block, which features can read before the block is over.
 
 tape.emit(event)
 for event in tape.take_stirred(): ...       # what concerns those who wait for prices

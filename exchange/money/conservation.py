@@ -1,4 +1,4 @@
-"""What came into the exchange less what went out is what it holds: nobody makes money, or loses it.
+"""The conservation check: the exchange holds exactly what came in less what went out.
 
 books = Conservation(context)
 books.check(counting)         # after each block
@@ -21,7 +21,7 @@ Count = Callable[[list[int]], None]
 
 
 class Conservation:
-    """The money of all accounts."""
+    """Checks that the money of all accounts is conserved."""
 
     def __init__(self, context: ExchangeContext) -> None:
         self._context = context

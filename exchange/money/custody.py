@@ -9,7 +9,10 @@ from outcry.exchange.money.accounts import Account
 
 
 class Custodian(Feature, ABC):
-    """What rollup blocks, and owners who want their money, have to ask such a feature."""
+    """The interface of a feature that holds accounts' money outside their wallets.
+
+    Rollup blocks use it, and so do owners' requests for their money.
+    """
 
     @abstractmethod
     def holdings(self, account: Account) -> dict[int, int]:

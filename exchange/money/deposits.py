@@ -12,7 +12,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 
 
 class Deposits(Feature):
-    """What opens accounts and fills them."""
+    """The feature that opens accounts and credits deposits to them."""
 
     def credit(self, deposit: Entry) -> None:
         """Credit a consumed deposit.

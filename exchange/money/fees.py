@@ -41,7 +41,7 @@ Earner = tuple[Account, int, str]  # who gets a part of the fees in which token,
 
 
 class FeesRecord(Record):
-    """Accounts are told by their index, sums by token.
+    """The stored state of `Fees`. Accounts are given by their index, sums by token.
 
     referrers  who brought whom: the owner's address, the referrer
     earned     by account, token and reason: millionths of a unit that are not paid yet

@@ -1,4 +1,4 @@
-"""What came through the vault's inbox: what validators reported, and where two thirds agree.
+"""The vault's inbox: the entries that validators report, and those on which two thirds agree.
 
     inbox.observe(validator, observation)
     for entry in inbox.agreed(): carry_out(entry)
@@ -52,7 +52,10 @@ class ReporterRecord(Record):
 
 
 class InboxRecord(Record):
-    """Entries up to `next_index` are consumed. `has_holders`: whether the set may change."""
+    """The stored state of the `Inbox`.
+
+    Entries up to `next_index` are consumed. `has_holders`: whether the set may change.
+    """
 
     next_index: Unsigned
     accumulator: Bytes32

@@ -1,4 +1,4 @@
-"""Sizes and amounts below their minimum are refused from this feature on, whoever asks.
+"""The feature from which on all sizes and amounts below their minimum are refused.
 
 The wire format cannot carry an order of less than one lot, but orders that the exchange computes
 itself can come out so, and such an order trades the wrong way round. Earlier versions execute it,

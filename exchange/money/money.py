@@ -1,4 +1,4 @@
-"""Where units go: between the free and the reserved ones of an account, and from one to another.
+"""Balance changes: between an account's free and reserved units, and between accounts.
 
     money.check_free(account, token, units)      # or InsufficientFunds, before anything changes
     money.reserve(account, token, units)

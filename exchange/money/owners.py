@@ -1,4 +1,4 @@
-"""What becomes of accounts that are closed, and what owners ask for through the vault.
+"""Closing accounts, and serving the requests that owners make through the vault.
 
     owners.act(ActionContext(account, CloseAccount(), source, position))
     owners.serve(entry)                         # what an owner asked for through the vault
@@ -37,7 +37,9 @@ from outcry.features.staking.types.actions import Leave
 
 
 class Owners(Feature):
-    """Knows all that an account can have: whoever closes one must leave nothing behind.
+    """The feature that closes accounts and serves owners' requests through the vault.
+
+    It knows all that an account can have, because closing one must leave nothing behind.
 
     `revoked` are the keys that closing has revoked in this block: what they have signed may be
     judged already.

@@ -54,8 +54,11 @@ UNSETTLED_ITEMS_MAX = 4  # that the vault may lack, as far as validators say, be
 
 
 class RollupsRecord(Record):
-    """The last rollup block was cut at block time `last_ms`. `changed` are the indexes of accounts
-    that have changed since; what was published of each is with the accounts."""
+    """The stored state of `Rollups`.
+
+    The last rollup block was cut at block time `last_ms`. `changed` are the indexes of accounts
+    that have changed since; what was published of each is with the accounts.
+    """
 
     number: Unsigned
     last_ms: Unsigned | None

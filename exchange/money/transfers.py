@@ -18,7 +18,7 @@ from outcry.exchange.types.subaccounts import subaccount_address
 
 
 class Transfers(Feature):
-    """Between the accounts of one owner, and to those of others."""
+    """The feature that moves money between the accounts of one owner, and to those of others."""
 
     actions = (Transfer, Pay)
 

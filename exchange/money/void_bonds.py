@@ -1,4 +1,4 @@
-"""What it costs to seal something that is no list of actions.
+"""The bond that is forfeited for a sealed envelope that holds no list of actions.
 
 Nobody sees what is in a sealed envelope before it has its place, so all validators have to open it
 together, and what turns out void would otherwise be free to send. It costs the `void_bond_units` of

@@ -40,15 +40,20 @@ _Turns: TypeAlias = list[tuple[Unsigned, list[tuple[Unsigned, Withdrawal]]]]
 
 
 class WithdrawalsRecord(Record):
-    """What waits, by owner, whose turn is next, and with the account that it left; accounts are
-    told by their index."""
+    """The stored state of the `WithdrawalQueue`.
+
+    Withdrawals are by owner, in the order of their turns, each with the account that it left.
+    Accounts are given by their index.
+    """
 
     insisting: _Turns
     waiting: _Turns
 
 
 class WithdrawalQueue(Feature):
-    """What waits: `units` by token, which are not in the `supply` of the exchange any more.
+    """The withdrawals that wait for a rollup block.
+
+    `units` are their sums by token, which are not in the `supply` of the exchange any more.
 
     For `urgent` of them a rollup block is made: what was asked for through the vault, or pays the
     fee of its token.
@@ -104,7 +109,7 @@ class WithdrawalQueue(Feature):
         self._put(self._waiting, request, action)
 
     def insist(self, request: ActionContext) -> None:
-        """Likewise for units that are free, in a queue of its own, however many wait.
+        """Queue a withdrawal of units that are free, in a queue of its own, however many wait.
 
         Effects: `Withdrawn`.
         """

@@ -1,1 +1,1 @@
-"""What orders can do beyond resting in a book: wait, hide, end, and replace each other."""
+"""Order types beyond resting limit orders: orders that wait, hide, expire or replace each other."""

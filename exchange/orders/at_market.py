@@ -25,7 +25,10 @@ CHILD_ORDERS_PER_BLOCK_MAX = 500  # markets in which any wait share them; the ne
 
 
 class AtMarkets:
-    """Those that go on, by market and side in the order in which they came."""
+    """The triggered market orders that go on after a band has stopped them.
+
+    They are by market and side, in the order in which they came.
+    """
 
     def __init__(self, books: Sequence[Book]) -> None:
         self._books = books

@@ -58,7 +58,10 @@ from outcry.primitives.sections import Form
 
 
 class ExitRecord(Record):
-    """An `Exit`. `is_second`: whether what its other has placed is still there to be heard of."""
+    """The stored form of an `Exit`.
+
+    `is_second`: whether what its other has placed is still there to be heard of.
+    """
 
     number: Unsigned
     request: ActionContextRecord

@@ -1,4 +1,4 @@
-"""Cancels first: who wants to leave a market is gone before others act there.
+"""Cancel priority: a market's cancellations run before the other actions of a block.
 
 A market may declare it (`MarketRules.cancels_first`). Then the block's cancellations for it are
 carried out, in their order, before any other action of the block, as far as they name orders that

@@ -30,13 +30,13 @@ ENDS_PER_BLOCK_ITEMS_MAX = 20_000  # markets in which orders are due share them;
 
 
 class ExpiriesRecord(Record):
-    """When which orders end, by market."""
+    """The stored expiry times of orders, by market."""
 
     markets: list[TimetableRecord]
 
 
 class Expiries(Feature):
-    """When which orders of an exchange end."""
+    """The feature that ends orders at their expiry time."""
 
     actions = (PlaceUntil,)
     form = Form("expiries", 1, ExpiriesRecord)

@@ -49,7 +49,7 @@ OFFERS_ENDED_PER_BLOCK_ITEMS_MAX = 5_000  # if the time of more is over, the res
 
 
 class OfferRecord(Record):
-    """A `PrivateOffer`."""
+    """The stored form of a `PrivateOffer`."""
 
     number: Unsigned
     request: ActionContextRecord

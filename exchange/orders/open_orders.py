@@ -1,4 +1,4 @@
-"""What is asked about orders that are there, and what is placed by other rules than its own.
+"""The actions on open orders, and those that place an order under additional rules.
 
 The engine knows orders that are placed, trade and are cancelled. Here is the rest of what concerns
 an order in a book; what waits outside has its own features: `exchange.orders.triggers`,

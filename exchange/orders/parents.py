@@ -81,8 +81,11 @@ Kept: TypeAlias = Twap | Participate | AllOrNone | AtMarket
 
 
 class ParentRecord(Record):
-    """A `Parent`. `share` are what it began with and what it was allowed, of a percentage of
-    volume. Before `exchange.money.minimums` these and `filled` can be negative."""
+    """The stored form of a `Parent`.
+
+    `share` are what it began with and what it was allowed, of a percentage of volume. Before
+    `exchange.money.minimums` these and `filled` can be negative.
+    """
 
     number: Unsigned
     request: ActionContextRecord
@@ -409,7 +412,7 @@ class Parents(Feature):
 
 
 class FollowingOthers(Feature):
-    """What an owner's accounts trade does not count for his orders that follow the volume."""
+    """The rule that an owner's own trades do not count for its percentage-of-volume orders."""
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)

@@ -34,8 +34,10 @@ CHILD_ORDERS_PER_BLOCK_MAX = 500  # markets in which any are due share them; the
 
 @dataclass(slots=True)
 class Share:
-    """What an order takes part in: it came when its market had traded `begin` lots, and was
-    `allowed` so many since."""
+    """The progress of one percentage-of-volume order.
+
+    It came when its market had traded `begin` lots, and was `allowed` so many since.
+    """
 
     rate_ppm: int
     begin: int
@@ -53,8 +55,11 @@ class Share:
 
 
 class ParticipantsRecord(Record):
-    """By market: the lots traded, and at which volume whose turn comes; and when which order
-    ends."""
+    """The stored state of `Participants`.
+
+    By market: the lots traded, and the volume at which each order's turn comes. `ends` has the time
+    at which each order ends.
+    """
 
     volumes: list[int]
     turns: list[TimetableRecord]
@@ -62,7 +67,10 @@ class ParticipantsRecord(Record):
 
 
 class Participants:
-    """What each market has traded, in lots, and at which volume whose turn comes."""
+    """The scheduler of percentage-of-volume orders.
+
+    It has each market's volume in lots, and the volume at which each order's turn comes.
+    """
 
     def __init__(self, markets: int, accounts: Accounts) -> None:
         self.ignores_owners = False

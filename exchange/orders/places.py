@@ -1,4 +1,4 @@
-"""The places outside the books: whatever waits there has one, and nobody can have all of them.
+"""Quotas for orders that wait outside the books: each takes a place, and nobody can have all.
 
     check_room(account, book, 2)      # whether two more may wait
     take_place(book, waiting)

@@ -1,4 +1,4 @@
-"""The dead man's switch: who is not heard of in time has all his orders cancelled.
+"""The dead man's switch: an account that does not renew it in time has all its orders cancelled.
 
     CancelAfter(30_000)         # again and again; 0 switches it off
 
@@ -26,14 +26,14 @@ CANCELLED_PER_BLOCK_ITEMS_MAX = 20_000  # the switch that reaches it ends its wo
 
 
 class SwitchesRecord(Record):
-    """When which account counts as silent, by its index, and the envelope that said so."""
+    """The stored deadlines of dead man's switches by account index, with their envelopes."""
 
     silent: TimetableRecord
     sources: list[tuple[Unsigned, Bytes32]]
 
 
 class Switches(Feature):
-    """When which account counts as silent."""
+    """The dead man's switches of all accounts, each with its deadline."""
 
     actions = (CancelAfter,)
     form = Form("switches", 1, SwitchesRecord)

@@ -1,4 +1,4 @@
-"""What is due when: each order at a time of its own, which may change.
+"""A schedule of orders, each due at a time of its own, which may change.
 
     timetable.put(number, account, due_ms)
     for account, number in timetable.take(time_ms, items_max): ...
@@ -22,9 +22,12 @@ UNWANTED_ITEMS_MAX = 1_024  # remembered beyond as many as are wanted; then forg
 
 
 class TimetableRecord(Record):
-    """`items` are numbers in ascending order, each with its time and the index of its account.
-    `queue` has (time, number) in ascending order, also those that have lost their meaning: they
-    count among those that a block looks at."""
+    """The stored form of a `Timetable`.
+
+    `items` are numbers in ascending order, each with its time and the index of its account. `queue`
+    has (time, number) in ascending order, also those that have lost their meaning: they count among
+    those that a block looks at.
+    """
 
     items: list[tuple[Unsigned, int, Unsigned]]
     queue: list[tuple[int, Unsigned]]

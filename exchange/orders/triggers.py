@@ -70,7 +70,7 @@ _Due: TypeAlias = tuple[Account, int]
 
 
 class WaitingRecord(Record):
-    """A `Waiting`; `best` is that of the orders that move with it."""
+    """The stored form of a `Waiting` order; `best` is that of the orders that move with it."""
 
     number: Unsigned
     request: ActionContextRecord

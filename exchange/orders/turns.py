@@ -1,4 +1,4 @@
-"""What is left to do, when a block may do only so much: each market has its turn.
+"""A round-robin queue over markets, for work of which a block may do only so much.
 
     turns.add(market, item)
     turns.take()               # the next item of the market whose turn it is

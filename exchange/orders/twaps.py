@@ -32,14 +32,17 @@ CATCH_UP_SLICES_MAX = 3  # a child is no larger than so many even slices
 
 
 class TwapsRecord(Record):
-    """By market: how far its clock is behind block time, and when which order goes on."""
+    """The stored state of `Twaps`.
+
+    By market: how far its clock is behind block time, and when which order goes on.
+    """
 
     stood_ms: list[Unsigned]
     markets: list[TimetableRecord]
 
 
 class Twaps:
-    """When which order places its next slice, by the clock of its market.
+    """The schedule of the next slices of TWAP orders, by the clock of each market.
 
     `stood_ms` says for each market how far its clock is behind block time.
     """

@@ -114,7 +114,7 @@ _best, _place, _rank = attrgetter("best"), attrgetter("place"), attrgetter("rank
 
 
 class Queue:
-    """What waits for a rise, or for a fall, of one market.
+    """The conditional orders of one market that wait for a rise, or those that wait for a fall.
 
     `nearest` is the signed price that triggers the next order. `_groups` are all by rank.
     `_trailing` are those that move, by their best price, which no two share; those in `_fresh` came

@@ -1,5 +1,6 @@
-"""Version 2: markets after the founding, fees that never exceed their rate, and orders that follow
-others only."""
+"""Version 2: markets after genesis, fees that never exceed their rate, and orders that follow
+others only.
+"""
 
 from typing import Final
 

@@ -1,1 +1,1 @@
-"""What others may know of the exchange: actions, events, faults, blocks, the genesis."""
+"""The exchange's public types: actions, events, errors, blocks, the genesis."""

@@ -21,7 +21,7 @@ OPERATOR_BYTES_MAX = 20  # a place names its operator, or nobody
 
 
 class EntryKind(IntEnum):
-    """What somebody tells the exchange through the vault.
+    """The kind of an entry in the vault's inbox.
 
     DEPOSIT   units of a token came for an account
     WITHDRAW  the account wants so many of them back, or all if `units` is 0
@@ -133,7 +133,7 @@ class EpochInput(Record):
 
 
 class Reported(NamedTuple):
-    """The validator at a place has said these prices, in a link of `time_ms` by its own clock."""
+    """The price report of the validator at a place, from a link of `time_ms` by its own clock."""
 
     validator: int
     time_ms: int

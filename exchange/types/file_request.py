@@ -1,4 +1,4 @@
-"""An account's signed word to a node about a file: keep it, or let go of it.
+"""An account's signed request to a node to store a file, or to remove it.
 
     wire = sign_file_request(KeepFile(account, key.public, cid, name, size, now_ms), key, network)
     request = read_file_request(KeepFile, wire, network)
