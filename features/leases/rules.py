@@ -1,4 +1,4 @@
-"""Room that people lease with the validators: which files are kept, for whom, and until when.
+"""Storage leases: which files validators store, for whom, and until when.
 
     leases.act(ActionContext(account, Lease(cid, size, pieces, epochs), source, position))
     leases.begin_epoch(epoch)                 # some end

@@ -63,7 +63,7 @@ class Listing:
 
 
 class ListingRecord(Record):
-    """As `Listing`; the account by its index."""
+    """The stored form of a `Listing`, with the account as its index."""
 
     market: Unsigned
     opener: Unsigned | None

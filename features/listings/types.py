@@ -1,4 +1,4 @@
-"""What people ask for, and hear, about markets that are opened after the founding."""
+"""The actions, events and errors of markets that are opened after genesis."""
 
 from decimal import Decimal
 from typing import Annotated

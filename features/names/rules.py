@@ -1,4 +1,4 @@
-"""What owners are called, everywhere and by everybody alike.
+"""The registry of owners' names, which are the same everywhere and for everybody.
 
     names.act(ActionContext(account, TakeName("alice"), source, position))
     names.owner("alice")                    # whose it is now
@@ -43,7 +43,7 @@ class NamesRecord(Record):
 
 
 class Names(Feature):
-    """Who has which name, and had it before; what an account is called stands in itself."""
+    """The registry of current and former names; an account's own name is stored in the account."""
 
     actions = (TakeName,)
     form = Form("names", 1, NamesRecord)

@@ -65,8 +65,10 @@ class RoomsRecord(Record):
 
 
 class Rooms(Feature):
-    """All that are open. `bond` units of the stake token are reserved for each; it is 0 where there
-    can be none."""
+    """All open community rooms.
+
+    `bond` units of the stake token are reserved for each; it is 0 where there can be none.
+    """
 
     actions = (SetRoom, CloseRoom)
     form = Form("rooms", 1, RoomsRecord)

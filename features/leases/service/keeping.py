@@ -92,7 +92,10 @@ class _Rest:
 
 
 class Keeping:
-    """See the module. `consensus` is this validator's key."""
+    """The service that stores this validator's leased files, and shows pieces when asked.
+
+    `consensus` is this validator's key.
+    """
 
     def __init__(
         self,

@@ -1,4 +1,4 @@
-"""`outcry exit-settle`: giving lenders the pledges of debts that nobody paid after the end."""
+"""`outcry exit-settle`: giving lenders the collateral of debts that nobody paid after the end."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any

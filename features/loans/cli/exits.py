@@ -1,4 +1,4 @@
-"""A wallet's positions and shares on their way out of the vault, for `outcry exit`."""
+"""The emergency exit of a wallet's positions and shares from the vault, for `outcry exit`."""
 
 import sys
 from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence

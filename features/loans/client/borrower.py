@@ -1,5 +1,4 @@
-"""A shielded wallet as a borrower: it opens positions, pledges notes to them, borrows, repays,
-takes out."""
+"""A shielded wallet as a borrower: it opens positions, changes collateral, borrows and repays."""
 
 import os
 from dataclasses import dataclass, replace

@@ -1,4 +1,4 @@
-"""What an account does about liquidations: it buys seized pledges, and finds exposed positions."""
+"""An account in liquidations: it buys seized collateral, and liquidates exposed positions."""
 
 import re
 from pathlib import Path

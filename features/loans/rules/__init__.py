@@ -1,8 +1,8 @@
 """Loans against private positions: the exchange knows what is lent in all, and nothing of anybody.
 
 feature   the actions, and what is kept
-terms     which token is lent, and which are pledged
-quotes    what pledges are worth, now and a moment ago
+terms     which token is lent, and which are collateral
+quotes    what collateral is worth, now and a moment ago
 lenders   their shares, the interest, and the reserve
 deals     what an owner's proof may do: open, change, lend, redeem
 spare     which of these a full tree still takes, and for what fee

@@ -1,4 +1,4 @@
-"""What an owner's proof may do beside paying: open a position, change one, lend, or redeem.
+"""The rules of loan operations: opening a position, changing one, lending, and redeeming.
 
 A change names the prices and the limit by which its proof shows the position as covered. They may
 be worse for the owner than the true ones, never better: so a proof survives a small move of the

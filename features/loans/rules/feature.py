@@ -36,8 +36,10 @@ from outcry.primitives.sections import Form
 
 
 class LoansRecord(Record):
-    """Each part's state. Validators have used up their `rates` to these block times, and reliefs
-    theirs to `reliefs_ms`."""
+    """The stored state of all parts of `Loans`.
+
+    Validators have used up their `rates` to these block times, and reliefs theirs to `reliefs_ms`.
+    """
 
     lenders: Lenders
     quotes: list[tuple[Quote, Unsigned]]

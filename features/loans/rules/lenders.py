@@ -1,4 +1,4 @@
-"""What lenders own together, and whose shares it is.
+"""The lending pool: the lenders' common assets, and their shares of them.
 
     value  = cash + debts + the claim on what is on sale
     supply = shares in notes + those of the reserve + those of nobody
@@ -26,11 +26,16 @@ YEAR_MINUTES: Final = 365 * 24 * 60
 
 
 class BoundedDebts(LoanFeature):
-    """All debts and the claim together stay an amount: interest and new loans end before that."""
+    """The rule that all debts and the claim together fit in an amount.
+
+    Interest and new loans end before they would not.
+    """
 
 
 class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
-    """Amounts are units of the lent token; interest is counted up to `minute` of block time.
+    """The balance sheet of the lending pool.
+
+    Amounts are units of the lent token; interest is counted up to `minute` of block time.
 
     owed    the shares of debt in all positions together, each worth `index` in 2^-32
     claim   what the debts were whose pledges are on sale

@@ -1,4 +1,4 @@
-"""What pledges are worth: the marks of the perpetual markets, behind their guards.
+"""The prices of collateral: the marks of the perpetual markets, behind their guards.
 
 A round takes exactly what the formula says, so its proofs are made for one quote. That stays valid
 for as long as it takes to prove a full round and to have it sequenced.
@@ -29,14 +29,14 @@ NEGLIGIBLE_PARTS: Final = 10_000  # lenders do not wait for one of so many of th
 
 
 class SeparatePricesRecord(Record):
-    """As `SeparatePrices`."""
+    """The stored state of `SeparatePrices`."""
 
     priced_ms: list[Unsigned | None]
     unpriced: list[tuple[Quote, list[Unsigned]]]
 
 
 class SeparatePrices(LoanFeature):
-    """Loans go on with the pledges that have a good price, while another one has none.
+    """The rule that loans go on with the collateral that has a good price while some has none.
 
     priced_ms  by slot, the block time of the last good price; None if that is not known
     unpriced   for the recent quotes, the slots in which they have a ceiling
@@ -72,7 +72,10 @@ class SeparatePrices(LoanFeature):
 
 
 class Quotes:
-    """`recent` has each quote for rounds with the block time when it held last, oldest first."""
+    """The current and recent prices of collateral.
+
+    `recent` has each quote for rounds with the block time when it held last, oldest first.
+    """
 
     def __init__(self, context: ExchangeContext, terms: LoanTerms) -> None:
         self._context = context

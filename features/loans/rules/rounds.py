@@ -34,7 +34,10 @@ VALIDATOR_SECOND_ITEMS_MAX: Final = 50  # proofs in the rounds of one validator;
 
 
 class Rounds:
-    """`entries` are the places of all rounds in the pool's log; `rates` are those of validators."""
+    """The rules and the state of liquidation rounds.
+
+    `entries` are the places of all rounds in the pool's log; `rates` are those of validators.
+    """
 
     def __init__(
         self,

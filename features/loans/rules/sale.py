@@ -1,4 +1,4 @@
-"""The sale of all that rounds have taken: one auction for each token, every two seconds.
+"""The sale of seized collateral: one auction for each token, every two seconds.
 
 Bids stand, and name a discount on the index: nobody could answer a round in time, and a fixed price
 would be old in a crash. All that are filled in an auction pay the price of the lowest of them.
@@ -46,7 +46,10 @@ class BidSizeClasses(LoanFeature):
 
 
 class SaleRecord(Record):
-    """As `Sale`; each bid with the index of its account, in the order of their turns."""
+    """The stored state of the `Sale`.
+
+    Each bid has the index of its account; they are in the order of their turns.
+    """
 
     left: list[Unsigned]
     discounts_ppm: list[Unsigned]
@@ -57,7 +60,10 @@ class SaleRecord(Record):
 
 
 class Sale:
-    """By slot, so many units are `left`, are offered down to `discounts_ppm`, and have `bids`.
+    """The state of the auction of each collateral token.
+
+    By slot: the units that are `left`, the `discounts_ppm` down to which they are offered, and the
+    `bids`.
 
     `proceeds` have come so far. `entries` are the places of all ended sales in the pool's log.
     """

@@ -28,7 +28,7 @@ DOUBLING_ITEMS: Final = 4_096  # and again after each so many; a lower fee: E123
 
 
 class SpareRecord(Record):
-    """As `SpareForExits`."""
+    """The stored state of `SpareForExits`."""
 
     deals: list[Unsigned]
     added: list[Unsigned]
@@ -36,8 +36,11 @@ class SpareRecord(Record):
 
 
 class SpareForExits(LoanFeature):
-    """What a full tree has taken: repayments and redemptions as `deals` by size class, and by slot
-    how often pledges were `added` and `taken_out`."""
+    """The counts of the loan operations that a full tree has still accepted.
+
+    `deals` counts repayments and redemptions by size class; `added` and `taken_out` count changes
+    of collateral by slot.
+    """
 
     form = Form("spare_for_exits", 1, SpareRecord)
 

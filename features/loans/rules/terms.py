@@ -1,4 +1,4 @@
-"""Which token is lent, and which can be pledged: all of it follows from the genesis.
+"""The lent token and the collateral tokens, which all follow from the genesis.
 
 Pledges have markets elsewhere, and are never the network's own token: their amounts are hidden, so
 no limit could stop somebody who pushes its price.
@@ -22,7 +22,10 @@ SHARES_SYMBOL: Final = "SHARES"
 
 @dataclass(frozen=True, slots=True)
 class Pledge:
-    """A `token`, and the perpetual market whose mark is its price: a lot has `lot_units` of it."""
+    """A collateral `token`, and the perpetual market whose mark is its price.
+
+    A lot has `lot_units` of the token.
+    """
 
     token: int
     market: str
@@ -36,8 +39,11 @@ class Pledge:
 
 @dataclass(frozen=True, slots=True)
 class LoanTerms:
-    """`token` is lent, and `dollar` of its units are one. Lenders hold the token `shares`, which is
-    in notes only. `pledges` are by slot."""
+    """The tokens of a network's loans.
+
+    `token` is lent, and `dollar` of its units are one. Lenders hold the token `shares`, which is in
+    notes only. `pledges` are by slot.
+    """
 
     token: int
     dollar: int

@@ -67,7 +67,10 @@ class Applicant(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
 
 
 class WatchRecord(Record):
-    """As `Watch`; `unexposed` are the first leaves of positions whose secrets are not public."""
+    """The stored state of the `Watch`.
+
+    `unexposed` are the first leaves of positions whose secrets are not public.
+    """
 
     accounts: list[bytes]
     mailboxes: list[tuple[Bytes20, Bytes32]]
@@ -79,8 +82,11 @@ class WatchRecord(Record):
 
 
 class Watch:
-    """`key` is the present one, and `former` are (public, older) of all before it, oldest first.
-    `proposed` are those that may be next, by who has made them; `applicants` are by name."""
+    """The validators' watch keys, and the new positions that wait until they can read them.
+
+    `key` is the present one, and `former` are (public, older) of all before it, oldest first.
+    `proposed` are those that may be next, by who has made them; `applicants` are by name.
+    """
 
     def __init__(self, context: ExchangeContext) -> None:
         self._context = context

@@ -6,6 +6,7 @@ reporting  its part in the watch: keys, vouchers, exposed secrets
 keeping    its watch keys in a file, for the time after the end
 proposing  discovery, and its own rounds
 provers    the proofs of a round, on all cores
+routes     the API's routes about loans
 """
 
 from typing import TYPE_CHECKING

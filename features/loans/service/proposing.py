@@ -36,8 +36,11 @@ RETRY_S: Final = 1.0  # after a proposal has failed
 
 
 class Proposer:
-    """Without `provers` it only watches. `late` and `overdue` are as of its last look: how many are
-    weak for too long, and the secrets that it is to expose."""
+    """The task that finds weak positions and proposes their liquidation.
+
+    Without `provers` it only watches. `late` and `overdue` are as of its last look: how many are
+    weak for too long, and the secrets that it is to expose.
+    """
 
     def __init__(
         self, exchange: Exchange, loans: Loans, keeper: Keeper, account: CarryingAccount

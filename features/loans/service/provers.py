@@ -22,7 +22,7 @@ LIQUIDATIONS: Final = Job(proving.__name__, "liquidations", 1, PROOF_S_MAX)
 
 
 class Provers:
-    """Those of one node, with `keys` that the `setup` has loaded."""
+    """The worker processes that prove a node's rounds, with `keys` that the `setup` has loaded."""
 
     def __init__(self, setup: proving.Setup, keys: ProvingKeys) -> None:
         self._setup = setup

@@ -68,7 +68,7 @@ class WatchStatistics:
 
 
 class Watching:
-    """See the module."""
+    """One validator's service for private positions, with all its parts."""
 
     def __init__(self, node: Host, keys: NodeKeys, account: CarryingAccount | None) -> None:
         self._node = node

@@ -1,4 +1,4 @@
-"""What can be asked of the lenders, of the validators' watch, and of a sale; and what is told.
+"""The actions of loans: loan operations, liquidations, bids, and those of the validators' watch.
 
 `features.loans.rules` has the rules; `primitives.notes.deeds` says what the numbers mean.
 """

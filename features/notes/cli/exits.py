@@ -1,4 +1,4 @@
-"""A wallet's private notes on their way out of the vault, for `outcry exit` and `exit-offer`."""
+"""The emergency exit of a wallet's notes from the vault, for `outcry exit` and `exit-offer`."""
 
 from contextlib import suppress
 from dataclasses import replace

@@ -150,7 +150,10 @@ def with_purse(
     work: "Callable[[Viewer, ShieldedWallet], Awaitable[T]]",
     keys: Path | None = None,
 ) -> T:
-    """Likewise, for `work` that reads the notes of a key."""
+    """Run `work`, which reads the notes of `key`, and return its result.
+
+    Errors: those of `with_viewer`.
+    """
     with money_may_be_left():
         return with_viewer(
             node,
@@ -167,8 +170,10 @@ def with_sending_purse(
     *,
     own: bool,
 ) -> T:
-    """Likewise, for `work` that sends `what`. Through the vault the wallet's `own` account always
-    carries it."""
+    """Run `work`, which sends `what` from the shielded wallet, and return its result.
+
+    Through the vault the wallet's `own` account is always the relayer.
+    """
     from outcry.cli._run import run
 
     if own := own or speaks_through_vault():

@@ -1,22 +1,25 @@
 """Private payments and loans: notes and positions whose holder and amount nobody sees.
 
     await trader.confirm(await trader.shield("USD", "100"))
-    purse = viewer.notes.wallet(wallet)
-    await purse.pay("USD", "12.5", address, memo="invoice 17")
-    await purse.withdraw("USD", "50", account)
+    shielded = viewer.notes.wallet(wallet)
+    await shielded.pay("USD", "12.5", address, memo="invoice 17")
+    await shielded.withdraw("USD", "50", account)
 
 A shielded wallet needs no account, and names none to a node. `docs/trading/private-payments.md`
 says what that promises. Only a program that uses it loads the prover.
 
-purse       what owners do; as a `lender` and a `borrower` too, on what `_spender` has for all
-_goals      takes several proofs to one end, once
-finder      liquidates the positions that validators have exposed
-_spending   sends a transfer once, with `_carriers`, `_fees` and `_begun`
-checks      what anybody can check
-_log        the pool's log under the validators' signatures; `_holdings` are one key's notes in it
-_told       what a node says without proof
-keys        the proving keys
-_shelf      what is cached of all that
+shielded_wallet  what owners do; `features.loans.client` adds lending and borrowing
+spender          what it needs for all that it sends
+viewer           the shielded pool as a part of `Viewer`
+goals            takes several proofs to one end, once
+spending         sends a transfer once, with `relayers`, `fees` and `pending`
+checks           what anybody can check
+log              the pool's log under the validators' signatures; `holdings` are one key's notes
+unproven         what a node says without proof
+keys             the proving keys
+cache            what is cached of all that
+progress         how a wallet reports what takes its time
+faults           what can go wrong
 """
 
 from typing import TYPE_CHECKING

@@ -34,7 +34,7 @@ _OUTDATED: Final = frozenset({PricesMoved.code, PoolFeeWrong.code, "E162"})
 
 @dataclass(frozen=True)
 class Dealt:
-    """What was done, as validators have signed it: `movements` of the wallet, the oldest first.
+    """The result of a goal as validators have signed it: the wallet's `movements`, oldest first.
 
     `fees` are the units that this call paid for proofs. `begun_ms` is None unless an earlier call
     had begun the same: this one only did what was left.
@@ -78,7 +78,9 @@ class Sight(NamedTuple):
 
 @dataclass(frozen=True)
 class Pursuit:
-    """How to reach an `aim`. Sizes are shares, or for a pledge its units.
+    """The strategy by which an `aim` is reached.
+
+    Sizes are shares, or for collateral its units.
 
     loans   asks a node; it and the next two may raise to stop everything
     size    how much is to move, while nothing has

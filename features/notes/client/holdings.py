@@ -15,7 +15,10 @@ from outcry.privacy.wallet.wallet import Wallet
 
 
 class Holdings:
-    """Scans each entry once on a machine. `told` is what a node said of the pool the last time."""
+    """The notes of one viewing key, kept up with the proven log.
+
+    Scans each entry once on a machine. `told` is what a node said of the pool the last time.
+    """
 
     told: PoolView
 

@@ -24,7 +24,10 @@ T = TypeVar("T", bound=codec.Record)
 
 
 class Begun(Generic[T]):
-    """`since_ms` says when an earlier call began the `step`; it is None for one of this call."""
+    """The record on disk of a step whose outcome is open.
+
+    `since_ms` says when an earlier call began the `step`; it is None for one of this call.
+    """
 
     def __init__(self, kind: type[T], files: Notes, viewing: ViewingKey, wanted: bytes) -> None:
         self._kind = kind

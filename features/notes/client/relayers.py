@@ -1,4 +1,4 @@
-"""Who brings a proof to the exchange: a node for a fee, or the payer's own account."""
+"""Relayers, which submit a proof to the exchange: a node for a fee, or the payer's own account."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -53,7 +53,10 @@ class Relayer(Protocol):
 
 @dataclass(frozen=True)
 class NodeCarrier:
-    """A node that carries with its own account. No other node is asked about the spend."""
+    """A node that relays with its own account.
+
+    No other node is asked about the spend.
+    """
 
     endpoint: str
     account: bytes

@@ -52,7 +52,7 @@ class Sent:
 
 @dataclass(frozen=True)
 class Wish:
-    """What is wanted, before it is known what it costs.
+    """A requested transfer, before its fee is known.
 
     carriers  those that may bring it, the cheapest first
     transfer  says how much, given the fee of a proof; may raise to stop everything

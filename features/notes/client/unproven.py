@@ -1,4 +1,4 @@
-"""What a node says of the pool without proof: it may be untrue, but it must have a meaning."""
+"""Plausibility checks of a node's unproven view of the shielded pool, which may still be untrue."""
 
 import re
 from typing import Final

@@ -1,4 +1,4 @@
-"""What the exchange does about private notes: it knows their hashes, and what they hold together.
+"""The shielded pool as a feature: the exchange knows the notes' hashes, and their sums.
 
     notes.act(ActionContext(account, Shield(token, units, address, box), source, position))
     notes.act(ActionContext(carrier, spend, source, position))
@@ -55,7 +55,9 @@ from outcry.primitives.sections import Form, Unreadable
 
 
 class NotesRecord(Record):
-    """Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
+    """The stored state of `Notes`.
+
+    Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
     `unsettled` are those that the vault lacked then: the number of each, and its count of entries.
 
     Proofs and shieldings have used up their rates to the block times `proofs_ms` and

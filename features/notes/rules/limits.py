@@ -1,4 +1,4 @@
-"""What may leave the pool in a day, and how much work a second of block time may bring.
+"""The shielded pool's limits: on outflow per day, and on work per second of block time.
 
 Whoever can forge proofs gets a quarter of the pool a day, and others have time to notice. What is
 refused waits in its notes and not in a queue, where a forger would be first for all days to come.

@@ -37,8 +37,11 @@ class LogRecord(Record):
 
 
 class Log:
-    """`entries` are as they are sent, `running` is their hash, and `hidden` are the units in all
-    notes and positions together, by token. `root` is that of the tree when it grew last."""
+    """The shielded pool's log, and the state that follows from it.
+
+    `entries` are as they are sent, `running` is their hash, and `hidden` are the units in all notes
+    and positions together, by token. `root` is that of the tree when it grew last.
+    """
 
     def __init__(self, tokens: int) -> None:
         self.entries: list[bytes] = []

@@ -1,4 +1,4 @@
-"""What rollup blocks tell the vault of the pool: each entry once, and an annex every time.
+"""The shielded pool's part of rollup blocks: each entry once, and its commitment every time.
 
 The log grows no faster than the chain takes it. A rollup block is committed only behind all its
 entries, so a flood of them would keep the next one out until anybody may stop the vault.
@@ -32,7 +32,9 @@ class Lending(Protocol):
 
 
 class Publisher:
-    """Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
+    """Publishes the shielded pool's log and its commitment in rollup blocks.
+
+    Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
     `unsettled` are those that the vault lacked then: the number of each, and its count of entries.
     """
 

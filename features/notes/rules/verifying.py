@@ -1,4 +1,4 @@
-"""Who may have proofs checked, how many, and what a wrong one costs.
+"""Admission to proof verification: who may ask, how often, and what a wrong proof costs.
 
     verifier.learn(Spend, judge)                         # once, by the feature of an action
     verifier.verify(request, verifier.check(action, sender, height))
@@ -26,8 +26,11 @@ A = TypeVar("A", bound=Action)
 
 
 class Case(NamedTuple):
-    """An action would use these `nullifiers` if all its `checks` hold, which count for a `rate`.
-    It may take one of so many `spare_entries` beyond the backlog of the log."""
+    """The proofs that one action needs verified.
+
+    An action would use these `nullifiers` if all its `checks` hold, which count for a `rate`. It
+    may take one of so many `spare_entries` beyond the backlog of the log.
+    """
 
     nullifiers: Sequence[bytes]
     checks: Sequence[Check]
@@ -36,7 +39,10 @@ class Case(NamedTuple):
 
 
 class Verifier:
-    """`rate` is the one that everybody shares. `wrong` counts the proofs that did not hold."""
+    """Verifies the proofs of actions, within their rate limits.
+
+    `rate` is the one that everybody shares. `wrong` counts the proofs that did not hold.
+    """
 
     def __init__(self, context: ExchangeContext) -> None:
         self._context = context

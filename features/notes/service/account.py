@@ -1,4 +1,4 @@
-"""The node's own account at the exchange, as the sender of what it carries, reports and finds.
+"""The node's own account at the exchange, with which it relays, reports and liquidates.
 
     account = CarryingAccount(owner, genesis.domain(), exchange, groups, node.submit)
     await account.authorize()

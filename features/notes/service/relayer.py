@@ -74,8 +74,10 @@ def open_pool(exchange: Exchange) -> tuple[Notes, PoolTerms]:
 
 
 class Relayer:
-    """Carries with `account`, for the units that `fees` names by token, unless `closed` says why
-    the node takes no envelopes."""
+    """The service that relays others' proofs with `account`, for the `fees` in units by token.
+
+    It relays nothing while `closed` says why the node takes no envelopes.
+    """
 
     def __init__(
         self,

@@ -105,8 +105,9 @@ def carrier_fees(asked: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[i
 
 
 class Pool:
-    """See the module. `carrier` is None if the node is not to carry, and `account` if its key is
-    elsewhere.
+    """One node's service for the shielded pool, with all its parts.
+
+    `carrier` is None if the node is not to relay, and `account` if its key is elsewhere.
 
     Errors: `ConfigInvalid`.
     """

@@ -19,8 +19,11 @@ WORKERS_MAX: Final = 16  # a file with more is refused with E430
 
 
 class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`fees` are amounts of whole tokens by symbol; for a token that is left out, the node asks as
-    much as the network does."""
+    """The section `[pool]` of node.toml.
+
+    `fees` are amounts of whole tokens by symbol; for a token that is left out, the node asks as
+    much as the network does.
+    """
 
     carry: bool = True
     fees: dict[str, Amount] = {}

@@ -1,4 +1,4 @@
-"""What can be asked of the pool of private notes, and the terms on which it is open.
+"""The actions of the shielded pool, and its counters in the state root.
 
 `features.notes.rules` has the rules; `primitives.notes` says what the numbers mean.
 """

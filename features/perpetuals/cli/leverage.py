@@ -46,7 +46,7 @@ PreviewOption = Annotated[
 
 @dataclass(frozen=True)
 class Leverage:
-    """The values of these options."""
+    """The command-line options of an order in a perpetual market."""
 
     times: int | None
     isolated: str | None

@@ -1,1 +1,1 @@
-"""Perpetual futures. `perpetuals.feature` is their face, and says in which order to read on."""
+"""The rules of perpetual futures. Begin with `feature`, which says in which order to read on."""

@@ -1,4 +1,4 @@
-"""Which accounts a price update has to look at: those that it may have brought to their limit.
+"""Price alarms, which select the accounts that a price update may have brought to their limit.
 
     for margin in alarms.due(): ...      # all that may be at their limit now
 
@@ -54,7 +54,10 @@ class _Queue:
 
 
 class Alarms:
-    """Those of all margins of a house. `near` are at their limit, and have none."""
+    """The price alarms of all margins of a clearing house.
+
+    `near` are at their limit, and have none.
+    """
 
     def __init__(self, house: House) -> None:
         self.near: Final[set[Margin]] = set()

@@ -24,7 +24,10 @@ DEPARTURES_PER_UPDATE_MAX: Final = 50  # accounts; with the safeguards, more tak
 
 
 class Departures:
-    """`leaving` are the margins whose positions are being closed, each with the request."""
+    """Closes the positions of owners who leave.
+
+    `leaving` are the margins whose positions are being closed, each with the request.
+    """
 
     def __init__(self, house: House, desks: dict[Contract, Desk], funds: Funds) -> None:
         self.leaving: OrderedDict[Margin, bytes] = OrderedDict()

@@ -38,7 +38,7 @@ _SECOND_MS: Final = 1_000
 
 @dataclass(slots=True)
 class Funding:
-    """That of one contract: the `rate` of this hour, and the sum of its `premiums` so far."""
+    """The funding of one contract: the `rate` of this hour, and its `premiums` summed so far."""
 
     minute_ms: int
     rate: int = INTEREST_PPM

@@ -17,7 +17,7 @@ from outcry.features.perpetuals.rules.margin import Contract, Margin
 
 
 class Gains:
-    """Those of one price update; between two there are none."""
+    """The accounts' gains in one price update; between two updates there are none."""
 
     def __init__(self) -> None:
         self._previous: dict[Contract, int] = {}  # the worth of a lot

@@ -1,4 +1,4 @@
-"""Whether a market may believe its index, and so what its mark is.
+"""Price guards, which decide whether a market may trust its index, and so what its mark is.
 
               opening orders   closing orders   liquidations, funding, margin out
     good      yes              yes              yes                                 mark = index

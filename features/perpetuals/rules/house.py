@@ -37,7 +37,9 @@ def told(units: int) -> int:
 
 
 class House:
-    """`contracts` are by the number of their market, ascending; `token` is that of all margin.
+    """The clearing house, which holds all margins and contracts.
+
+    `contracts` are by the number of their market, ascending; `token` is that of all margin.
 
     `changed` collects the margins that are different from when their alarms were set.
     `is_safeguarded` says whether the rules of `features.perpetuals.rules.safeguards` hold. If so,

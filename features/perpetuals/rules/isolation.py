@@ -23,7 +23,7 @@ from outcry.features.perpetuals.types.events import Isolated, LeverageSet
 
 
 class Isolation:
-    """`accounts` are the isolated ones."""
+    """Opens and closes the subaccounts of isolated margin, which are its `accounts`."""
 
     def __init__(self, house: House, funds: Funds) -> None:
         self.accounts: set[Account] = set()

@@ -1,4 +1,4 @@
-"""What is done about accounts at their limit, so that none is left with less than nothing.
+"""The liquidation of accounts at their margin limit, so that none is left with less than nothing.
 
     liquidations.withdraw()                       # the orders of the last price update
     liquidations.run(alarms.due(), reopening)     # at the new marks
@@ -46,7 +46,10 @@ DUST_DOLLARS: Final = 100  # if all positions of an account are worth less, it c
 
 
 class Liquidations:
-    """`offered` are the margins with an order in the book that liquidates them, and its market."""
+    """The liquidation engine of all perpetual markets.
+
+    `offered` are the margins with an order in the book that liquidates them, and its market.
+    """
 
     def __init__(self, house: House, desks: dict[Contract, Desk], backstops: Backstops) -> None:
         self.losses = Losses(house)

@@ -1,4 +1,4 @@
-"""Who pays when an account has lost more than it has.
+"""The loss waterfall: who pays when an account has lost more than it has.
 
     losses.foresee(margin)                # before its positions are closed
     losses.sell_collateral(margin)
@@ -46,7 +46,9 @@ class _Cause(NamedTuple):
 
 
 class Losses:
-    """Since the `day` began, the insurance has paid so much `today`, by market.
+    """Covers the debts of bankrupt accounts, and counts who has paid them.
+
+    Since the `day` began, the insurance has paid so much `today`, by market.
 
     Of all debts so far, it has paid `insured`, and traders have `shared` the rest.
     """

@@ -1,4 +1,4 @@
-"""What an account has and needs in perpetual markets, in units of the margin's token.
+"""Contracts, positions and margin accounts, valued in units of the margin's token.
 
     value        cash + Σ (size · mark - cost) - funding due       never below 0 after a block
     equity       value + collateral at its mark, less the haircut
@@ -103,7 +103,7 @@ class Contract:
 
 
 class Position:
-    """`size` lots, short below 0, which were traded for `cost`, with the same sign.
+    """A position of `size` lots, short below 0, which were traded for `cost`, with the same sign.
 
     Its funding is settled up to the contract's sum `paid`, but for a `carry` of less than a unit.
     Since it was opened it has `realised` so much profit, and `received` so much funding.
@@ -133,7 +133,9 @@ class Position:
 
 
 class Margin:
-    """What one account has put up, and holds. `cash` is below 0 only while profits outweigh it.
+    """One account's margin: its cash, collateral and positions.
+
+    `cash` is below 0 only while profits outweigh it.
 
     posted    lots of collateral, by the contract that prices it
     leverage  where the owner has chosen one

@@ -16,7 +16,10 @@ from outcry.features.perpetuals.types.events import PriceStateChanged
 
 @dataclass(slots=True, eq=False)
 class PerpetualMarket:
-    """`published` was its mark when the last rollup block was cut, or else its first one."""
+    """One perpetual market with all its parts.
+
+    `published` was its mark when the last rollup block was cut, or else its first one.
+    """
 
     house: House
     contract: Contract

@@ -35,7 +35,10 @@ COUNTS: Final = "counts"
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """What the reports come to at one time. A stale one has the `index` 0."""
+    """A market's index at one time, computed from the validators' reports.
+
+    A stale one has the `index` 0.
+    """
 
     state: str
     index: int

@@ -1,4 +1,4 @@
-"""What would happen if an order met the book of a perpetual market, without touching anything.
+"""A dry run of an order against the book of a perpetual market.
 
     plan = Plan(house, contract, order.size)
     plan.match(taker_of(margin, order), order)
@@ -56,7 +56,7 @@ class Party:
         return (self.carry + notional * self.ppm) // PPM
 
     def pay(self, notional: int) -> int:
-        """Likewise, and it is charged."""
+        """Charge the fee on a further trade: return it, and update the carry."""
         fee, self.carry = divmod(self.carry + notional * self.ppm, PPM)
         return fee
 

@@ -1,5 +1,6 @@
-"""What is remembered of perpetual futures. Accounts are told by their index, contracts by the
-number of their market.
+"""The stored records of perpetual futures.
+
+Accounts are given by their index, contracts by the number of their market.
 
 Sums that no balance bounds are `Wide`: signed, big-endian, in as many bytes as they take.
 """
@@ -27,7 +28,7 @@ def narrow(data: Wide) -> int:
 
 
 class GuardRecord(Record):
-    """A `Guard`."""
+    """The stored form of a `Guard`."""
 
     state: str
     reason: str
@@ -52,7 +53,7 @@ class ContractRecord(Record):
 
 
 class PositionRecord(Record):
-    """A `Position`."""
+    """The stored form of a `Position`."""
 
     market: Unsigned
     size: int
@@ -76,7 +77,7 @@ class MarginRecord(Record):
 
 
 class LossesRecord(Record):
-    """The `Losses`."""
+    """The stored state of `Losses`."""
 
     day: Unsigned
     today: list[tuple[Unsigned, Wide]]
@@ -85,8 +86,11 @@ class LossesRecord(Record):
 
 
 class PerpetualsRecord(Record):
-    """`offered` are the orders of liquidations, as (account, market, number), and `leaving` the
-    accounts that a request closes."""
+    """The stored state of `Perpetuals`.
+
+    `offered` are the orders of liquidations, as (account, market, number), and `leaving` the
+    accounts that a request closes.
+    """
 
     is_listed: bool
     contracts: list[ContractRecord]

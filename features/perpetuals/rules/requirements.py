@@ -1,4 +1,4 @@
-"""What an account must have to place an order, to trade, and to take money out.
+"""Margin requirements for placing an order, for trading, and for taking money out.
 
     initial    Σ by market: for the larger of |size + buys| and |size - sells|, by the tiers and the
                owner's leverage, and more where the market is crowded; with what its orders would
@@ -65,7 +65,7 @@ class Exposure:
         self.cost += times * (fee + worse * per_tick if worse > 0 else fee)
 
     def count_open(self, contract: Contract, order: Order, times: int = 1) -> None:
-        """Likewise for one in the book."""
+        """Count an order that rests in the book, or with `times` -1 take it out of the count."""
         level = order.level
         self.count(contract, level.side.side, level.price, order.remaining, times)
 

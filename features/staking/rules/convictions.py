@@ -1,4 +1,4 @@
-"""Who signs two rollup blocks under one number loses all that he has staked.
+"""Slashing for double signing: two rollup blocks under one number cost the whole stake.
 
     convictions.observe(validator, observation)      # what a validator reports
 
@@ -25,10 +25,13 @@ from outcry.primitives.sections import Form, Section
 
 
 class ConvictionsRecord(Record):
-    """`wrong` has by place the last epoch in which a validator accused somebody wrongly. `reused`
-    has for each joint restart the first and last rollup number that may have been signed before.
-    While stakes are paused, their epoch is `behind` by so many; negative if this feature has
-    missed epochs itself."""
+    """The stored state of `Convictions`.
+
+    `wrong` has by place the last epoch in which a validator accused somebody wrongly. `reused` has
+    for each joint restart the first and last rollup number that may have been signed before. While
+    stakes are paused, their epoch is `behind` by so many; negative if this feature has missed
+    epochs itself.
+    """
 
     later = 2
 
@@ -45,7 +48,7 @@ class _ConvictionsForm(Form[ConvictionsRecord]):
 
 
 class Convictions(StakedFeature):
-    """What validators say of others' rollup blocks for the vault."""
+    """The feature that judges validators' accusations that another signed two rollup blocks."""
 
     needs = ("epochs",)
     form = _ConvictionsForm("convictions", 1, ConvictionsRecord)

@@ -1,4 +1,4 @@
-"""Who decides, what each validator did, and its keys."""
+"""A node's part in staking: validator sets, participation, scores, and key rotation."""
 
 from typing import TYPE_CHECKING
 

@@ -29,7 +29,7 @@ _BEACON = "outcry/beacon/1"
 
 @dataclass(frozen=True, slots=True)
 class Seed:
-    """What the validator at `place` dealt in `epoch`; `context` is its name, too."""
+    """The beacon seed that the validator at `place` dealt in `epoch`; `context` names it, too."""
 
     epoch: int
     place: int
@@ -61,7 +61,7 @@ def _context(network: bytes, epoch: int, place: int) -> bytes:
 
 
 class Seeds:
-    """Those of the current epoch, as far as blocks have been seen; it lasts `epoch_ms`.
+    """The beacon seeds of the current epoch, which lasts `epoch_ms`, as far as blocks were seen.
 
     They are due half an epoch after its first block, so that all have led since. An epoch that
     begins too late for that, because the network stood still, has none.

@@ -55,8 +55,10 @@ class Answer(Record):
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """With the block of `height` the time was over: of those `asked` these have `answered`, both
-    bit masks by place."""
+    """The outcome of storage challenges, whose time was over with the block of `height`.
+
+    Of the validators `asked`, these have `answered`; both are bit masks by place.
+    """
 
     height: int
     asked: int
@@ -71,7 +73,10 @@ class Shown:
 
 
 class Challenges:
-    """Those of the epoch that runs. There is a quarter of `epoch_ms` to answer them."""
+    """The storage challenges of the current epoch.
+
+    There is a quarter of `epoch_ms` to answer them.
+    """
 
     def __init__(self, network: bytes, epoch_ms: int) -> None:
         self._network = network

@@ -1,4 +1,4 @@
-"""What a node can say of validators: who decides, who comes and goes, and what each of them did.
+"""A node's responses about validators: the sets, who joins and leaves, and what each did.
 
     validators = Validators(genesis, exchange, participation, index, rollups.awaited)
     await validators.listing()                    # the set in force, the next one, all others

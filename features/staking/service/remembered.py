@@ -41,7 +41,7 @@ class VerdictRecord(Record):
 
 
 class ShownRecord(Record):
-    """With the block of `height` it was too late to show pieces of files."""
+    """The stored outcome of storage challenges, whose time was over with the block of `height`."""
 
     height: Unsigned
     asked: Unsigned
@@ -90,7 +90,7 @@ class SpanRecord(Record):
 
 
 class SeedRecord(Record):
-    """The validator at `place` dealt this for the beacon."""
+    """The stored beacon seed that the validator at `place` dealt."""
 
     place: Unsigned
     sealed: Sealed

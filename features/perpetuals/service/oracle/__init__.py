@@ -1,1 +1,1 @@
-"""What a validator reports of prices outside the network, and where it has them from."""
+"""A validator's part in the price oracle: its sources, and its reports."""

@@ -23,7 +23,7 @@ QUOTE_AGE_MS_MAX: Final = 3_000  # an older quote is dropped
 
 @dataclass(frozen=True, slots=True)
 class RecordedQuote(Quote):
-    """One that stands for several sources, which were `spread_ppm` apart."""
+    """A quote that stands for several sources, which were `spread_ppm` apart."""
 
     spread_ppm: int = 0
 

@@ -32,7 +32,10 @@ _HEADLESS = re.compile(r'\s*"?\d+"? *([,;\t|])', re.ASCII)
 
 
 class Replay:
-    """`lines` are (time, point) by asset, ascending; there is at least one."""
+    """A series of recorded prices that repeats.
+
+    `lines` are (time, point) by asset, ascending; there is at least one.
+    """
 
     def __init__(self, lines: Mapping[str, Sequence[tuple[int, Point]]]) -> None:
         self._lines = lines

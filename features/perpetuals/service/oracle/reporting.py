@@ -52,7 +52,10 @@ class PriceStatistics:
 
 
 class PriceReporter:
-    """`is_behind` is as for `OwnBook`. Errors: `ConfigInvalid`."""
+    """The service that asks a validator's price sources and reports their median.
+
+    `is_behind` is as for `OwnBook`. Errors: `ConfigInvalid`.
+    """
 
     def __init__(
         self,

@@ -21,7 +21,7 @@ SourceFault = Literal["", "silent", "stuck", "frozen", "zero", "x1000"]
 
 
 class OracleSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """All but `source` is about simulated sources.
+    """The section `[oracle]` of node.toml. All but `source` is about simulated sources.
 
     They say the price of `lag_ms` ago, wrong by up to `noise_ppm`, for which `seed` is mixed with
     the node's name, and they have the `fault`. They obey the file `steering`; unless it is named,

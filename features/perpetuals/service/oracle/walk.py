@@ -20,7 +20,7 @@ STRAY_PPM_MAX: Final = sum(ppm for _, ppm in _ZIGZAGS)  # from the first price
 
 
 class Walk:
-    """The same `seed` gives the same prices everywhere."""
+    """A random walk of prices; the same `seed` gives the same prices everywhere."""
 
     def __init__(self, seed: str) -> None:
         self._seed = seed
