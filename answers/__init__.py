@@ -1,4 +1,4 @@
-"""What a node answers, field by field: the one description for nodes and for those who ask them.
+"""The API's response types, field by field: the one description for nodes and their clients.
 
     from outcry.answers.markets import BookView
 

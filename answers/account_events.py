@@ -1,4 +1,4 @@
-"""What channel `account` of the stream says of each thing that happens to an account."""
+"""The messages of the stream's channel `account`: a view of each event of an account."""
 
 from collections.abc import Mapping
 from typing import Annotated, Final, get_args

@@ -1,4 +1,4 @@
-"""What a client needs to find its way: other nodes, the EVM chain, the vault, and all refusals."""
+"""Responses that orient a client: other nodes, the EVM chain, the vault, and all error codes."""
 
 from typing import Any
 

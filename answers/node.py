@@ -1,4 +1,4 @@
-"""A node itself: how it stands, and how it refuses."""
+"""Responses about a node itself: its status, its health, and its errors."""
 
 from typing import Annotated, Literal
 

@@ -1,4 +1,4 @@
-"""How answers write bytes, numbers and words, as types of their fields.
+"""The field types with which responses write bytes, numbers and words.
 
 /v1/openapi.json tells all of it, and a node keeps to it. Decoding checks no more than the type in
 JSON: a later node may say a word that this version does not know, and is understood all the same.
