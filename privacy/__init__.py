@@ -6,7 +6,7 @@
     made = draft(wallet, key, step, Carriage(network, carrier, last_valid))
     spend = made.spend(ProvingKeys.load(path).prove(TRANSACTION, made.claim, made.secrets))
 
-Each part is a face of its own; import it by name. `primitives.notes` has the formulas that the
+Each part has its own public API; import it by name. `primitives.notes` has the formulas that the
 exchange and the vault need, too.
 
 circuit     rows and witness from one description
@@ -17,5 +17,6 @@ cache       where a user's programs keep them
 ceremony    keys whose secrets nobody knows
 checks      the worker that checks proofs for a node
 wallet      keys, boxes, notes, and the actions that spend them
+loans       what validators and liquidators do about private positions
 habits      among how many owners a withdrawal hides, by the `clues` of an observer
 """

@@ -1,4 +1,4 @@
-"""What the pool's log tells everybody about whose money a withdrawal is: the best attack we know.
+"""Linking a withdrawal to accounts by the shielded pool's public log: the best attack we know.
 
     trail = Trail()
     for entry in entries:

@@ -1,4 +1,4 @@
-"""Among how many owners a withdrawal would hide, and which habits give it away.
+"""The anonymity set of a withdrawal, and the habits that give its owner away.
 
     found = assess(entries, wallet.history, token, units, recipient, now_ms, fee=fee)
     found.owners, [caution.sentence for caution in found.warnings]
@@ -38,7 +38,9 @@ class Caution:
 
 @dataclass(frozen=True, slots=True)
 class Assessment:
-    """A withdrawal hides among `owners`, and could among the `crowd` that has shielded enough.
+    """The anonymity set of one withdrawal, with warnings.
+
+    A withdrawal hides among `owners`, and could among the `crowd` that has shielded enough.
 
     Both count the wallet's own accounts as one, and each account of others as one.
     """

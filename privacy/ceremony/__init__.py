@@ -6,10 +6,13 @@
     ceremony = ceremony.joined(circuits, key)        # each again: a delta for each statement
     ceremony.result(circuits).save(path)
 
+ceremony       its state, and the steps that change it
 contributions  who has multiplied the secrets: signatures, proofs of knowledge, the running hash
 powers         the points of the first round
 keys           the points of the second round
+arithmetic     long computations on points, on all cores
 files          the file that is passed on
+faults         what can be wrong
 """
 
 from outcry.privacy.ceremony.ceremony import CONTRIBUTORS_MIN as CONTRIBUTORS_MIN

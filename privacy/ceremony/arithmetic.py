@@ -52,7 +52,7 @@ def is_same_secret(in_g1: bytes, in_g2: bytes) -> bool:
 
 
 class Butterflies(NamedTuple):
-    """Of two series of points, pair by pair."""
+    """The sums and differences of two series of points, pair by pair."""
 
     sums: bytes
     differences: bytes

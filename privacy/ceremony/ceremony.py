@@ -51,7 +51,10 @@ class Plan(Record):
 
 
 class Standing(NamedTuple):
-    """What the signatures of a ceremony say. `second` is None during the first round."""
+    """The state of a ceremony according to its signatures.
+
+    `second` is None during the first round.
+    """
 
     name: bytes
     first: Chain

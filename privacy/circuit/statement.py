@@ -16,7 +16,7 @@ SecretsT = TypeVar("SecretsT")
 
 @dataclass(frozen=True)
 class Statement(Generic[ClaimT, SecretsT]):
-    """What can be proved.
+    """A provable statement: a named circuit, and the way from secrets to its wires.
 
     inputs    how many scalars a claim has
     describe  adds secrets and guards to a circuit that has these inputs

@@ -1,4 +1,4 @@
-"""Which positions are weak, since when, and which of them a validator proposes now.
+"""The search for weak positions: since when each is weak, and which a validator proposes now.
 
     discovery.look(quote, time_ms, rounds, unpriced)   # after each block; without a quote, None
     nullifiers = discovery.batch(rank)
@@ -28,7 +28,7 @@ STEP_MS_MAX: Final = 5_000  # a longer time between two looks counts as this: th
 
 
 class Discovery:
-    """`quote` is that of the last look, if it had one."""
+    """Tracks the weak positions; `quote` is that of the last check, if it had one."""
 
     def __init__(self, positions: Positions) -> None:
         self._positions = positions

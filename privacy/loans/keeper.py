@@ -22,8 +22,10 @@ from outcry.privacy.loans.sealing import NOTHING_SEALED, open_key, open_position
 
 
 class Keeper:
-    """For the node with this `account`. `unreadable` counts the new positions that it could not
-    vouch for."""
+    """The watch keys and duties of the node with this `account`.
+
+    `unreadable` counts the new positions that it could not vouch for.
+    """
 
     def __init__(self, account: bytes, mailbox_secret: bytes) -> None:
         self.account = account

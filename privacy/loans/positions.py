@@ -20,7 +20,7 @@ _POSITION_AT: Final = 2  # among the nullifiers of a spending, and among its lea
 
 
 class Positions:
-    """Each as it is now, `by_nullifier`."""
+    """The current state of the positions that are followed, `by_nullifier`."""
 
     def __init__(self) -> None:
         self.by_nullifier: dict[bytes, Position] = {}

@@ -29,7 +29,10 @@ class Task(NamedTuple):
 
 @dataclass(frozen=True)
 class Proposal:
-    """`sums` are of each pledge, then of the debts."""
+    """A liquidation round without its proofs.
+
+    `sums` are of each collateral token, then of the debts.
+    """
 
     quote: Quote
     tasks: Sequence[Task] = field(repr=False)

@@ -1,4 +1,6 @@
-"""The money of a transaction was shielded by one of a set of accounts, and nobody learns which.
+"""The association statement: a transaction's money was shielded by one of a set of accounts.
+
+Nobody learns by which.
 
 The leaves of the set's tree are the origins themselves. Whoever checks a proof answers for the
 claim: the root is that of the set, and the blank that of the transaction.

@@ -1,4 +1,4 @@
-"""A position that is no longer covered loses its debt, and the pledges that this needs.
+"""The liquidation statement: an uncovered position loses its debt, and the collateral for it.
 
     worth < debt * limit
     part  = min(1, debt * factor / worth)      rounded up to 2^-32
@@ -39,7 +39,7 @@ class LiquidationSecrets:
 
 @dataclass(frozen=True, slots=True)
 class Seizure:
-    """The `part` of all pledges that a liquidation takes, in 2^-32, and the units of each."""
+    """The `part` of all collateral that a liquidation takes, in 2^-32, and the units by token."""
 
     part: int
     taken: Sequence[int]

@@ -1,4 +1,6 @@
-"""What a position holds, and if the claim says so, that it is the prover's. For the vault.
+"""The opening statement, for the vault: what a position holds.
+
+If the claim says so, it also shows that the position is the prover's.
 
 Whoever checks a proof answers for the claim: the root is the last one of the tree, and the
 nullifier was not used.
@@ -22,7 +24,7 @@ from outcry.privacy.statements.positions import Position
 
 @dataclass(frozen=True, slots=True)
 class Ownership:
-    """That of which a position's secret z is the blank."""
+    """The owner's secrets, of which a position's secret z is the blank."""
 
     spending: int = field(repr=False)
     reading: int = field(repr=False)
@@ -32,7 +34,7 @@ class Ownership:
 
 @dataclass(frozen=True, slots=True)
 class OpeningSecrets:
-    """A watcher has no `ownership`."""
+    """The secrets of an opening proof; a watcher has no `ownership`."""
 
     position: Position
     ownership: Ownership | None

@@ -1,4 +1,6 @@
-"""All that an owner does: notes and a position become notes, that position, and public units.
+"""The transaction statement: notes and a position become notes, that position, and public units.
+
+It covers all that an owner does.
 
     spent 0 + spent 1 + lent = made 0 + made 1 + pledged + out
 
@@ -77,7 +79,9 @@ class NoPosition:
 
 @dataclass(frozen=True, slots=True)
 class PositionChange:
-    """`pledged` units enter a position, or leave it if below 0. The second note must be empty.
+    """The secrets of a change of a position.
+
+    `pledged` units enter a position, or leave it if below 0. The second note must be empty.
 
     Its secret z is the prover's blank of this `origin` and `randomness`.
     """

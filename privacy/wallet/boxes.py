@@ -1,4 +1,4 @@
-"""What an entry of the pool's log tells its payee and its payer, and nobody else.
+"""Note encryption: the parts of a log entry that only its payee and its payer can read.
 
     shielding   salt 16 | memo 32, tag 16
     spending    ephemeral key 32 | letter: units 8, memo 60, tag 16
@@ -46,7 +46,7 @@ _STUB_AT: Final = _LETTER_AT + _LETTER.size + _TAG_BYTES
 
 
 class Letter(NamedTuple):
-    """What the owner of a new note is told."""
+    """The plaintext that the owner of a new note receives."""
 
     units: int
     memo: str

@@ -28,7 +28,11 @@ AMOUNT_DIGITS: Final = 3  # that a loan is rounded to: each takes up to three pr
 
 @dataclass(frozen=True, slots=True)
 class Basis:
-    """What proofs are made for: the `index` as it is, and `later`; `prices` with their margin."""
+    """The debt index and the prices for which proofs are made.
+
+    `index` is the present one, `later` an upper bound on it a little later; `prices` include their
+    margin.
+    """
 
     index: int
     later: int

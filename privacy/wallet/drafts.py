@@ -55,7 +55,7 @@ _EMPTY_NOTES: Final = ("empty note", "second empty note")
 
 
 class Carriage(NamedTuple):
-    """Who brings a proof to which network, and up to which height."""
+    """The network, the relayer and the last valid height to which a proof is bound."""
 
     network: bytes
     carrier: bytes

@@ -48,8 +48,11 @@ class Withdrawal(Record, tag="withdrawal"):
 
 
 class Intent(Record, tag="intent"):
-    """Notes give `units` for a `deed`, or get them if below 0; `position` is the place of the one
-    that it changes. If the `fee_token` is another one, the fee comes out of what lenders give."""
+    """A loan operation that a wallet plans.
+
+    Notes give `units` for a `deed`, or get them if below 0; `position` is the place of the one that
+    it changes. If the `fee_token` is another one, the fee comes out of what lenders give.
+    """
 
     token: int
     units: int

@@ -52,7 +52,7 @@ class SavedPosition(Record):
 
 
 class OwnPositions:
-    """Those of one viewing key, after the entries that it was given."""
+    """The positions of one viewing key, after the entries that it was given."""
 
     def __init__(self, viewing: ViewingKey, saved: Iterable[SavedPosition] = ()) -> None:
         self._viewing = viewing
