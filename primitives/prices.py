@@ -1,4 +1,4 @@
-"""What a validator says of prices outside the network.
+"""A validator's report of prices outside the network.
 
     wire = codec.encode(PriceReport([Price(market, ticks, spread_ppm, sources)]))
 
@@ -29,7 +29,7 @@ class Price(Record):
 
 
 class PriceReport(Record, tag=_TAG):
-    """Of a market that is named twice, the last price counts."""
+    """One validator's prices; of a market that is named twice, the last price counts."""
 
     prices: Annotated[list[Price], msgspec.Meta(max_length=PRICES_ITEMS_MAX)]
 

@@ -1,4 +1,4 @@
-"""A bounded memory of what was seen before."""
+"""An LRU set: a bounded memory of the keys that were seen before."""
 
 from collections import OrderedDict
 from collections.abc import Hashable

@@ -1,4 +1,4 @@
-"""What can sign for a node: an Ed25519 key in this process, or one that is kept elsewhere.
+"""The interface of a node's signer: an Ed25519 key in this process, or one kept elsewhere.
 
     signature = signer.sign_as("outcry/vote/1", network, body)
 

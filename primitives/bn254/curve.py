@@ -19,7 +19,7 @@ from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES, pack_scalars, to_
 
 @dataclass(frozen=True)
 class Group:
-    """One of the two; `name` begins the names of its functions in the kernel."""
+    """The group G1 or G2; `name` begins the names of its functions in the kernel."""
 
     name: str
     generator: bytes

@@ -26,7 +26,7 @@ _LEAF: Final = b"\x02"
 
 
 class LaterToken(Record):
-    """A token that was registered after the founding; `scale` is as for those of the genesis."""
+    """A token that was registered after genesis; `scale` is as for those of the genesis."""
 
     id: Unsigned
     contract: Bytes20

@@ -1,4 +1,6 @@
-"""What a debt is worth, and how far pledges must cover it. Prices and the index are in 2^-32.
+"""The arithmetic of debts and of the collateral that must cover them.
+
+Prices and the index are in 2^-32.
 
     worth(pledges, prices) >= debt * borrowing_limit(index)      # after a loan, or a pledge left
     worth(pledges, prices) <  debt * liquidation_limit(index)    # the position is weak

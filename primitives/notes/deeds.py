@@ -1,4 +1,6 @@
-"""What a proof can do beside paying: open a position, change one, or lend. All of it is public.
+"""The loan operations that a proof can do beside paying: open a position, change one, or lend.
+
+All their fields are public.
 
 `features.loans.rules` has the rules, and `primitives.notes.cover` the arithmetic.
 """
@@ -37,8 +39,10 @@ class Quote(Record):
 
 
 class Opening(Record, tag=1):
-    """An empty position wants to be a `leaf`. Its secret z is `sealed` to the watch `key`, and
-    follows from the `salt` for its owner."""
+    """The loan operation that opens an empty position as a `leaf`.
+
+    Its secret z is `sealed` to the watch `key`, and follows from the `salt` for its owner.
+    """
 
     leaf: Bytes32
     key: Bytes32
@@ -51,7 +55,7 @@ class Opening(Record, tag=1):
 
 
 class Change(Record, tag=2):
-    """Some position has changed its pledge in `slot`, or else its debt.
+    """The loan operation that changes some position's collateral in `slot`, or else its debt.
 
     gains   no pledge has left it
     lent    the units that lenders gave for `debt` more shares; both below 0 for a repayment

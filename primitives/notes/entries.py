@@ -68,7 +68,7 @@ class Spending(Record, tag=2):
 
 
 class Dealing(Spending, tag=3):
-    """A spending that did a `deed`, and paid no recipient.
+    """The log entry of a spending that did a loan operation, its `deed`, and paid no recipient.
 
     For a `Conversion` the lenders gave `proceeds` units, as a fourth leaf on the `blank`; its `fee`
     is in the lent token either way.
@@ -81,14 +81,14 @@ class Dealing(Spending, tag=3):
 
 
 class Opened(Record, tag=4):
-    """More than two thirds of the power can read a new position, and so it is a leaf."""
+    """The log entry that makes a new position a leaf: over two thirds of the power can read it."""
 
     time_ms: Unsigned
     opening: Opening
 
 
 class Round(Record, tag=5):
-    """The account `finder` has liquidated some positions at a `quote`.
+    """The log entry of a round in which the liquidator `finder` liquidated positions at a `quote`.
 
     positions       the nullifier of each, and the leaf of what is left of it
     taken           the units that they lost together of the `tokens` in the first slots, for so

@@ -1,4 +1,4 @@
-"""What has to be closed, and closes itself at the end of a `with`."""
+"""A base class for objects that are closed at the end of a `with`."""
 
 from abc import ABC, abstractmethod
 from types import TracebackType
@@ -6,7 +6,7 @@ from typing import Self
 
 
 class Closing(ABC):
-    """Whoever has a `close` gets the `with` from here."""
+    """A base class that makes a context manager of any class with a `close`."""
 
     @abstractmethod
     def close(self) -> None:
