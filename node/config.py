@@ -164,7 +164,7 @@ class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class TimingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """See `consensus.timing`; a node may choose its own."""
+    """The section [timing]: this node's own choice of the values in `consensus.timing`."""
 
     block_interval_ms: Milliseconds = _USUAL.block_interval_ms
     idle_interval_ms: Milliseconds = _USUAL.idle_interval_ms
@@ -182,7 +182,10 @@ class LogSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """See `node.files.pruning`; docs/operations/storage.md says what is kept in any case."""
+    """The section [storage]: how much history and how many files the node keeps.
+
+    See `node.files.pruning`; docs/operations/storage.md says what is kept in any case.
+    """
 
     keep: Annotated[
         str,
@@ -213,7 +216,10 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class SignerSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Who signs with the consensus key, if the keystore does not have it; see `node.signing`."""
+    """The section [signer]: a remote signer for a consensus key that the keystore lacks.
+
+    See `node.signing`.
+    """
 
     address: Annotated[
         str,
@@ -226,7 +232,7 @@ class SignerSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Config(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The whole file; `directory` is where it lies, and is not part of it."""
+    """A node's configuration file; `directory` is where it lies, and is not part of it."""
 
     node: NodeSection
     evm: EvmSection

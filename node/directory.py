@@ -56,7 +56,7 @@ class ChainSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Directory(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The whole file."""
+    """The contents of `directory.toml`."""
 
     nodes: Addresses = []
     faucet: Address = ""

@@ -1,4 +1,4 @@
-"""One node: all rooms, introduced to each other.
+"""A node: constructs the components of all packages and wires them together.
 
     node = Node(config, genesis, keys, index, network)     # see `node.opening`
     await node.run(journal)
@@ -76,7 +76,10 @@ CATCHING_UP_HEIGHTS = 50  # a node this far behind what it agreed on takes no or
 
 
 class Node:
-    """See `node.opening`. What the API reads is public here."""
+    """A validator or gateway with all its components; `node.opening` makes it.
+
+    What the API reads is public here.
+    """
 
     driver: Driver | None = None
     anchor: "Anchor | None" = None

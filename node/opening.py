@@ -1,4 +1,4 @@
-"""Opening what a node stands on: genesis, index, journal, network.
+"""Opens a node's resources: genesis, index, journal and network.
 
 finish_rotation(rotation_files(config))      # before keystore and journal are looked at
 async with open_node(load_config(path), keys) as (node, journal):

@@ -1,4 +1,4 @@
-"""What opens a keystore where nobody is there to type it.
+"""Reads a keystore's passphrase without a prompt, for unattended processes.
 
     found = given_passphrase("OUTCRY_PASSPHRASE", warn)    # None: somebody has to be asked
 

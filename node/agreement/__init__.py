@@ -1,1 +1,1 @@
-"""What carries the agreement: its journal, its clock, its peers, its recovery."""
+"""The I/O around the consensus replica: its journal, clock, peers and recovery."""

@@ -1,4 +1,4 @@
-"""Asking the others what this validator has signed, before it signs anything more.
+"""The check at startup that asks peers what this validator has signed, before it signs more.
 
     asking = Asking(network, replica, members, rollups, keys)
     asking.serve()                               # answers others who ask the same
@@ -42,7 +42,7 @@ Answer = tuple[int, Marks | None]
 
 
 class Asking:
-    """One validator's question, and its answers to the same one."""
+    """Asks peers what this validator has signed, and answers the same request from them."""
 
     def __init__(
         self, network: Network, replica: Replica, members: Members, rollups: Rollups, keys: NodeKeys

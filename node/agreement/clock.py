@@ -14,7 +14,10 @@ _SLOWER = 10  # while ahead of the machine's clock, one part in so many is left 
 
 
 class Clock:
-    """`wall_ns` is the machine's clock, `steady_ns` one that nobody sets."""
+    """A wall clock that never steps back.
+
+    `wall_ns` reads the machine's clock, `steady_ns` a monotonic one.
+    """
 
     is_virtual = False
     """Whether it moves only when it is told to; then no pause between blocks would ever end."""

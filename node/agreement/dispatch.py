@@ -1,4 +1,4 @@
-"""What validators push, each message to whom it is for.
+"""Dispatches each message that validators push to the component that handles it.
 
 Nothing waits here: a message for which there is no room is dropped, so that no flood of one kind
 keeps another from being read. Agreement repeats itself, envelopes and shares are asked for.
@@ -23,7 +23,7 @@ log = structlog.get_logger(__name__)
 
 
 class Frames:
-    """The reader of one node."""
+    """Reads the frames that validators send to this node, and dispatches their messages."""
 
     def __init__(
         self,

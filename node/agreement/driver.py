@@ -1,4 +1,4 @@
-"""Carries the replica: feeds it events, makes its state durable, sends what it says.
+"""Drives the replica: feeds it events, makes its state durable, and sends its messages.
 
 Everything that happened since the last flush is handled together and made durable in one
 transaction (group commit); only then does anything leave. The flush runs in a thread, so

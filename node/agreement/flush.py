@@ -1,4 +1,4 @@
-"""What one flush makes durable: the pure half of group commit.
+"""The pure half of group commit: collects the writes that one flush makes durable.
 
     wires = pending.resume(journal.read(ENVELOPE_KIND))    # after a restart
     pending.arrived([(id, wire), ...])          # envelopes, in the order of their coming
@@ -58,7 +58,7 @@ class JournalWrite:
 
 
 class PendingWrites:
-    """What waits for the next flush of one node, and which groups the journal holds."""
+    """The writes that wait for a node's next flush, and the groups that its journal holds."""
 
     def __init__(self) -> None:
         self._waiting: dict[bytes, bytes] = {}

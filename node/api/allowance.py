@@ -1,5 +1,6 @@
-"""How much one client may ask of this node: requests, envelopes, chat messages, proofs and entries
-of the pool per second, by address.
+"""Rate limits for clients, per second and by address.
+
+They cover requests, envelopes, chat messages, proofs and entries of the shielded pool.
 
     allowance = Allowance(2_000, 5_000, 500)
     stand = allowance.spend_request(client)     # raises TooManyRequests
@@ -29,7 +30,7 @@ _SHARED: Final = ("all", "shared")
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """Where a client stands in the present window; `reset_s` is when the next one begins."""
+    """A client's rate limit in the current window; `reset_s` is when the next one begins."""
 
     limit: int
     remaining: int
@@ -106,7 +107,7 @@ class _Windows:
 
 
 class Allowance:
-    """What all clients spent in the present second."""
+    """The rate limiter: counts what each client has spent in the current second."""
 
     def __init__(
         self,

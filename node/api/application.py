@@ -97,7 +97,10 @@ DOCUMENT: Final = openapi_document(ROUTES)
 
 
 class Application:
-    """See the module. `sources` give the numbers that /metrics shows beside the node's."""
+    """The ASGI application of a node.
+
+    `sources` give the numbers that /metrics shows beside the node's.
+    """
 
     def __init__(self, node: NodeInterface, directory: Directory = EMPTY) -> None:
         api = node.config.api

@@ -1,4 +1,4 @@
-"""What the API uses of a node. `node.Node` satisfies it by its shape alone."""
+"""The interface through which the API uses a node; `node.Node` satisfies it structurally."""
 
 from typing import Protocol
 

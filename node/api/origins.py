@@ -1,4 +1,4 @@
-"""What pages of other origins may do here (CORS): all that a stranger may do, and no more.
+"""The CORS policy: pages of other origins may do all that an anonymous client may, and no more.
 
 Nothing under /v1/ asks who calls: reads are public, and writes carry their own signatures. So
 every origin is allowed, and credentials never. Two things stay closed to foreign pages: /metrics,

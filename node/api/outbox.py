@@ -1,4 +1,4 @@
-"""What waits to be written to streams, and when a stream is too slow.
+"""The outgoing queues of WebSocket streams, and the limits at which a stream is too slow.
 
 A small update is copied for each stream. A large one is split into parts and held once, in the
 node's `LargeUpdates`; a stream has only its place in it. So one block, however large, closes no

@@ -51,7 +51,7 @@ _NAMED_BY_HASH: Final = frozenset({".js", ".css", ".wasm"})  # so browsers may k
 
 
 class Start(msgspec.Struct, frozen=True):
-    """What the page reads first: the nodes to ask instead of its server, and their network's id."""
+    """The page's startup settings: the nodes to ask instead of its server, and the network id."""
 
     nodes: Sequence[str] = ()
     network: str | None = None

@@ -55,7 +55,7 @@ class Post(NamedTuple):
 
 
 class Posts:
-    """Knows ordinary posts to `routes`, and their answers."""
+    """Recognises ordinary POST requests to `routes`, and answers them."""
 
     def __init__(
         self, middleware: Middleware, proxies: Proxies, bodies: Shares, routes: Iterable[Route]

@@ -1,4 +1,4 @@
-"""Which client a proxy speaks for.
+"""Finds the address of the client behind a trusted reverse proxy.
 
     proxies = Proxies(["127.0.0.1", "10.0.0.0/8"])
     proxies.look_behind(scope)      # scope["client"] is now the client that they tell of
@@ -24,7 +24,7 @@ _WITH_PORT: Final = re.compile(r"([0-9.]+):[0-9]{1,5}")
 
 
 class Proxies:
-    """Addresses and networks whose word about their clients is taken."""
+    """The addresses and networks of proxies that are trusted to name their clients."""
 
     def __init__(self, trusted: Iterable[str]) -> None:
         self._networks = [ipaddress.ip_network(item, strict=False) for item in trusted]

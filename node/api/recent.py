@@ -1,4 +1,4 @@
-"""An answer that is costly to make, kept for all who ask."""
+"""A cache for a response that is costly to compute, shared by all clients."""
 
 from collections.abc import Callable
 from typing import Final, Generic, TypeVar
@@ -12,7 +12,7 @@ T = TypeVar("T")
 
 
 class Recent(Generic[T]):
-    """It is made once for a height at most, and takes a bounded part of the node's time."""
+    """A cached value, made at most once per height and in a bounded share of the node's time."""
 
     def __init__(self) -> None:
         self._kept: tuple[int, float, T] | None = None

@@ -1,4 +1,4 @@
-"""One route: what it takes, what it answers, and who does the work.
+"""The declaration of an HTTP route: its parameters, its response and its handler.
 
     Route("GET", "/v1/markets/{symbol}/book", "The best levels of a market", read_book,
           answer=Book, parameters=BookQuery)
@@ -47,7 +47,7 @@ NOTHING: Final = Nothing()
 
 @dataclass(frozen=True)
 class Services:
-    """What all requests share beside the node."""
+    """The node, and the limits and services that all requests share."""
 
     node: NodeInterface
     allowance: Allowance
@@ -94,8 +94,11 @@ class Media:
 
 @dataclass(frozen=True)
 class Route:
-    """See the module. `body` gives the shape of the body for each content type it may have, or is a
-    `Media`; `answer` is a shape, a `Media`, or several shapes of which one is answered."""
+    """One HTTP route: its parameters, its response and its handler.
+
+    `body` gives the shape of the body for each content type it may have, or is a `Media`; `answer`
+    is a shape, a `Media`, or several shapes of which one is answered.
+    """
 
     method: str
     path: str

@@ -1,4 +1,4 @@
-"""Long answers: files and archives on their way to people.
+"""Streamed HTTP responses for files and archives.
 
     with ExitStack() as held:
         held.enter_context(places.take(call.client))
@@ -29,7 +29,7 @@ EXPORTS_PER_CLIENT_MAX: Final = 1  # likewise; one more: E429
 
 
 class Places:
-    """`most` answers may be under way at once, `each` of them to one client."""
+    """A limit on concurrent responses: `most` in all, `each` of them to one client."""
 
     def __init__(self, most: int, each: int) -> None:
         self._most = most
@@ -53,7 +53,7 @@ class Places:
 
 
 class LongAnswer(StreamingResponse):
-    """`size` bytes, as a file that is called `name`.
+    """A streamed response of `size` bytes, as a file that is called `name`.
 
     What is `held` is let go of in the end. When a part cannot be had, or the client is too slow,
     the connection ends before the answer does, so that nobody takes it for a whole one; that is no

@@ -1,4 +1,4 @@
-"""Room that clients share: connections, streams, bytes that wait.
+"""Per-client quotas of shared resources: connections, streams and buffered bytes.
 
     streams = Shares("streams", 512)
     with streams.hold(client) as held:
@@ -38,7 +38,10 @@ class SharesStatistics:
 
 
 class Shares:
-    """Room for `most` of `what`, in the plural; `each` is what no client gets more of."""
+    """A resource with a total limit, `most`, and a limit per client, `each`.
+
+    `what` names it, in the plural.
+    """
 
     def __init__(self, what: str, most: int, each: int | None = None) -> None:
         self._what = what
@@ -84,7 +87,7 @@ class Shares:
 
 
 class Held:
-    """What one connection, request or stream holds of its client's share."""
+    """The part of a client's quota that one connection, request or stream holds."""
 
     __slots__ = ("_amount", "_client", "_shares")
 

@@ -1,4 +1,4 @@
-"""What the API's port answers before there is a node behind it.
+"""The responses of the API's port while the node is starting.
 
 A node may need long to start: it joins by a snapshot, or executes again what storage holds. Its
 process works meanwhile, as `/livez` says, and clients hear that they should come back.

@@ -1,4 +1,4 @@
-"""What streams say and hear, as shapes; and what can be subscribed to.
+"""The message types of WebSocket streams, and the topics that can be subscribed to.
 
 {"op": "subscribe", "channel": "book", "market": "BTC-USD", "id": 1}
 {"type": "snapshot", "channel": "book", "market": "BTC-USD", "id": 1, "sequence": 0, ...}

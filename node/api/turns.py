@@ -1,4 +1,4 @@
-"""Clients take turns at the node's processor.
+"""Round-robin scheduling of the node's processor time among clients.
 
     nursery.start_soon(turns.run)
     await turns.wait(client)      # then look at what the client sent
@@ -15,7 +15,7 @@ import trio
 
 
 class Turns:
-    """Who waits, by client; the client at the front is next."""
+    """A round-robin queue of waiting clients; the client at the front is next."""
 
     def __init__(self) -> None:
         self._waiting: dict[str, deque[trio.Event]] = {}

@@ -1,4 +1,4 @@
-"""Who may speak in a room, and who decides there: what the committed chain says to the chat."""
+"""Chat permissions from the committed chain: who may post in a room, and who moderates it."""
 
 from collections import OrderedDict
 from collections.abc import Iterable, Sequence

@@ -1,1 +1,1 @@
-"""From committed blocks to what the index keeps of them."""
+"""Block execution: runs committed blocks through the exchange and records them in the index."""

@@ -1,4 +1,4 @@
-"""What committed blocks do: executed in order, rows made of them, storage replayed. No waiting.
+"""Synchronous block execution: runs committed blocks, makes their rows, and replays storage.
 
     execution = Execution(State.first(genesis), domain)
     execution.replay(index)                          # after a restart
@@ -67,11 +67,11 @@ NO_PROOFS: Mapping[bytes, bool] = {}
 
 
 def _nothing(_block: Block) -> None:
-    """Nobody wants to hear."""
+    """No-op callback."""
 
 
 def _unheard(_result: BlockResult) -> None:
-    """Likewise."""
+    """No-op callback."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +105,7 @@ class ExecutedBlock:
 
 
 class Execution:
-    """The exchange of one node and how far it has come; an exchange has one of these."""
+    """Executes committed blocks in order on a node's exchange; there is one per exchange."""
 
     def __init__(
         self,

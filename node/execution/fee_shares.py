@@ -1,4 +1,4 @@
-"""What the development fund and the company get of a block's fees, which no event tells.
+"""The development fund's and the company's shares of a block's fees, which no event reports.
 
     before = fee_totals(exchange)
     result = ...                                  # the next block
@@ -23,7 +23,7 @@ _COMING: Final = frozenset({Deposited, FeeShared, Transferred, Unshielded})
 
 
 class FeeShare(NamedTuple):
-    """`units` of a token went to `account`."""
+    """A share of a block's fees: `units` of a token that went to `account`."""
 
     account: bytes
     token: int

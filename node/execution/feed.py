@@ -1,4 +1,4 @@
-"""What just happened, for whoever listens: executed blocks and chat messages.
+"""An in-process feed of executed blocks and chat messages, for any number of subscribers.
 
     with feed.subscribe() as updates:
         async for update in updates: ...

@@ -1,4 +1,4 @@
-"""What comes into accounts and leaves them other than by trading: nobody's profit or loss.
+"""Flows into and out of accounts other than by trading, which count as neither profit nor loss.
 
 Deposits, withdrawals and transfers are flows, and so are stakes and what they earn, because stakes
 are not part of what an account can trade with. Fees and lost bonds are none: they are what trading

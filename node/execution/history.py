@@ -1,4 +1,4 @@
-"""What becomes of orders, as the rows of their history.
+"""Builds the rows of the order history.
 
 Orders in the books have one, and so have those outside: which wait for a price or an entry, which
 others trade for, private offers and backstop offers. Each row says for which of these an order was

@@ -62,11 +62,11 @@ class _Told:
 
 
 def _nothing(_block: Block, _state: Callable[[], State]) -> None:
-    """Nobody wants to hear."""
+    """No-op callback."""
 
 
 def _unheard(_epoch: int) -> None:
-    """Likewise."""
+    """No-op callback."""
 
 
 @dataclass(frozen=True)

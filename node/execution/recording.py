@@ -1,4 +1,4 @@
-"""From what a block did to the rows that the index keeps of it."""
+"""Turns the result of a block into the rows that the index keeps of it."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence

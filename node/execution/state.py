@@ -1,4 +1,4 @@
-"""What executing blocks has led to, and that as bytes: who reads them goes on from there.
+"""The state that executing blocks has led to, and its encoding, from which a node can resume.
 
     state = State.first(genesis)                 # before the first block
     data = write_state(state)                    # between two blocks
@@ -30,7 +30,7 @@ from outcry.primitives.sections import Section, Unreadable
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """After the block at `exchange.height`.
+    """The execution state after the block at `exchange.height`.
 
     `participation` is there where the set of validators can change. `upgrades` says by which rules
     the next block is executed. `batch` is the CID of the newest batch, None before the first: nodes

@@ -1,4 +1,4 @@
-"""Files for whoever asks: from this node, and what it does not have from its peers.
+"""File downloads for any client: from this node's store, and missing blocks from its peers.
 
     download = await downloads.open(cid)
     async for piece in download.pieces():            # `download.size` bytes together
@@ -44,7 +44,7 @@ class DownloadsStatistics:
 
 
 class Downloads:
-    """See the module."""
+    """Opens files for download, and fetches from peers the blocks that this node lacks."""
 
     def __init__(self, blocks: Blockstore, network: Network) -> None:
         self.blocks = blocks

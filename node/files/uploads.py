@@ -72,7 +72,10 @@ class FilesStatistics:
 
 
 class Files:
-    """See the module. `bytes_max` is what an account may keep, 0 where nobody may."""
+    """The files that accounts store on this node.
+
+    `bytes_max` is what an account may keep, 0 where nobody may.
+    """
 
     def __init__(
         self,

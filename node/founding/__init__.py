@@ -1,1 +1,1 @@
-"""New networks: who founds them, by which rules, and the genesis that says so."""
+"""The genesis of a new network: its first validators, its rules, and the genesis document."""

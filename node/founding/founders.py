@@ -1,4 +1,4 @@
-"""A new network before it has a vault: who founds it, and by which rules.
+"""The first validators and the rules of a new network, before it has a vault.
 
 founding = found("harbour", rules, founders, epoch_ms=3_600_000)
 deployment = deployer.deploy(founding.signers(), tokens)
@@ -38,7 +38,7 @@ class Founder:
 
 @dataclass(frozen=True)
 class Founding:
-    """All of a genesis but what the chain has to say; `found` makes it."""
+    """A genesis without the parts that come from the EVM chain; `found` makes it."""
 
     name: str
     exchange: ExchangeGenesis

@@ -1,4 +1,4 @@
-"""The file in which the founders of a network write down what it is to be.
+"""The network file: the TOML specification of a new network, written by its founders.
 
     plan = load_network_file(Path("network.toml"))
     plan.founding, plan.tokens
@@ -118,7 +118,10 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The whole file. What `silence_s` and `deadline_s` mean is in docs/internals/vault.md."""
+    """The contents of a network file.
+
+    What `silence_s` and `deadline_s` mean is in docs/internals/vault.md.
+    """
 
     name: Name
     fee_account: Address
@@ -142,8 +145,10 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 @dataclass(frozen=True)
 class NetworkPlan:
-    """What the file says, with the founders' keys; `tokens` tells where each token comes from, and
-    `peers` where each validator is dialled."""
+    """A loaded network file, with the founders' keys.
+
+    `tokens` tells where each token comes from, and `peers` where each validator is dialled.
+    """
 
     founding: Founding
     tokens: list[TokenSection]

@@ -1,4 +1,4 @@
-"""For how long a new envelope would wait, by what the network has executed lately.
+"""An estimate of how long a new envelope would wait, from the network's recent throughput.
 
     forecast.arrived(now_ms)
     forecast.executed(count, waited_ms, now_ms)      # after each block

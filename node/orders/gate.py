@@ -1,4 +1,4 @@
-"""Room for what waits: a node takes no envelope that would wait for long.
+"""Backpressure on admission: a node takes no envelope that would wait for long.
 
     with gate.entering(wires) as refused:         # a fault for each, or None
         ...                                       # check and keep those without one
@@ -44,8 +44,11 @@ def _now_ms() -> int:
 
 
 class Gate:
-    """What waits on one node, and whether there is room for more. There is none while the node
-    `is_behind` with what other validators have taken: it does not even know how much waits."""
+    """Tracks the envelopes that wait on one node, and decides whether there is room for more.
+
+    There is none while the node `is_behind` with what other validators have taken: it does not even
+    know how much waits.
+    """
 
     def __init__(
         self, network: bytes, exchange: Exchange, mempool: Mempool, is_behind: Callable[[], bool]

@@ -1,4 +1,4 @@
-"""To whom envelopes are sealed: the validators of the last epochs.
+"""The groups to which envelopes are sealed: the validators of the last epochs.
 
 groups.install(validator_set)              # whenever an epoch begins
 group = groups.opening(envelope, epoch)    # who can open it in a block of `epoch`
@@ -17,7 +17,7 @@ GROUPS_ITEMS_MAX = 16  # epochs by which agreement may be ahead of execution; ol
 
 
 class Locked(Protocol):
-    """What was sealed to the validators of `epoch`, bound to `context`."""
+    """A ciphertext that is sealed to the validators of `epoch`, bound to `context`."""
 
     @property
     def epoch(self) -> int: ...

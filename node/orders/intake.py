@@ -101,7 +101,7 @@ class IntakeStatistics:
 
 
 class Taken(NamedTuple):
-    """What a receipt says: which envelope was taken, at which height, and when."""
+    """The contents of a receipt: which envelope was taken, at which height, and when."""
 
     envelope: bytes
     height: int

@@ -1,4 +1,4 @@
-"""Where envelopes are checked, apart for those who must not wait for each other."""
+"""Separate lanes of threads for checking envelopes, so that one source cannot delay another."""
 
 from collections.abc import Callable, Collection
 from typing import TypeVar

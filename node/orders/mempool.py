@@ -26,7 +26,7 @@ Passed = Callable[[Collection[bytes], Collection[bytes]], None]
 
 
 def _unheard(_batch: Collection[bytes], _dropped: Collection[bytes]) -> None:
-    """Nobody wants to hear."""
+    """No-op callback."""
 
 
 @dataclass(frozen=True, slots=True)

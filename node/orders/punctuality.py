@@ -1,4 +1,4 @@
-"""Which validators send their shares in time, as this one's report says it.
+"""Tracks which validators send their decryption shares in time, for this validator's report.
 
 The others' reports together decide how the duty "open" counts (docs/internals/participation.md).
 
@@ -38,7 +38,10 @@ class _Expected:
 
 
 class Punctuality:
-    """What one node saw of it. Places are those of the epoch to whose validators was sealed."""
+    """One node's record of which validators sent their decryption shares in time.
+
+    Places are those of the epoch to whose validators the envelope was sealed.
+    """
 
     def __init__(self) -> None:
         self._expected: dict[int, _Expected] = {}

@@ -1,4 +1,4 @@
-"""How often validators may register: their proofs cost as much as forty signatures.
+"""Rate limits on validator registrations, whose proofs cost as much as forty signatures.
 
 They are looked at last, if the account could have a validator: one of each account now and then,
 whatever others do, and so many a second of all that come more often, and of each validator that
@@ -17,7 +17,7 @@ REGISTERING_ITEMS_MAX = 4_096  # accounts and validators whose rates are remembe
 
 
 class Registering:
-    """What one node has looked at lately."""
+    """One node's rate limiter for validator registrations."""
 
     def __init__(self) -> None:
         self._seldom = RateTable(1 / REGISTRATION_PAUSE_S, REGISTERING_ITEMS_MAX)

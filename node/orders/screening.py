@@ -29,7 +29,7 @@ class Screening:
         return await self._screen(wires, lane, self._vouch, await self.workers.check(wires))
 
     async def gossiped(self, wires: Collection[bytes], lane: Lane) -> Screened:
-        """Likewise on what anybody has gossiped: that gets no time of the workers.
+        """Verdicts on envelopes from gossip, which get no time of the workers.
 
         Errors: those that are fatal in `lane`.
         """

@@ -1,4 +1,4 @@
-"""How far an envelope has come on its way."""
+"""The status of an envelope, as this node knows it."""
 
 import trio
 

@@ -59,7 +59,7 @@ _MESSAGE_BYTES, _ITEM_BYTES = 512, 64  # that an object costs beside what it hol
 
 
 class Elsewhere(Protocol):
-    """Others who have executed a batch already, and how they opened its sealed envelopes."""
+    """The interface to peers that have executed a batch, for how they opened its envelopes."""
 
     def proofs_at_hand(self, height: int) -> Mapping[bytes, bytes]:
         """The proofs by name, as far as an earlier answer has them."""
@@ -79,7 +79,7 @@ class Shares(Record):
 
 
 class SharesWanted(Record):
-    """Your shares for the batch at `height` once more, please."""
+    """A request that a validator send its shares for the batch at `height` again."""
 
     height: Unsigned
 
@@ -171,7 +171,10 @@ class _Kept(dict[int, bytes]):
 
 
 class Unsealing:
-    """One node's part in it: `consensus` is its public key, `private` its X25519 sealing key."""
+    """One node's part in decrypting sealed envelopes.
+
+    `consensus` is its public key, `private` its X25519 sealing key.
+    """
 
     def __init__(self, consensus: bytes, private: bytes, network: Network) -> None:
         self.groups = Groups()

@@ -22,7 +22,7 @@ ADMISSION = Job("outcry.node.orders.worker", "envelopes", TURN_ITEMS_MAX)
 
 
 class Workers(WorkerPool):
-    """The workers of one node, who have found `checked` envelopes right."""
+    """A node's worker pool for admission; `checked` counts the envelopes that it found valid."""
 
     def __init__(self) -> None:
         super().__init__(ADMISSION)

@@ -1,4 +1,4 @@
-"""What one account held at earlier times, as far as the index tells it.
+"""An account's holdings at earlier times, reconstructed from the index as far as possible.
 
 Balances are kept as each day began, trades with their times, and deposits, withdrawals and
 transfers only as a sum for each day. So balances within a day are found by undoing trades from the
@@ -23,7 +23,7 @@ Row = TypeVar("Row", TradeRow, PrivateTradeRow, MarginEntryRow)
 
 
 class Lots(NamedTuple):
-    """Stands for the lots of a perpetual market, where a number stands for the units of a token."""
+    """The key of a perpetual market's lots in `Amounts`, where integers are the keys of tokens."""
 
     market: int
 

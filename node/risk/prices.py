@@ -14,7 +14,7 @@ from outcry.storage import DAY_MS, INTERVALS_MS, Index
 
 
 class Prices(NamedTuple):
-    """Of one unit: when each day began, and at last now.
+    """The prices of one unit of a token: at the start of each day, and lastly now.
 
     Those before number `first` are not from a trade: the first one's price stands there.
     """

@@ -1,4 +1,4 @@
-"""Both ways between the exchange and its vault, put together for one node.
+"""Wires up one node's bridge between the exchange and its vault, in both directions.
 
     bridge = await open_bridge(node, keys, nursery)
     nursery.start_soon(bridge.observer.run)         # deposits and requests come in
@@ -27,7 +27,10 @@ if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
 
 
 class Bridge(NamedTuple):
-    """`gas_account` is what pays for sending; a gateway has none."""
+    """The components that connect a node to the vault.
+
+    `gas_account` is what pays for sending; a gateway has none.
+    """
 
     anchor: "Anchor"
     observer: Observer

@@ -28,7 +28,7 @@ DUST_TOKEN_PARTS = 10_000  # of a token that has neither a payout fee nor a void
 
 
 class Payments(Protocol):
-    """What the vault can pay, and has paid: see `Anchor`."""
+    """The interface that says which withdrawals the vault can pay, and has paid; see `Anchor`."""
 
     @property
     def committed(self) -> int: ...

@@ -1,4 +1,4 @@
-"""Whether the vault has the rollup blocks that validators meant to sign.
+"""Checks that the vault has the rollup blocks that validators meant to sign.
 
     disputes = Disputes(chain, rollups, index, may_send=True)
     is_sound = await disputes.look(last, deep)
@@ -24,7 +24,7 @@ log = structlog.get_logger(__name__)
 
 
 class Disputes:
-    """What one node has compared; it sends disputes if `may_send`."""
+    """Compares the vault's rollup blocks with this node's, and sends disputes if `may_send`."""
 
     def __init__(self, chain: Chain, rollups: Rollups, index: Index, *, may_send: bool) -> None:
         self._chain = chain

@@ -1,4 +1,4 @@
-"""What a validator has to pay gas with.
+"""The EVM account from which a validator pays for gas.
 
     gas_account = GasAccount(chain, chain.address)
     await gas_account.run()
@@ -52,7 +52,7 @@ class GasAccountStatistics:
 
 
 class GasAccount:
-    """The balance of one account, looked at now and then."""
+    """Polls the balance of a validator's gas account."""
 
     def __init__(self, chain: "Chain", account: bytes) -> None:
         self._chain = chain

@@ -1,4 +1,4 @@
-"""Reporting what people tell the exchange through the chain.
+"""Watches the vault's inbox on the EVM chain, and reports its entries to consensus.
 
     observer = Observer(chain, poll_ms=1_000, next_entry=lambda: exchange.inbox.next_index)
     observer.driver = driver
@@ -61,7 +61,7 @@ class ObserverStatistics:
 
 
 class Observer:
-    """The eyes of one node; without a driver it tells nobody what it sees."""
+    """One node's reader of the vault's inbox; without a driver it reports nothing."""
 
     def __init__(
         self,

@@ -12,7 +12,7 @@ from outcry.node.sync.wire import RollupSignature
 
 
 class Recalled:
-    """What each peer told last; nothing here is checked yet."""
+    """This validator's earlier rollup signatures, as each peer last reported them, unverified."""
 
     def __init__(self) -> None:
         self._told: dict[str, list[RollupSignature]] = {}

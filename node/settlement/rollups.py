@@ -63,7 +63,7 @@ _NUMBER_BYTES = 8
 
 @dataclass(eq=False)
 class PendingRollup:
-    """One that the chain may lack.
+    """A rollup block that may not be on the EVM chain yet.
 
     `signers` are those whose signatures count, `signatures` those that were checked, by position
     among them, and `others` what they signed that says something else. It is complete, since
@@ -113,7 +113,7 @@ class RollupsStatistics:
 
 
 class Rollups:
-    """Those of one node; one that has no journal signs nothing."""
+    """A node's pending rollup blocks and their signatures; without a journal it signs nothing."""
 
     def __init__(self, genesis: NetworkGenesis, index: Index, network: Network) -> None:
         self._genesis = genesis

@@ -1,4 +1,4 @@
-"""What a node and its signer say to each other: one question, one answer, in turn.
+"""The messages between a node and its remote signer: one request, one response, in turn.
 
     Look                          -> Standing
     Recall(epoch, heard)          -> Standing
@@ -34,7 +34,7 @@ Whole = Annotated[bytes, msgspec.Meta(max_length=WHOLE_BYTES_MAX)]
 
 
 class Statement(Record):
-    """What is signed once; see `primitives.statement`."""
+    """A statement that a key signs only once per slot; see `primitives.statement`."""
 
     epoch: Unsigned
     number: Unsigned
@@ -66,11 +66,14 @@ class Heard(Record):
 
 
 class Look(Record, tag=1):
-    """How is the signer?"""
+    """A request for the signer's status."""
 
 
 class Recall(Record, tag=2):
-    """`heard` was signed by the key; the network is in `epoch`, 0 if the node is not sure yet."""
+    """A request that tells the signer what its key was `heard` to sign.
+
+    The network is in `epoch`, 0 if the node is not sure yet.
+    """
 
     public: Bytes32
     network: Bytes32
@@ -79,7 +82,7 @@ class Recall(Record, tag=2):
 
 
 class Sign(Record, tag=3):
-    """Sign `body` under `domain`; it names `whole`, if that is given."""
+    """A request to sign `body` under `domain`; it names `whole`, if that is given."""
 
     domain: Domain
     body: Body
@@ -87,7 +90,10 @@ class Sign(Record, tag=3):
 
 
 class Standing(Record, tag=4):
-    """Whose signer it is, and what it did since it was started; see `guard.GuardStatistics`."""
+    """A signer's status: its key, its network, and what it did since it was started.
+
+    See `guard.GuardStatistics`.
+    """
 
     public: Bytes32
     network: Bytes32
@@ -98,14 +104,17 @@ class Standing(Record, tag=4):
 
 
 class Signature(Record, tag=5):
-    """It is signed."""
+    """The response to a `Sign` that was granted."""
 
     signature: Bytes64
 
 
 class Refusal(Record, tag=6):
-    """It is not; `code` and `what` are those of the fault. For `whole` and `signature` see
-    `primitives.signer.SlotClosed`."""
+    """The response to a request that was refused.
+
+    `code` and `what` are those of the fault. For `whole` and `signature` see
+    `primitives.signer.SlotClosed`.
+    """
 
     code: str
     what: str

@@ -1,4 +1,4 @@
-"""Who signs for a node, by its configuration.
+"""Selects a node's signer from its configuration: the keystore's key, or a remote signer.
 
 with signed_by(config, load_keys(path, passphrase)) as keys:
     keys.signing()                # the keystore's own key, or the signer that [signer] names

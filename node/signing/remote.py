@@ -73,7 +73,7 @@ class RemoteStatistics:
 
 
 class RemoteSigner(KeptElsewhere):
-    """Fits `primitives.signer.Signer`; any number of threads."""
+    """The client of a remote signer; a thread-safe `primitives.signer.Signer`."""
 
     def __init__(
         self, public: bytes, network: bytes, address: tuple[str, int], secret: bytes

@@ -152,7 +152,7 @@ class Service:
 
 
 class Conversation:
-    """What one node is answered."""
+    """The signer's side of a session with one node."""
 
     def __init__(self, guard: Guard) -> None:
         self._guard = guard

@@ -1,4 +1,4 @@
-"""What nodes say to each other beside the agreement's own messages.
+"""The messages between nodes other than those of consensus.
 
 Pushed between validators, with kinds from 16 on: packed envelopes, signatures of rollup blocks,
 shares in sealed envelopes, signatures of snapshots, packed chat messages.
@@ -87,7 +87,7 @@ class RollupSignature(Record):
 
 
 class RollupWanted(Record):
-    """The signatures of rollup block `number`, please."""
+    """A request for the signatures of rollup block `number`."""
 
     number: Unsigned
 
@@ -96,15 +96,20 @@ RollupSignatures = Annotated[list[RollupSignature], msgspec.Meta(max_length=VALI
 
 
 class SignedWanted(Record):
-    """What has this validator signed? It is asked by the owner of `key`, for consensus, and of
-    `anchors`, for rollup blocks."""
+    """A validator's request for what it has signed itself.
+
+    It is sent by the owner of `key`, for consensus, and of `anchors`, for rollup blocks.
+    """
 
     key: Bytes32
     anchors: Annotated[list[bytes], msgspec.Meta(max_length=ANCHORS_ITEMS_MAX)]
 
 
 class SignedAnswer(Record):
-    """The newest that was heard in this epoch, and rollup blocks that the chain may lack."""
+    """The response to `SignedWanted`.
+
+    It has the newest statements heard in this epoch, and rollup blocks that the chain may lack.
+    """
 
     marks: Marks
     rollups: Annotated[list[RollupSignature], msgspec.Meta(max_length=SIGNED_ROLLUPS_ITEMS_MAX)]
@@ -115,7 +120,7 @@ class EnvelopesWanted(Record):
 
 
 class ChainWanted(Record):
-    """Blocks above `height`, please."""
+    """A request for the blocks above `height`."""
 
     height: Unsigned
 
@@ -129,7 +134,7 @@ class ChainAnswer(Record):
 
 
 class BatchesWanted(Record):
-    """The executed batches from `first` on, at most `count`."""
+    """A request for the executed batches from `first` on, at most `count`."""
 
     first: Unsigned
     count: Annotated[int, msgspec.Meta(ge=1, le=CHAIN_BLOCKS_ITEMS_MAX)]

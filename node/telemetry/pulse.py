@@ -1,4 +1,4 @@
-"""Whether blocks come.
+"""Detects when the chain has stalled.
 
     pulse = Pulse(lambda: replica.height, idle_interval_ms)
     nursery.start_soon(pulse.run)
@@ -21,7 +21,7 @@ _MS_PER_S: Final = 1_000
 
 
 class Pulse:
-    """Looks at a node's height, and knows how long it has been the same."""
+    """Polls a node's height, and measures how long it has been the same."""
 
     def __init__(
         self,

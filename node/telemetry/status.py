@@ -1,4 +1,4 @@
-"""What a node says of itself, and of an envelope, to whoever asks."""
+"""Builds the status that a node reports about itself."""
 
 import os
 from collections.abc import Sequence
@@ -17,8 +17,10 @@ if TYPE_CHECKING:
 
 
 class Settled(NamedTuple):
-    """Up to which heights what was executed is in a rollup block on the chain, and up to which in
-    one so deep that it will stay there: "committed", and "final"."""
+    """The heights up to which executed blocks are settled on the EVM chain.
+
+    `committed` is in a rollup block on the chain, `final` in one so deep that it will stay there.
+    """
 
     committed: int = 0
     final: int = 0

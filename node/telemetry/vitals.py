@@ -1,4 +1,4 @@
-"""What an operator watches: which numbers of a node's parts grow, and what they are called.
+"""The metrics of a node's components: their names, and which of them are counters.
 
     metrics = [*of_node(node, {"consensus": replica, "ledger": ledger, ...}, network.peers())]
     metrics += await trio.to_thread.run_sync(of_disk, index, journal, folder)

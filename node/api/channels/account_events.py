@@ -1,4 +1,4 @@
-"""Which accounts each event of the exchange concerns, and what channel `account` says to them.
+"""Maps each exchange event to the accounts it concerns and their updates on channel `account`.
 
     for address, view in notify(event, names): ...
 

@@ -1,4 +1,4 @@
-"""What channels without work of their own share."""
+"""The base class of channels that have no background work."""
 
 import trio
 
@@ -7,7 +7,7 @@ from outcry.node.api.topics import Topic
 
 
 class Quiet:
-    """Keeps nothing per topic and does nothing by itself."""
+    """A channel that keeps no state per topic and has no background work."""
 
     def left(self, _topic: Topic) -> None:
         """Nothing to forget."""

@@ -1,4 +1,4 @@
-"""What channels share whose data is read from storage after blocks have changed it.
+"""The base class of channels whose data is read from storage after blocks have changed it.
 
 Blocks that come faster than it is read share one reading: what counts is the newest state.
 """

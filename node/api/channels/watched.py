@@ -1,4 +1,4 @@
-"""What channels share that tell a state of the exchange whole, whenever it is different.
+"""The base class of channels that publish a state of the exchange in full whenever it changes.
 
 Prices change such a state without any event, so all topics are looked at after blocks, and compared
 with what their subscribers know.
@@ -25,7 +25,7 @@ _UNKNOWN: Final = object()  # subscribers know different states: the next one is
 
 
 class Watched(ABC):
-    """Tells each topic that has changed, at most once per `LOOK_INTERVAL_S`."""
+    """A channel that publishes each changed topic, at most once per `LOOK_INTERVAL_S`."""
 
     def __init__(self, node: NodeInterface) -> None:
         self._node = node

@@ -1,4 +1,4 @@
-"""What is in a snapshot, and how a node begins with one.
+"""The contents of a snapshot: writing them, loading them, and installing them on a node.
 
     snapshot = folder.write(start.height, head(network, start), parts(history, path))
     state, history = load(snapshot, genesis)

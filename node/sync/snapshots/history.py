@@ -1,4 +1,4 @@
-"""What a node must still know of the past, beside the state: it travels in snapshots, too.
+"""The recent history that a node needs beside the state, and that snapshots include.
 
     wire = codec.encode(history_up_to(index, height))
 
@@ -43,8 +43,11 @@ class RolledUp(Record):
 
 
 class History(Record):
-    """`sequenced` are ids by height, `rollups` the newest ones, `rooms` and `keys` how community
-    rooms and trading keys changed lately; all ascend."""
+    """The recent history in a snapshot.
+
+    `sequenced` are ids by height, `rollups` the newest ones, `rooms` and `keys` how community rooms
+    and trading keys changed lately; all ascend.
+    """
 
     sequenced: list[tuple[Unsigned, list[Bytes32]]]
     rollups: list[RolledUp]

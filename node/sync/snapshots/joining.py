@@ -1,4 +1,4 @@
-"""Beginning with what the others have, instead of all blocks since the genesis.
+"""State sync: starting from a snapshot of peers instead of all blocks since the genesis.
 
     joining = Joining(network, genesis, folder, index)
     state = await joining.run(progress)              # None: there is no snapshot

@@ -44,7 +44,7 @@ Offers = Annotated[list[Offer], msgspec.Meta(max_length=OFFERS_ITEMS_MAX)]
 
 
 class SetWanted(Record):
-    """The certificate of the set that decides in `epoch`, or of an older one, please."""
+    """A request for the certificate of the validator set of `epoch`, or of an older one."""
 
     epoch: Unsigned
 
@@ -60,7 +60,7 @@ def is_due(state: State, epoch: int) -> bool:
 
 
 class Snapshots:
-    """What a node does for its own next start, and for those who join."""
+    """Makes, signs and serves a node's snapshots, for its next start and for nodes that join."""
 
     def __init__(
         self,

@@ -1,4 +1,4 @@
-"""Whose signatures are under a snapshot.
+"""Validators' signatures of snapshots: making, collecting and checking them.
 
     signatures = Signatures(network, committee_of)
     wire = signatures.sign(key, epoch, root)          # to all validators
@@ -41,7 +41,7 @@ Under = Annotated[list[SnapshotSignature], msgspec.Meta(max_length=VALIDATORS_IT
 
 
 class Signatures:
-    """The newest ones, one for each validator and epoch."""
+    """The newest snapshot signatures, one for each validator and epoch."""
 
     def __init__(self, network: bytes, committee_of: Callable[[int], Committee]) -> None:
         """`committee_of` raises `WrongEpoch` for those that are not known."""
