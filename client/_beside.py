@@ -1,4 +1,4 @@
-"""Something that goes on for as long as the body of an `async with`."""
+"""Runs a background task for the duration of an `async with` block."""
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager

@@ -21,7 +21,7 @@ PAGE_MESSAGES_MAX = 1_000  # of a page: more is refused
 
 
 class Listener:
-    """One network's talk."""
+    """The methods of `Viewer` that read the public chat of one network."""
 
     network: bytes
     _nodes: Nodes

@@ -107,7 +107,7 @@ class Frame(msgspec.Struct):
 
 
 class Lost(Exception):
-    """The connection has to be made again."""
+    """Raised when a stream has to reconnect."""
 
 
 class Stream:

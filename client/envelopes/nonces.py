@@ -1,4 +1,4 @@
-"""Which nonce to sign with next, when many envelopes of one key are on their way at once.
+"""Allocates nonces when many envelopes of one key are in flight at once.
 
     nonces = Nonces()
     nonces.learn(account.next)      # what the exchange says; never goes back

@@ -1,4 +1,4 @@
-"""Which keys an account has, and what else the state root binds, proven: no node can make it up.
+"""Verifies state proofs, such as of an account's keys, so that no node can forge them.
 
 A node shows the account's part of the exchange's state, its path to the state root, and the
 validators' signatures under that. The validators are proven as for sealed orders.

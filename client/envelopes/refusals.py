@@ -1,4 +1,4 @@
-"""What a refused action needed, what there was, and the command that helps.
+"""Explains a refused action: what it needed, what there was, and the command that helps.
 
 A refusal at execution reaches traders as a place in an envelope and a code. Whoever sent the
 envelope here knows the action at that place, and so how much of which token it took.
@@ -46,7 +46,7 @@ _SEE_ORDERS = frozenset(
 
 
 class Need(NamedTuple):
-    """So many units of a token have to be free."""
+    """The free balance that an action needs: `units` of a token."""
 
     token: int
     units: int

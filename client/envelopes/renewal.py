@@ -1,4 +1,4 @@
-"""A trading key that has ended goes on with the next thing that is sent.
+"""Renews an expired trading key when the next envelope is sent.
 
 An owner's key is authorized for some time. The wallet has the owner's EVM key as well. So it lets
 the trading key act again, as before and no more, instead of refusing from one day to the next all
@@ -29,7 +29,7 @@ T = TypeVar("T")
 
 
 class Renewal:
-    """How often the key of one wallet was renewed here."""
+    """The lock for renewing one wallet's key, and the count of renewals in this process."""
 
     def __init__(self) -> None:
         self.lock = trio.Lock()

@@ -1,4 +1,4 @@
-"""To whom the next order is sealed, and the proof that these are the validators.
+"""Fetches and verifies the validator set to which the next order is sealed.
 
 A node tells, once an epoch, and shows the certificate of the set. It is proven from the newest set
 that is known, at first that of the genesis (`primitives.skipping`).

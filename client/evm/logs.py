@@ -1,4 +1,4 @@
-"""Logs of the EVM chain, of whatever endpoints give at once."""
+"""Searches the logs of the EVM chain, in ranges of blocks as large as the endpoints allow."""
 
 from typing import Any
 

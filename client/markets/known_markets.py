@@ -24,7 +24,7 @@ PERPETUALS_VERSION = 3  # of the protocol
 
 
 class KnownMarkets:
-    """Those of one network, by number."""
+    """The markets of one network, by number."""
 
     def __init__(self, genesis: NetworkGenesis) -> None:
         self._tokens = [token.symbol for token in genesis.exchange.tokens]

@@ -1,4 +1,4 @@
-"""Saying again and again that a program lives, so that its orders may stay open."""
+"""The heartbeat for the dead man's switch, which keeps a program's orders open."""
 
 from collections.abc import Awaitable, Callable
 

@@ -1,4 +1,4 @@
-"""A device of private rooms at work: what it learns is on the disk before it answers.
+"""Runs a private chat device, and writes each change of its state to disk before answering.
 
     async with keeper.changing() as now_ms:
         keeper.device.invite(group, account, keys, now_ms)
@@ -49,7 +49,7 @@ _TOO_MANY: Final = 429
 
 
 class Notes(msgspec.Struct):
-    """Stored beside the state of the device.
+    """The client's own data, stored beside the state of the device.
 
     names     rooms as people write them, by group: a name keeps its meaning while there is a group
     read_ms   until when a room was read

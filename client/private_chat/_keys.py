@@ -1,4 +1,4 @@
-"""Which keys may chat for accounts: what the chain said when it was last asked."""
+"""A cache of the keys that may chat for accounts, as the chain last reported them."""
 
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Final

@@ -1,4 +1,4 @@
-"""Asking until there is an answer."""
+"""Polls until there is a result."""
 
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
