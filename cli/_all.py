@@ -31,7 +31,11 @@ async def free_amount(trader: "Trader", token: str, amount: str) -> str:
 
 
 async def owned_amount(trader: "Trader", token: str, amount: str) -> str:
-    """Likewise, with what the wallet owns on the chain. Errors: also those of `Chain`."""
+    """`amount`; for "all", everything of a token that the wallet owns on the chain.
+
+    Errors: `UnknownSymbol`, those of `Chain`; BadParameter if there is nothing, or if the token
+    pays for gas.
+    """
     from outcry.client import text
     from outcry.client.evm.chain import COIN
     from outcry.client.genesis import find_token

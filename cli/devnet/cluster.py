@@ -1,4 +1,4 @@
-"""Shared by the commands for a network on this machine."""
+"""Options and helpers that the `outcry devnet` commands share."""
 
 from pathlib import Path
 from shlex import quote

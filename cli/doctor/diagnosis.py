@@ -140,7 +140,7 @@ def check_gas(told: "Status") -> Iterator[Finding]:
 
 
 def gas_findings(account: str, rollups: int) -> Iterator[Finding]:
-    """Likewise, for a balance that pays for `rollups` rollup blocks."""
+    """A finding if the gas in `account`, enough for `rollups` rollup blocks, is running low."""
     if rollups >= GAS_ROLLUPS_WARN:
         return
     what = f"{account} has gas for {rollups} rollup blocks"

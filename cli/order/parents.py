@@ -47,7 +47,7 @@ AllOrNoneOption = Annotated[
 
 @dataclass(frozen=True)
 class Parts:
-    """The values of these options."""
+    """The values of --twap, --slices, --participate and --all-or-none."""
 
     twap: float | None
     slices: int | None
