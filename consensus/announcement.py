@@ -1,4 +1,4 @@
-"""What a validator says of its program: which versions of the protocol that knows.
+"""A validator's announcement of the protocol versions that its software supports.
 
     wire = codec.encode(Announcement(rules, starts))        # into a report link, as its answer
 
@@ -23,14 +23,14 @@ _TAG: Final = "outcry/versions/1"
 
 
 class Start(Record):
-    """A version begins with `epoch`; `rules` are the 32 bytes that name what it says."""
+    """The activation of a protocol version at `epoch`; `rules` are the 32 bytes that name it."""
 
     rules: Bytes32
     epoch: Unsigned
 
 
 class Announcement(Record, tag=_TAG):
-    """What a program knows, and what its node has seen.
+    """The protocol versions that a validator supports, and the activations that it has seen.
 
     rules    of versions 2, 3 and so on that the program knows, each by the 32 bytes that name it
     starts   of versions 2, 3 and so on, as far as they are certain

@@ -1,4 +1,4 @@
-"""What the replica asks its caller to do, and what the caller tells it.
+"""The replica's outputs and inputs: effects for its caller to carry out, and events.
 
 The caller carries out effects in order. Everything in `Persist` must be durable before any
 later effect of the same list is carried out; a caller may gather several lists into one flush.
@@ -18,7 +18,7 @@ from outcry.primitives.validator_set import ValidatorSet
 
 
 class Kind(IntEnum):
-    """The messages validators push to each other; numbers from 16 belong to other rooms."""
+    """The kinds of message between validators; numbers from 16 belong to other packages."""
 
     PROPOSAL = 1
     VOTE = 2

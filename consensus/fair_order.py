@@ -69,7 +69,9 @@ class _Window:
 
 
 class Standing:
-    """How items stand to each other. The first `ready` ones are ready, the others may delay them.
+    """The precedence relation among items.
+
+    The first `ready` ones are ready, the others may delay them.
 
     Many are put into the sequence of the medians of their ranks. What is at `_ends[a]` or later
     there comes after item a, and waits for it, for certain.

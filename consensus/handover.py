@@ -1,4 +1,4 @@
-"""From one epoch to the next (docs/internals/consensus.md, Epochs).
+"""The handover from one epoch to the next (docs/internals/consensus.md, Epochs).
 
 An epoch ends with the first block whose time has reached its end: the *end block*. What follows
 it in the epoch is empty, names the end block, and serves only to make it final by certificates of

@@ -35,7 +35,9 @@ class RestartSignature(Record):
 
 
 class Restart(Record):
-    """The signers end `epoch` with its block `end` of `height`, and go on in epoch `begins`.
+    """The certificate of a joint restart.
+
+    The signers end `epoch` with its block `end` of `height`, and go on in epoch `begins`.
 
     The first three fields are those of a `Handover`, without a block.
     """

@@ -19,7 +19,7 @@ class Ballot(Enum):
 
 
 class Signed(Enum):
-    """What it may sign in a round."""
+    """The kinds of statement that a validator may sign in a round."""
 
     VOTE = "vote"
     TIMEOUT = "timeout"
@@ -41,7 +41,7 @@ class Voice(Enum):
 
 
 class Learned(Enum):
-    """What may change whether a validator signs."""
+    """The events that may change whether a validator signs."""
 
     NOTHING_LACKS = "a quorum has answered, and the journal lacks nothing"
     SOMETHING_LACKS = "an answer has a signature that the journal lacks"

@@ -1,4 +1,4 @@
-"""The replica's clockwork: how long it waits for what, in milliseconds."""
+"""The replica's intervals and timeouts, in milliseconds."""
 
 from dataclasses import dataclass
 
@@ -8,7 +8,7 @@ RIDE_MS_MAX = 100  # what is to be reported waits no longer for the next vote
 
 @dataclass(frozen=True, slots=True)
 class Timing:
-    """Local choices; validators with different ones still agree.
+    """A validator's intervals and timeouts; validators with different ones still agree.
 
     block_interval_ms   least time between two proposals seen
     idle_interval_ms    a leader without anything to order waits this long

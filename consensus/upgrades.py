@@ -1,4 +1,4 @@
-"""Which version of the protocol is in force, and which one comes: decided by committed blocks.
+"""Protocol upgrades: the version in force and the next one, as committed blocks decide them.
 
     upgrades = Upgrades(first_record(committee, notice_epochs(epoch_ms, chain_id)))
     version = upgrades.see(block, committee)        # of each final block, in order
@@ -43,7 +43,7 @@ DEVELOPMENT_CHAINS: Final = frozenset({1_337, 31_337})  # networks on them wait 
 
 
 class Voter(Record):
-    """Who holds a place in the present epoch.
+    """A validator of the current epoch, with its announcement of versions.
 
     holder   its operator, or its key where the set never changes
     aware    whether it is to know the version in force: it has announced it in the epoch before
@@ -60,7 +60,7 @@ class Voter(Record):
 
 
 class UpgradesRecord(Record):
-    """All that is remembered.
+    """The stored state of protocol upgrades.
 
     epoch    of the newest block; 0 before the first
     notice   epochs between certain and in force
@@ -122,7 +122,7 @@ def _voters_of(committee: Committee) -> list[Voter]:
 
 
 class Upgrades:
-    """The versions of one network, as far as its blocks were looked at."""
+    """The protocol versions of one network, as of the last block that was processed."""
 
     def __init__(self, record: UpgradesRecord) -> None:
         self.epoch = record.epoch

@@ -1,4 +1,4 @@
-"""What validators owe in every epoch, and how it is counted from committed blocks.
+"""The duties of validators in every epoch, and how they are counted from committed blocks.
 
 Source: docs/internals/participation.md, Duties.
 
@@ -43,7 +43,7 @@ R = TypeVar("R", bound=Record | None)
 
 @dataclass(frozen=True, slots=True)
 class Facts:
-    """What a committed block says about its validators; sets of them are bit masks by place.
+    """The activity of validators that a committed block shows; sets are bit masks by place.
 
     `author` led `round`. Of the rounds since the parent, as (place, round): `failed` came to
     nothing, `passed_over` went to others because their leaders had failed before.
@@ -190,7 +190,7 @@ class VoteDuty(Duty[VotesRecord]):
 
 
 class DecidedDuty(Duty[CountedRecord]):
-    """One of which each block decides all that it shows: nothing is open in between."""
+    """A duty that each block decides at once, so that nothing stays open between blocks."""
 
     def close(self) -> None:
         """There is nothing to count."""

@@ -36,7 +36,7 @@ class Contender:
 
 @dataclass(frozen=True, slots=True)
 class Field:
-    """The candidates, sorted out.
+    """The candidates for the next set, grouped by eligibility.
 
     `stayers` come with the largest stake first, `entrants` in the order in which they have waited,
     stakes decide between those of one epoch: so everybody's turn comes. `failing` are members whose

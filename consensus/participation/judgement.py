@@ -38,7 +38,7 @@ class Verdict:
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """What follows from an epoch.
+    """The outcome of an epoch: standings, punishments and the weights of rewards.
 
     `standings` are all that came in, brought up to date, ascending by operator; `verdicts` too.
     `weights` has every member by place: its share of the rewards is its weight among all, and

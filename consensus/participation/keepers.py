@@ -1,4 +1,4 @@
-"""Who keeps what: so many members for each thing, in proportion to their power.
+"""Assigns each stored item to a number of members, in proportion to their power.
 
     keepers(key, members, copies=3)
 

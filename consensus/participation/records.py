@@ -1,4 +1,4 @@
-"""What participation is judged by, and what is known of each operator."""
+"""The records of participation: measurements, convictions, and each operator's standing."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -44,7 +44,7 @@ class Measurement:
 
 
 class Standing(Record):
-    """What is remembered of an operator from epoch to epoch.
+    """An operator's state that carries over from epoch to epoch.
 
     score         Q, in parts of `SCORE_ONE`
     idle          epochs in a row in which it was a member and did not vote; who enters begins one

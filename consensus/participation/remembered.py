@@ -119,7 +119,7 @@ def turns_of(standing: Standing) -> list[Turns]:
 
 
 def standing_of(turns: Iterable[Turns]) -> Standing:
-    """Likewise, the other way."""
+    """The leaders' standing from its stored form; the inverse of `turns_of`."""
     return tuple(Failures(item.count, item.until) for item in turns)
 
 

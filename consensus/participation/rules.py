@@ -9,7 +9,7 @@ PPM = 1_000_000
 
 @dataclass(frozen=True, slots=True)
 class Rules:
-    """What is punished how, and who is large enough.
+    """The parameters of slashing, jailing and eligibility.
 
     `stake_min` is in units of the stake, slashes in millionths of it, the rest counts epochs,
     closings and members. Errors: ValueError for what no network can mean.

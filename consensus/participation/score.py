@@ -1,4 +1,4 @@
-"""How well a validator did in an epoch, and what is remembered of it.
+"""A validator's quality in one epoch, and the score that accumulates it.
 
     q = quality({"vote": Tally(95, 100), "propose": Tally(9, 10)})
     score = risen(score, q)

@@ -1,4 +1,4 @@
-"""What validators signed in rounds that are not decided yet, and proofs of contradictions."""
+"""Collectors of the proposals, votes and timeouts of open rounds, and of equivocation evidence."""
 
 from collections.abc import Iterable, Iterator, Set
 

@@ -1,4 +1,4 @@
-"""What a replica heard others sign in this epoch, and what others say of itself.
+"""Tracks high-water marks: those of other validators in this epoch, and theirs of this one.
 
 See `consensus.marks`. Nothing is verified for this alone: a statement is noted when it comes from
 its signer, whose link proves who it is, or was checked anyway.

@@ -1,4 +1,4 @@
-"""What operators ask: what the replica knows and did, and how rounds went since start."""
+"""Statistics for operators: the replica's state and work, and its rounds since start."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -68,7 +68,7 @@ class ReplicaStatistics:
 
 
 class Meter:
-    """Told of proposals, votes and certificates; knows nothing of rules."""
+    """Measures rounds from proposals, votes and certificates; it applies no consensus rules."""
 
     def __init__(self, committee: Committee) -> None:
         self._proposed: dict[int, int] = {}

@@ -8,7 +8,7 @@ _IDLE_RIDES = 5  # links without content go with votes this much more often than
 
 
 class Pacemaker:
-    """Told what happens in a round; answers when something is due, in local milliseconds.
+    """Follows the events of a round, and computes its deadlines in local milliseconds.
 
     Patience grows with each round in a row that ended without a quorum certificate. Blocks and
     links that leave by themselves are `pause_ms` further apart than `timing` says.

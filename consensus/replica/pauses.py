@@ -1,4 +1,4 @@
-"""How often one validator is answered or asked."""
+"""A rate limit per validator on requests and responses."""
 
 
 class Pauses:

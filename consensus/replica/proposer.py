@@ -1,4 +1,4 @@
-"""What a leader puts into its block: it follows from what is at hand, and leaves no choice."""
+"""Builds a leader's block, which follows from the data at hand and leaves it no choice."""
 
 from outcry.consensus.block import BLOCK_EVIDENCE_ITEMS_MAX, Block, make_block
 from outcry.consensus.checkpoint import CheckpointCertificate

@@ -1,4 +1,4 @@
-"""What a validator must never forget, and the two rules that depend on it.
+"""A validator's durable safety state, and the rules for voting and timing out.
 
 Source: docs/internals/consensus.md, The rules.
 
@@ -32,7 +32,7 @@ class SafetyState(Record):
 
 
 class Safety:
-    """The state and the rules. `high_qc` and `high_tc` only ever grow."""
+    """The safety state and its rules. `high_qc` and `high_tc` only ever grow."""
 
     def __init__(self, state: SafetyState) -> None:
         self.epoch = state.epoch

@@ -1,4 +1,4 @@
-"""Silence while it is not known what a key has signed: the doppelgaenger wait.
+"""Doppelgaenger protection: a validator stays silent until it knows what its key has signed.
 
 Source: docs/internals/consensus.md, Journal recovery.
 
@@ -24,8 +24,11 @@ WATCH_MARGIN_MS = 5_000  # what is younger than this process by more than this i
 
 
 class Watch:
-    """Looks for the own place in what others have made since `started_ms` of this machine's clock,
-    which `clocks` compares with theirs."""
+    """Detects another process that signs with this validator's key.
+
+    Looks for the own place in what others have made since `started_ms` of this machine's clock,
+    which `clocks` compares with theirs.
+    """
 
     def __init__(self, started_ms: int, clocks: Clocks) -> None:
         self._started_ms = started_ms
