@@ -1,4 +1,4 @@
-"""What validators caused and the upper layer has not taken yet."""
+"""The queue of events from validators that the upper layer has not taken yet."""
 
 import math
 from collections.abc import Callable

@@ -31,7 +31,7 @@ READ_MS: Final = 0.01  # from a connection; a frame takes two
 
 
 class Budget:
-    """Who has spent how much."""
+    """Accounts for the processor time and memory that peers cost this node."""
 
     def __init__(self) -> None:
         self._pace = SharedPace(STRANGERS_MS_PER_SECOND)

@@ -1,4 +1,4 @@
-"""What it costs a peer to break the rules: it is disconnected, and refused for a while.
+"""Penalties for peers that break the rules: they are disconnected, and banned for a while.
 
     fault = conduct.judge(peer)          # now and then, of every connected peer
     conduct.is_refused(peer)             # when it comes back
@@ -25,7 +25,7 @@ TERMS_ITEMS_MAX: Final = 4_096  # peers and addresses that are remembered; more:
 
 
 class Terms:
-    """For how long names are refused: twice as long each time, until they were quiet for long."""
+    """Ban durations by name: twice as long each time, until the name was quiet for long."""
 
     def __init__(self) -> None:
         self._terms: OrderedDict[str, tuple[float, int]] = OrderedDict()
@@ -51,7 +51,7 @@ class Terms:
 
 
 class Conduct:
-    """Who has done wrong too often."""
+    """Decides which peers and hosts are banned for repeated faults."""
 
     def __init__(self, peers: PeerTable) -> None:
         self._peers = peers

@@ -1,4 +1,4 @@
-"""What one peer and this node want of each other, in blocks."""
+"""The Bitswap ledger: the blocks that one peer and this node want from each other."""
 
 from collections import OrderedDict
 from collections.abc import Sequence
@@ -59,7 +59,7 @@ class BlockRequest:
 
 
 class Ledger:
-    """What one peer and this node want of each other."""
+    """The Bitswap wantlists between one peer and this node, in both directions."""
 
     def __init__(self, peer: Peer, limits: Limits) -> None:
         self.peer = peer

@@ -80,7 +80,10 @@ class Mesh(GossipSub):
                 self.send_rpc(peer_id, rpc_pb2.RPC(publish=[message]))
 
     async def flush_pending_messages(self, peer_id: ID) -> None:
-        """Likewise what waited until its subscriptions were known."""
+        """Send a peer the messages that waited until its subscriptions were known.
+
+        A validator does not get those that reach it over a validator link.
+        """
         waiting = self._pending_messages.get(peer_id, [])
         if self.validates(peer_id):
             waiting[:] = [each for each in waiting if not self._is_told_by_link(each[1])]

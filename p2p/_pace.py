@@ -1,4 +1,4 @@
-"""Holding back instead of refusing: who spends too much waits."""
+"""Throttling: a peer that exceeds its rate is delayed instead of refused."""
 
 from collections.abc import Hashable
 from typing import Final

@@ -1,4 +1,4 @@
-"""Room that strangers share by address: whatever one of them takes, others find some."""
+"""Capacity that unknown peers share by address, so that none can take it all from the others."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -12,7 +12,7 @@ class _Holding:
 
 
 class Places:
-    """So many units. Where there are none left, the oldest holding of the fullest address ends.
+    """A fixed number of units; when none is left, the fullest address loses its oldest holding.
 
     with places.hold(host, scope.cancel, units=len(answer)):
         ...

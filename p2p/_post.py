@@ -1,4 +1,4 @@
-"""When messages leave for validators: at once, or a little later with others.
+"""Schedules messages to validators: sent at once, or a little later in a batch.
 
     post = Post({VOTE: MessageKind("vote"), CHECKPOINT: MessageKind("checkpoint", wait_ms=30)})
     post.send(CHECKPOINT, payload, links)    # waits 30 ms at most,
@@ -18,7 +18,7 @@ from outcry.p2p.configuration import MessageKind
 
 
 class Post:
-    """Who has something to send, when it is due, and how much was sent of each kind."""
+    """Tracks which links have messages to send and when, and counts what was sent by kind."""
 
     def __init__(self, kinds: Mapping[int, MessageKind]) -> None:
         self._kinds = kinds

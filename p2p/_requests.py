@@ -1,4 +1,4 @@
-"""One question, one answer, on a stream of its own.
+"""The request-response protocol: one request and its response on a stream of their own.
 
     request  = length u32, payload
     response = status u8, length u32, payload

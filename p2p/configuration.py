@@ -1,4 +1,4 @@
-"""What a node must know to join its network."""
+"""The configuration that a node needs to join its network."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -25,7 +25,7 @@ class MessageKind:
 
 @dataclass(frozen=True)
 class NetworkConfig:
-    """One member of one network.
+    """The peer-to-peer configuration of one node.
 
     network: 32-byte network id; protocols and topics carry its first 8 hex digits, so that
         members of different networks have nothing to say to each other

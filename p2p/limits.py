@@ -1,4 +1,4 @@
-"""What one network member grants its peers; what happens at a limit is said beside it."""
+"""The limits that a node sets for its peers, each with what happens when it is reached."""
 
 from dataclasses import dataclass
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 class Limits:
     """Rates and sizes of one node; the defaults suit up to 32 validators.
 
-    Bounds that both ends must agree on are constants of `p2p.frames` and `p2p.gossip`.
+    Bounds that both ends must agree on are constants of `p2p.frames` and `p2p._gossip`.
     """
 
     connections_max: int = 256  # more: refused at the handshake

@@ -1,4 +1,4 @@
-"""What libp2p writes to the log, and what peers can cause there."""
+"""Restrains the log output of libp2p, and the warnings that peers can cause."""
 
 import logging
 import time

@@ -1,4 +1,4 @@
-"""What waits to be sent to one validator, bounded in messages and bytes."""
+"""The queue of messages to one validator, bounded in messages and bytes."""
 
 from collections import deque
 from dataclasses import dataclass

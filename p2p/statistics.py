@@ -1,4 +1,4 @@
-"""What a network member says about itself and its peers."""
+"""Statistics of a node's network layer and of its peers."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass

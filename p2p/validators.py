@@ -1,4 +1,4 @@
-"""Which peers are validators, and in which places."""
+"""Checks the mapping from validators' peer ids to their places."""
 
 from collections.abc import Mapping
 from typing import Final

@@ -1,4 +1,4 @@
-"""What peers have sent and nobody has read, within the credit that they were given."""
+"""Flow control: bounds and counts the bytes that peers have sent and nobody has read."""
 
 from typing import Any
 

@@ -29,7 +29,7 @@ HOSTS_MAX: Final = 4_096  # addresses whose rates are remembered
 
 
 class Shares:
-    """So many a second for each address, and so many for all that want more."""
+    """A rate limit for each address, and a shared one for all addresses that want more."""
 
     def __init__(self, own_per_second: float, all_per_second: float) -> None:
         self._own = RateTable(own_per_second, HOSTS_MAX)

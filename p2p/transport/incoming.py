@@ -1,4 +1,4 @@
-"""What a connection brings, decrypted and sorted by stream.
+"""Decrypts the incoming data of a connection, and demultiplexes it by stream.
 
     Incoming(muxed, blame=peer.refuse, pause=wait)    # before the connection is started
 

@@ -1,4 +1,4 @@
-"""Answers to pings, for whoever wants to know whether this node is there."""
+"""Answers the pings with which peers check that this node is reachable."""
 
 from typing import Final
 
@@ -20,7 +20,10 @@ IDLE_MS_MAX: Final = 60_000  # a stream without a ping for so long is closed
 
 
 class Pings:
-    """libp2p's own answers wait for credit on as many streams as a peer likes to open."""
+    """A bounded replacement for libp2p's ping handler.
+
+    libp2p's own answers wait for credit on as many streams as a peer likes to open.
+    """
 
     def __init__(self, host: BasicHost, peers: PeerTable) -> None:
         self._peers = peers
