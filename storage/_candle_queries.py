@@ -20,7 +20,7 @@ from outcry.storage.rows import CandleRow
 
 
 class CandleQueries(Reading):
-    """What markets have traded, in spans of time."""
+    """The queries for candles, and for the prices and daily figures that follow from them."""
 
     def candles(
         self, market: int, interval: str, from_ms: int, to_ms: int, limit: int

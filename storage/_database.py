@@ -189,7 +189,7 @@ class Writer:
 
 
 class Readers(Protocol):
-    """Whatever lends connections for reading."""
+    """The interface of a source of read connections."""
 
     def reading(self) -> AbstractContextManager[apsw.Connection]:
         """A connection for one query. Errors: `QueriesBusy`, `QueryTooSlow`."""

@@ -1,4 +1,4 @@
-"""What keeps a block, as SQL: pins hold blocks, heights and chat name them.
+"""The SQL for references that keep a block: pins hold blocks, heights and chat name them.
 
 Every block is kept by somebody, or some pin without a name holds it and `storage.pins` will remove
 it. So whoever writes a block says in the same transaction who wants it, and whoever lets go of one

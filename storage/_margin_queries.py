@@ -12,7 +12,7 @@ _PAGE: Final = "AND position < ? ORDER BY position DESC LIMIT ?"
 
 
 class MarginQueries(Reading):
-    """What has changed margins, and the funding and liquidations of markets."""
+    """The queries for changes of margin, and for the funding and liquidations of markets."""
 
     def margin_entries(
         self, account: bytes, market: int | None, limit: int, before: int | None = None

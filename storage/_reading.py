@@ -12,7 +12,7 @@ Row = TypeVar("Row", bound=NamedTuple)
 
 
 class Reading:
-    """What all queries share.
+    """The base class of all queries of the index.
 
     Errors of every method: `QueryInvalid`, `QueryTooSlow`, `QueriesBusy`, and the local faults of
     a damaged or unusable file.

@@ -15,7 +15,7 @@ STEP_PAUSE_MS: Final = 2  # between two: whoever waits for the writer gets it
 
 @dataclass(frozen=True, slots=True)
 class Freed:
-    """What was removed: rows of the index, and blocks that had so many bytes."""
+    """Counts of what was removed: rows of the index, blocks, and the bytes of those."""
 
     rows: int = 0
     blocks: int = 0

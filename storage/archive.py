@@ -70,7 +70,7 @@ def export_dag(get: Callable[[bytes], bytes | None], path: Path, root: bytes) ->
     """Write everything that `root` leads to to `path`, the root first; how many blocks and bytes.
 
     The file appears whole or not at all.
-    Errors: those of `dag.walk`, OSError of the file.
+    Errors: those of `storage.ipfs.dag.walk`, OSError of the file.
     """
     return _export(path, root, walk(root, get))
 
@@ -79,7 +79,7 @@ def import_archive(path: Path, store: Blockstore) -> bytes:
     """Keep every block of the archive at `path`; the CID of its root, which is stored last.
 
     A range of the chain links to what is not in it: whether all that the root leads to is there,
-    only a `dag.walk` tells.
+    only a `storage.ipfs.dag.walk` tells.
     Errors: `ArchiveInvalid`, OSError of the file, and those of the store; then what came before
         the fault stays, without the root.
     """

@@ -50,7 +50,7 @@ class BlockstoreStatistics:
 
 
 class Blockstore(Protocol):
-    """Where blocks live. Every method may be called from any thread."""
+    """The interface of a store of blocks by CID. Every method may be called from any thread."""
 
     def put(self, cid: bytes, data: bytes) -> None:
         """Keep `data`; durable when it returns. Again: damaged bytes become whole.

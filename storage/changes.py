@@ -1,4 +1,4 @@
-"""Which blocks came and went, for somebody who keeps a copy of all of them elsewhere.
+"""A change log of added and removed blocks, for a mirror that keeps a copy of all of them.
 
     for _ in index.changes.follow(keeper): ...     # a list of all blocks, in short transactions
     for change in index.changes.first(count): ...  # look what the store holds now; tell the keeper

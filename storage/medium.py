@@ -1,4 +1,4 @@
-"""Where database files live: the machine's file system, or anything that behaves like one.
+"""The file system under the databases: the machine's own, or anything that behaves like one.
 
 Journal and index reach their files through a `Medium` only, so that the same code runs on a
 disk that fails on purpose. Whoever gives none gets `FILES`, the real one.
@@ -18,7 +18,7 @@ InUse = Callable[[Path, str], LocalFault]
 
 
 class Medium(Protocol):
-    """What databases need of a file system."""
+    """The file system operations that databases need."""
 
     @property
     def has_shared_memory(self) -> bool:

@@ -296,7 +296,7 @@ class Queries(CandleQueries, MarginQueries):
         return self._changes(RoomRow, f"{_ROOM_COLUMNS}, 0 FROM rooms", height, limit)
 
     def key_changes(self, height: int, limit: int) -> list[KeyRow]:
-        """Likewise those of trading keys."""
+        """The last changes of trading keys up to `height` that this node saw, oldest first."""
         return self._changes(KeyRow, f"{_KEY_COLUMNS} FROM keys", height, limit)
 
     def _changes(self, kind: type[Row], rows: str, height: int, limit: int) -> list[Row]:

@@ -161,7 +161,7 @@ class RejectionRow(NamedTuple):
 
 
 class KeyRow(NamedTuple):
-    """From block time `time_ms` on, `key` has `scope` over `account` until `expires_ms`.
+    """A key's `scope` over `account`, from block time `time_ms` until `expires_ms`.
 
     `height` is that of the block, 0 for what a node did not see itself, but found so.
     """
@@ -175,7 +175,7 @@ class KeyRow(NamedTuple):
 
 
 class RoomRow(NamedTuple):
-    """From block time `time_ms` on, a community room is like this; closed, if it has no `owner`.
+    """The settings of a community room from block time `time_ms` on; closed if it has no `owner`.
 
     It was opened at `since_ms`. `moderators` are their accounts, one after the other. `height` is 0
     for what a node did not see itself, but found so. `until_ms` is when it was closed, 0 while it

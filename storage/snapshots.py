@@ -39,7 +39,7 @@ _WHOLE, _PART = ".car", ".part"
 
 @dataclass(frozen=True, slots=True)
 class Manifest:
-    """What a snapshot consists of; `links` are the CIDs of its chunks."""
+    """The manifest of a snapshot; `links` are the CIDs of its chunks."""
 
     height: int
     head: Any

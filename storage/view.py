@@ -54,7 +54,7 @@ class IndexStatistics:
 
 
 class IndexView(Closing, Queries):
-    """What an index holds. Threads may share it."""
+    """A read-only view of an index. Threads may share it."""
 
     def __init__(self, readers: Readers, block_readers: Readers, pinned_bytes_max: int) -> None:
         """Use `IndexView.open`."""
