@@ -1,4 +1,4 @@
-"""The exchange's contracts on an EVM chain: the inbox, rollup blocks, and every way out.
+"""The exchange's contracts on an EVM chain: the inbox, rollup blocks, and emergency exits.
 
     with Deployer(url, dev_key(0)) as deployer:
         deployment = deployer.deploy(signers, [TokenPlan("USD", "Test dollar", 6, 100)])

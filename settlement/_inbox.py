@@ -61,8 +61,10 @@ class ChainEntry(msgspec.Struct, frozen=True):
 
 
 class ChainView(msgspec.Struct, frozen=True):
-    """What the vault held at one block: `count` entries, some of them, and rollup blocks up to
-    number `rollup`."""
+    """The vault's state at one EVM block.
+
+    It held `count` entries, of which some are here, and rollup blocks up to number `rollup`.
+    """
 
     number: int
     hash: bytes

@@ -1,4 +1,4 @@
-"""How often to look at the chain, where each question counts: most providers give some a day.
+"""The polling schedule for the EVM chain; most providers allow only so many requests a day.
 
     pace = Pace()
     if pace.is_look_due(now): ...                    # at blocks, and at what is deep enough
@@ -22,7 +22,7 @@ UNDER_WAY_ITEMS_MAX = 1_024  # more, and the oldest ones are looked for with the
 
 
 class Pace:
-    """Times are those of one clock, in seconds."""
+    """Decides when the EVM chain is polled next. Times are those of one clock, in seconds."""
 
     def __init__(self) -> None:
         self._looked_s: float | None = None

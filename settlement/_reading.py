@@ -1,4 +1,4 @@
-"""What contracts say: their views, and their logs however long ago. Synchronous, for threads.
+"""Reads the views of contracts, and their logs however old. Synchronous, for threads.
 
     count, accumulator, rollup = view(web3, vault, "head()(uint256,bytes32,uint256)")
     for end, logs in LogReader(web3, vault).spans([ENTRY.topic], first=100, last=9_000):
@@ -43,7 +43,7 @@ class RpcRefused(Exception):
 
 
 class Log(msgspec.Struct, frozen=True):
-    """What a contract told; `topics` and `data` are 0x hex."""
+    """An event log of a contract; `topics` and `data` are 0x hex."""
 
     block_number: str = msgspec.field(name="blockNumber")
     topics: list[str]

@@ -1,4 +1,4 @@
-"""What a vault is made of, and where it is: for whoever puts it on a chain or uses it."""
+"""The description of a deployed vault: its addresses and its tokens."""
 
 import msgspec
 

@@ -46,7 +46,7 @@ STACK_BYTES = 128 * 1_048_576  # of address space, a thread; memory is used as i
 
 
 class Ready(msgspec.Struct, frozen=True):
-    """What the ready file holds."""
+    """The contents of the file that the chain's process writes once it is ready."""
 
     url: str
     port: int

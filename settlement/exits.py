@@ -1,4 +1,4 @@
-"""What a vault owes to somebody, and how he gets it, with nothing but an endpoint of the chain.
+"""The emergency exit: finds and claims what a vault owes, with only an endpoint of the chain.
 
     with Exits(["http://127.0.0.1:8545"], vault, owner) as exits:
         for read, committed in exits.follow(): ...      # every balance, from the chain alone
@@ -72,7 +72,7 @@ class Payment(msgspec.Struct, frozen=True):
 
 
 class Standing(msgspec.Struct, frozen=True):
-    """Whether the exchange was stopped, in seconds since 1970.
+    """Whether the exchange was stopped, and when it can be; times are seconds since 1970.
 
     After `stoppable_s` anybody may stop it with `stop_data`, unless another rollup block comes.
     """

@@ -1,4 +1,4 @@
-"""The way out for positions and lenders, as far as it needs no secret.
+"""The emergency exit for loan positions and lenders, as far as it needs no secret.
 
     loans = LoanExit.of(way)                             # None if nobody has lent
     locked = loans.locked(nullifier, pledges, debt)      # what is due, and what is left
@@ -29,8 +29,10 @@ A_POSITION: Final = "a position"
 
 @dataclass(frozen=True)
 class Locked:
-    """The pledges that are `left` in a position, by slot. Its owner has them for the units that are
-    `due`; at the last prices they are `worth` so many."""
+    """The collateral that is `left` in a position, by slot.
+
+    Its owner gets it for the units that are `due`; at the last prices it is `worth` so many.
+    """
 
     due: int
     left: tuple[int, ...]

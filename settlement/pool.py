@@ -58,7 +58,7 @@ def pool_address(vault: bytes) -> bytes:
 
 
 class Pool:
-    """What the pool of `vault` says. Errors: `ChainContradiction`, `ChainUnreachable`."""
+    """The views of `vault`'s shielded pool. Errors: `ChainContradiction`, `ChainUnreachable`."""
 
     def __init__(self, web3: Web3, vault: bytes) -> None:
         self.address = pool_address(vault)

@@ -1,4 +1,4 @@
-"""The way out for private notes, as far as it needs no secret.
+"""The emergency exit for private notes, as far as it needs no secret.
 
     way = PoolExit(exits, LastPool.of(exits.balances))
     way.opening()                                        # once, by whoever comes first

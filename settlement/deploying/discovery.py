@@ -1,4 +1,4 @@
-"""What is on a chain already: a vault, for whoever has only its address, and tokens.
+"""Reads an existing vault or token from the chain, given only its address.
 
 deployment = discover(web3, "0x5FbDB2315678afecb367f032d93F642f64180aa3")
 """

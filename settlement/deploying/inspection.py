@@ -1,4 +1,4 @@
-"""Whether a vault is what somebody says: its code, and what it was made with.
+"""Verifies a deployed vault: its code, and the arguments that it was created with.
 
     found = inspect(["http://127.0.0.1:8545"], vault, first_signers)
     found.is_genuine, found.deployment.tokens, found.signers_hash
@@ -55,7 +55,7 @@ class _Block(msgspec.Struct):
 
 
 class Inspection(msgspec.Struct, frozen=True):
-    """What a contract on the chain is.
+    """The result of inspecting a vault on the chain.
 
     `is_genuine` says that it was made by the very transaction that this version of Outcry would
     send for those who were to sign first; that includes the pool, from `version` 2 on.

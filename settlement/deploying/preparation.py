@@ -1,4 +1,4 @@
-"""A vault on paper: what is wanted, and the signed transactions that make it.
+"""Prepares a vault's deployment: its specification, and the signed transactions that make it.
 
     order = Order(signers, [TokenPlan("USD", "Test dollar", 6, 100), existing], silence_s=86_400)
     prepared = deployer.prepare(order)     # nothing is sent yet
@@ -37,8 +37,11 @@ GAS_OF_MINT = 100_000  # it takes 69,000; the token is not there yet when this i
 
 
 class Gift(msgspec.Struct, frozen=True):
-    """What an account gets beside the vault: `amount` of the smallest units of the test token
-    with this id, or wei of the chain's own coin when `token` is None."""
+    """Funds for an account, sent along with a deployment.
+
+    `amount` is in the smallest units of the test token with this id, or in wei of the chain's own
+    coin when `token` is None.
+    """
 
     account: bytes
     amount: int
@@ -88,7 +91,7 @@ class Prepared(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Quote(msgspec.Struct, frozen=True):
-    """What carrying out a `Prepared` takes at most, and what is there. Prices are in wei.
+    """The highest cost of carrying out a `Prepared`, and the funds at hand. Prices are in wei.
 
     `cost_wei` is by the price of gas now, `cost_wei_max` by the highest that was signed; both
     include gifts. `has_bls` says whether the chain can check rollup blocks (EIP-2537). `untried`
