@@ -1,4 +1,4 @@
-"""Whatever may enter a room: a public message, or the bytes of a private room.
+"""Admission checks for public messages and for the sealed messages of private rooms.
 
     admitted = admit(wire, network)
     admitted.room, admitted.entry
@@ -24,7 +24,7 @@ Spoken = Message | Sealed
 
 @dataclass(frozen=True, slots=True)
 class Admitted:
-    """What may enter the room that is called `room`: its form and its signature are right.
+    """A message that may enter the room called `room`: its form and its signature are valid.
 
     `block` are the DAG-CBOR bytes of `spoken`.
     """

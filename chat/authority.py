@@ -1,4 +1,4 @@
-"""What a room asks the committed chain: which rooms there are, who may speak, who may decide."""
+"""The chat's interface to the committed chain: which rooms exist, who may post or moderate."""
 
 from dataclasses import dataclass
 from typing import Protocol
@@ -19,8 +19,11 @@ class RoomRules:
 
 
 class Authority(Protocol):
-    """Answers for a past time must not change with later blocks, except by a block with an earlier
-    time (then `ChatService.recheck` is to be called); otherwise histories differ."""
+    """The source of the rules and permissions of rooms.
+
+    Answers for a past time must not change with later blocks, except by a block with an earlier
+    time (then `ChatService.recheck` is to be called); otherwise histories differ.
+    """
 
     def rules(self, room: str) -> RoomRules:
         """The present rules of a room that there is."""

@@ -1,4 +1,4 @@
-"""What a room has to know of a message to keep and order it; what it says is in its block.
+"""The metadata by which a room keeps and orders a message; the content is in its block.
 
 Public messages (`chat.message`) and those of private rooms (`chat.sealed`) come as the same entry,
 so there is one history, one retention and one synchronisation for both.

@@ -37,7 +37,7 @@ Heads = Annotated[list[Cid], msgspec.Meta(max_length=HEADS_ITEMS_MAX)]
 
 
 class Message(Record, tag=1):
-    """What `account` says: `time_ms` is the author's clock (Unix), `heads` ascend.
+    """A signed message of `account`: `time_ms` is the author's clock (Unix), `heads` ascend.
 
     From `until_ms` on, if it is not 0, every honest node has deleted it. The signature is Ed25519
     by `key` over all other fields.

@@ -1,4 +1,4 @@
-"""What a message costs for which no account answers: a search that needs memory.
+"""Memory-hard proof of work for messages that no account is responsible for.
 
     stamp = find_stamp(content)      # 0.13 s on average, 1 in 20 more than 0.4 s
     is_stamped(content, stamp)       # one try: 0.35 ms

@@ -45,7 +45,7 @@ class RoomDigest(Record):
 
 
 class Overview(Record, tag=1):
-    """What one node shows of messages from before `before_ms`, by room."""
+    """Digests of one node's messages from before `before_ms`, by room."""
 
     network: Bytes32
     before_ms: Unsigned
@@ -77,8 +77,10 @@ Ranges = Annotated[list[Range], msgspec.Meta(min_length=1, max_length=SYNC_RANGE
 
 
 class SyncRequest(Record, tag=2):
-    """What one node shows of a room from before `before_ms`; messages up to `after` are not wanted
-    again."""
+    """A request for missing messages, with digests of a room from before `before_ms`.
+
+    Messages up to `after` are not wanted again.
+    """
 
     network: Bytes32
     room: RoomName

@@ -1,4 +1,4 @@
-"""What a reader sees of a room: words with their edits, reactions, and what moderators decided.
+"""A reader's view of a room: messages with their edits, reactions and moderation.
 
     timeline = Timeline()
     timeline.add(Heard(cid, account, time_ms, body))       # in any order

@@ -1,4 +1,4 @@
-"""What devices show each other: tickets, cards and invitations, each signed.
+"""The signed credentials that devices exchange: tickets, cards and invitations.
 
 Which chat keys an account has is said by the chain, never by a node: the caller looks it up. Who
 belongs to a group is said by its owner: the account that the group's id begins with.
@@ -47,7 +47,7 @@ def owner_of(group: bytes) -> bytes:
 
 @dataclass(frozen=True, slots=True)
 class Credentials:
-    """Who this device is, and what it believes of others."""
+    """A device's identity, with which it signs its own credentials and checks those of others."""
 
     network: bytes
     account: bytes

@@ -1,4 +1,4 @@
-"""What a device learns from others in one of its groups.
+"""Processes the messages that a device receives in one of its groups.
 
 All checks come first: what raises has changed nothing.
 """
@@ -35,7 +35,7 @@ CARD_AHEAD_MS_MAX: Final = 60_000  # cards from further in the future: ClockSkew
 
 
 class Listener:
-    """This device, `me`, in a group."""
+    """The receiving side of this device, `me`, in a group."""
 
     def __init__(self, me: Credentials, group: Group) -> None:
         self._me = me

@@ -1,4 +1,4 @@
-"""What a device says in one of its groups."""
+"""Builds the messages that a device sends in one of its groups."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
@@ -22,7 +22,7 @@ _SLOTS_HEADER_BYTES: Final = 4  # what a long array of slots takes more than an 
 
 
 class Speaker:
-    """This device, `me`, in a group."""
+    """The sending side of this device, `me`, in a group."""
 
     def __init__(self, me: Credentials, group: Group) -> None:
         self._me = me

@@ -1,4 +1,4 @@
-"""Who belongs to a group, and what this device has to do about it.
+"""Group membership: who belongs to a group, and what this device has to do about it.
 
 Nothing is sent when something is learnt, or wished: `tend` looks at what is known, and does what is
 missing. So it does not matter in which order things came, or how often. Who has been away first
@@ -22,7 +22,7 @@ SEED_BYTES: Final = 32
 
 
 class Tender:
-    """This device, `me`, in a group."""
+    """Maintains the membership of a group for this device, `me`."""
 
     def __init__(self, me: Credentials, group: Group) -> None:
         self._me = me

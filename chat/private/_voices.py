@@ -61,7 +61,7 @@ class Waiting(msgspec.Struct):
 
 
 class Voices(msgspec.Struct):
-    """Who said what in one group: sessions by id, and messages that wait for one."""
+    """The Megolm sessions of one group by id, and the messages that wait for one."""
 
     speaking: Speaking | None = None
     sessions: dict[bytes, Session] = {}
