@@ -52,7 +52,7 @@ class Cuts(msgspec.Struct, frozen=True):
 
 
 class RelayStatistics(msgspec.Struct, frozen=True):
-    """Since start; `open` connections stand now."""
+    """Counts of the relays since start; `open` is the current number of connections."""
 
     accepted: int
     refused: int

@@ -1,4 +1,4 @@
-"""A crash on demand: the prices of a running network move fast, and somebody watches what follows.
+"""A market crash on demand: moves the prices of a running network fast, and reports the result.
 
 report = await run_crash(cluster, CrashPlan(factor=Fraction(60, 100)), progress, tell)
 """

@@ -21,7 +21,10 @@ _SHARES = ("profit share", "socialised")
 
 
 class Accounts:
-    """Those that the network's directory names, the bots of these `markets`, and the crowd."""
+    """The accounts that a crash reports on.
+
+    They are those that the network's directory names, the bots of these `markets`, and the crowd.
+    """
 
     def __init__(self, cluster: Cluster, viewer: Viewer, markets: Sequence[PerpetualView]) -> None:
         self._viewer = viewer

@@ -1,4 +1,4 @@
-"""Whether all money is there, by three witnesses: the exchange, the vault, and all nodes.
+"""Checks that all money is there, against the exchange, the vault, and all nodes.
 
 findings = await audit(cluster, viewer)
 """

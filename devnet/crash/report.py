@@ -1,4 +1,4 @@
-"""What a crash has done, in people's numbers: prices and money in `token`, sizes in the asset."""
+"""The report of a crash, in decimal numbers: prices and money in `token`, sizes in the asset."""
 
 import msgspec
 
@@ -53,7 +53,7 @@ class Fate(msgspec.Struct, frozen=True):
 
 
 class HeldRound(msgspec.Struct, frozen=True):
-    """A round in which a `finder` has liquidated so many private `positions`.
+    """A round in which the liquidator `finder` has liquidated a number of private `positions`.
 
     `took_ms` is from its log: from the block with the price until it began, then for the proofs,
     then until it had executed the round.
@@ -69,7 +69,7 @@ class HeldRound(msgspec.Struct, frozen=True):
 
 
 class LoanReport(msgspec.Struct, frozen=True):
-    """What became of so many private `loans`, while the validator `killed` was away."""
+    """The outcome of a number of private `loans`, while the validator `killed` was down."""
 
     loans: int
     rounds: list[HeldRound]
@@ -78,7 +78,7 @@ class LoanReport(msgspec.Struct, frozen=True):
 
 
 class CrashReport(msgspec.Struct, frozen=True):
-    """All of a crash. `waited` has each reason for which liquidations had to wait.
+    """The report of a crash. `waited` has each reason for which liquidations had to wait.
 
     The `insurance` has so much at the end, and has paid `insurance_paid` of this crash's debts;
     traders have `shared` the rest. `checks` count the money, and compare the nodes.

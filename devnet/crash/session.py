@@ -39,7 +39,9 @@ _STANDSTILL = "the network makes no blocks, which takes more than two thirds of 
 
 @dataclass(frozen=True)
 class CrashPlan:
-    """Within `seconds` the prices of `markets`, or of all, move to `factor` times what they were.
+    """The parameters of a crash.
+
+    Within `seconds` the prices of `markets`, or of all, move to `factor` times what they were.
 
     `crowd` is how many traders of its own lose by that; with None a few, unless somebody holds a
     position or it has `loans`. It waits `wait_s` for good prices before the move, and as long after

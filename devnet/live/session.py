@@ -40,7 +40,7 @@ class LivePlan:
 
 
 class Moment(msgspec.Struct, frozen=True):
-    """How it went so far, in people's numbers.
+    """The progress of a run of the bots, in decimal numbers.
 
     `price` is what the bots trade around; `trades` are all of the market since the beginning.
     `maker_position` is what the maker bought less what it sold, in `base` tokens, `maker_gain` what

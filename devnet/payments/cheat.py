@@ -36,7 +36,10 @@ _POLL_S: Final = 0.05
 
 
 class Cheat:
-    """`outcomes` counts what became of its spends: `EXECUTED`, or the code of their refusal."""
+    """A validator's account that submits spends with invalid proofs.
+
+    `outcomes` counts what became of its spends: `EXECUTED`, or the code of their refusal.
+    """
 
     def __init__(self, trader: Trader, token: int) -> None:
         self._trader = trader

@@ -44,8 +44,11 @@ _CENTS_MAX: Final = 50  # of one payment
 
 @dataclass(frozen=True)
 class Scenario:
-    """So many private `payments`; between them the validator `cheat`, or else the last one that
-    runs, brings so many `wrong` proofs."""
+    """The parameters of a run of private payments.
+
+    Between the `payments` the validator `cheat`, or else the last one that runs, submits `wrong`
+    invalid proofs.
+    """
 
     payments: int
     wrong: int
@@ -53,8 +56,11 @@ class Scenario:
 
 
 class ScenarioReport(msgspec.Struct, frozen=True):
-    """The payments took `seconds` together, and each `median_s` or at most `longest_s`, from its
-    proof until validators had signed it. `carried` counts them by the node that brought them."""
+    """The results of a run of private payments.
+
+    The payments took `seconds` together, and each `median_s` or at most `longest_s`, from its proof
+    until validators had signed it. `carried` counts them by the node that relayed them.
+    """
 
     payments: int
     seconds: float

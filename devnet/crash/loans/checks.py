@@ -1,4 +1,4 @@
-"""Whether a crash went by the rules: counted with all secrets of its people, and with the log.
+"""Checks the loans of a crash against the rules, with all participants' secrets and the log.
 
 Others may have positions and bids, too. But if they shield, pay or lend meanwhile, the count fails.
 """
@@ -34,9 +34,11 @@ Money = Callable[[int, int], str]
 
 @dataclass(frozen=True)
 class Count:
-    """All at one quiet moment. `units` are what the people and the lenders' cash hold, by token;
-    `liquidated` are the people's losses so far, each with its owner's account; and the lender's
-    shares are worth `lent`."""
+    """The state of all loans and holdings at one quiet moment.
+
+    `units` are what the people and the lenders' cash hold, by token; `liquidated` are the people's
+    losses so far, each with its owner's account; and the lender's shares are worth `lent`.
+    """
 
     loans: LoansView
     entries: list[PoolEntry]

@@ -1,4 +1,4 @@
-"""What validators write about their proposals, which nothing public tells.
+"""Reads validators' logs for their liquidation proposals, which no public data shows.
 
 logs = Logs(cluster)                     # from here on
 name = await logs.kill_a_proposer()
@@ -19,7 +19,7 @@ ENDED: Final = "proposal_ended"
 
 
 class Line(msgspec.Struct, frozen=True):
-    """See `features.loans.service.proposing`."""
+    """A log line about a liquidation proposal; see `features.loans.service.proposing`."""
 
     event: str
     positions: int = 0
@@ -30,7 +30,10 @@ class Line(msgspec.Struct, frozen=True):
 
 
 class Logs:
-    """`lines` has what each validator has written about proposals, as of the last `read`."""
+    """A reader of the logs of all running validators.
+
+    `lines` has what each validator has written about proposals, as of the last `read`.
+    """
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster

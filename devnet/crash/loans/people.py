@@ -32,7 +32,7 @@ _dice = SystemRandom()
 
 @dataclass
 class Person:
-    """An account, and the purse of its wallet."""
+    """A participant: a trader and its shielded wallet."""
 
     trader: Trader
     purse: ShieldedWallet
@@ -40,7 +40,7 @@ class Person:
 
 @dataclass(frozen=True)
 class People:
-    """All who take part."""
+    """The lender, the borrowers and the bidders of the scenario."""
 
     lender: Person
     borrowers: Sequence[Person]

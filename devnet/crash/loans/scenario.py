@@ -42,7 +42,10 @@ async def lending(
 
 
 class LoanScenario:
-    """`counts` are from before the people did anything, and from after their loans."""
+    """The part of a crash that concerns private loans.
+
+    `counts` are from before the people did anything, and from after their loans.
+    """
 
     def __init__(
         self,

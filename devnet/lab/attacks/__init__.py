@@ -5,7 +5,7 @@
     draw(report, Path("attacks.png"))
 
 Worlds are drawn from a seed; validators that collude lie in them, choose as leaders and listen at
-fast links. Our own order is computed by `consensus.Sequencer` itself (docs/fairness.md).
+fast links. Our own order is computed by `consensus.sequencer.Sequencer` itself (docs/fairness.md).
 """
 
 from outcry.devnet.lab.attacks.plot import draw as draw

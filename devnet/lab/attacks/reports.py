@@ -1,4 +1,4 @@
-"""From what validators say they saw to the order that `consensus.Sequencer` makes of it.
+"""Computes the order that `consensus.sequencer.Sequencer` makes of the validators' reports.
 
     order = sequence(scene, said, horizons(scene))
     order.rank[trial, item] < order.rank[trial, other]

@@ -37,7 +37,10 @@ PASSING_CODES: Final = frozenset({"E408", "E429", "E490", "E491", "E494", "E497"
 
 
 class OrderStatistics(msgspec.Struct, frozen=True):
-    """Since start. `unknown` attempts ended without an answer; `refused` orders by code."""
+    """Counts of orders since start.
+
+    `unknown` attempts ended without an answer; `refused` are orders by code.
+    """
 
     made: int
     receipts: int

@@ -1,4 +1,4 @@
-"""Looks at every node all the time: is it up, how far is it, did it vote, did it see a lie."""
+"""Polls every node for whether it is up, its height, its votes, and evidence of equivocation."""
 
 from typing import Final
 
@@ -20,7 +20,7 @@ _HEIGHT: Final = "outcry_ledger_height"
 
 
 class Look(msgspec.Struct, frozen=True):
-    """A node's numbers at one look.
+    """One sample of a node's status.
 
     `heard` says for the other validators by name in which (epoch, round) it last heard one's vote.
     """

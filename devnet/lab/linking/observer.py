@@ -1,4 +1,4 @@
-"""Whom an observer names for a withdrawal, who does not know which of the clues are true."""
+"""An observer that guesses the owner of a withdrawal, without knowing which clues are true."""
 
 from typing import NamedTuple
 

@@ -27,7 +27,7 @@ class Step(NamedTuple):
 
 
 class Person:
-    """Has shielded `units` from `account`; half of all people choose a round amount."""
+    """A simulated user who has shielded `units` from `account`; half choose a round amount."""
 
     def __init__(self, draw: Random) -> None:
         self._draw = draw

@@ -15,7 +15,7 @@ from outcry.privacy.habits import Assessment, assess_on
 
 @dataclass(frozen=True)
 class Row:
-    """Of the last withdrawals of the `people` with a `habit`.
+    """The results for the last withdrawals of the `people` with one `habit`.
 
     found_out  how often the observer names the account that shielded the money
     expected   how often it would, by their wallets: the mean of 1 / owners

@@ -1,4 +1,4 @@
-"""What the observer makes of a real log. It shows how sure it is, not whether it is right."""
+"""Runs the observer on a real log. It shows how sure the observer is, not whether it is right."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -25,7 +25,7 @@ _CLUES: Final = {
 
 @dataclass(frozen=True)
 class Row:
-    """For so many `withdrawals` this `clue` was the most telling.
+    """The number of `withdrawals` for which one `clue` was the most telling.
 
     `singled_out` of them have one suspect; `suspects` is the median of their numbers.
     """
@@ -38,7 +38,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Survey:
-    """The rows are about the latest `judged` of all `withdrawals` in a log of so many `entries`."""
+    """The observer's results for the latest `judged` of all `withdrawals` in a log of `entries`."""
 
     entries: int
     withdrawals: int

@@ -38,7 +38,7 @@ MakeHabit = Callable[[Operator], Habit]
 
 @dataclass(frozen=True, slots=True)
 class Calendar:
-    """In which epochs who acts.
+    """The epochs in which the events of a simulation happen.
 
     sybils, newcomer, leave, top_up, equivocation   when it happens
     stopped                                         when a process ends for good

@@ -21,7 +21,7 @@ class Facts:
 
 
 class Quiet:
-    """Sees nothing; checks override what they look at."""
+    """A base class for checks whose hooks do nothing; a check overrides those that it needs."""
 
     name = ""
 

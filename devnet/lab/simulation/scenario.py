@@ -94,7 +94,7 @@ class Submission:
 
 @dataclass(frozen=True, slots=True)
 class Scenario:
-    """See the module's docstring. `nodes` is the kind of node, `powers` by validator."""
+    """All parameters of one simulation. `nodes` is the kind of node, `powers` are by validator."""
 
     seed: int
     nodes: str

@@ -1,4 +1,4 @@
-"""Between whom messages of the agreement pass while the set of validators changes.
+"""The simulated streams that carry consensus messages while the validator set changes.
 
 As between real nodes (`p2p.Network.set_validators`), two have a stream while each of them is in
 the set that it believes to be in force, and names the other. A node outside its set has none, and

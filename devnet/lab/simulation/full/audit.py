@@ -1,4 +1,4 @@
-"""Whether all money is there: what came in is what accounts hold and what left."""
+"""Checks that money is conserved: what came in equals what accounts hold plus what left."""
 
 from collections.abc import Sequence
 
