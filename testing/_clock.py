@@ -8,8 +8,11 @@ from outcry.node.config import TimingSection
 
 
 class OnDemand(TimingSection, frozen=True):
-    """Work waits for no time, so an envelope gets its block while the clock stands. Without work,
-    each move of the clock brings one block."""
+    """The timing of a replica that makes blocks on demand.
+
+    Work waits for no time, so an envelope gets its block while the clock stands. Without work, each
+    move of the clock brings one block.
+    """
 
     def timing(self) -> Timing:
         return Timing(
