@@ -39,7 +39,7 @@ class LoansTrader(LoansViewer, TraderNamespace):
         self, *, keys: str | Path | None = None, progress: Stages = silent
     ) -> int:
         """Liquidate all weak positions whose secrets validators have published, for the reward of a
-        liquidator; returns how many. `keys` and `progress` are as for a `purse`.
+        liquidator; returns how many. `keys` and `progress` are as for a shielded wallet.
 
         Errors: `NoLoans`, `LogUnproven`, `NoProvingKeys`; `RefusedByNode` if another was first.
         """

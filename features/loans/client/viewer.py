@@ -1,4 +1,4 @@
-"""What is public of loans, as a part of `Viewer`. A `purse` lends and borrows."""
+"""What is public of loans, as a part of `Viewer`. A shielded wallet lends and borrows."""
 
 from __future__ import annotations
 
