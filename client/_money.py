@@ -288,7 +288,7 @@ class Money(Withdrawing):
     # Into private notes
 
     async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
-        """Turn free money into a private note of the wallet, for its `purse`. The network's fee
+        """Turn free money into a private note of the wallet (`notes.wallet`). The network's fee
         comes on top. Everybody sees the account and the amount.
 
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
