@@ -4,7 +4,7 @@ import { ed25519 } from "@noble/curves/ed25519.js";
 import type { Action } from "./actions.ts";
 import { encode } from "./codec.ts";
 import { digest } from "./hashing.ts";
-import { type Group, seal, secureRandom } from "./sealing.ts";
+import { type Group, seal, secureRandom } from "./validators/sealing.ts";
 
 /** A trading key and the account that it signs for. */
 export interface Signer {

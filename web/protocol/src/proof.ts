@@ -12,8 +12,8 @@ import { envelopeId } from "./envelope.ts";
 import { digest } from "./hashing.ts";
 import type { Network } from "./network.ts";
 import { misbehaved, Refused } from "./refused.ts";
-import { provenSet } from "./seals.ts";
-import { firstSet, isSigned, type Member } from "./validators.ts";
+import { provenSet } from "./validators/seals.ts";
+import { firstSet, isSigned, type Member } from "./validators/set.ts";
 import type { Blocks, EnvelopeView, SealingView } from "./views.ts";
 
 const BLOCKS_BEFORE = 10; // that are searched for reports; an earlier report is not shown

@@ -2,7 +2,7 @@
 
 import { encode, unhex } from "./codec.ts";
 import { digest } from "./hashing.ts";
-import { isSigned } from "./validators.ts";
+import { isSigned } from "./validators/set.ts";
 
 export interface SignedReceipt {
   envelope: string;

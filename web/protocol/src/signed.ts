@@ -2,7 +2,7 @@
 
 import { encode, unhex } from "./codec.ts";
 import { digest } from "./hashing.ts";
-import { haveSigned, type ValidatorSet } from "./validators.ts";
+import { haveSigned, type ValidatorSet } from "./validators/set.ts";
 import type { SignedProofView } from "./views.ts";
 
 /** A node waits for the next signed state: they are 5 s apart if all is idle. */

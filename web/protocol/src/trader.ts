@@ -16,7 +16,7 @@ import type { Network } from "./network.ts";
 import { Nonces } from "./nonces.ts";
 import type { Receipt } from "./receipts.ts";
 import { isRefused, misbehaved, Refused } from "./refused.ts";
-import { Seals } from "./seals.ts";
+import { Seals } from "./validators/seals.ts";
 import type { AccountView, EnvelopeView, KeyView, Status } from "./views.ts";
 
 /** A wallet, such as `window.ethereum`. */

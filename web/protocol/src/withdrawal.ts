@@ -14,8 +14,8 @@ import { envelopeId } from "./envelope.ts";
 import type { Network } from "./network.ts";
 import type { Receipt } from "./receipts.ts";
 import { Refused } from "./refused.ts";
-import { secureRandom } from "./sealing.ts";
 import type { Eip1193 } from "./trader.ts";
+import { secureRandom } from "./validators/sealing.ts";
 import type { Status } from "./views.ts";
 
 const VERSION = 6; // of the protocol; earlier ones take withdrawals only from trading keys

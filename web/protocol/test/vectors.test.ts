@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as a from "../src/actions.ts";
-import { allocate } from "../src/allocation.ts";
 import { authorization, authorizeMessage } from "../src/authorization.ts";
 import { checkActions } from "../src/checks.ts";
 import { bigEndian, concat, decode, encode, hex, unhex } from "../src/codec.ts";
@@ -11,7 +10,8 @@ import { envelopeId, publicKey, sealEnvelope, signEnvelope } from "../src/envelo
 import { readGenesis } from "../src/genesis.ts";
 import { Network } from "../src/network.ts";
 import { checkedReceipt } from "../src/receipts.ts";
-import { firstSet, groupOf, skipTo } from "../src/validators.ts";
+import { allocate } from "../src/validators/allocation.ts";
+import { firstSet, groupOf, skipTo } from "../src/validators/set.ts";
 import vectors from "./vectors.json" with { type: "json" };
 
 const network = new Network(

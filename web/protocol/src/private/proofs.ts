@@ -9,9 +9,9 @@ import { concat, decode, hex, unhex } from "../codec.ts";
 import { digest } from "../hashing.ts";
 import type { Network } from "../network.ts";
 import { Refused } from "../refused.ts";
-import { Seals } from "../seals.ts";
 import { checkSigned, SIGNED_MS_MAX } from "../signed.ts";
-import type { ValidatorSet } from "../validators.ts";
+import { Seals } from "../validators/seals.ts";
+import type { ValidatorSet } from "../validators/set.ts";
 import type { SignedProofView } from "../views.ts";
 import { blob, list, record } from "./layout.ts";
 

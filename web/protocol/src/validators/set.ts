@@ -1,10 +1,10 @@
 // Who the validators of an epoch are, proven from a set that is known: `primitives.skipping`.
 
 import { ed25519 } from "@noble/curves/ed25519.js";
+import { decode, encode, unhex, type Value } from "../codec.ts";
+import type { Genesis } from "../genesis.ts";
+import { digest } from "../hashing.ts";
 import { allocate } from "./allocation.ts";
-import { decode, encode, unhex, type Value } from "./codec.ts";
-import type { Genesis } from "./genesis.ts";
-import { digest } from "./hashing.ts";
 import type { Group } from "./sealing.ts";
 
 export interface Member {

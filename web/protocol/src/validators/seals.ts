@@ -1,13 +1,13 @@
 // To whom orders are sealed now: asked for once an epoch, and proven from the genesis.
 
-import type { Api } from "./api.ts";
-import { unhex } from "./codec.ts";
-import type { Network } from "./network.ts";
-import { Refused } from "./refused.ts";
+import type { Api } from "../api.ts";
+import { unhex } from "../codec.ts";
+import type { Network } from "../network.ts";
+import { Refused } from "../refused.ts";
+import type { SealingView } from "../views.ts";
+import { every } from "../waiting.ts";
 import type { Group } from "./sealing.ts";
-import { firstSet, groupOf, skipTo, type ValidatorSet } from "./validators.ts";
-import type { SealingView } from "./views.ts";
-import { every } from "./waiting.ts";
+import { firstSet, groupOf, skipTo, type ValidatorSet } from "./set.ts";
 
 const RENEWED_MS = 1_000; // after the epoch should have ended
 const WARM_MS = 4_000; // so often the group and the height are looked after

@@ -4,9 +4,9 @@ import { xchacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { x25519 } from "@noble/curves/ed25519.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { shake256 } from "@noble/hashes/sha3.js";
+import { bigEndian, concat, hex, type Value } from "../codec.ts";
+import { Refused } from "../refused.ts";
 import type { Allocation } from "./allocation.ts";
-import { bigEndian, concat, hex, type Value } from "./codec.ts";
-import { Refused } from "./refused.ts";
 
 export type Random = (size: number) => Uint8Array;
 
