@@ -61,6 +61,7 @@ HEADINGS = {  # of the reference, by the class that has the methods
     "Chain": "The EVM chain: `Trader.chain`",
     "Stream": "Streams: `stream`",
 }
+NAME = re.compile(r"\b(?:([a-z_]+)\.)?([A-Z]\w*)")  # of a type, with or without its module
 CONTEXT = re.compile(r"Abstract(Async)?ContextManager\[(.+)\]")
 INSIDE = {"pump", "tell", "end"}  # of streams: the SDK itself calls these
 PLAIN = re.compile(
@@ -216,10 +217,12 @@ def _typed(node: ast.AST | None, module: str, needed: dict[str, tuple[str, str]]
     """A part of a signature in blocking terms; the names in it are `needed`."""
     assert node is not None
     text = re.sub("|".join(BLOCKING), lambda found: BLOCKING[found[0]], ast.unparse(node))
-    for name in re.findall(r"\b[A-Z]\w*", text):
-        if found := _origin(name, module):
+    for owner, name in NAME.findall(text):
+        if owner:
+            needed[name] = ".".join(_imports(module)[owner]), name
+        elif found := _origin(name, module):
             needed[name] = found
-    return text
+    return NAME.sub(r"\2", text)
 
 
 def _origin(name: str, module: str) -> tuple[str, str] | None:
@@ -303,6 +306,7 @@ def _returned(method: Method) -> str:
     result = (
         ast.unparse(method.node.returns).replace("'", "").replace("Self", method.owner.__name__)
     )
+    result = NAME.sub(r"\2", result)
     if "asynccontextmanager" in method.marks:
         return f"AbstractAsyncContextManager[{result.partition('[')[2]}"
     return result
