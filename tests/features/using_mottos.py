@@ -35,7 +35,7 @@ def run(*words, **variables):
 
 def test_the_sdk_sets_and_reads_it(outcry_node, trader):
     trader.confirm(trader.mottos.set("Buy low"))
-    with pytest.raises(MalformedEnvelope):
+    with pytest.raises(MalformedEnvelope, match="no motto"):
         trader.mottos.set("x" * 81)
     with Viewer.connect(outcry_node.url) as viewer:
         assert viewer.mottos.of(trader.address) == "Buy low"

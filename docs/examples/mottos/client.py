@@ -2,15 +2,15 @@
 
 from outcry.client.envelopes.submission import Submission
 from outcry.client.namespace import Namespace, TraderNamespace
-from outcry.features.mottos.types import MOTTO, SetMotto
+from outcry.features.mottos.types import MOTTO, MOTTO_CHARS_MAX, SetMotto
 
 
 class MottosViewer(Namespace):
     """The mottos of all accounts."""
 
-    async def of(self, account: bytes) -> str:
+    async def of(self, address: bytes) -> str:
         """An account's motto; empty if it has none."""
-        return (await self._client.query(MOTTO, address="0x" + account.hex())).text
+        return (await self._client.query(MOTTO, address="0x" + address.hex())).text
 
 
 class MottosTrader(MottosViewer, TraderNamespace):
@@ -18,4 +18,6 @@ class MottosTrader(MottosViewer, TraderNamespace):
 
     async def set(self, text: str) -> Submission:
         """Replace the motto; an empty text removes it."""
-        return await self._client.batch([SetMotto(text)])
+        action = SetMotto(text)
+        self._check(action, f"this is no motto; use up to {MOTTO_CHARS_MAX} characters of ASCII")
+        return await self._client.batch([action])
