@@ -1,7 +1,10 @@
 """Files: what an account keeps on a node, and what validators keep for it."""
 
+from typing import TYPE_CHECKING
+
 import msgspec
 
+from outcry import features
 from outcry.answers.texts import Cid, Hex20, Number
 
 
@@ -27,3 +30,7 @@ class Removed(msgspec.Struct, frozen=True):
     """The CID of a file that the account does not store on this node any more."""
 
     cid: Cid
+
+
+if not TYPE_CHECKING:  # released programs import types from here that have moved
+    __getattr__ = features.find_type

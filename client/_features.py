@@ -4,9 +4,8 @@ A feature's client is imported at the first use. Type checkers read `_features.p
 scripts/sdk.py writes.
 """
 
-from collections.abc import Callable
+import inspect
 from functools import cache, wraps
-from operator import attrgetter
 from typing import Any
 
 from outcry import features
@@ -30,25 +29,45 @@ class NamespaceAttribute:
             return self.kind(client)
         if "__call__" not in dir(self.kind):
             return self
-        return _method(self.kind.__call__, self.kind)  # which it was in earlier releases
+        return without_self(_method(self.kind, "__call__"))  # which it was in earlier releases
 
 
 class Alias:
-    """A released method of a client that is in a namespace now, at a `path` like "loans.bids"."""
+    """A released method of a client that is in a namespace now, under the name `target`.
 
-    def __init__(self, path: str, namespace: NamespaceAttribute) -> None:
-        self._find, self._name = attrgetter(path), path.partition(".")[2]
-        self._namespace = namespace
+    At its first use it replaces itself by a function, which is what mocks and subclasses expect.
+    """
 
-    def __get__(self, client: Any, _owner: type | None = None) -> Any:
-        if client is not None:
-            return self._find(client)
-        return _method(getattr(self._namespace.kind, self._name), self._find)
+    def __init__(self, namespace: NamespaceAttribute, target: str) -> None:
+        self._namespace, self._target = namespace, target
+
+    def __set_name__(self, owner: type, name: str) -> None:
+        self._owner, self._name = owner, name
+
+    def __get__(self, client: Any, owner: type | None = None) -> Any:
+        method = _method(self._namespace.kind, self._target)
+        setattr(self._owner, self._name, method)
+        return method.__get__(client, owner)
 
 
-def _method(function: Callable[..., Any], find: Callable[[Any], Any]) -> Callable[..., Any]:
-    """A function of the client's class with the signature of `function`, which `find` binds."""
-    return wraps(function)(lambda self, *given, **named: find(self)(*given, **named))
+def _method(kind: type[Namespace], name: str) -> Any:
+    """The method of a namespace as one of its client, whatever attributes a subclass has."""
+    function = getattr(kind, name)
+
+    async def awaited(client: Any, /, *given: Any, **named: Any) -> Any:
+        return await function(kind(client), *given, **named)
+
+    def plain(client: Any, /, *given: Any, **named: Any) -> Any:
+        return function(kind(client), *given, **named)
+
+    return wraps(function)(awaited if inspect.iscoroutinefunction(function) else plain)
+
+
+def without_self(method: Any) -> Any:
+    """Leave `self` out of a signature: mocks skip it only for functions in a class's dictionary."""
+    parameters = inspect.signature(method).parameters.values()
+    method.__signature__ = inspect.Signature([one for one in parameters if one.name != "self"])
+    return method
 
 
 @cache
@@ -63,9 +82,8 @@ def _base(roles: tuple[str, ...], released: dict[str, str]) -> type:
         aliases.NAMESPACES.get(feature, feature): NamespaceAttribute(feature, roles)
         for feature in features.NAMES
     }
-    methods = {
-        name: Alias(path, namespaces[path.partition(".")[0]]) for name, path in released.items()
-    }
+    paths = {name: path.split(".") for name, path in released.items()}
+    methods = {name: Alias(namespaces[first], second) for name, (first, second) in paths.items()}
     return type(f"{roles[0]}Features", (), namespaces | methods)
 
 

@@ -1,4 +1,8 @@
-"""Names that earlier releases exported, and that programs may still use."""
+"""Names that earlier releases exported, and that programs may still use.
+
+The SDK calls these itself, because a released subclass may have the name of a namespace for
+something else.
+"""
 
 from __future__ import annotations
 
@@ -89,7 +93,7 @@ class TraderAliases:
         """
         trader = cast("Trader", self)
         if (market, size, price) != ("account", None, None):
-            return await trader.perpetuals.close_position(market, size, price)
+            return await trader.close_position(market, size, price)
         warnings.warn(
             "trader.close() closes the account, not the connection; if you mean that, call "
             "trader.close_account()",

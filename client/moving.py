@@ -120,7 +120,7 @@ async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
         lenders = (await viewer.loans()).lenders
         if not lenders.supply:
             return []
-        purse = viewer.notes.wallet(wallet)
+        purse = viewer.purse(wallet)
         balances, positions = await purse.balances(), await purse.positions()
     except Fault as fault:
         if fault.code in (NoPool.code, NoLoans.code):

@@ -13,12 +13,22 @@ if TYPE_CHECKING:
     from outcry.client.viewer import Viewer
     from outcry.exchange.types.actions import Action
 
+_OF_FUNCTIONS = ("__name__", "__code__", "__defaults__", "__kwdefaults__", "__annotations__")
+
 
 class Namespace:
     """The methods of one feature that need no wallet."""
 
     def __init__(self, client: Viewer) -> None:
         self._client = client
+
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name: str) -> object:
+            """Let `inspect` and mocks take a callable namespace for the method that it was."""
+            if name in _OF_FUNCTIONS and callable(self):
+                return getattr(type(self).__call__, name)
+            raise AttributeError(f"{type(self).__name__} has no attribute {name!r}")
 
 
 class TraderNamespace(Namespace):

@@ -47,7 +47,7 @@ def declared(part: Part, name: str) -> list[Any]:
 def find_type(name: str) -> Any:
     """An action, event or error of any feature, or one of their bounds, by its name.
 
-    It is the `__getattr__` of the modules in `exchange.types` that had them in earlier releases.
+    It is the `__getattr__` of the modules that had them in earlier releases.
     Errors: AttributeError.
     """
     if name[:1].isupper():

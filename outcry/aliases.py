@@ -31,7 +31,7 @@ MOVED: Final = {
     "client.notes.lender": "features.loans.client.lender",
     "client.notes.progress": "features.notes.client.progress",
     "client.notes.purse": "features.notes.client.shielded_wallet",
-    "client.operator": "features.staking.client",
+    "client.operator": "features.staking.client.trader",
     "client.private": "client.private_chat",
     "client.private.private": "client.private_chat.private",
     "client.rates": "client.markets.rates",
@@ -84,6 +84,11 @@ MOVED: Final = {
     "primitives.unixfs": "primitives.ipfs.unixfs",
     "primitives.varint": "primitives.ipfs.varint",
     "primitives.worker": "primitives.runtime.worker",
+    # For `from outcry.client.notes import purse`, which asks that package by its present name:
+    "features.notes.client.borrower": "features.loans.client.borrower",
+    "features.notes.client.finder": "features.loans.client.liquidator",
+    "features.notes.client.lender": "features.loans.client.lender",
+    "features.notes.client.purse": "features.notes.client.shielded_wallet",
 }
 _PREFIX: Final = "outcry."
 

@@ -96,7 +96,8 @@ def methods(real: type, beside: type = object) -> Iterator[Method]:
     """The public methods of a class, those of its own first, without those of `beside`."""
     seen: set[str] = set()
     for owner in real.__mro__:
-        if owner in beside.__mro__ or not owner.__module__.startswith("outcry."):
+        is_ours = owner.__module__.startswith("outcry.") and owner not in BASES.values()
+        if owner in beside.__mro__ or not is_ours:
             continue
         for name, member in vars(owner).items():
             if name in seen | INSIDE or (

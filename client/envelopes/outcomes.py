@@ -26,6 +26,7 @@ from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.transport.polling import poll
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.types.actions import Action
+from outcry.features.perpetuals.client.trader import PerpetualsTrader
 
 if TYPE_CHECKING:
     from outcry.client.trader import Trader
@@ -143,7 +144,7 @@ class Outcomes(Renewing):
         whose = subaccount_option(self._number)
         need = need_of(action, self.genesis.exchange, self._known) if code == FUNDS else None
         if need is None:
-            if told := await cast("Trader", self).perpetuals._explain(action, code, whose):
+            if told := await PerpetualsTrader(cast("Trader", self))._explain(action, code, whose):
                 return told
             order = order_of(action)
             market = self._known[order.market].symbol if order else ""

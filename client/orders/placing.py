@@ -257,7 +257,7 @@ class Orders(Viewer):
     async def _followed(self, grid: Grid, side: Side) -> int:
         """The price at which a trailing stop begins. Errors: `NoPrice`, `PriceUncertain`."""
         if grid.is_perpetual:
-            mark = (await self.perpetuals.market(grid.symbol)).mark
+            mark = (await self.perpetual(grid.symbol)).mark
             if mark is None:
                 raise PriceUncertain(f"{grid.symbol} has no mark yet; {PriceUncertain.advice}")
             return mark

@@ -3,8 +3,11 @@
 import asyncio
 import dataclasses
 import inspect
+import subprocess
+import sys
 from importlib import import_module
 from operator import attrgetter
+from unittest import mock
 
 import pytest
 import trio
@@ -53,12 +56,54 @@ def test_a_released_method_is_that_of_its_namespace(outcry_node):
     async def compare():
         async with outcry.Trader.connect(outcry_node.url, outcry.Wallet.create()) as trader:
             for name, path in ALIASES.items():
-                assert getattr(trader, name).__func__ is attrgetter(path)(trader).__func__
-                assert (
-                    inspect.unwrap(getattr(outcry.Trader, name)) is getattr(trader, name).__func__
-                )
+                function = inspect.unwrap(getattr(outcry.Trader, name))
+                assert function is attrgetter(path)(trader).__func__
 
     trio.run(compare)
+
+
+@pytest.mark.parametrize("name", ["positions", "loans", "validators"])
+async def test_a_released_method_can_be_mocked(name):
+    trader = object.__new__(outcry.Trader)
+    for owner in (outcry.Trader, trader):
+        with mock.patch.object(owner, name, return_value=7):
+            assert await getattr(trader, name)() == 7
+    for double in (
+        mock.create_autospec(trader.__class__, instance=True),
+        mock.AsyncMock(outcry.Trader),
+    ):
+        await getattr(double, name)()
+        getattr(double, name).assert_awaited_once()
+
+
+def test_a_subclass_may_use_the_name_of_a_namespace(outcry_node):
+    class Bot(outcry.Trader):
+        notes = "its own"
+
+        async def perpetuals(self):
+            return await super().perpetuals()
+
+    async def trade(wallet):
+        async with Bot.connect(outcry_node.url, wallet) as bot:
+            await bot.confirm(await bot.authorize())
+            assert (await bot.pool()).height > 0
+            assert await bot.positions() == []
+            with pytest.raises(outcry.OrderRejected, match="margin"):
+                await bot.confirm(await bot.buy("BTC-PERP", "0.1", 59_000))
+
+    trio.run(trade, outcry_node.wallet(USD=100))
+
+
+@pytest.mark.process
+def test_released_imports_work_in_a_new_process():
+    program = """
+from outcry.client.notes import borrower, finder, lender, purse
+from outcry.client.operator import AUTHORIZED_S
+from outcry.answers.files import LeaseView
+from outcry.exchange.types.loans import Bid, BidSet
+assert purse.Purse
+"""
+    subprocess.run([sys.executable, "-c", program], check=True, timeout=60)
 
 
 def test_an_event_of_type_other_can_be_read_with_its_class(outcry_node):

@@ -1,5 +1,6 @@
 """Packages import only downwards; the contract is also shown to refuse what it forbids."""
 
+import ast
 import re
 import subprocess
 import sys
@@ -78,6 +79,8 @@ def test_imports_from_lower_layers_pass(tmp_path: Path) -> None:
         ("sample.service", "import outcry.client"),
         ("sample.client", "import outcry.node"),
         ("sample.client", "import outcry.storage"),
+        ("sample.client", "import outcry.talk"),
+        ("sample.service", "import outcry.talk"),
         ("sample.client", "import outcry.features.sample.service"),
     ],
 )
@@ -103,3 +106,10 @@ def test_the_core_imports_no_further_feature() -> None:
 def test_the_list_of_features_has_every_folder() -> None:
     folders = {path.parent.name for path in ROOT.glob("features/*/__init__.py")}
     assert sorted(features.NAMES) == sorted(folders)
+
+
+@pytest.mark.parametrize("name", features.NAMES)
+def test_a_features_package_has_only_a_docstring(name: str) -> None:
+    """Every layer loads it."""
+    [only] = ast.parse((ROOT / "features" / name / "__init__.py").read_text()).body
+    assert isinstance(only.value, ast.Constant)

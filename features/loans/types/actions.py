@@ -4,10 +4,11 @@
 """
 
 from itertools import pairwise
-from typing import Annotated, Final
+from typing import TYPE_CHECKING, Annotated, Final
 
 import msgspec
 
+from outcry import features
 from outcry.exchange.types.actions import Action, TokenId
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.scopes import Scope
@@ -148,3 +149,7 @@ class Expose(Action, tag=71):
     scope = Scope.TRANSFER
 
     secrets: _Names
+
+
+if not TYPE_CHECKING:  # released programs import types from here that have moved
+    __getattr__ = features.find_type

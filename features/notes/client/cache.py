@@ -10,7 +10,7 @@ from outcry.client._logs import get_logger
 from outcry.primitives.runtime.durable import replace_file
 from outcry.privacy.cache import cache_folder
 
-log = get_logger(__name__)
+log = get_logger("outcry.client.notes")
 
 
 class Shelf:

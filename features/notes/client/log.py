@@ -90,7 +90,7 @@ class ProvenLog:
         fault: ClientFault = NoPool()
         for _ in tuple(self._nodes.endpoints):
             try:
-                told = await self._viewer.notes.pool()
+                told = await self._viewer.pool()
                 if told.keys is not None:
                     if self._keys is None or told.entries > len(self.entries):
                         await self._extend(told.keys.verifying)

@@ -216,7 +216,7 @@ class ShieldedWallet(Lender, Borrower):
 
     async def _check_day(self, token: int, units: int) -> None:
         """Errors: `DayLimitReached`, before notes are merged for nothing."""
-        may_leave = (await self._viewer.notes.pool()).tokens[token].may_leave
+        may_leave = (await self._viewer.pool()).tokens[token].may_leave
         if units > may_leave:
             raise DayLimitReached(
                 f"only {self._text(token, may_leave)} more may leave the pool today; withdraw "

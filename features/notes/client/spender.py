@@ -36,7 +36,7 @@ from outcry.privacy.wallet.keys import SpendingKey, ViewingKey
 from outcry.privacy.wallet.planning import Step, Transfer, most
 from outcry.privacy.wallet.wallet import Wallet as NoteWallet
 
-log = get_logger(__name__)
+log = get_logger("outcry.client.notes")
 
 _ALL: Final = "all"
 _KEYS_MISSING: Final = "get their file from a validator: no note leaves the vault without it"

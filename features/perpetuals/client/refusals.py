@@ -45,11 +45,11 @@ async def explain_margin(
     `whose` are the options that name the account in a command.
     """
     if isinstance(action, RemoveMargin) and code == MarginBound.code:
-        return _bound(trader, await trader.perpetuals.margin(), action, whose)
+        return _bound(trader, await trader.margin(), action, whose)
     if isinstance(action, AddMargin) and code == CollateralRefused.code:
         return _collateral(trader, known, action)
     if isinstance(action, SetLeverage) and code == MarginShort.code:
-        grid, margin = trader.grid(known[action.market].symbol), await trader.perpetuals.margin()
+        grid, margin = trader.grid(known[action.market].symbol), await trader.margin()
         told = (
             f"at {action.leverage}x the position and orders in {grid.symbol} need more margin, and "
             f"{grid.money_text(max(margin.free, 0))} are free"
@@ -66,7 +66,7 @@ async def explain_margin(
         return short_text(grid, await preview(order, action.leverage, action.units), action.units)
     if code == MarginShort.code:
         return short_text(grid, await preview(order, None, None), 0, whose)
-    if code == PriceUncertain.code and (note := (await trader.perpetuals.market(grid.symbol)).note):
+    if code == PriceUncertain.code and (note := (await trader.perpetual(grid.symbol)).note):
         return f"{grid.symbol} has no good price: {note}", PriceUncertain.advice
     if code == NoLiquidity.code and isinstance(order, Reduce):
         return (
@@ -81,11 +81,7 @@ async def explain_margin(
             f"PRICE{whose}; the index is in: outcry market perpetuals",
         )
     if code == NoPosition.code:
-        size = sum(
-            it.size
-            for it in (await trader.perpetuals.margin()).positions
-            if it.market == grid.symbol
-        )
+        size = sum(it.size for it in (await trader.margin()).positions if it.market == grid.symbol)
         held = f"is {grid.position_text(size)}" if size else "has no position"
         told = (
             f"a reduce-only order to {order.side.name.lower()} reduces nothing: the account {held}"
