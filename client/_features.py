@@ -29,7 +29,7 @@ class NamespaceAttribute:
             return self.kind(client)
         if "__call__" not in dir(self.kind):
             return self
-        return without_self(_method(self.kind, "__call__"))  # which it was in earlier releases
+        return _without_self(_method(self.kind, "__call__"))  # which it was in earlier releases
 
 
 class Alias:
@@ -63,7 +63,7 @@ def _method(kind: type[Namespace], name: str) -> Any:
     return wraps(function)(awaited if inspect.iscoroutinefunction(function) else plain)
 
 
-def without_self(method: Any) -> Any:
+def _without_self(method: Any) -> Any:
     """Leave `self` out of a signature: mocks skip it only for functions in a class's dictionary."""
     parameters = inspect.signature(method).parameters.values()
     method.__signature__ = inspect.Signature([one for one in parameters if one.name != "self"])

@@ -9,7 +9,7 @@ left. Behind the free balance stands what a `Custodian` can spare, such as margi
 Whoever signed it pays, even if it could not have been executed anyway: its nonce was used, or its
 last valid height has passed. It costs once: for as long as it may live it has one place only.
 
-Whoever brings a wrong proof of a private payment loses the same bond (`features.notes.rules`).
+A relayer that submits an invalid proof forfeits the same bond (`features.notes.rules`).
 """
 
 from contextlib import suppress

@@ -17,7 +17,10 @@ from outcry.node.api.texts import hexed, unhexed
 
 
 async def read_name(call: Call[NameQuery, Nothing]) -> NameView:
-    """Errors: `UnknownName`."""
+    """The main account of the owner with a name.
+
+    Errors: `UnknownName`.
+    """
     name = call.parameters.name
     owner = call.node.exchange.owner_called(name)
     if owner is None:

@@ -126,7 +126,10 @@ class Stepping(Generic[T]):
             return await trio.to_thread.run_sync(draft, wallet, self._key, paying, carriage)
 
     async def _attempt(self, step: Step, made: Draft, carrier: Relayer) -> Movement:
-        """Errors: `Unsettled`; those of `Relayer.carry`."""
+        """Prove a draft, and submit it through a relayer.
+
+        Errors: `Unsettled`; those of `Relayer.carry`.
+        """
         spend = made.spend(await self._prover.prove(TRANSACTION, made.claim, made.secrets))
         self._leaves.add(spend.leaves[0])
         self._progress(CARRYING, 0, 0)
@@ -162,7 +165,10 @@ class Sending(Stepping[Step]):
     """One call that sends a transfer."""
 
     async def send(self, wish: Wish) -> Sent:
-        """Errors: `Unsettled`; `NotEnough`; those of `wish`, of a relayer and of the log."""
+        """Send a private transfer once, even if an earlier call began it.
+
+        Errors: `Unsettled`; `NotEnough`; those of `wish`, of a relayer and of the log.
+        """
         async with self._holdings.newest() as wallet:
             moved = self._begun.step and _spender(wallet, self._begun.step)
         if moved and (sent := self._settle(moved)):

@@ -56,8 +56,11 @@ async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
 
 
 async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
-    """Errors: `BadRequest`, `TooManyRequests`, and those of
-    `features.notes.service.relayer.Relayer.carry`."""
+    """Relay a client's private payment or loan operation with this node's account.
+
+    Errors: `BadRequest`, `TooManyRequests`, and those of
+    `features.notes.service.relayer.Relayer.carry`.
+    """
     try:
         spend: Spend = codec.decode(_CARRIED, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
     except Malformed as fault:

@@ -24,29 +24,44 @@ SCORE_DEADLINE_S: Final = 30.0  # blocks of an epoch are read again; slower: E49
 
 
 async def list_validators(call: Call[Nothing, Nothing]) -> ListingView:
-    """Errors: `NoStaking`."""
+    """All validators and candidates.
+
+    Errors: `NoStaking`.
+    """
     return await call.node.validators.listing()
 
 
 async def read_validator(call: Call[ValidatorQuery, Nothing]) -> ValidatorView:
-    """Errors: `NoStaking`, `NoSuchValidator`."""
+    """One validator, by its name or its operator's address.
+
+    Errors: `NoStaking`, `NoSuchValidator`.
+    """
     return call.node.validators.validator(call.parameters.who)
 
 
 async def read_score(call: Call[ScoreQuery, Nothing]) -> ScoreView:
-    """Errors: `NoStaking`, `NoSuchValidator`, `EpochNotKept`, `EpochTooLong`, `NotInSet`,
-    `TooManyRequests`."""
+    """A validator's score in an epoch.
+
+    Errors: `NoStaking`, `NoSuchValidator`, `EpochNotKept`, `EpochTooLong`, `NotInSet`,
+    `TooManyRequests`.
+    """
     query = call.parameters
     return await call.node.validators.score(query.who, query.epoch)
 
 
 async def read_sealing(call: Call[SealingQuery, Nothing]) -> SealingView:
-    """Errors: `NoStaking`."""
+    """The validator set to which orders are encrypted in an epoch.
+
+    Errors: `NoStaking`.
+    """
     return await call.node.validators.sealing(call.parameters.epoch)
 
 
 async def list_evidence(call: Call[EvidenceQuery, Nothing]) -> Contradictions:
-    """Errors: `NoStaking`."""
+    """The proofs that validators signed twice, newest first.
+
+    Errors: `NoStaking`.
+    """
     return Contradictions(call.node.validators.proofs()[: call.parameters.limit])
 
 

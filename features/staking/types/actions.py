@@ -16,7 +16,10 @@ class Join(Action, tag=6):
     stake: Units
 
     def prove(self, account: bytes, network: bytes) -> None:
-        """Errors: `BadKeys`."""
+        """Check the proofs of possession of the validator's keys.
+
+        Errors: `BadKeys`.
+        """
         check_keys(self.keys, account, network)
 
 
@@ -49,5 +52,8 @@ class RotateKeys(Action, tag=10):
     keys: ValidatorKeys
 
     def prove(self, account: bytes, network: bytes) -> None:
-        """Errors: `BadKeys`."""
+        """Check the proofs of possession of the validator's keys.
+
+        Errors: `BadKeys`.
+        """
         check_keys(self.keys, account, network)
