@@ -36,7 +36,7 @@ from outcry.client.genesis import find_token, verified_genesis
 from outcry.client.markets.known_markets import PERPETUALS_VERSION, KnownMarkets
 from outcry.client.markets.rates import RateView, market_rates
 from outcry.client.transport.pages import all_claims, all_offers
-from outcry.features.staking.types.errors import NoStaking
+from outcry.exchange.types.faults import NoStaking
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.times import Time, read_time
 

@@ -7,22 +7,16 @@ from typing import TYPE_CHECKING, TypeVar
 
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Accounts
+from outcry.exchange.money.system_accounts import fee_collector_address
 from outcry.exchange.types.genesis import ExchangeGenesis, Market
 from outcry.exchange.types.network import ValidatorGenesis
-from outcry.primitives.hashing import digest
 
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature
     from outcry.exchange.orders.action_context import ActionContext
-
-_FEE_COLLECTOR = "outcry/fees/1"
+    from outcry.exchange.validators import ValidatorRegistry
 
 F = TypeVar("F", bound="Feature")
-
-
-def fee_collector_address(network: bytes) -> bytes:
-    """The account that collects all fees of a block."""
-    return digest(_FEE_COLLECTOR, network)[:20]
 
 
 def _no_dispatcher(request: ActionContext) -> None:
@@ -72,6 +66,7 @@ class ExchangeContext:
         self.verdicts: Mapping[bytes, bool] = {}
         """On proofs, as far as the block has brought them."""
         self.features: dict[type[Feature], Feature] = {}
+        self.registry: ValidatorRegistry | None = None
         self.act: Callable[[ActionContext], None] = _no_dispatcher
         """Executes or queues an action; set by the exchange."""
         self.look: Callable[[], None] = _no_op

@@ -77,17 +77,12 @@ from outcry.exchange.types.faults import (
     Expired,
     LifetimeTooLong,
     MalformedEnvelope,
+    NoStaking,
     SealedWrongly,
 )
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused
-from outcry.features.leases.rules import Leases
-from outcry.features.loans.rules import Loans
-from outcry.features.notes.rules import Notes
-from outcry.features.perpetuals.rules.feature import Perpetuals
-from outcry.features.staking.rules.stakes import Staking
-from outcry.features.staking.types.errors import NoStaking
 from outcry.primitives import codec, later_fields
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
@@ -151,9 +146,6 @@ class Exchange(Queries):
             context.the(Fees),
             context.the(Rollups),
         )
-        self.staking, self.leases = context.get(Staking), context.get(Leases)
-        self.perpetuals, self.notes = context.get(Perpetuals), context.get(Notes)
-        self.loans = context.get(Loans)
         self.triggers, self._owners = context.the(Triggers), context.the(Owners)
 
     # ---- blocks -------------------------------------------------------------------------------
@@ -224,7 +216,7 @@ class Exchange(Queries):
 
         Errors: `BlockOutOfOrder`, `EpochInvalid`; then nothing changed.
         """
-        context, epoch, staking = self.context, block.epoch, self.staking
+        context, epoch, registry = self.context, block.epoch, self.context.registry
         if block.height != context.height + 1 or block.time_ms < context.time_ms:
             raise BlockOutOfOrder(
                 f"block {block.height} at {block.time_ms} ms cannot follow block {context.height} "
@@ -236,11 +228,11 @@ class Exchange(Queries):
                 f"node is at {self.version} and knows up to {NEWEST}; install the newest release"
             )
         if epoch is not None:
-            if staking is None:
+            if registry is None:
                 raise EpochInvalid(
                     "an epoch started in a network without staking, whose set never changes"
                 )
-            staking.check(epoch)
+            registry.check(epoch)
         context.before_ms, context.height, context.time_ms = (
             context.time_ms,
             block.height,
@@ -256,8 +248,8 @@ class Exchange(Queries):
             self._hooks = Hooks(self.features, self.pauses)
             if FILLS in block.pauses:
                 self.triggers.cancel_all()
-        if epoch is not None and staking is not None:
-            epoch = self.pauses.defer_verdicts(epoch, staking)
+        if epoch is not None and registry is not None:
+            epoch = self.pauses.defer_verdicts(epoch, registry)
             for begin in self._hooks.begin_epoch:
                 begin(epoch)
 
@@ -310,9 +302,9 @@ class Exchange(Queries):
         Errors: those of `check`; `NoStaking`, `InsufficientFunds`.
         """
         account, _ = self._check(admitted, height)
-        if self.staking is None:
+        if self.context.registry is None:
             raise NoStaking
-        self.staking.check_means(account)
+        self.context.registry.check_means(account)
 
     def _check(self, admitted: Admitted, height: int) -> tuple[Account, TradingKey | None]:
         """The account that acts and, for an envelope, its key."""

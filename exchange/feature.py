@@ -36,12 +36,23 @@ class Feature:
 
     actions  what it carries out; the class of each says what a key needs for it
     form     how its state is kept; None if all that it knows follows from other parts
-    needs    the names of the features, and of the last resorts, whose pause is its own, too
+
+    How it is paused if a block fails (`exchange.recovery`):
+
+    needs             the names of the features and last resorts whose pause is its own, too
+    coupled           actions that stop only with the whole feature, or somebody would lose money
+    paused_by_owner   those of them that can still be paused for a single owner
+    is_shared         several markets depend on it, so one market is paused first
+    sees_every_epoch  `begin_epoch` is called even while it is paused
     """
 
     actions: ClassVar[tuple[type[Action], ...]] = ()
     form: ClassVar[Form[Any] | None] = None
     needs: ClassVar[tuple[str, ...]] = ()
+    coupled: ClassVar[tuple[type[Action], ...]] = ()
+    paused_by_owner: ClassVar[tuple[type[Action], ...]] = ()
+    is_shared: ClassVar[bool] = False
+    sees_every_epoch: ClassVar[bool] = False
 
     def __init__(self, context: ExchangeContext) -> None:
         self.context = context

@@ -9,8 +9,6 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.pauses import EPOCHS
-from outcry.features.staking.rules.convictions import Convictions
-from outcry.features.staking.rules.stakes import Staking
 
 SCHEDULED: Final = (
     "begin_epoch",
@@ -23,20 +21,18 @@ SCHEDULED: Final = (
 )
 """The hooks that a feature's pause leaves out."""
 
-# Even while paused: prices are weighed by the inbox's powers, and a gap looks like a joint restart.
-_IN_EVERY_EPOCH: Final = (Inbox, Convictions)
-_COUNTED_FIRST: Final = (Inbox, Rollups, Fees, Staking)  # in the counters; then come later features
+_COUNTED_FIRST: Final = (Inbox, Rollups, Fees)  # in the counters; the others follow in their order
 
 
 class Hooks:
     """By hook, the methods of the features that have one: most have few."""
 
     def __init__(self, features: Sequence[Feature], pauses: Pauses) -> None:
-        paused, following = pauses.features, () if EPOCHS in pauses else _IN_EVERY_EPOCH
+        paused = pauses.features
         running = [feature for feature in features if feature not in paused]
-        current = [one for one in features if one not in paused or isinstance(one, following)]
+        current = [one for one in features if one not in paused or one.sees_every_epoch]
         first = [one for kind in _COUNTED_FIRST for one in features if type(one) is kind]
-        self.begin_epoch = _methods("begin_epoch", current)
+        self.begin_epoch = _methods("begin_epoch", running if EPOCHS in pauses else current)
         self.observe = _methods("observe", running)
         self.hear_prices = _methods("hear_prices", running)
         self.begin_block = _methods("begin_block", running)

@@ -4,8 +4,9 @@ exchange.book(0), exchange.account(address), exchange.statistics()
 """
 
 from bisect import bisect_left
+from typing import Generic
 
-from outcry.exchange.context import ExchangeContext
+from outcry.exchange.context import ExchangeContext, F
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Account, Accounts
@@ -37,6 +38,7 @@ from outcry.exchange.views import (
     room_view,
 )
 from outcry.features.leases.rules import Leases
+from outcry.features.loans.rules import Loans
 from outcry.features.names.rules import Names
 from outcry.features.notes.rules import Notes
 from outcry.features.perpetuals.rules.feature import Perpetuals
@@ -45,6 +47,16 @@ from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.merkle import MerkleTree
 
 OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are on the next page
+
+
+class _FeatureAttribute(Generic[F]):
+    """An attribute that gives an exchange's feature of one kind, or None."""
+
+    def __init__(self, kind: type[F]) -> None:
+        self._kind = kind
+
+    def __get__(self, exchange: "Queries | None", _owner: type) -> F | None:
+        return None if exchange is None else exchange.context.get(self._kind)
 
 
 class Queries:
@@ -56,16 +68,19 @@ class Queries:
     commitments: Commitments
     fees: Fees
     inbox: Inbox
-    leases: Leases | None
-    notes: Notes | None
     pauses: Pauses
-    perpetuals: Perpetuals | None
     rollups: Rollups
-    staking: Staking | None
     withdrawals: WithdrawalQueue
     features: tuple[Feature, ...]
     _money: Conservation
     _tree: MerkleTree
+
+    # Released attributes. Any feature is found by `exchange.context.get`.
+    leases = _FeatureAttribute(Leases)
+    loans = _FeatureAttribute(Loans)
+    notes = _FeatureAttribute(Notes)
+    perpetuals = _FeatureAttribute(Perpetuals)
+    staking = _FeatureAttribute(Staking)
 
     @property
     def height(self) -> int:
@@ -176,7 +191,7 @@ class Queries:
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""
-        return [] if self.staking is None else self.staking.roster()
+        return [] if self.context.registry is None else self.context.registry.roster()
 
     def statistics(self) -> ExchangeStatistics:
         """Counts after the last block."""

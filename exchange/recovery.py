@@ -26,20 +26,14 @@ from outcry.exchange.exchange import Exchange
 from outcry.exchange.feature import Feature
 from outcry.exchange.hooks import SCHEDULED, has_hook
 from outcry.exchange.matching.halts import Halts
-from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import feature_pause, market_pause
-from outcry.exchange.protocol import VERSIONS
+from outcry.exchange.protocol import FEATURE_OF, VERSIONS
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import BlockInput
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.pauses import EPOCHS, FILLS, REQUEST, Pause
-from outcry.features.loans.rules import Loans
-from outcry.features.notes.rules import Notes
-from outcry.features.perpetuals.rules.feature import Perpetuals
-from outcry.features.perpetuals.rules.oracle import Oracle
-from outcry.features.perpetuals.types.actions import AddMargin
 
 OWNER_PAUSES_MAX: Final = 4  # in force at once; if more were needed, all owners are paused
 
@@ -54,10 +48,10 @@ _ESSENTIAL: Final = (
     actions.CloseAccount,
     actions.Withdraw,
 )
-# If one of these stopped while the rest of its feature went on, somebody would lose money by it.
-_COUPLED: Final = (AddMargin, actions.Reveal, *Notes.actions, *Loans.actions)
-# Several markets depend on these: to pause one market does less harm.
-_SHARED: Final = (Halts, Commitments, Triggers, Perpetuals, Oracle, Inbox)
+_BY_OWNER: Final = {
+    *_ESSENTIAL,
+    *(action for feature in FEATURE_OF.values() for action in feature.paused_by_owner),
+}
 
 Executes = Callable[[BlockInput], bool]
 """Tries a block on a copy of the exchange; whether it has executed."""
@@ -109,20 +103,26 @@ def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     ]
     for kind in reversed(features):
         for action in kind.actions:
-            if action not in (*_ESSENTIAL, *_COUPLED):
+            if action not in (*_ESSENTIAL, *kind.coupled):
                 yield Pause("action", action.__name__)
     # The newest first: a feature may fail by what an older one does, not the other way round.
     yield from (feature_pause(kind) for kind in reversed(features) if _is_separate(kind))
     yield from (market_pause(exchange.context, book.market) for book in exchange.engine.books)
     yield from _of_owners(exchange, block)
-    yield from (feature_pause(kind) for kind in _SHARED if kind in features)
+    yield from map(feature_pause, shared_features(features))
     yield from (FILLS, EPOCHS)
     yield from (Pause("action", kind.__name__) for kind in (*_ESSENTIAL, *get_args(Transaction)))
 
 
+def shared_features(features: Sequence[type[Feature]]) -> list[type[Feature]]:
+    """The features on which several markets depend, in the order in which they are paused."""
+    newest_first = (kind for kind in reversed(features) if kind.is_shared)
+    return list(dict.fromkeys([Halts, Commitments, Triggers, *newest_first]))
+
+
 def _is_separate(kind: type[Feature]) -> bool:
     """Whether a feature has scheduled work on which markets do not depend."""
-    return kind not in _SHARED and any(has_hook(kind, hook) for hook in SCHEDULED)
+    return not kind.is_shared and any(has_hook(kind, hook) for hook in SCHEDULED)
 
 
 def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
@@ -135,7 +135,7 @@ def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
             (type(action).__name__, item.transaction.account)
             for item in admitted
             for action in item.actions
-            if type(action) in (*_ESSENTIAL, AddMargin)
+            if type(action) in _BY_OWNER
         ),
         *((type(item.transaction).__name__, item.transaction.account) for item in admitted),
         *((REQUEST, entry.account) for entry in (*exchange.inbox.pending(), *reported)),

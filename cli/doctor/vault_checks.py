@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
 from outcry.client import text
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
+from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.staking.rules.rewards import reserve_address
 from outcry.node.settlement.signers import first_signers
 from outcry.primitives.evm.anchors import signers_hash
 from outcry.primitives.secp256k1 import checksum_address

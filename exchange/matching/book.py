@@ -24,8 +24,8 @@ from outcry.primitives.codec import AMOUNT_MAX
 
 if TYPE_CHECKING:
     from outcry.exchange.matching.icebergs import Hidden
+    from outcry.exchange.matching.margined import MarginedOrders
     from outcry.exchange.money.accounts import Account, Wallet
-    from outcry.features.perpetuals.rules.desk import Desk
 
 ANY_PRICE_KEY: Final = -(2**62)  # below the key of every level, as its opposite is above: no limit
 EMPTY_LEVELS_MAX = 256  # beyond as many as were in use; then all empty ones are let go of
@@ -329,7 +329,7 @@ class Book:
         self.bids: Final = BookSide(Side.BUY, self)
         self.asks: Final = BookSide(Side.SELL, self)
         self.auction_ms: Final = parameters.rules.auction_ms
-        self.desk: Desk | None = None
+        self.desk: MarginedOrders | None = None
         self.is_calling = False
         self.is_closed = False
         self.may_halt = True

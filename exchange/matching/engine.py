@@ -62,7 +62,8 @@ from outcry.exchange.types.genesis import PPM, FeeTier, Market
 from outcry.primitives.codec import AMOUNT_MAX
 
 if TYPE_CHECKING:
-    from outcry.exchange.money.accounts import Account, Outside
+    from outcry.exchange.money.accounts import Account
+    from outcry.exchange.orders.places import OffBookOrder
 
 OPEN_ORDERS_PER_ACCOUNT_MAX: Final = 1_000  # an order more that could rest is refused with E208
 
@@ -463,12 +464,12 @@ class Engine(Tape):
         if side.book.watched and not self.stirred:
             self.stirred = len(self._events)
 
-    def find(self, account: Account, market: int, name: int | str) -> Order | Outside:
+    def find(self, account: Account, market: int, name: int | str) -> Order | OffBookOrder:
         """The order of `account`, open or waiting outside the book, with this number or client id.
 
         Errors: `UnknownMarket`, `UnknownOrder`.
         """
-        found: Order | Outside | None
+        found: Order | OffBookOrder | None
         if isinstance(name, str):
             found = account.clients.get((market, name))
         else:

@@ -118,6 +118,7 @@ class _Guarded:
 class Halts(Feature):
     """The calls and the bands of all markets that trade continuously."""
 
+    is_shared = True
     form = Form("halts", 1, HaltsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

@@ -16,7 +16,7 @@ signed for one can be executed for another.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 import msgspec
 
@@ -37,14 +37,7 @@ from outcry.primitives.merkle import LEAVES_ITEMS_MAX
 if TYPE_CHECKING:
     from outcry.exchange.envelope import Authorization
     from outcry.exchange.matching.book import Order
-    from outcry.exchange.orders.brackets import Exit
-    from outcry.exchange.orders.offers import PrivateOffer
-    from outcry.exchange.orders.parents import Parent
-    from outcry.exchange.orders.waiting import Waiting
-    from outcry.features.perpetuals.rules.backstops import BackstopOffer
-
-    # An order that waits outside the book.
-    Outside: TypeAlias = Waiting | Parent | Exit | PrivateOffer | BackstopOffer
+    from outcry.exchange.orders.places import OffBookOrder
 
 KEYS_PER_ACCOUNT_MAX = 32  # of an owner; another key, while none can be forgotten: E109
 ACCOUNTS_ITEMS_MAX = LEAVES_ITEMS_MAX  # a deposit for one more is consumed without credit
@@ -211,8 +204,8 @@ class Account:
         self.wallets = tuple(Wallet() for _ in range(tokens))
         self.orders: defaultdict[int, dict[int, Order]] = defaultdict(dict)
         self.open_count = 0
-        self.waiting: dict[int, Outside] = {}
-        self.clients: dict[tuple[int, str], Order | Outside] = {}
+        self.waiting: dict[int, OffBookOrder] = {}
+        self.clients: dict[tuple[int, str], Order | OffBookOrder] = {}
         self.keys: dict[bytes, TradingKey] = {}
         self.sequence = -1
         self.tier = 0
@@ -235,7 +228,7 @@ class Account:
         found = [order for orders in self.orders.values() for order in orders.values()]
         return sorted(found, key=lambda order: order.number)
 
-    def waiting_orders(self, market: int | None = None) -> list[Outside]:
+    def waiting_orders(self, market: int | None = None) -> list[OffBookOrder]:
         """Those that wait outside the book of one market or (None) of any, the oldest first."""
         return [item for item in self.waiting.values() if market in (None, item.market)]
 

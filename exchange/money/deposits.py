@@ -7,7 +7,6 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.types.block import Entry
 from outcry.exchange.types.events import Deposited
-from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import AMOUNT_MAX
 
 
@@ -30,6 +29,5 @@ class Deposits(Feature):
         context.money.give(account, token, units)
         supply[token] += units
         context.engine.emit(Deposited(deposit.index, deposit.account, token, units))
-        staking = context.get(Staking)
-        if staking is not None:
-            staking.credited(account, token, units)
+        if context.registry is not None:
+            context.registry.credited(account, token, units)

@@ -24,6 +24,7 @@ from dataclasses import dataclass
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.system_accounts import pool_address
 from outcry.exchange.money.volumes import Volumes
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Refer, Side
@@ -31,7 +32,6 @@ from outcry.exchange.types.events import FeeShared, Filled, Referred
 from outcry.exchange.types.faults import NoReferrals, ReferralFixed, StateCorrupt, UnknownReferrer
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.views import StandingView
-from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 
@@ -77,11 +77,12 @@ class Fees(Feature):
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        genesis, staking = context.genesis, context.get(Staking)
+        genesis = context.genesis
         self._rules = rules = genesis.fees
         self._validators_ppm = 0 if genesis.staking is None else genesis.staking.fee_share_ppm
         self._rebates = [0, *(tier.rebate_ppm for tier in rules.tiers)]
-        self._pool = None if staking is None else staking.rewards.pool
+        pool = pool_address(context.network)
+        self._pool = None if genesis.staking is None else context.accounts.known(pool)
         self._fund = context.accounts.open(rules.fund) if rules.fund_ppm else None
         self._referrers: dict[bytes, Account] = {}
         self._earned: dict[Earner, int] = {}  # millionths of a unit that are not paid yet

@@ -74,6 +74,8 @@ class Inbox(Feature):
     """
 
     needs = ("epochs",)
+    is_shared = True
+    sees_every_epoch = True  # prices are weighed by its powers
     form = Form("inbox", 1, InboxRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

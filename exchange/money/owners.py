@@ -32,8 +32,6 @@ from outcry.exchange.types.block import Entry, EntryKind
 from outcry.exchange.types.events import AccountClosed, Authorized
 from outcry.exchange.types.faults import AccountBound, StateCorrupt
 from outcry.exchange.types.scopes import NOBODY
-from outcry.features.staking.rules.stakes import Staking
-from outcry.features.staking.types.actions import Leave
 
 
 class Owners(Feature):
@@ -109,9 +107,9 @@ class Owners(Feature):
 
     def _check_unbound(self, account: Account) -> None:
         """Errors: `AccountBound`."""
-        staking, commitments = self.context.get(Staking), self.context.the(Commitments)
+        registry, commitments = self.context.registry, self.context.the(Commitments)
         for one in (account, *account.subaccounts.values()):
-            if staking is not None and staking.registration(one.address) is not None:
+            if registry is not None and registry.registration(one.address) is not None:
                 raise AccountBound(
                     "the account has a validator; let it leave, and wait until its stake is free"
                 )
@@ -161,7 +159,8 @@ class Owners(Feature):
             request = ActionContext(one, CloseAccount(), entry.accumulator, 0)
             self._cancel_all(request)
             if entry.kind is EntryKind.CLOSE:
-                self._leave(request)
+                if self.context.registry is not None:
+                    self.context.registry.retire(request)
                 self._disappear(request)
                 self._bring_home(request, self.context.the(WithdrawalQueue).insist)
         # Where cancellations come first, transactions of this block were judged already.
@@ -186,13 +185,6 @@ class Owners(Feature):
             self.context.the(WithdrawalQueue).insist(
                 replace(request, action=Withdraw(action.token, units, action.recipient))
             )
-
-    def _leave(self, request: ActionContext) -> None:
-        """Let the validator leave that stands behind an account, if there is one."""
-        staking = self.context.get(Staking)
-        found = None if staking is None else staking.registration(request.account.address)
-        if staking is not None and found is not None and not found.leaving:
-            staking.act(replace(request, action=Leave()))
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` if a key of a broker may do too much."""

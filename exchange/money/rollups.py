@@ -30,16 +30,20 @@ from collections import Counter
 from operator import add
 from typing import Protocol
 
-from outcry.exchange.context import ExchangeContext, fee_collector_address
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.system_accounts import (
+    fee_collector_address,
+    pool_address,
+    reserve_address,
+)
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.types.block import Rollup
 from outcry.exchange.types.events import RollupCut
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import withdrawal_leaf

@@ -212,6 +212,8 @@ class Commitments(Feature):
     """The markets that take commitments, and what waits in those whose book has closed."""
 
     actions = (Commit, Reveal)
+    coupled = (Reveal,)
+    is_shared = True
     form = Form("commitments", 1, CommitmentsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

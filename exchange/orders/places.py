@@ -16,18 +16,40 @@ waited has its place.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Protocol, cast
 
 from outcry.exchange.types.faults import TooManyConditionals
 
 if TYPE_CHECKING:
     from outcry.exchange.matching.book import Book
-    from outcry.exchange.money.accounts import Account, Outside
+    from outcry.exchange.money.accounts import Account
     from outcry.exchange.orders.parents import Parent
+    from outcry.exchange.types.actions import Action, Place
 
 PLACES_PER_ACCOUNT_MAX = 50  # in all markets; an order that needs one more: E246
 PLACES_PER_MARKET_MAX = 20_000  # likewise, whoever has them
 OWNER_PARTS = 400  # an owner may have one part of what is left of them, see above
+
+
+class OffBookOrder(Protocol):
+    """An order that waits outside the book, such as a stop, a parent order or a private offer."""
+
+    @property
+    def number(self) -> int: ...
+
+    @property
+    def account(self) -> Account: ...
+
+    @property
+    def market(self) -> int: ...
+
+    @property
+    def action(self) -> Action: ...
+
+    @property
+    def order(self) -> Place: ...
+
+    def cancel(self) -> None: ...
 
 
 def check_room(account: Account, book: Book, orders: int = 1) -> None:
@@ -56,7 +78,7 @@ def parent_of(account: Account, number: int) -> Parent:
     return cast("Parent", account.waiting[number])
 
 
-def take_place(book: Book, waiting: Outside) -> None:
+def take_place(book: Book, waiting: OffBookOrder) -> None:
     """Let an order wait outside `book`, where its owner finds it."""
     account, client_id = waiting.account, waiting.order.client_id
     book.watched += 1
@@ -66,7 +88,7 @@ def take_place(book: Book, waiting: Outside) -> None:
         account.clients[book.market, client_id] = waiting
 
 
-def leave_place(book: Book, waiting: Outside) -> None:
+def leave_place(book: Book, waiting: OffBookOrder) -> None:
     """Let an order wait no longer."""
     account, client_id = waiting.account, waiting.order.client_id
     book.watched -= 1

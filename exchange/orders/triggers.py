@@ -57,7 +57,6 @@ from outcry.exchange.types.actions import Cancel, Conditional, Reduce, Trigger
 from outcry.exchange.types.events import Armed, Disarmed, Filled, Triggered
 from outcry.exchange.types.faults import DuplicateClientId, StateCorrupt, UnknownOrder
 from outcry.exchange.types.pauses import FILLS
-from outcry.features.perpetuals.types.events import PositionChanged
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
@@ -115,6 +114,7 @@ class Triggers(Feature):
 
     actions = (Conditional,)
     needs = ("fills",)
+    is_shared = True
     form = Form("triggers", 1, TriggersRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
@@ -203,8 +203,9 @@ class Triggers(Feature):
                 self._share(self._markets[event.market], event)
                 if self.context.engine.books[event.market].desk is None:
                     self._reach(event.market, event.price, event.trade)
-            elif type(event) is PositionChanged and not event.size:
-                self._end_with(self.context.accounts.known(event.account), event.market)
+            elif closed := event.closed_position():
+                address, market = closed
+                self._end_with(self.context.accounts.known(address), market)
 
     def _reach(self, number: int, price: int, trade: int) -> bool:
         """Let the orders be due that a price of a market triggers; whether there are any."""

@@ -20,6 +20,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.faults import NoStaking
 from outcry.features.names.types import NotMainAccount
 from outcry.features.rooms.types import (
     CloseRoom,
@@ -30,7 +31,6 @@ from outcry.features.rooms.types import (
     SetRoom,
 )
 from outcry.features.staking.rules.stakes import Staking
-from outcry.features.staking.types.errors import NoStaking
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

@@ -14,7 +14,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, VerdictInput
-from outcry.exchange.context import fee_collector_address
+from outcry.exchange.money.system_accounts import (
+    fee_collector_address,
+    pool_address,
+    reserve_address,
+)
 from outcry.exchange.types import events
 from outcry.exchange.types.actions import Place, Side
 from outcry.exchange.types.genesis import PPM
@@ -36,7 +40,6 @@ from outcry.features.perpetuals.types.events import (
     MarginMoved,
     PositionChanged,
 )
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require

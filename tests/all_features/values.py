@@ -8,8 +8,12 @@ import msgspec
 from msgspec import inspect, structs
 
 from outcry.exchange import Exchange
-from outcry.exchange.context import fee_collector_address
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.system_accounts import (
+    fee_collector_address,
+    pool_address,
+    reserve_address,
+)
 from outcry.exchange.types.actions import (
     PRICE_TICKS_MAX,
     SIZE_LOTS_MAX,
@@ -21,7 +25,6 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.features.perpetuals.rules.terms import insurance_address
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.scenario import AUCTION_MARKET, OWNERS, TOKENS, Scenario

@@ -6,8 +6,8 @@ import pytest
 import trio
 
 from outcry import client
-from outcry.exchange.types.faults import InsufficientFunds
-from outcry.features.staking.types.errors import NoStaking, StakeTooSmall
+from outcry.exchange.types.faults import InsufficientFunds, NoStaking
+from outcry.features.staking.types.errors import StakeTooSmall
 from outcry.node.keys import NodeKeys, create_keys
 from tests.node.api.api_served import Living, living, served
 from tests.node.api.api_world import STAKE_MIN

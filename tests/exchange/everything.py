@@ -16,8 +16,12 @@ from typing import Any
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, EntryKind, Exchange, Void
 from outcry.exchange.admission import check_actions
-from outcry.exchange.context import fee_collector_address
 from outcry.exchange.envelope import NOBODY, Envelope, Scope
+from outcry.exchange.money.system_accounts import (
+    fee_collector_address,
+    pool_address,
+    reserve_address,
+)
 from outcry.exchange.orders.commitments import commitment, least_bonds
 from outcry.exchange.types import events
 from outcry.exchange.types.actions import (
@@ -63,7 +67,6 @@ from outcry.exchange.types.genesis import (
 from outcry.features.leases.types import EndLease, Lease, Leased
 from outcry.features.names.types import TakeName
 from outcry.features.rooms.types import CloseRoom, SetRoom
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.events import Rewarded, Slashed
 from outcry.primitives.ed25519 import SigningKey

@@ -10,10 +10,10 @@ from typing import Any
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
 from outcry.exchange.envelope import Scope
+from outcry.exchange.money.system_accounts import pool_address
 from outcry.exchange.types.genesis import StorageRules
 from outcry.features.leases.rules import Leases
 from outcry.features.leases.types import EndLease, Lease, Leased, LeaseEnded
-from outcry.features.staking.rules.rewards import pool_address
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from tests.exchange.staking.staking_world import VALIDATORS, StakingWorld

@@ -13,9 +13,9 @@ import random
 from dataclasses import dataclass
 
 from outcry.exchange import BlockInput
+from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.types.actions import Leave
 from outcry.features.staking.types.events import EpochClosed, Rewarded, StakeChanged
 from tests.exchange.staking.staking_world import FUNDS, YEAR_MS, StakingWorld

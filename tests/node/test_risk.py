@@ -8,8 +8,8 @@ import numpy as np
 import pytest
 
 from outcry.exchange import Event
+from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types.actions import CancelAll
-from outcry.features.staking.rules.rewards import reserve_address
 from outcry.features.staking.types.events import Rewarded
 from outcry.node.execution.flows import has_postings
 from outcry.node.keys import create_keys

@@ -39,6 +39,7 @@ from outcry.devnet.lab.participation.recorder import Recorder
 from outcry.devnet.lab.simulation import standin
 from outcry.exchange import Admitted, BlockResult, Entry, Observation, Refused, judge
 from outcry.exchange.money.inbox import deposited
+from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types.actions import Action, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.block import ENTRIES_PER_OBSERVATION_ITEMS_MAX
 from outcry.exchange.types.faults import StateCorrupt
@@ -52,7 +53,6 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
-from outcry.features.staking.rules.rewards import reserve_address
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.hashing import digest

@@ -19,6 +19,10 @@ class PostingContext(NamedTuple):
 class Event(Record):
     """Something that happened in a block. Its tag is unique among all events."""
 
+    def closed_position(self) -> tuple[bytes, int] | None:
+        """The account and market of a position that it ends, with its reduce-only orders."""
+        return None
+
     def postings(self, _context: PostingContext, /) -> list[Posting]:
         """What it moves into or out of balances that is nobody's profit or loss.
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from outcry import features
 from outcry.exchange.types.faults.accounts import AccountBound as AccountBound
 from outcry.exchange.types.faults.accounts import KeyRestricted as KeyRestricted
+from outcry.exchange.types.faults.accounts import NoStaking as NoStaking
 from outcry.exchange.types.faults.accounts import UnknownRecipient as UnknownRecipient
 from outcry.exchange.types.faults.commitments import BondTooSmall as BondTooSmall
 from outcry.exchange.types.faults.commitments import NoCommitments as NoCommitments

@@ -1,8 +1,9 @@
-"""Why a key or an account is not changed, closed or paid.
+"""Why a key or an account is not changed, closed, paid or registered.
 
 EnvelopeFault
   KeyRestricted         E250
 ActionFault
+  NoStaking             E231
   AccountBound          E251
   UnknownRecipient      E252
 """
@@ -15,6 +16,15 @@ class KeyRestricted(EnvelopeFault, code="E250"):
     """A key's account and owner cannot change, and a broker's key may only trade and chat."""
 
     advice = "authorize another key, or give the broker's key no other scope"
+
+
+class NoStaking(ActionFault, code="E231"):
+    """The network has no staking, and so no new validators, markets, rooms or file leases."""
+
+    advice = "use a network with staking"
+
+    def __init__(self) -> None:
+        super().__init__("this network has no staking, so its validators never change")
 
 
 class AccountBound(ActionFault, code="E251"):

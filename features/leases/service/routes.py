@@ -3,6 +3,7 @@
 from typing import Any, Final
 
 from outcry.answers.queries import Nothing
+from outcry.exchange.types.faults import NoStaking
 from outcry.features.leases import types
 from outcry.features.leases.rules import LeasedFile, Leases
 from outcry.features.leases.types import (
@@ -12,7 +13,6 @@ from outcry.features.leases.types import (
     LeasesOfFile,
     LeaseView,
 )
-from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import cid_bytes, hexed, unhexed

@@ -56,6 +56,7 @@ class Loans(LoanFeature):
 
     actions = (Deal, Liquidate, Bid, Enlist, HandKey, Vouch, Expose)
     needs = ("notes",)
+    coupled = actions
     form = Form("loans", 1, LoansRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

@@ -81,6 +81,7 @@ class Notes(Feature):
     face."""
 
     actions = (Shield, Spend)
+    coupled = actions
     form = Form("notes", 1, NotesRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

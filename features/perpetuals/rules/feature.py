@@ -73,6 +73,8 @@ class Perpetuals(PerpetualQueries, Custodian):
     """All perpetual markets of an exchange, and all margin."""
 
     actions = (AddMargin, RemoveMargin, SetLeverage, Isolate, Backstop)
+    coupled = paused_by_owner = (AddMargin,)
+    is_shared = True
     form = Form("perpetuals", 1, PerpetualsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

@@ -64,6 +64,7 @@ class Oracle(Feature):
     """The newest report of each validator for each perpetual market."""
 
     needs = ("epochs",)
+    is_shared = True
     form = Form("oracle", 1, OracleRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

@@ -64,6 +64,9 @@ class PositionChanged(Event, tag=86, gc=False):
     fee: Unsigned
     cause: str
 
+    def closed_position(self) -> tuple[bytes, int] | None:
+        return None if self.size else (self.account, self.market)
+
 
 class FundingSettled(Event, tag=87, gc=False):
     """A position has received `units` of funding since the last such event; below 0 it has paid."""

@@ -51,6 +51,7 @@ class Convictions(StakedFeature):
     """The feature that judges validators' accusations that another signed two rollup blocks."""
 
     needs = ("epochs",)
+    sees_every_epoch = True  # a gap would look like a joint restart
     form = _ConvictionsForm("convictions", 1, ConvictionsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

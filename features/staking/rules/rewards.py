@@ -15,26 +15,13 @@ from collections.abc import Sequence
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.block import WeightInput
 from outcry.exchange.types.genesis import PPM, StakingGenesis
 from outcry.features.staking.types.events import Rewarded
-from outcry.primitives.hashing import digest
 
 YEAR_MS = 365 * 24 * 3_600_000
 EMISSION, FEES = "emission", "fees"
-
-_RESERVE = "outcry/reserve/1"
-_POOL = "outcry/rewards-pool/1"
-
-
-def reserve_address(network: bytes) -> bytes:
-    """The account that rewards are emitted from; deposits to it fund them."""
-    return digest(_RESERVE, network)[:20]
-
-
-def pool_address(network: bytes) -> bytes:
-    """The account that collects the validators' share of the fees."""
-    return digest(_POOL, network)[:20]
 
 
 class Rewards:

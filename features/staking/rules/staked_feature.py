@@ -1,9 +1,8 @@
 """The base of the features that only networks with staking have."""
 
 from outcry.exchange.feature import Feature
-from outcry.exchange.types.faults import ActionFault
+from outcry.exchange.types.faults import ActionFault, NoStaking
 from outcry.exchange.types.genesis import ExchangeGenesis
-from outcry.features.staking.types.errors import NoStaking
 
 
 class StakedFeature(Feature):

@@ -19,7 +19,7 @@ backed by what the vault holds.
 Who is in a set, and who deserves what, is decided elsewhere and comes with `EpochInput`.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
@@ -31,6 +31,7 @@ from outcry.exchange.types.faults import EpochInvalid, InsufficientFunds, StateC
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.network import FIRST_EPOCH, check_founders
 from outcry.exchange.types.registration import Registration, RegistrationView
+from outcry.exchange.validators import ValidatorRegistry
 from outcry.features.staking.rules.registry import Registrant, Registry, RegistryRecord, view
 from outcry.features.staking.rules.rewards import Rewards
 from outcry.features.staking.rules.staked_feature import StakedFeature
@@ -85,7 +86,7 @@ class StakingStatistics:
     pool: tuple[int, ...]
 
 
-class Staking(StakedFeature):
+class Staking(StakedFeature, ValidatorRegistry):
     """All stakes of an exchange in epoch `epoch`, in units of token `token`; `stake_min` at least.
 
     Errors: `InvalidGenesis` if there are stakes, but not of these validators.
@@ -191,6 +192,11 @@ class Staking(StakedFeature):
         Errors: `NotRegistered`, `RegistrationLeaving`.
         """
         self._end(self._staying(account), _LEAVE)
+
+    def retire(self, request: ActionContext) -> None:
+        found = self.registration(request.account.address)
+        if found is not None and not found.leaving:
+            self.act(replace(request, action=Leave()))
 
     def _unjail(self, account: Account, source: bytes) -> None:
         """Ask to be released from jail.

@@ -18,6 +18,7 @@ from outcry.consensus import Member, Slot, ValidatorSet
 from outcry.consensus.participation import Standing, first_standing, keepers
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
 from outcry.exchange import Exchange, RegistrationView
+from outcry.exchange.types.faults import NoStaking
 from outcry.exchange.types.network import (
     FIRST_EPOCH,
     NetworkGenesis,
@@ -27,7 +28,6 @@ from outcry.exchange.types.network import (
 from outcry.features.staking.service.participation import Participation, Proof
 from outcry.features.staking.service.scores import Scores, ScoresStatistics
 from outcry.features.staking.types import responses
-from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.faults import NoSuchValidator
 from outcry.node.execution.recording import set_mark
 from outcry.primitives import codec

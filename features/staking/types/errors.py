@@ -9,9 +9,9 @@ ActionFault
   RegistrationLeaving      E227
   NotJailed                E228
   RotatedAlready           E230
-  NoStaking                E231
 """
 
+from outcry.exchange.types.faults import NoStaking as NoStaking
 from outcry.exchange.types.faults.orders import ActionFault
 
 
@@ -66,12 +66,3 @@ class RotatedAlready(ActionFault, code="E230"):
     """A validator's keys can change only once an epoch."""
 
     advice = "repeat this in the next epoch, unless you sent one change twice"
-
-
-class NoStaking(ActionFault, code="E231"):
-    """The network has no staking, and so no new validators, markets, rooms or file leases."""
-
-    advice = "use a network with staking"
-
-    def __init__(self) -> None:
-        super().__init__("this network has no staking, so its validators never change")

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from outcry.exchange.context import fee_collector_address
+from outcry.exchange.money.system_accounts import fee_collector_address
 from outcry.exchange.money.volumes import DAYS
 from outcry.exchange.types.actions import Refer
 from outcry.exchange.types.events import FeeShared, Filled

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.exchange import Exchange
-from outcry.exchange.context import fee_collector_address
+from outcry.exchange.money.system_accounts import fee_collector_address
 from outcry.exchange.money.volumes import DAYS
 from outcry.exchange.types.actions import Refer, Transfer
 from outcry.exchange.types.events import Filled, Referred, TierChanged

@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.exchange.context import fee_collector_address
 from outcry.exchange.money import rollups
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
+from outcry.exchange.money.system_accounts import fee_collector_address
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Transfer, Withdraw

@@ -7,11 +7,11 @@ import msgspec
 
 from outcry import exchange
 from outcry.exchange.envelope import Scope
+from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.genesis import FeeRules, OperatorGenesis, StakingGenesis
 from outcry.exchange.types.network import NodeRecord, ValidatorGenesis
 from outcry.exchange.types.registration import RegistrationView, ValidatorKeys, prove_keys
-from outcry.features.staking.rules.rewards import reserve_address
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest

@@ -5,12 +5,12 @@ import pytest
 
 from outcry.exchange import Admitted, BlockInput, Exchange
 from outcry.exchange.envelope import Scope
+from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Place, Withdraw
 from outcry.exchange.types.faults import InvalidGenesis, StateCorrupt
 from outcry.exchange.types.genesis import OperatorGenesis
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX, Registrant
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.features.staking.types.actions import Join, Leave, TopUp, Unjail
 from outcry.features.staking.types.events import Joined, LeaveAnnounced, StakeChanged, Unjailed

@@ -11,10 +11,10 @@ from outcry.exchange import (
     VerdictInput,
     WeightInput,
 )
+from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.events import Filled, RollupCut
 from outcry.exchange.types.faults import EntryMismatch, EpochInvalid
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.types import events
 from outcry.features.staking.types.actions import Leave
 from tests.exchange.staking.staking_world import FUNDS, STAKER, YEAR_MS, StakingWorld

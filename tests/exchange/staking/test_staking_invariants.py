@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 
 from outcry.exchange import BlockInput, BlockResult
+from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.actions import CancelAll, Withdraw
 from outcry.exchange.types.events import Deposited, Filled, Withdrawn
-from outcry.features.staking.rules.rewards import pool_address, reserve_address
 from outcry.features.staking.types import events
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from tests.exchange.staking.staking_world import STAKE_MIN, StakingWorld, make_keys

@@ -20,9 +20,9 @@ from outcry.devnet.lab.simulation.standin import verify as stand_in_verify
 from outcry.exchange import envelope_id
 from outcry.exchange.envelope import Scope, sign_authorization, sign_envelope
 from outcry.exchange.money.inbox import deposited
+from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types import actions, genesis
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
-from outcry.features.staking.rules.rewards import reserve_address
 from outcry.node.execution.upgrading import KNOWN
 from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest

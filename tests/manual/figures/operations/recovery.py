@@ -2,8 +2,10 @@
 
 from outcry.exchange import recovery
 from outcry.exchange.pauses import feature_pause
+from outcry.exchange.protocol import VERSIONS
 
+SHARED = recovery.shared_features([kind for rules in VERSIONS for kind in rules.features])
 FIGURES = [
     f"At most {recovery.OWNER_PAUSES_MAX} such pauses",
-    ", ".join(f"`{feature_pause(kind).name}`" for kind in recovery._SHARED),
+    ", ".join(f"`{feature_pause(kind).name}`" for kind in SHARED),
 ]

@@ -4,11 +4,10 @@ import pytest
 
 from outcry.answers.accounts import NAMES_ITEMS_MAX
 from outcry.client import RefusedByNode
-from outcry.exchange.types.faults import MalformedEnvelope
+from outcry.exchange.types.faults import MalformedEnvelope, NoStaking
 from outcry.features.names.rules import REST_MS
 from outcry.features.names.types import NamesResting
 from outcry.features.rooms.rules import bond_units
-from outcry.features.staking.types.errors import NoStaking
 from tests.node.api.api_client import connected
 from tests.node.api.api_world import STAKE_MIN, Trader
 from tests.node.api.routes.test_api_orders import done, trading

@@ -9,9 +9,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.consensus.participation import SCORE_ONE, Tally, quality, risen
+from outcry.exchange.types.faults import NoStaking
 from outcry.features.staking.service import scores
 from outcry.features.staking.types.actions import Join, Leave, TopUp, Unjail
-from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.faults import (
     EpochNotKept,
     EpochTooLong,

@@ -1,0 +1,18 @@
+"""The addresses of accounts without an owner: they are hashes, so nobody has their keys."""
+
+from outcry.primitives.hashing import digest
+
+
+def fee_collector_address(network: bytes) -> bytes:
+    """The account that collects all fees of a block."""
+    return digest("outcry/fees/1", network)[:20]
+
+
+def pool_address(network: bytes) -> bytes:
+    """The account that collects the validators' share of the fees."""
+    return digest("outcry/rewards-pool/1", network)[:20]
+
+
+def reserve_address(network: bytes) -> bytes:
+    """The account that rewards are emitted from; deposits to it fund them."""
+    return digest("outcry/reserve/1", network)[:20]
