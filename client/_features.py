@@ -73,7 +73,7 @@ def _without_self(method: Any) -> Any:
 @cache
 def _namespace_class(feature: str, roles: tuple[str, ...]) -> type[Namespace]:
     module = features.load(feature, "client")
-    names = (feature.title().replace("_", "") + role for role in roles)
+    names = (features.class_name(feature) + role for role in roles)
     return next((getattr(module, name) for name in names if hasattr(module, name)), Namespace)
 
 

@@ -39,6 +39,11 @@ def load(feature: str, part: Part) -> ModuleType | None:
     return None if find_spec(name) is None else import_module(name)
 
 
+def class_name(feature: str) -> str:
+    """A feature's name as its classes spell it: "FlashLoans" for "flash_loans"."""
+    return feature.title().replace("_", "")
+
+
 def declared(part: Part, name: str) -> list[Any]:
     """The items of the lists called `name` in this part of all features."""
     return [item for feature in NAMES for item in getattr(load(feature, part), name, ())]
