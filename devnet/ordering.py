@@ -19,11 +19,11 @@ from outcry.devnet.faults import CheckFailed
 from outcry.devnet.replay import check_order, read_archive
 from outcry.exchange import SealedEnvelope, judge
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.staking.service.beacon import Seed, Seeds
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.executor import sealed_in, verified_openings
 from outcry.node.founding.genesis import agreement
 from outcry.node.orders.groups import Groups
+from outcry.node.validators.beacon import Seed, Seeds
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import BadOpening
 from outcry.storage import ArchiveReader

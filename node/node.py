@@ -24,9 +24,7 @@ from outcry.features.loans.service.service import Watching
 from outcry.features.notes.service.service import Pool
 from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
 from outcry.features.perpetuals.types.responses import SourceView
-from outcry.features.staking.service.beacon import deal_seed
 from outcry.features.staking.service.directory import Validators
-from outcry.features.staking.service.rotation import Rotation
 from outcry.node.agreement.asking import Asking
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.dispatch import Frames
@@ -62,6 +60,8 @@ from outcry.node.telemetry import vitals
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.pulse import Pulse
 from outcry.node.telemetry.status import Settled, status_of
+from outcry.node.validators.beacon import deal_seed
+from outcry.node.validators.rotation import Rotation
 from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault

@@ -17,7 +17,6 @@ import trio
 from outcry.consensus import ONCE_KINDS
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.notes.service.service import check_kernel
-from outcry.features.staking.service.rotation import Rotation, RotationFiles
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.flush import ROLLUP_KIND
 from outcry.node.config import Config, split_listen
@@ -33,6 +32,7 @@ from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
 from outcry.node.sync.wire import KINDS
 from outcry.node.telemetry import migrations
+from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.p2p import Limits, Network, NetworkConfig, open_network
 from outcry.storage import Index, Journal, SnapshotFolder
 

@@ -3,7 +3,7 @@
 SIGINT and SIGTERM stop it cleanly. It prints one line of JSON when it answers:
 {"event": "ready", "api": "http://127.0.0.1:8001", ...}. When keys come in force that its operator
 has registered, it closes the node, puts them in place, and opens it again
-(`features.staking.service.rotation`): the line is printed once more, with the same address.
+(`node.validators.rotation`): the line is printed once more, with the same address.
 
 It does the same if a block fails to execute. Opening a node gives the state before that block, from
 the newest snapshot and the stored blocks; nobody sees the state that the block has half changed.
@@ -20,7 +20,6 @@ import structlog
 import trio
 
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.features.staking.service.rotation import Rotation, finish_rotation, rotate
 from outcry.node.api.server import Port, open_port
 from outcry.node.config import Config, load_config, split_listen
 from outcry.node.descriptors import raise_open_files
@@ -34,6 +33,7 @@ from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
 from outcry.node.signing.opening import signed_by
 from outcry.node.telemetry.logs import configure_logs
 from outcry.node.telemetry.memory import give_memory_back
+from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
 from outcry.primitives.keystore import WrongPassphrase
 from outcry.primitives.runtime.collector import collect_rarely
 

@@ -153,11 +153,11 @@ def _place(config_path: Path) -> Place:
     An interrupted change of keys is finished first.
     Errors: those of configuration, genesis, keystore and rotation; BadParameter for a gateway.
     """
-    from outcry.features.staking.service.rotation import finish_rotation
     from outcry.node.config import load_config
     from outcry.node.founding.genesis import load_genesis
     from outcry.node.keys import load_keys
     from outcry.node.opening import JOURNAL_NAME, rotation_files
+    from outcry.node.validators.rotation import finish_rotation
 
     config = load_config(config_path)
     if config.node.role != "validator":

@@ -179,13 +179,13 @@ def _opened(path: Path, *, signs: bool) -> Iterator[_Opened]:
 
     Errors: BadParameter; those of configuration, genesis, keystore, chain and storage.
     """
-    from outcry.features.staking.service.rotation import finish_rotation
     from outcry.node.agreement.restarting import last_rollup, open_stopped
     from outcry.node.config import load_config
     from outcry.node.founding.genesis import load_genesis
     from outcry.node.keys import load_keys
     from outcry.node.opening import rotation_files
     from outcry.node.signing.opening import signer_of
+    from outcry.node.validators.rotation import finish_rotation
 
     config = load_config(path)
     genesis = load_genesis(config.path(config.node.genesis))

@@ -37,7 +37,6 @@ from outcry.exchange import (
     judge,
     unsealed,
 )
-from outcry.features.staking.service.beacon import Seed
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
@@ -46,6 +45,7 @@ from outcry.node.execution.upgrading import KNOWN, check_known, starts_mark
 from outcry.node.faults import BlockFailed, StorageMismatch
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.mempool import Mempool
+from outcry.node.validators.beacon import Seed
 from outcry.primitives import codec
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault

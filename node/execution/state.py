@@ -17,12 +17,12 @@ from outcry.exchange import first_release as stored_exchange
 from outcry.exchange.snapshots import restored, sections_of
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.staking.service.first_release import read_first_release
-from outcry.features.staking.service.participation import Participation
-from outcry.features.staking.service.remembered import PARTICIPATION
 from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.founding.genesis import agreement
+from outcry.node.validators.first_release import read_first_release
+from outcry.node.validators.participation import Participation
+from outcry.node.validators.remembered import PARTICIPATION
 from outcry.primitives import first_release, sections
 from outcry.primitives.runtime.collector import quiet_collector
 from outcry.primitives.sections import Section, Unreadable

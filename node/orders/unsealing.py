@@ -22,10 +22,10 @@ import trio
 
 from outcry.consensus import VALIDATORS_ITEMS_MAX, Block, SharesCounted
 from outcry.exchange import Admitted, SealedEnvelope
-from outcry.features.staking.service.beacon import seed_in
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.punctuality import Punctuality
 from outcry.node.sync.wire import NodeKind
+from outcry.node.validators.beacon import seed_in
 from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Record, Unsigned

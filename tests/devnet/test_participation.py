@@ -8,7 +8,7 @@ import pytest
 
 import outcry.consensus.participation.election as election_module
 import outcry.features.staking.rules.rewards
-import outcry.features.staking.service.participation
+import outcry.node.validators.participation
 from outcry.consensus.participation import POWER_TOTAL, SCORE_ONE
 from outcry.devnet.faults import ParticipationStalled
 from outcry.devnet.lab.participation import check_all, draw, full_cast, short_cast, simulate
@@ -411,12 +411,12 @@ def test_too_much_emission_is_noticed(monkeypatch):
 
 
 def test_a_judge_that_forgets_contradictions_is_noticed(monkeypatch):
-    judge = outcry.features.staking.service.participation.judge
+    judge = outcry.node.validators.participation.judge
 
     def lenient(rules, measured, *others):
         return judge(rules, replace(measured, convicted=()), *others)
 
-    monkeypatch.setattr("outcry.features.staking.service.participation.judge", lenient)
+    monkeypatch.setattr("outcry.node.validators.participation.judge", lenient)
     history = sets_of(short_cast(0), SHORT.equivocation + 3)
     assert check_equivocator(history, SHORT).passed is False
 

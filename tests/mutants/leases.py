@@ -14,7 +14,7 @@ from msgspec import structs
 
 from outcry.features.leases.rules import GIB, Leases
 from outcry.features.leases.types import Lease
-from outcry.features.staking.service.challenges import Answer, Challenges
+from outcry.node.validators.challenges import Answer, Challenges
 from outcry.primitives import codec
 from outcry.primitives.ipfs.pieces import PIECE_BYTES
 from tests.consensus.participation.registry import founded

@@ -7,11 +7,11 @@ import pytest
 
 from outcry.devnet.lab.participation import short_cast, simulate
 from outcry.devnet.lab.participation.run import BLOCKS_MIN
-from outcry.features.staking.service.participation import Participation
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, read_state, write_state
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.keys import create_keys
+from outcry.node.validators.participation import Participation
 from outcry.primitives import sections
 from outcry.primitives.sections import Section
 from tests.node.api.api_people import make_genesis

@@ -19,9 +19,9 @@ from outcry.consensus.faults import JournalContradiction
 from outcry.devnet.lab.participation.profiles import Habit, Setting
 from outcry.exchange import Admitted, BlockResult, Exchange, Refused
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.staking.service.participation import Participation
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, first_upgrades
+from outcry.node.validators.participation import Participation
 from outcry.primitives import codec
 from outcry.primitives.evm.eip712 import Domain
 

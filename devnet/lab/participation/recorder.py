@@ -6,8 +6,8 @@ from outcry.devnet.lab.participation.cast import Cast
 from outcry.devnet.lab.participation.history import EpochRecord, Money, Offence, Seat, Sentence
 from outcry.exchange import BlockResult, Exchange, RegistrationView
 from outcry.features.staking.rules.rewards import EMISSION
-from outcry.features.staking.service.participation import EpochReport, Participation
 from outcry.features.staking.types.events import EpochClosed, Rewarded, Slashed
+from outcry.node.validators.participation import EpochReport, Participation
 
 
 class Recorder:

@@ -27,12 +27,12 @@ import trio
 from outcry.consensus import Answered, Member, ValidatorSet
 from outcry.consensus.participation import keepers
 from outcry.features.leases.rules import LeasedFile, Leases
-from outcry.features.staking.service.challenges import Answer, Question
-from outcry.features.staking.service.participation import Participation
 from outcry.node.faults import FilesFull
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import disk_room
 from outcry.node.reading import read
+from outcry.node.validators.challenges import Answer, Question
+from outcry.node.validators.participation import Participation
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import is_cid, to_text
 from outcry.primitives.ipfs.pieces import PIECE_BYTES, PieceTree

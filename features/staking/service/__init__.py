@@ -1,4 +1,4 @@
-"""A node's part in staking: validator sets, participation, scores, and key rotation."""
+"""A node's part in staking: it answers queries about validators, scores and resolutions."""
 
 from typing import TYPE_CHECKING
 

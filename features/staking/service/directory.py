@@ -24,12 +24,12 @@ from outcry.exchange.types.network import (
     NodeRecord,
     decode_node_record,
 )
-from outcry.features.staking.service.participation import Participation, Proof
 from outcry.features.staking.service.scores import Scores, ScoresStatistics
 from outcry.features.staking.types import responses
 from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.faults import NoSuchValidator
 from outcry.node.execution.recording import set_mark
+from outcry.node.validators.participation import Participation, Proof
 from outcry.primitives import codec
 from outcry.primitives.hashing import digest
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertificate

@@ -4,7 +4,7 @@
     told = await scores.score(operator, epoch=7)
     told.duties[0].missed, told.duties[0].cost_each.quality
 
-Scores are made from numbers that execution keeps (`features.staking.service.participation`). The
+Scores are made from numbers that execution keeps (`node.validators.participation`). The
 list of missed duties is not kept: it is made again from the stored blocks of the epoch, in a
 thread, and no more often than the bounds below allow. Parts are those of `SCORE_ONE`: 10**9 are the
 whole.
@@ -35,12 +35,12 @@ from outcry.consensus.participation import (
 )
 from outcry.consensus.participation.score import share_done
 from outcry.exchange.types.network import decode_node_record
-from outcry.features.staking.service.challenges import Shown
-from outcry.features.staking.service.participation import EpochReport, Participation
 from outcry.features.staking.types import responses
 from outcry.node.api.faults import EpochNotKept, EpochTooLong, NotInSet
 from outcry.node.execution.recording import stored_wires
 from outcry.node.faults import TooManyRequests
+from outcry.node.validators.challenges import Shown
+from outcry.node.validators.participation import EpochReport, Participation
 from outcry.storage import Index
 
 BLOCKS_MAX = 20_000  # an epoch with more is not looked at again: its misses are not listed

@@ -15,7 +15,7 @@ from outcry.consensus.fair_order import Standing
 from outcry.consensus.sequencer import HELD_MS_MAX, Sequencer
 from outcry.exchange import envelope
 from outcry.exchange.envelope import seal_envelope
-from outcry.features.staking.service import beacon
+from outcry.node.validators import beacon
 from outcry.primitives.codec import decode, encode
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.sealing import (

@@ -28,7 +28,6 @@ from outcry.features.leases.types import Lease
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
-from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
 from outcry.node.api.application import ROUTES
 from outcry.node.api.openapi import answers
@@ -37,6 +36,7 @@ from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
 from outcry.node.api.routes.markets import BOOK_LEVELS_MAX
 from outcry.node.api.routes.worth import POINTS_MAX
 from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
+from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.p2p.peers import PEERS_MAX
 from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.ipfs.cid import to_text

@@ -19,8 +19,8 @@ from outcry.consensus.participation import keepers
 from outcry.features.leases.rules import LeasedFile
 from outcry.features.leases.service.keeping import KEPT_PINS, Keeping
 from outcry.features.leases.types import Lease
-from outcry.features.staking.service.challenges import Challenges
 from outcry.node.files.downloads import Downloads
+from outcry.node.validators.challenges import Challenges
 from outcry.primitives.ipfs.pieces import PieceTree
 from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Index

@@ -9,9 +9,9 @@ import pytest
 import trio
 
 from outcry.features.leases.service import keeping
-from outcry.features.staking.service.challenges import Shown
 from outcry.node.files import downloads
 from outcry.node.files import uploads as files
+from outcry.node.validators.challenges import Shown
 from outcry.primitives.ipfs import dagpb, protobuf
 from outcry.primitives.ipfs.cid import DAG_CBOR, DAG_PB, RAW, cid_of
 from outcry.primitives.ipfs.dagpb import Node, NodeLink

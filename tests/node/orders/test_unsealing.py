@@ -16,7 +16,6 @@ from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange import admit
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.network import decode_node_record, group_of
-from outcry.features.staking.service.beacon import Seed, deal_seed
 from outcry.node.execution.executor import sealed_in
 from outcry.node.keys import create_keys
 from outcry.node.orders import groups, unsealing
@@ -33,6 +32,7 @@ from outcry.node.orders.unsealing import (
     _Kept,
 )
 from outcry.node.sync.wire import NodeKind
+from outcry.node.validators.beacon import Seed, deal_seed
 from outcry.primitives import codec
 from outcry.primitives.sealing import BadBox, BadSeal, seal, verify_opening
 from tests.node.agreement.test_members import staked_genesis

@@ -25,9 +25,9 @@ from outcry.exchange import Registration
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.leases.rules import Leases
 from outcry.features.leases.types import Lease
-from outcry.features.staking.service.challenges import Answer
-from outcry.features.staking.service.participation import Participation
-from outcry.features.staking.service.remembered import ParticipationRecord
+from outcry.node.validators.challenges import Answer
+from outcry.node.validators.participation import Participation
+from outcry.node.validators.remembered import ParticipationRecord
 from outcry.primitives import codec
 from outcry.primitives.ipfs.pieces import PIECE_BYTES
 from outcry.primitives.prices import Price, PriceReport

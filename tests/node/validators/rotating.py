@@ -6,12 +6,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from outcry.consensus import EPOCH_KIND, ONCE_KINDS
-from outcry.features.staking.service.rotation import (
-    KEPT_KINDS,
-    RotationFiles,
-    rotate,
-    rotation_steps,
-)
 from outcry.node.agreement.flush import ENVELOPE_KIND, ROLLUP_KIND, PendingWrites, perform
 from outcry.node.keys import (
     NodeKeys,
@@ -20,6 +14,12 @@ from outcry.node.keys import (
     load_keys,
     save_keys,
     take_unused_note,
+)
+from outcry.node.validators.rotation import (
+    KEPT_KINDS,
+    RotationFiles,
+    rotate,
+    rotation_steps,
 )
 from outcry.storage import Journal, following_journal
 

@@ -4,8 +4,8 @@ from types import SimpleNamespace
 
 import trio
 
-from outcry.features.staking.service.beacon import Seeds, deal_seed, seed_in, stir
 from outcry.node.execution.executor import sealed_in
+from outcry.node.validators.beacon import Seeds, deal_seed, seed_in, stir
 from tests.node.orders.test_unsealing import COUNT, Hall
 
 EPOCH_MS = 1_000

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from outcry.consensus import ValidatorSet
 from outcry.features.leases.types import Lease
-from outcry.features.staking.service.challenges import Answer, Challenges, Shown
+from outcry.node.validators.challenges import Answer, Challenges, Shown
 from outcry.primitives import codec
 from outcry.primitives.ipfs.pieces import PIECE_BYTES
 from tests.consensus.participation.registry import founded

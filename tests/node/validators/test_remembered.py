@@ -10,8 +10,8 @@ from outcry.consensus import ValidatorSet
 from outcry.consensus.participation import DUTIES, duties
 from outcry.consensus.participation import remembered as counted
 from outcry.consensus.participation.remembered import DutiesRecord
-from outcry.features.staking.service import participation, remembered
-from outcry.features.staking.service.remembered import PARTICIPATION
+from outcry.node.validators import participation, remembered
+from outcry.node.validators.remembered import PARTICIPATION
 from outcry.primitives import sections
 from outcry.primitives.codec import Record
 from tests.node.validators.participation_world import live

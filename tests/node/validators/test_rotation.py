@@ -9,16 +9,6 @@ import structlog
 import trio
 
 from outcry.consensus import Member, ValidatorSet
-from outcry.features.staking.service import rotation as rotation_module
-from outcry.features.staking.service.rotation import (
-    KEPT_KINDS,
-    NextKeysUnusable,
-    Rotation,
-    RotationUnfinished,
-    finish_rotation,
-    rotate,
-    rotation_steps,
-)
 from outcry.node.agreement.flush import ENVELOPE_KIND, PendingWrites
 from outcry.node.keys import (
     NodeKeys,
@@ -28,6 +18,16 @@ from outcry.node.keys import (
     next_keystore,
     save_keys,
     take_unused_note,
+)
+from outcry.node.validators import rotation as rotation_module
+from outcry.node.validators.rotation import (
+    KEPT_KINDS,
+    NextKeysUnusable,
+    Rotation,
+    RotationUnfinished,
+    finish_rotation,
+    rotate,
+    rotation_steps,
 )
 from outcry.storage.faults import JournalInUse
 from tests.node.validators.rotating import (

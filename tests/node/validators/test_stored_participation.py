@@ -2,10 +2,10 @@
 
 import pytest
 
-from outcry.features.staking.service.first_release import read_first_release
-from outcry.features.staking.service.participation import Participation
-from outcry.features.staking.service.remembered import PARTICIPATION
 from outcry.node.founding.genesis import agreement
+from outcry.node.validators.first_release import read_first_release
+from outcry.node.validators.participation import Participation
+from outcry.node.validators.remembered import PARTICIPATION
 from outcry.primitives import codec, first_release
 from outcry.primitives.sections import Section
 from tests.node.stored_network import load, unpacked

@@ -37,7 +37,6 @@ from outcry.exchange import (
     judge,
 )
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.staking.service.participation import Participation
 from outcry.node.agreement.driver import EVENTS_PER_FLUSH_MAX
 from outcry.node.agreement.flush import ENVELOPE_KIND, perform
 from outcry.node.agreement.recovery import HEIGHTS_PER_READ, recover_replica
@@ -47,6 +46,7 @@ from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import VersionUnknown
 from outcry.node.orders.intake import REPEATED_ITEMS_MAX
 from outcry.node.settlement.observer import ENTRIES_PER_VIEW_ITEMS_MAX, HEARTBEAT_MS
+from outcry.node.validators.participation import Participation
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.faults import RemoteFault

@@ -10,7 +10,6 @@ from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
 from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQUIDATIONS
 from outcry.features.perpetuals.types.queries import ROWS
-from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.node.api.allowance import (
     _V6_PREFIX_BITS,
     ENTRIES_PER_SECOND_MAX,
@@ -39,6 +38,7 @@ from outcry.node.api.topics import ID_CHARS_MAX, SUBMIT_ITEMS_MAX
 from outcry.node.config import ApiSection
 from outcry.node.orders.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
 from outcry.node.settlement.claims import NEWEST_OWN_ITEMS, WITHDRAWALS_ITEMS_MAX
+from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 
 DEFAULTS = ApiSection(listen="127.0.0.1:1")
 _OFTEN = {1.0: "once a second"}

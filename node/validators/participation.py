@@ -40,9 +40,9 @@ from outcry.consensus.participation.remembered import conviction_records, convic
 from outcry.exchange import EpochInput, Registration, VerdictInput, WeightInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.features.leases.rules import Leases
-from outcry.features.staking.service.beacon import Seed, Seeds, stir
-from outcry.features.staking.service.challenges import Challenges, Shown
-from outcry.features.staking.service.remembered import (
+from outcry.node.validators.beacon import Seed, Seeds, stir
+from outcry.node.validators.challenges import Challenges, Shown
+from outcry.node.validators.remembered import (
     ElectionRecord,
     EpochRecord,
     ParticipationRecord,

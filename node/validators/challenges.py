@@ -23,7 +23,7 @@ import msgspec
 from outcry.consensus import Block, ValidatorSet
 from outcry.consensus.participation import keepers
 from outcry.features.leases.rules import LeasedFile, Leases
-from outcry.features.staking.service.remembered import ChallengesRecord, QuestionRecord, ShownRecord
+from outcry.node.validators.remembered import ChallengesRecord, QuestionRecord, ShownRecord
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest

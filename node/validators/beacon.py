@@ -17,7 +17,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from outcry.consensus import Block
-from outcry.features.staking.service.remembered import SeedRecord, SeedsRecord
+from outcry.node.validators.remembered import SeedRecord, SeedsRecord
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed
 from outcry.primitives.hashing import digest

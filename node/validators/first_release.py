@@ -25,7 +25,7 @@ from outcry.consensus.participation.remembered import (
     VotesRecord,
     WitnessRecord,
 )
-from outcry.features.staking.service import remembered
+from outcry.node.validators import remembered
 from outcry.primitives import codec
 from outcry.primitives.codec import Record
 from outcry.primitives.first_release import Thing
