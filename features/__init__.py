@@ -6,7 +6,8 @@ A feature has up to five parts with fixed names, each a module or a package:
 
 types    actions, events, errors, queries and their responses
 rules    its part of the state machine, which a version in `exchange.protocol` lists; no I/O
-service  what a node does for it: `ROUTES`, `CHANNELS`, `ACCOUNT_EVENTS`
+service  what a node does for it: `SERVICES`, `SETTINGS`, `RECORDERS`, and for its API `ROUTES`,
+         `CHANNELS`, `ACCOUNT_EVENTS`
 client   its namespace in the SDK: `LoansViewer` and `LoansTrader` for `loans`
 cli      its `COMMANDS`
 

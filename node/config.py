@@ -33,22 +33,18 @@ file_gb_per_account = 1     # of that, what each account may keep in files; 0: n
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
 secret = "signer.secret"    # the file that both have
 
-[oracle]                    # to choose the sources of prices; see docs/operations/oracle.md
-source = ["coinbase", "kraken", "bitstamp"]
-
-[pool]                      # private payments; see `features.notes.service.settings`
-carry = true
+Features add sections: the `SETTINGS` of their `service` are pairs of a name and a frozen struct.
 """
 
 import ipaddress
+from functools import cache
 from pathlib import Path
-from typing import Annotated, Literal
+from typing import Annotated, Literal, TypeVar, cast
 
 import msgspec
 
+from outcry import features
 from outcry.consensus import Timing
-from outcry.features.notes.service.settings import PoolSection
-from outcry.features.perpetuals.service.oracle.settings import OracleSection
 from outcry.node.faults import ConfigInvalid
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
@@ -80,6 +76,7 @@ NodeAddress = Annotated[
     ),
 ]
 Milliseconds = Annotated[int, msgspec.Meta(ge=1, le=600_000)]
+Section = TypeVar("Section", bound=msgspec.Struct)
 
 
 class NodeSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -242,9 +239,12 @@ class Config(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     log: LogSection = LogSection()
     storage: StorageSection = StorageSection()
     signer: SignerSection = SignerSection()
-    oracle: OracleSection = OracleSection()
-    pool: PoolSection = PoolSection()
     directory: str = ""
+
+    def section(self, kind: type[Section]) -> Section:
+        """A feature's section, or its defaults."""
+        sections = msgspec.structs.astuple(self)
+        return next((item for item in sections if isinstance(item, kind)), kind())
 
     def path(self, name: str) -> Path:
         """A path from the file, relative to the file."""
@@ -256,6 +256,13 @@ class Config(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         return self.path(self.node.data) / "index.db"
 
 
+@cache
+def config_type() -> type[Config]:
+    """`Config` with a further field for each section that a feature declares."""
+    fields = [(name, kind, kind()) for name, kind in features.declared("service", "SETTINGS")]
+    return cast(type[Config], msgspec.defstruct("Config", fields, bases=(Config,)))
+
+
 def load_config(path: Path) -> Config:
     """The configuration in the TOML file at `path`. Errors: `ConfigInvalid`."""
     try:
@@ -263,14 +270,14 @@ def load_config(path: Path) -> Config:
         table = parse_toml(text)
         if "directory" in table:
             raise ConfigInvalid(f"{path}: unknown field `directory`")
-        config = msgspec.convert({**table, "directory": str(path.parent.resolve())}, Config)
+        config = msgspec.convert({**table, "directory": str(path.parent.resolve())}, config_type())
     except OSError as error:
         raise ConfigInvalid(
             f"cannot read {path}: {error.strerror}; "
             "give the path of a node.toml (outcry init makes one for a new node)"
         ) from None
     except msgspec.ValidationError as error:
-        found = mismatch(error, Config)
+        found = mismatch(error, config_type())
         raise ConfigInvalid(f"{path}: {found.at(text)}{found.sentence}") from None
     except TextUnreadable as error:
         raise ConfigInvalid(f"{path}: {error}") from None

@@ -7,24 +7,18 @@ A validator votes; a gateway follows, serves and hands on. The order of starting
 replayed, then the journal is taken, then the network opens; nothing is signed before that.
 """
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 import structlog
 import trio
 
 from outcry import consensus
-from outcry.answers.node import OwnView, Status
+from outcry.answers.node import Status
 from outcry.answers.orders import EnvelopeStatus
 from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
-from outcry.features.leases.service.keeping import Keeping
-from outcry.features.loans.service.service import Watching
-from outcry.features.notes.service.service import Pool
-from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
-from outcry.features.perpetuals.types.responses import SourceView
-from outcry.features.staking.service.directory import Validators
 from outcry.node.agreement.asking import Asking
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.dispatch import Frames
@@ -48,6 +42,7 @@ from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
 from outcry.node.orders.unsealing import Unsealing
+from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.settlement.gas_account import GasAccount
@@ -78,14 +73,12 @@ CATCHING_UP_HEIGHTS = 50  # a node this far behind what it agreed on takes no or
 class Node:
     """A validator or gateway with all its components; `node.opening` makes it.
 
-    What the API reads is public here.
+    What the API and the features' services read is public here.
     """
 
     driver: Driver | None = None
     anchor: "Anchor | None" = None
     observer: Observer | None = None
-    keeping: Keeping | None = None
-    prices: PriceReporter | None = None
     gas_account: GasAccount | None = None
     rotation: Rotation | None = None
     signer: KeptElsewhere | None = None
@@ -108,15 +101,15 @@ class Node:
     ) -> None:
         """`state` is that of the newest usable snapshot in `folder`, or of the genesis."""
         self.config = config
-        self._clock = clock or Clock()
+        self.clock = clock or Clock()
         self.name = config.node.name
         self.role = config.node.role
         self.genesis = genesis
         self.network = genesis.network_id()
         self.index = index
         self.feed = Feed()
-        self._p2p = network
-        self._keys = keys
+        self.p2p = network
+        self.keys = keys
         self.signer = keys.signer
         signing = keys.signing()
         self.members = Members(genesis, signing.public if self.role == "validator" else b"")
@@ -125,8 +118,6 @@ class Node:
         self.mempool = Mempool()
         self.exchange = state.exchange
         self.rollups = Rollups(genesis, index, network)
-        awaited = self.rollups.awaited
-        self.validators = Validators(genesis, self.exchange, self.participation, index, awaited)
         key = signing if self.role == "validator" else None
         self.unsealing = Unsealing(signing.public, keys.sealing, network)
         at_hand = self.mempool.__contains__
@@ -158,30 +149,32 @@ class Node:
             height=lambda: max(self.ledger.height, self._stored),
             closed=self.closed,
         )
-        self.pool = Pool(self, keys, self.ledger.proofs, self.unsealing.groups)
-        self.watching = Watching(self, keys, self.pool.account)
         self.talk = Talk(genesis, index, self.exchange, network, self.feed, self.members)
         self.snapshots = Snapshots(folder, index, network, self.replica, self.network, key)
         self.ledger.before = self.snapshots.before
-        self._pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
+        self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
         self._mirror = mirror_of(config.storage.ipfs, index, folder, self.network)
-        self.files = Files(index, self.network, self.exchange, config, self._pruning.litter)
+        self.files = Files(index, self.network, self.exchange, config, self.pruning.litter)
         self.downloads = Downloads(index.blocks, network)
         others = self.snapshots, self.rollups, self.talk
         self._frames = Frames(network, self.intake, self.unsealing, *others)
-        if self.role == "validator":
-            self.prices = self._price_reporter()
+        self.services: dict[type[Service], Service] = {}
+        for kind in service_types():
+            self.services[kind] = kind(self)
+
+    def service(self, kind: type[S]) -> S:
+        """This node's instance of a feature's service."""
+        return cast(S, self.services[kind])
+
+    def post(self, event: consensus.Event) -> None:
+        """Hand an event to consensus; only while the node runs."""
+        assert self.driver is not None
+        self.driver.post(event)
 
     @property
     def chat(self) -> ChatService:
         """The rooms of this node."""
         return self.talk.service
-
-    def _price_reporter(self) -> PriceReporter:
-        now_ms = self._clock.now_ms
-        return PriceReporter(
-            self.config, self.genesis, self.exchange, lambda: self.is_behind, now_ms
-        )
 
     def _opens_seed(self, block: consensus.Block) -> bool:
         # An epoch's first block may come before the news of it.
@@ -219,12 +212,12 @@ class Node:
         driver = Driver(
             self.replica,
             journal,
-            self._p2p,
+            self.p2p,
             fetch_envelopes=self._fetch_envelopes,
             fetch_chain=self._fetch_chain,
             checkpoint=self._on_checkpoint,
             epoch_started=self._on_epoch,
-            clock=self._clock,
+            clock=self.clock,
         )
         self.driver = self.sync.driver = self.intake.driver = self.ledger.driver = driver
         self.ledger.fetch = self.sync.fetch_batch
@@ -249,7 +242,7 @@ class Node:
             former = await self._recall_keys()
             blocks = await trio.to_thread.run_sync(self.ledger.replay)
             log.info("replayed", blocks=blocks, height=self.ledger.height)
-            await self.rollups.resume(journal, [keys.anchor for keys in (self._keys, *former)])
+            await self.rollups.resume(journal, [keys.anchor for keys in (self.keys, *former)])
             if self.replica.newest_checkpoint is not None:
                 self.rollups.checkpoint(self.replica.newest_checkpoint)
             if self.ledger.next_set is not None:
@@ -275,7 +268,7 @@ class Node:
         self.sync.serve()
         self.snapshots.serve()
         self.rollups.serve()
-        asking = Asking(self._p2p, self.replica, self.members, self.rollups, self._keys)
+        asking = Asking(self.p2p, self.replica, self.members, self.rollups, self.keys)
         asking.serve()
         nursery.start_soon(driver.run, effects)
         nursery.start_soon(asking.run, driver)
@@ -292,36 +285,24 @@ class Node:
         """What needs the exchange as storage left it."""
         if self.config.evm.endpoints:  # `outcry.testing` can do without a chain
             self.anchor, self.observer, self.gas_account = await open_bridge(
-                self, self._keys, nursery
+                self, self.keys, nursery
             )
-        await nursery.start(self.pool.run)
+        for service in self.services.values():
+            await service.prepare()
         self._recovered = True
         await self.talk.open()
         nursery.start_soon(self.ledger.run, driver.commits)
         nursery.start_soon(self.talk.run)
-        nursery.start_soon(self.watching.run)
         nursery.start_soon(self.snapshots.run)
-        nursery.start_soon(self._pruning.run)
-        known, leases = self.participation, self.exchange.leases
-        if self.role == "validator" and known is not None and leases is not None:
-            self.keeping = Keeping(
-                known,
-                leases,
-                self.index,
-                Downloads(self.index.blocks, self._p2p),
-                self._keys.signing().public,
-                self.config.index_path.parent,
-                self._pruning.litter,
-            )
-            nursery.start_soon(self.keeping.run, driver.post)
-        for service in (self._mirror, self.observer, self.anchor, self.gas_account):
-            if service is not None:
-                nursery.start_soon(service.run)
-        if self.prices is not None:
-            nursery.start_soon(self.prices.run, driver.post)
+        nursery.start_soon(self.pruning.run)
+        for part in (self._mirror, self.observer, self.anchor, self.gas_account):
+            if part is not None:
+                nursery.start_soon(part.run)
+        for service in self.services.values():
+            nursery.start_soon(service.run)
         nursery.start_soon(self.rollups.run)
         if self.role == "validator":
-            self._p2p.subscribe(TOPIC_ENVELOPES, self.intake.on_gossip)
+            self.p2p.subscribe(TOPIC_ENVELOPES, self.intake.on_gossip)
             nursery.start_soon(self.rollups.collect)
 
     def _read_journal(self, journal: Journal | None) -> dict[str, dict[bytes, bytes]]:
@@ -332,7 +313,7 @@ class Node:
 
     async def _watch_links(self) -> None:
         """Repeat to a validator what it may have missed while its link was down."""
-        async for link in self._p2p.links:
+        async for link in self.p2p.links:
             if self.driver is not None:
                 self.driver.post(consensus.LinkUp(link.validator))
             self.talk.catch_up()
@@ -370,12 +351,12 @@ class Node:
         if self.rotation is not None:
             self.rotation.epoch_began(found, self.replica.height)
         try:
-            self._p2p.set_validators(self.members.peers())
+            self.p2p.set_validators(self.members.peers())
         except ValueError as error:  # registrations were checked: whatever it is, others go on
             log.error("set_not_installed", reason=str(error))
         for address in self.members.addresses():
             try:
-                self._p2p.learn(address)
+                self.p2p.learn(address)
             except RemoteFault as fault:
                 log.warning("address_refused", code=fault.code, reason=fault.sentence)
 
@@ -413,10 +394,6 @@ class Node:
         """
         behind = max(self.replica.height, self.settled.committed) - self.ledger.height
         return not self._recovered or behind > CATCHING_UP_HEIGHTS
-
-    def price_sources(self) -> list[SourceView]:
-        """Where this node gets prices from; a gateway has none."""
-        return [] if self.prices is None else self.prices.sources()
 
     @property
     def stalled_s(self) -> int:
@@ -458,12 +435,11 @@ class Node:
             "sync": self.sync,
             "chat": self.talk,
             "feed": self.feed,
-            "pruning": self._pruning,
+            "pruning": self.pruning,
             "mirror": self._mirror,
             "files": self.files,
             "downloads": self.downloads,
-            "keeping": self.keeping,
-            "p2p": self._p2p,
+            "p2p": self.p2p,
             "exchange": self.exchange,
             "driver": self.driver,
             "observer": self.observer,
@@ -471,19 +447,14 @@ class Node:
             "anchor": self.anchor,
             "gas": self.gas_account,
             "signer": self.signer,
-            "oracle": self.prices,
-            **self.pool.parts(),
-            **self.watching.parts(),
         }
         folder = self.config.path(self.config.node.data)
-        found = [*vitals.of_node(self, parts, self._p2p.peers())]
+        found = [*vitals.of_node(self, parts, self.p2p.peers())]
+        for service in self.services.values():
+            found += service.metrics()
         return found + await trio.to_thread.run_sync(
             vitals.of_disk, self.index, self._journal, folder
         )
-
-    def own(self) -> OwnView | None:
-        """How this node's validator stands; None for a gateway, and where nobody stakes."""
-        return None if self.role == "gateway" else self.validators.own(self._keys.evm_address())
 
     @property
     def is_signing(self) -> bool:
@@ -493,4 +464,7 @@ class Node:
         return recovered and not self.replica.statistics().silent
 
     def status(self) -> Status:
-        return status_of(self, self._p2p.peers())
+        status = status_of(self, self.p2p.peers())
+        for service in self.services.values():
+            status = service.extend_status(status)
+        return status

@@ -16,7 +16,6 @@ import trio
 
 from outcry.consensus import ONCE_KINDS
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.notes.service.service import check_kernel
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.flush import ROLLUP_KIND
 from outcry.node.config import Config, split_listen
@@ -27,6 +26,7 @@ from outcry.node.founding.genesis import agreement, load_genesis
 from outcry.node.keys import NodeKeys, take_unused_note
 from outcry.node.node import Node
 from outcry.node.orders.workers import open_workers
+from outcry.node.service import service_types
 from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
@@ -64,7 +64,8 @@ async def open_node(
     Errors: `GenesisInvalid`, `KernelMissing`, `KeysMismatch`, and those of storage and p2p.
     """
     genesis = load_genesis(config.path(config.node.genesis))
-    await trio.to_thread.run_sync(check_kernel, genesis.exchange)
+    for kind in service_types():
+        await trio.to_thread.run_sync(kind.check_machine, genesis.exchange)
     data = config.path(config.node.data)
     data.mkdir(parents=True, exist_ok=True)
     network_id = genesis.network_id()

@@ -86,10 +86,8 @@ class Validator:
             await self._step(0)
 
     async def _step(self, ms: int) -> None:
-        node = self.node
-        assert node.driver is not None
-        assert node.prices is not None
-        node.driver.post(node.prices.report(self._clock.now_ms() + ms))
+        for service in self.node.services.values():
+            service.tick(self._clock.now_ms() + ms)
         await self._clock.move(ms)
         await self._wait_recorded()
 

@@ -67,7 +67,6 @@ _STREAMS: Final = Shown(
     frozenset({"changes", "feeds_lost", "received", "ended"}), {"ended": "code"}
 )
 _SHARES: Final = Shown(frozenset({"refused"}))
-_SCORES: Final = Shown(frozenset({"looks", "blocks", "refused"}))
 
 Source = Callable[[], Iterable[Metric]]
 
@@ -104,7 +103,6 @@ class Application:
 
     def __init__(self, node: NodeInterface, directory: Directory = EMPTY) -> None:
         api = node.config.api
-        self._validators = node.validators
         self.sources: list[Source] = [self._metrics]
         self.allowance = Allowance(
             api.requests_per_second, api.envelopes_per_second, api.messages_per_second
@@ -162,7 +160,6 @@ class Application:
         yield from from_statistics("outcry_api_stream", self.streams.statistics(), _STREAMS)
         yield from from_statistics("outcry_api_bodies", self.bodies.statistics(), _SHARES)
         yield from from_statistics("outcry_api_unread", self.unread.statistics(), _SHARES)
-        yield from from_statistics("outcry_api_scores", self._validators.statistics(), _SCORES)
 
 
 def _by_path(routes: Sequence[Route]) -> dict[str, dict[str, Route]]:

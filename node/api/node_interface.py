@@ -10,13 +10,11 @@ from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Exchange
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
-from outcry.features.notes.service.service import Pool
-from outcry.features.perpetuals.types.responses import SourceView
-from outcry.features.staking.service.directory import Validators
 from outcry.node.config import Config
 from outcry.node.execution.feed import Feed
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import Files
+from outcry.node.service import S
 from outcry.node.settlement.claims import Page
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.status import Settled
@@ -55,11 +53,8 @@ class NodeInterface(Protocol):
     @property
     def downloads(self) -> Downloads: ...
 
-    @property
-    def validators(self) -> Validators: ...
-
-    @property
-    def pool(self) -> Pool: ...
+    def service(self, kind: type[S]) -> S:
+        """This node's instance of a feature's service."""
 
     @property
     def settled(self) -> Settled:
@@ -76,9 +71,6 @@ class NodeInterface(Protocol):
         """Why no orders are taken; None while they are."""
 
     def status(self) -> Status: ...
-
-    def price_sources(self) -> list[SourceView]:
-        """Where this node gets the prices that it reports; a gateway has none."""
 
     async def metrics(self) -> list[Metric]:
         """Every number that a part of this node keeps."""

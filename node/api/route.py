@@ -8,7 +8,7 @@ A handler gets a `Call` and returns its answer or raises a fault.
 """
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cache
 from typing import Any, Final, Generic, TypeVar
 from urllib.parse import parse_qsl
@@ -18,11 +18,9 @@ import trio
 from starlette.responses import Response
 
 from outcry.answers.queries import Nothing, Query
-from outcry.features.perpetuals.types.responses import InsuranceView
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
 from outcry.node.api.node_interface import NodeInterface
-from outcry.node.api.recent import Recent
 from outcry.node.api.sending import Places
 from outcry.node.api.shares import Shares
 from outcry.node.directory import EMPTY, Directory
@@ -58,7 +56,6 @@ class Services:
     exports: Places
     metrics: Callable[[], Iterable[Metric]]
     directory: Directory = EMPTY
-    insurance: Recent[InsuranceView] = field(default_factory=Recent)
 
     async def read(self, query: Callable[..., T], *arguments: Any) -> T:
         """Run a blocking read of storage in a thread; at a deadline it is left to finish alone."""

@@ -9,7 +9,7 @@ sign. What a block does is in
 `node.execution.executor`; here is the waiting.
 """
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from copy import copy
 from dataclasses import dataclass
 
@@ -18,10 +18,10 @@ import trio
 
 from outcry.consensus import Announced, Block, Executed, Finalized, SetComputed
 from outcry.consensus.upgrades import Upgrades, first_unknown
-from outcry.exchange import Event
-from outcry.features.notes.service.proofs import Proofs
+from outcry.exchange import Admitted, Event, Exchange, Refused
 from outcry.node.agreement.driver import Driver
 from outcry.node.execution.executor import (
+    NO_PROOFS,
     ExecutedBlock,
     Execution,
     Verdicts,
@@ -46,8 +46,9 @@ UNOPENED_BATCHES_MAX = 64  # more final blocks wait before the shares in them ar
 TOGETHER_BLOCKS_MAX = 16  # that are recorded in one transaction, if execution is behind
 
 FetchBatch = Callable[[int, set[bytes]], Awaitable[dict[bytes, bytes]]]
-
-
+VerifyProofs = Callable[
+    [Exchange, Sequence[Admitted | Refused], int], Awaitable[Mapping[bytes, bool]]
+]
 Before = Callable[[Block, Callable[[], State]], None]
 Gathered = tuple[Finalized, tuple[bytes, ...], Verdicts]
 
@@ -118,9 +119,10 @@ class Ledger:
         self._thread = trio.CapacityLimiter(1)
         self._fetched = 0
         self._fee_totals = fee_totals(self.exchange)  # after the newest block that had events
-        self.proofs = Proofs()
         self.driver: Driver | None = None
         self.fetch: FetchBatch | None = None
+        self.verify: VerifyProofs | None = None
+        """Checks a block's proofs away from the event loop; otherwise the exchange checks them."""
         self.before: Before = _nothing
         """Hears of every new block before it is executed, and may ask for the state."""
         self.silent_from: Callable[[int], None] = _unheard
@@ -214,7 +216,9 @@ class Ledger:
         self._execution.begin(block)
         openings = await self._unsealing.openings(block.height, self.groups)
         arranged = self._execution.arrange(commit, wires, verdicts, openings)
-        proofs = await self.proofs.of_block(self.exchange, arranged.transactions, block.time_ms)
+        proofs = NO_PROOFS
+        if self.verify is not None:
+            proofs = await self.verify(self.exchange, arranged.transactions, block.time_ms)
         done = self._execution.complete(arranged, proofs)
         return _Told(commit, done, self._fee_shares(done.result.events))
 

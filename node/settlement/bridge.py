@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, NamedTuple
 import trio
 
 from outcry.exchange import Accusation
-from outcry.features.staking.rules.convictions import Convictions
 from outcry.node.keys import NodeKeys
 from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
@@ -43,7 +42,6 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
     votes, evm = node.role == "validator", node.config.evm
     chain = module.open_chain(evm, node.genesis, keys.evm if votes else None)
     nursery.start_soon(_close_when_cancelled, chain)
-    node.rollups.recalled.is_reused = partial(_is_reused, node)
     observer = Observer(
         chain,
         poll_ms=evm.fixed_poll_ms,
@@ -68,12 +66,6 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
 async def _close_when_cancelled(chain: "Chain") -> None:
     with closing(chain):
         await trio.sleep_forever()
-
-
-def _is_reused(node: "Node", number: int) -> bool:
-    """Whether a rollup block with this number may have been signed before a joint restart."""
-    convictions = node.exchange.context.get(Convictions)
-    return convictions is not None and convictions.is_reused(number)
 
 
 def _accusation(node: "Node") -> Accusation | None:

@@ -9,7 +9,6 @@ import psutil
 
 from outcry.answers.node import CheckpointView, EvmView, PauseView, PeerView, ProtocolView, Status
 from outcry.exchange.pauses import PauseRecord
-from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.p2p import PeerStatus
 
 if TYPE_CHECKING:
@@ -35,13 +34,12 @@ def software_version() -> str:
 
 
 def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
-    """What a node shows at this instant."""
+    """What a node shows at this instant, without the fields that services fill in."""
     replica = node.replica.statistics()
     certificate = node.replica.newest_checkpoint
     members = len(node.members)
     observed = None if node.observer is None else node.observer.statistics()
     consumed = node.exchange.inbox.next_index
-    resolutions = node.exchange.context.get(Resolutions)
     return Status(
         name=node.name,
         role=node.role,
@@ -80,14 +78,11 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
         rollup=node.rollups.settled,
         mempool=node.mempool.statistics().waiting,
         protocol=_protocol_of(node, replica.epoch),
-        own=node.own(),
-        pool=node.pool.status(),
         gas=None if node.gas_account is None else node.gas_account.seen,
         clock_ahead_ms=replica.clock_ahead_ms,
         stalled_s=node.stalled_s,
         asking=node.replica.is_asking,
         wait_ms=node.intake.statistics().wait_ms,
-        ends_ms=0 if resolutions is None else resolutions.ends_ms,
         paused=[_pause_view(item) for item in node.exchange.pauses.in_force],
     )
 

@@ -12,17 +12,12 @@ import shutil
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, get_args
+from typing import TYPE_CHECKING, Any, Final
 
 import psutil
 import structlog
 
-from outcry.answers.node import OwnView
 from outcry.consensus import ReplicaStatistics
-from outcry.consensus.participation import SCORE_ONE
-from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.views import PerpetualView
-from outcry.features.perpetuals.types.responses import PriceState
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.node.telemetry.status import software_version
 from outcry.p2p import PeerStatus
@@ -77,17 +72,11 @@ SHOWN: Final[Mapping[str, Shown]] = {
     "anchor": Shown(frozenset({"sent", "failures"})),
     "gas": Shown(),
     "signer": Shown(frozenset({"signed", "refused", "lost", "wait_ms_total"})),
-    "oracle": Shown(frozenset({"reports"}), {"sources": "market", "source_up": "source"}),
-    "pool": Shown(labels={"hidden_units": "token", "may_leave_units": "token"}),
-    "proofs": Shown(frozenset({"checked", "delegated"})),
-    "carrier": Shown(frozenset({"sent", "refused"}), _CODE),
-    "watch": Shown(frozenset({"unreadable", "proposals"})),
     "index": Shown(frozenset({"queries", "commits", "puts", "gets", "misses"})),
     "pruning": Shown(frozenset({"rows", "blocks", "bytes"})),
     "mirror": Shown(frozenset({"copied", "bytes", "released", "put_off", "failures"})),
     "files": Shown(frozenset({"kept", "removed"})),
     "downloads": Shown(frozenset({"opened", "fetched", "missed"})),
-    "keeping": Shown(frozenset({"fetched", "failed", "answered"})),
     "journal": Shown(frozenset({"writes", "entries", "slots_refused"})),
 }
 """How each part of a node is shown, as `outcry_<part>_...`."""
@@ -148,27 +137,6 @@ def of_node(
     if is_member:
         accused, replica = node.replica.accused, numbers["consensus"]
         yield from of_agreement(names, replica, accused, signing=node.is_signing)
-    if node.closed() is None:  # in old blocks it may have been jailed
-        yield from of_own(node.own())
-        perpetuals = node.exchange.perpetuals
-        yield from of_perpetuals([] if perpetuals is None else perpetuals.markets())
-
-
-def of_perpetuals(markets: Sequence[PerpetualView]) -> Iterator[Metric]:
-    """How the perpetual markets stand, by symbol."""
-    for view in markets:
-        labels = {"market": view.terms.market.symbol}
-        for state in get_args(PriceState):
-            told = "1 for the state that the price of this perpetual market is in, else 0."
-            is_in = view.state == state
-            yield Metric("outcry_perpetual_state", told, is_in, {**labels, "state": state})
-        if view.state != "ended":
-            told = "1 while this perpetual market has a good price, and so can liquidate."
-            yield Metric("outcry_perpetual_price_good", told, view.state == "good", labels)
-        told = "The part of the power whose prices of this market count, from 0 to 1."
-        yield Metric("outcry_perpetual_reporting_ratio", told, view.reporting_ppm / PPM, labels)
-        told = "Accounts with a position in this market that lack maintenance margin."
-        yield Metric("outcry_perpetual_waiting_liquidations", told, view.waiting, labels)
 
 
 def of_agreement(
@@ -212,23 +180,6 @@ def of_agreement(
             index in accused,
             labels,
         )
-
-
-def of_own(own: OwnView | None) -> Iterator[Metric]:
-    """How this node's validator stands, once it is registered; nothing where nobody stakes."""
-    if own is None or own.status == "unregistered":
-        return
-    is_jailed = own.status == "jailed" or own.jailed_until > 0
-    yield Metric("outcry_own_jailed", "1 while this validator is jailed.", is_jailed)
-    yield Metric("outcry_own_stake_units", "The stake of this validator, in units.", own.stake)
-    yield Metric(
-        "outcry_own_stake_short",
-        "Elections in a row with too small a stake: after two this validator leaves the set.",
-        own.short,
-    )
-    yield Metric(
-        "outcry_own_score", "The score of this validator, from 0 to 1.", own.score / SCORE_ONE
-    )
 
 
 def of_peers(

@@ -1,6 +1,7 @@
 """A new node begins with what the others have, whatever some of them say."""
 
 import errno
+from copy import copy
 from types import SimpleNamespace
 
 import pytest
@@ -113,7 +114,9 @@ async def test_a_new_node_begins_with_the_newest_snapshot_and_goes_on_like_the_o
     expected = [row.root for row in world.node.index.heights(height + 1, height + 50, 50)]
     assert len(expected) > 1
     assert follow(world, state, height + 1) == follow(world, again, height + 1) == expected
-    known = Validators(world.node.genesis, state.exchange, state.participation, index, set)
+    node = copy(world.node)
+    node.exchange, node.participation, node.index = state.exchange, state.participation, index
+    known = Validators(node)
     assert await known.sealing() == await world.node.validators.sealing()
     assert (await known.sealing(4)).certificate == "", "it proves the present set only"
     for _ in index.prune(height + 1, restartable_at=height + 1):

@@ -315,7 +315,7 @@ async def test_a_rehearsed_block_is_stored_before_the_next_one_can_fail(house, m
     monkeypatch.setattr(Switches, "begin_block", lambda one: 1 // (one.context.height - 4))
     commits, house.ledger = house.commits(6, []), house.make_ledger()
     house.ledger.rehearse_at(2)
-    house.ledger.proofs.of_block = slow_verdicts
+    house.ledger.verify = slow_verdicts
     with pytest.RaisesGroup(pytest.RaisesExc(BlockFailed, match="block 4")):
         await house.run(commits)
     assert stored_batch(house, 2).pauses

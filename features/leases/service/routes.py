@@ -12,6 +12,7 @@ from outcry.features.leases.types import (
     LeasesOfFile,
     LeaseView,
 )
+from outcry.features.staking.service.directory import Validators
 from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
@@ -57,7 +58,7 @@ def _leases(node: NodeInterface) -> Leases:
 
 async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[LeaseView]:
     node, epoch = call.node, _leases(call.node).epoch
-    ends_ms, epoch_ms = await node.validators.ends_ms(), node.genesis.epoch_ms
+    ends_ms, epoch_ms = await node.service(Validators).ends_ms(), node.genesis.epoch_ms
 
     def view(item: LeasedFile) -> LeaseView:
         return LeaseView(
@@ -67,7 +68,7 @@ async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[Leas
             last=item.last,
             until_ms=ends_ms + (item.last - epoch) * epoch_ms,
             is_free=item.is_free,
-            keepers=node.validators.keepers(item.key) if item.key else [],
+            keepers=node.service(Validators).keepers(item.key) if item.key else [],
         )
 
     # In a thread: to draw the keepers of many files takes a while.

@@ -15,5 +15,6 @@ from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
     from outcry.features.loans.service.routes import ROUTES as ROUTES
+    from outcry.features.loans.service.service import SERVICES as SERVICES
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

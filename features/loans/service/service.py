@@ -1,28 +1,27 @@
 """All that one validator does about private positions, put together.
 
-    watching = Watching(node, keys, account)
-    nursery.start_soon(watching.run)
-
 It does nothing until somebody has lent, and starts its provers with the first debt. It speaks
 through the node's account, so a node whose EVM key is with a signer takes no part.
 """
 
 import os
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Final
 
 import structlog
 import trio
 
-from outcry.exchange import Exchange
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.service.blocks import Blocks
 from outcry.features.notes.service.account import CarryingAccount
 from outcry.features.notes.service.relayer import open_pool
-from outcry.node.config import Config
-from outcry.node.execution.feed import Feed
-from outcry.node.keys import NodeKeys
-from outcry.primitives.faults import Fault, RemoteFault
+from outcry.features.notes.service.service import Pool
+from outcry.features.notes.service.settings import PoolSection
+from outcry.node.node import Node
+from outcry.node.service import Service
+from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
+from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:  # statements and prover: a node of a network without loans never loads them
     from outcry.features.loans.service.proposing import Proposer
@@ -31,18 +30,7 @@ if TYPE_CHECKING:  # statements and prover: a node of a network without loans ne
 log = structlog.get_logger(__name__)
 
 PROVERS_USUAL_ITEMS_MAX: Final = 4  # on a machine with more cores, unless node.toml asks for more
-
-
-class Host(Protocol):
-    """What the watch uses of its node."""
-
-    @property
-    def config(self) -> Config: ...
-    @property
-    def exchange(self) -> Exchange: ...
-    @property
-    def feed(self) -> Feed: ...
-    def closed(self) -> RemoteFault | None: ...
+WATCH_SHOWN: Final = Shown(frozenset({"unreadable", "proposals"}))
 
 
 @dataclass(frozen=True)
@@ -67,13 +55,13 @@ class WatchStatistics:
     provers: int = 0
 
 
-class Watching:
+class Watching(Service):
     """One validator's service for private positions, with all its parts."""
 
-    def __init__(self, node: Host, keys: NodeKeys, account: CarryingAccount | None) -> None:
-        self._node = node
-        self._account = account
-        self._keys = keys
+    def __init__(self, node: Node) -> None:
+        super().__init__(node)
+        self._account = node.service(Pool).account
+        self._settings = node.config.section(PoolSection)
         self._blocks = Blocks(node.feed)
         self._at_work: tuple[Loans, Keeper, Proposer] | None = None
 
@@ -100,14 +88,14 @@ class Watching:
         from outcry.privacy.loans.keeper import Keeper
 
         network, blocks = self._node.exchange.network, self._blocks
-        keeper = Keeper(account.address, mailbox_of(network, self._keys))
+        keeper = Keeper(account.address, mailbox_of(network, self._node.keys))
         nursery.start_soon(keep, kept_at(self._node.config), network, keeper, loans, blocks)
         proposer = Proposer(self._node.exchange, loans, keeper, account)
         self._at_work = loans, keeper, proposer
         nursery.start_soon(proposer.run, blocks, self._is_ready)
         told = blocks, lambda: proposer.overdue, self._is_ready
         nursery.start_soon(report, loans, keeper, account, *told)
-        if self._node.config.pool.liquidate:
+        if self._settings.liquidate:
             while not loans.lenders.owed:
                 await blocks.next()
             await self._prove_for(proposer)
@@ -116,15 +104,15 @@ class Watching:
         from outcry.features.loans.service.provers import Provers
         from outcry.privacy.loans.proving import Setup
 
-        config, (_, terms) = self._node.config, open_pool(self._node.exchange)
-        setup = Setup(terms.keys, config.pool.keys and str(config.path(config.pool.keys)))
+        settings, (_, terms) = self._settings, open_pool(self._node.exchange)
+        setup = Setup(terms.keys, settings.keys and str(self._node.config.path(settings.keys)))
         try:
             proposer.provers = Provers(setup, await trio.to_thread.run_sync(setup.load))
         except Fault as fault:
             log.warning("not_liquidating", code=fault.code, reason=fault.sentence)
             return
         usual = min(len(os.sched_getaffinity(0)), PROVERS_USUAL_ITEMS_MAX)
-        await proposer.provers.run(usual if config.pool.provers is None else config.pool.provers)
+        await proposer.provers.run(usual if settings.provers is None else settings.provers)
 
     def _is_called_for(self) -> bool:
         node = self._node
@@ -147,6 +135,9 @@ class Watching:
             0 if proposer.provers is None else proposer.provers.running,
         )
 
-    def parts(self) -> dict[str, object]:
-        """What has statistics, by its name in the metrics."""
-        return {"watch": self} if self._is_called_for() else {}
+    def metrics(self) -> Iterator[Metric]:
+        if self._is_called_for():
+            yield from from_statistics("outcry_watch", self.statistics(), WATCH_SHOWN)
+
+
+SERVICES = [Watching]

@@ -5,7 +5,8 @@ from collections.abc import Iterator
 from outcry.cli.doctor.findings import Finding, blamed, ok
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.notes.service.key_file import KeyFile
-from outcry.features.notes.service.service import carrier_fees, check_kernel
+from outcry.features.notes.service.service import Pool, carrier_fees
+from outcry.features.notes.service.settings import PoolSection
 from outcry.node.config import Config
 from outcry.primitives.faults import LocalFault
 
@@ -14,9 +15,9 @@ def check_pool(config: Config, genesis: NetworkGenesis | None) -> Iterator[Findi
     """The kernel and `[pool]`. Only the node knows the keys of a pool that was opened later."""
     if genesis is None:
         return
-    rules, settings = genesis.exchange, config.pool
+    rules, settings = genesis.exchange, config.section(PoolSection)
     try:
-        check_kernel(rules)
+        Pool.check_machine(rules)
         carrier_fees(settings.fees, rules.tokens)
         if settings.keys:
             file = KeyFile.read(config.path(settings.keys))

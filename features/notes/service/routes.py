@@ -13,6 +13,7 @@ from starlette.responses import Response
 from outcry.answers.parameters import GivenHex, GivenNumber
 from outcry.answers.queries import Nothing
 from outcry.features.loans.types.actions import Deal
+from outcry.features.notes.service.service import Pool
 from outcry.features.notes.types import queries
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.responses import CarriedView, PoolView
@@ -42,7 +43,7 @@ class OneSpend(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 async def read_pool(call: Call[Nothing, Nothing]) -> PoolView:
-    return call.node.pool.view()
+    return call.node.service(Pool).view()
 
 
 async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
@@ -50,7 +51,7 @@ async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
 
     Errors: `PoolClosed`, `TooManyRequests`.
     """
-    page = call.node.pool.page(call.parameters.first, call.parameters.limit)
+    page = call.node.service(Pool).page(call.parameters.first, call.parameters.limit)
     call.services.allowance.spend_entries(call.client, len(page.entries))
     return Response(msgspec.msgpack.encode(page), media_type=MSGPACK)
 
@@ -68,12 +69,12 @@ async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
             f"this is not a spend: {fault.sentence}; see docs/programming/api.md"
         ) from None
     call.services.allowance.spend_proof(call.client)
-    return await call.node.pool.carry(spend)
+    return await call.node.service(Pool).carry(spend)
 
 
 async def read_keys(call: Call[Nothing, Nothing]) -> Response:
     """Errors: `PoolClosed`, `NotFound`, `TooManyRequests`, `NotReady`."""
-    file = call.node.pool.key_file()
+    file = call.node.service(Pool).key_file()
     with ExitStack() as held:
         held.enter_context(call.services.files.take(call.client))
         return LongAnswer(file.pieces(), file.size, held.pop_all(), BYTES_MEDIA, KEYS_NAME)

@@ -1,28 +1,26 @@
 """All that one node does for the pool of private notes, put together.
 
-    pool = Pool(node, keys, proofs, groups)
-    await nursery.start(pool.run)
+    pool = node.service(Pool)
     pool.view(), pool.page(0, 100), await pool.carry(spend), pool.key_file()
 
 A pool may open while the node runs, so nothing here remembers whether it is open.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Final
 
 import trio
+from msgspec.structs import replace
 
-from outcry.answers.node import PoolStatus
-from outcry.exchange import Exchange
+from outcry.answers.node import PoolStatus, Status
 from outcry.exchange.types.genesis import ExchangeGenesis, Token
-from outcry.exchange.types.network import NetworkGenesis
-from outcry.exchange.types.receipt import Receipt
 from outcry.features.notes.service.account import CarryingAccount
 from outcry.features.notes.service.faults import NotCarrying
 from outcry.features.notes.service.key_file import KeyFile
 from outcry.features.notes.service.proofs import Proofs
 from outcry.features.notes.service.relayer import Relayer, open_pool
+from outcry.features.notes.service.settings import PoolSection
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.responses import (
     CarriedView,
@@ -32,33 +30,24 @@ from outcry.features.notes.types.responses import (
     PoolView,
 )
 from outcry.node.amounts import Amount, units
-from outcry.node.config import Config
 from outcry.node.faults import ConfigInvalid, NotFound
-from outcry.node.keys import NodeKeys
-from outcry.node.orders.groups import Groups
+from outcry.node.service import Service
+from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives import codec
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import Malformed
-from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKeys
 from outcry.primitives.notes.tree import EMPTY_ROOT
 
+if TYPE_CHECKING:  # `outcry doctor` does without the node
+    from outcry.node.node import Node
+
 _SWITCHED_OFF = "its operator has switched that off"
 _KEY_ELSEWHERE = "its EVM key is with a signer"
-
-
-class Host(Protocol):
-    """What the pool uses of its node."""
-
-    @property
-    def config(self) -> Config: ...
-    @property
-    def genesis(self) -> NetworkGenesis: ...
-    @property
-    def exchange(self) -> Exchange: ...
-    def closed(self) -> RemoteFault | None: ...
-    async def submit(self, wires: list[bytes]) -> list[Receipt | RemoteFault]: ...
+POOL_SHOWN: Final = Shown(labels={"hidden_units": "token", "may_leave_units": "token"})
+PROOFS_SHOWN: Final = Shown(frozenset({"checked", "delegated"}))
+RELAYER_SHOWN: Final = Shown(frozenset({"sent", "refused"}), {"refused": "code"})
 
 
 @dataclass(frozen=True)
@@ -75,15 +64,6 @@ class PoolStatistics:
     wrong_proofs: int
     hidden_units: dict[str, int]
     may_leave_units: dict[str, int]
-
-
-def check_kernel(genesis: ExchangeGenesis) -> None:
-    """See that a node can follow a network that has a pool, or may open one at any time.
-
-    Without the kernel it would stop at the first note. Errors: `KernelMissing`.
-    """
-    if genesis.pays_notes:
-        kernel.library()
 
 
 def carrier_fees(asked: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[int, int]:
@@ -104,7 +84,7 @@ def carrier_fees(asked: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[i
     return fees
 
 
-class Pool:
+class Pool(Service):
     """One node's service for the shielded pool, with all its parts.
 
     `carrier` is None if the node is not to relay, and `account` if its key is elsewhere.
@@ -112,37 +92,45 @@ class Pool:
     Errors: `ConfigInvalid`.
     """
 
-    def __init__(self, node: Host, keys: NodeKeys, proofs: Proofs, groups: Groups) -> None:
-        self._config = node.config
-        self._closed = node.closed
+    @staticmethod
+    def check_machine(genesis: ExchangeGenesis) -> None:
+        """See that a node can follow a network that has a pool, or may open one at any time.
+
+        Without the kernel it would stop at the first note. Errors: `KernelMissing`.
+        """
+        if genesis.pays_notes:
+            kernel.library()
+
+    def __init__(self, node: "Node") -> None:
+        super().__init__(node)
         self._exchange = exchange = node.exchange
         self._tokens = node.genesis.exchange.tokens
-        self._proofs = proofs
+        self.proofs = Proofs()
+        node.ledger.verify = self.proofs.of_block
         self._key_file: KeyFile | None = None
         self.carrier: Relayer | None = None
-        settings = node.config.pool
+        self._settings = settings = node.config.section(PoolSection)
         self._why_not = _KEY_ELSEWHERE if settings.carry else _SWITCHED_OFF
         fees = carrier_fees(settings.fees, self._tokens)
         self.account: CarryingAccount | None = None
-        if keys.evm:
-            domain = node.genesis.domain()
-            self.account = CarryingAccount(keys.evm_key(), domain, exchange, groups, node.submit)
+        if node.keys.evm:
+            key, domain, groups = node.keys.evm_key(), node.genesis.domain(), node.unsealing.groups
+            self.account = CarryingAccount(key, domain, exchange, groups, node.submit)
             if settings.carry:
-                self.carrier = Relayer(self.account, exchange, proofs, fees, node.closed)
+                self.carrier = Relayer(self.account, exchange, self.proofs, fees, node.closed)
 
-    async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
-        """Check proofs and carry until cancelled. Errors: `ConfigInvalid`, before `started`."""
-        await self._read_key_file()
-        task_status.started()
+    async def run(self) -> None:
+        """Check proofs and relay until cancelled."""
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(self._proofs.run, self._config.pool.workers)
+            nursery.start_soon(self.proofs.run, self._settings.workers)
             if self.carrier is not None:
                 nursery.start_soon(self.carrier.run)
 
-    async def _read_key_file(self) -> None:
-        if not self._config.pool.keys:
+    async def prepare(self) -> None:
+        """Read the file of proving keys. Errors: `ConfigInvalid`."""
+        if not self._settings.keys:
             return
-        path = self._config.path(self._config.pool.keys)
+        path = self._node.config.path(self._settings.keys)
         self._key_file = await trio.to_thread.run_sync(KeyFile.read, path)
         if self.is_open:
             self._key_file.check(open_pool(self._exchange)[1].keys)
@@ -198,12 +186,11 @@ class Pool:
     def _serves(self, keys: VerifyingKeys) -> bool:
         return self._key_file is not None and self._key_file.sha256 == keys.proving
 
-    def status(self) -> PoolStatus | None:
-        """What an operator wants to know; None while the pool is not open."""
+    def extend_status(self, status: Status) -> Status:
         if not self.is_open:
-            return None
+            return status
         trouble = self._why_not if self.carrier is None else self.carrier.trouble
-        return PoolStatus(len(open_pool(self._exchange)[0].entries), trouble)
+        return replace(status, pool=PoolStatus(len(open_pool(self._exchange)[0].entries), trouble))
 
     def statistics(self) -> PoolStatistics:
         """Errors: `PoolClosed`."""
@@ -214,13 +201,18 @@ class Pool:
         may_leave = dict(zip(symbols, pool.may_leave, strict=True))
         return PoolStatistics(pool.entries, pool.wrong_proofs, hidden, may_leave)
 
-    def parts(self) -> dict[str, object]:
-        """What has statistics, by its name in the metrics; nothing while the pool is not open."""
+    def metrics(self) -> Iterator[Metric]:
         if not self.is_open:
-            return {}
-        pool = self if self._closed() is None else None  # old blocks would look like withdrawals
-        return {"pool": pool, "proofs": self._proofs, "carrier": self.carrier}
+            return
+        if self._node.closed() is None:  # old blocks would look like withdrawals
+            yield from from_statistics("outcry_pool", self.statistics(), POOL_SHOWN)
+        yield from from_statistics("outcry_proofs", self.proofs.statistics(), PROOFS_SHOWN)
+        if self.carrier is not None:
+            yield from from_statistics("outcry_carrier", self.carrier.statistics(), RELAYER_SHOWN)
 
 
 def _hexed(data: bytes) -> str:
     return "0x" + data.hex()
+
+
+SERVICES = [Pool]

@@ -9,6 +9,7 @@ from outcry.features.perpetuals.rules.feature import Perpetuals as Feature
 from outcry.features.perpetuals.rules.terms import DOLLARS, margin_token
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.price_notes import price_note
+from outcry.features.perpetuals.service.service import PerpetualsService
 from outcry.features.perpetuals.types import queries, responses
 from outcry.features.perpetuals.types.errors import NotPerpetual
 from outcry.features.perpetuals.types.queries import PerpetualHistoryQuery, PerpetualQuery
@@ -150,7 +151,8 @@ async def list_liquidations(call: Call[PerpetualHistoryQuery, Nothing]) -> respo
 async def read_insurance(call: Call[Nothing, Nothing]) -> responses.InsuranceView:
     """As of a recent block, whose height it tells. Errors: `NotPerpetual`."""
     exchange = call.node.exchange
-    return call.services.insurance.get(exchange.height, partial(_insurance, exchange))
+    recent = call.node.service(PerpetualsService).insurance
+    return recent.get(exchange.height, partial(_insurance, exchange))
 
 
 ROUTES = [

@@ -8,8 +8,10 @@ from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.market_routes import perpetuals_of
 from outcry.features.perpetuals.service.price_notes import price_note
+from outcry.features.perpetuals.service.service import PerpetualsService
 from outcry.features.perpetuals.types import queries
 from outcry.features.perpetuals.types.responses import OracleMarketView, OracleView, PriceReportView
+from outcry.features.staking.service.directory import Validators
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 
@@ -21,14 +23,15 @@ async def read_oracle(call: Call[Nothing, Nothing]) -> OracleView:
     if exchange.perpetuals is not None:
         names = await _names(node)  # from here on nothing waits: all of it is of one block
         markets = [_market(exchange, item, names) for item in exchange.perpetuals.markets()]
-    return OracleView(exchange.height, exchange.time_ms, markets, node.price_sources())
+    sources = node.service(PerpetualsService).price_sources()
+    return OracleView(exchange.height, exchange.time_ms, markets, sources)
 
 
 async def _names(node: NodeInterface) -> dict[int, str]:
     """Those of the validators in force, by place."""
     if node.exchange.staking is None:
         return {place: item.name for place, item in enumerate(node.genesis.validators)}
-    in_force = (await node.validators.listing()).in_force
+    in_force = (await node.service(Validators).listing()).in_force
     return {item.place: item.name for item in in_force if item.place is not None}
 
 

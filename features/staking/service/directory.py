@@ -1,6 +1,6 @@
 """A node's responses about validators: the sets, who joins and leaves, and what each did.
 
-    validators = Validators(genesis, exchange, participation, index, rollups.awaited)
+    validators = node.service(Validators)
     await validators.listing()                    # the set in force, the next one, all others
     await validators.score("v2", epoch=7)         # each missed duty and its cost
     validators.proofs()                           # contradictions in committed blocks
@@ -9,7 +9,8 @@ Everything follows from blocks that this node executed. Amounts are units of the
 scores parts of 10**9, powers parts of the total.
 """
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Iterator, Mapping
+from typing import Final
 
 import trio
 
@@ -17,10 +18,9 @@ from outcry.answers.node import OwnView
 from outcry.consensus import Member, Slot, ValidatorSet
 from outcry.consensus.participation import Standing, first_standing, keepers
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
-from outcry.exchange import Exchange, RegistrationView
+from outcry.exchange import RegistrationView
 from outcry.exchange.types.network import (
     FIRST_EPOCH,
-    NetworkGenesis,
     NodeRecord,
     decode_node_record,
 )
@@ -29,37 +29,32 @@ from outcry.features.staking.types import responses
 from outcry.features.staking.types.errors import NoStaking
 from outcry.node.api.faults import NoSuchValidator
 from outcry.node.execution.recording import set_mark
+from outcry.node.node import Node
+from outcry.node.service import Service
+from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.node.validators.participation import Participation, Proof
 from outcry.primitives import codec
 from outcry.primitives.hashing import digest
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertificate
-from outcry.storage import Index
 
 OPERATOR_CHARS = 42  # 0x and 20 bytes: a text like this names an operator, any other a name
+_SCORES_SHOWN: Final = Shown(frozenset({"looks", "blocks", "refused"}))
 
 
-class Validators:
+class Validators(Service):
     """The answers of one node; without `participation` every question is refused."""
 
-    def __init__(
-        self,
-        genesis: NetworkGenesis,
-        exchange: Exchange,
-        participation: Participation | None,
-        index: Index,
-        awaited: Callable[[], Collection[bytes]],
-    ) -> None:
-        """`awaited` gives the anchor keys that rollup blocks still need."""
-        self._awaited = awaited
-        self._genesis = genesis
-        self._exchange = exchange
-        self._known = participation
-        self._index = index
-        self._network = genesis.network_id()
+    def __init__(self, node: Node) -> None:
+        super().__init__(node)
+        self._genesis = node.genesis
+        self._exchange = node.exchange
+        self._known = node.participation
+        self._index = node.index
+        self._network = node.network
         self._scores: Scores | None = None
-        if participation is not None:
+        if node.participation is not None:
             self._scores = Scores(
-                participation, index, self._network, height=lambda: exchange.height
+                node.participation, node.index, node.network, height=lambda: node.exchange.height
             )
         self._began: tuple[int, int] = (0, 0)  # height above which an epoch begins, time there
         self._certified: tuple[int, SetCertificate | None] = (FIRST_EPOCH, None)  # told last
@@ -182,6 +177,9 @@ class Validators:
         """What answering has cost since start."""
         return ScoresStatistics(0, 0, 0, 0) if self._scores is None else self._scores.statistics()
 
+    def metrics(self) -> Iterator[Metric]:
+        return from_statistics("outcry_api_scores", self.statistics(), _SCORES_SHOWN)
+
     # ---- who is who ---------------------------------------------------------------------------
 
     def _participation(self) -> Participation:
@@ -238,7 +236,7 @@ class Validators:
             ],
             score=standing.score,
             jailed_until=standing.jailed_until,
-            signs_rollups=bytes.fromhex(keys.anchor[2:]) in self._awaited(),
+            signs_rollups=bytes.fromhex(keys.anchor[2:]) in self._node.rollups.awaited(),
             keys=keys,
             keys_next=keys_next,
         )

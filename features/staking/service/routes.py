@@ -4,6 +4,7 @@ from typing import Final
 
 from outcry.answers.queries import Nothing
 from outcry.features.staking.service import resolution_routes
+from outcry.features.staking.service.directory import Validators
 from outcry.features.staking.types import queries
 from outcry.features.staking.types.queries import (
     EvidenceQuery,
@@ -28,7 +29,7 @@ async def list_validators(call: Call[Nothing, Nothing]) -> ListingView:
 
     Errors: `NoStaking`.
     """
-    return await call.node.validators.listing()
+    return await call.node.service(Validators).listing()
 
 
 async def read_validator(call: Call[ValidatorQuery, Nothing]) -> ValidatorView:
@@ -36,7 +37,7 @@ async def read_validator(call: Call[ValidatorQuery, Nothing]) -> ValidatorView:
 
     Errors: `NoStaking`, `NoSuchValidator`.
     """
-    return call.node.validators.validator(call.parameters.who)
+    return call.node.service(Validators).validator(call.parameters.who)
 
 
 async def read_score(call: Call[ScoreQuery, Nothing]) -> ScoreView:
@@ -46,7 +47,7 @@ async def read_score(call: Call[ScoreQuery, Nothing]) -> ScoreView:
     `TooManyRequests`.
     """
     query = call.parameters
-    return await call.node.validators.score(query.who, query.epoch)
+    return await call.node.service(Validators).score(query.who, query.epoch)
 
 
 async def read_sealing(call: Call[SealingQuery, Nothing]) -> SealingView:
@@ -54,7 +55,7 @@ async def read_sealing(call: Call[SealingQuery, Nothing]) -> SealingView:
 
     Errors: `NoStaking`.
     """
-    return await call.node.validators.sealing(call.parameters.epoch)
+    return await call.node.service(Validators).sealing(call.parameters.epoch)
 
 
 async def list_evidence(call: Call[EvidenceQuery, Nothing]) -> Contradictions:
@@ -62,7 +63,7 @@ async def list_evidence(call: Call[EvidenceQuery, Nothing]) -> Contradictions:
 
     Errors: `NoStaking`.
     """
-    return Contradictions(call.node.validators.proofs()[: call.parameters.limit])
+    return Contradictions(call.node.service(Validators).proofs()[: call.parameters.limit])
 
 
 ROUTES = [

@@ -17,6 +17,7 @@ from msgspec.structs import replace
 from outcry.answers.node import ProtocolView
 from outcry.client import Wallet
 from outcry.exchange.types.genesis import PoolTerms
+from outcry.features.notes.service.service import Pool
 from outcry.features.notes.service.settings import PoolSection
 from outcry.node.api.server import serve_api
 from outcry.node.config import ApiSection
@@ -80,6 +81,7 @@ class PoolNetwork:
     def be_honest(self) -> None:
         for node in self.nodes:
             node.pool = Mask(self.pool)
+            node.service = (node.services | {Pool: node.pool}).get
 
     @property
     def entries(self) -> int:

@@ -11,6 +11,7 @@ import time
 from collections.abc import AsyncIterator, Collection, Sequence
 from contextlib import asynccontextmanager
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, cast
 
 import numpy as np
@@ -35,11 +36,10 @@ from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
 from outcry.features.notes.service.service import Pool
-from outcry.features.perpetuals.types.responses import SourceView
 from outcry.features.staking.service.directory import Validators
 from outcry.node.agreement.members import Members
 from outcry.node.chat.speakers import Speakers
-from outcry.node.config import ApiSection, Config, EvmSection, NodeSection
+from outcry.node.config import ApiSection, EvmSection, NodeSection, config_type
 from outcry.node.execution.feed import BlockUpdate, ChatUpdate, Feed
 from outcry.node.execution.ledger import Ledger
 from outcry.node.execution.state import State
@@ -51,6 +51,7 @@ from outcry.node.keys import NodeKeys, create_keys
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
+from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.telemetry.metrics import Metric, from_statistics
 from outcry.node.telemetry.status import Settled
@@ -118,17 +119,19 @@ class LocalNode:
         api: ApiSection,
         **sections: Any,
     ) -> None:
-        self.config = Config(
+        self.config = config_type()(
             NodeSection("solo", data="."), EvmSection(["http://127.0.0.1:1"]), api=api, **sections
         )
         self._keys = keys
+        self.keys = keys[0]
+        self.role = "gateway"  # for the services: it reports nothing
         self.genesis = genesis
         self.network = genesis.network_id()
         self.index = index
         self.feed = Feed()
         state = State.first(genesis)
         self.exchange, self.participation = state.exchange, state.participation
-        self.validators = Validators(genesis, self.exchange, self.participation, index, set)
+        self.rollups = SimpleNamespace(awaited=set)
         self.mempool = Mempool()
         self.waiting: list[bytes] = []
         self.why_closed: RemoteFault | None = None
@@ -163,7 +166,6 @@ class LocalNode:
             closed=self.closed,
         )
         self.intake._gate._now_ms = lambda: 0  # tests make blocks when they like
-        self.pool = Pool(self, keys[0], self.ledger.proofs, self.ledger.groups)
         rooms = [market.symbol for market in genesis.exchange.markets]
         self.speakers = Speakers(index, self.exchange, rooms)
         self.chat = ChatService(index, self.network, self.speakers)
@@ -171,6 +173,13 @@ class LocalNode:
         self.pruning = Pruning(index, "all", lambda: 0)
         self.files = Files(index, self.network, self.exchange, self.config, self.pruning.litter)
         self.downloads = Downloads(index.blocks, cast(Any, NoPeers()))
+        self.services: dict[type[Service], Any] = {}
+        for kind in service_types():
+            self.services[kind] = kind(self)
+        self.pool, self.validators = self.service(Pool), self.service(Validators)
+
+    def service(self, kind: type[S]) -> S:
+        return self.services[kind]
 
     async def _on_record(self, record: ChainRecord) -> None:
         if self.speakers.follow(record.rooms):
@@ -223,11 +232,8 @@ class LocalNode:
     def closed(self) -> RemoteFault | None:
         return self.why_closed
 
-    def price_sources(self) -> list[SourceView]:
-        return []
-
     def status(self) -> Status:
-        return Status(
+        status = Status(
             name="solo",
             role="validator",
             version="0",
@@ -253,8 +259,8 @@ class LocalNode:
             rollup=0,
             mempool=self.mempool.statistics().waiting,
             stalled_s=self.stalled_s,
-            pool=self.pool.status(),
         )
+        return self.pool.extend_status(status)
 
     async def metrics(self) -> list[Metric]:
         parts = ("exchange", "mempool", "ledger", "intake", "chat", "feed", "index")
@@ -262,7 +268,7 @@ class LocalNode:
             metric
             for name in parts
             for metric in from_statistics(f"outcry_{name}", getattr(self, name).statistics())
-        ]
+        ] + [*self.validators.metrics()]
 
 
 class World:
@@ -332,6 +338,7 @@ class World:
         return self._keys[member.consensus]
 
     async def run(self) -> None:
+        await self.node.pool.prepare()
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self.node.pool.run)
             await self.node.ledger.run(self._received)

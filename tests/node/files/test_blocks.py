@@ -37,12 +37,12 @@ async def test_a_kubo_that_pins_the_newest_block_has_the_whole_chain(tmp_path: P
         with trio.fail_after(60):
             while (newest := node.index.newest()) is None or newest.height < HEIGHT:
                 await trio.sleep(0.05)
-        await kubo.connect(node._p2p.address)
+        await kubo.connect(node.p2p.address)
         await kubo.pin(to_text(newest.batch))
         chain = dict(walk(newest.batch, node.index.blocks.get))
         assert len(chain) > newest.height
         assert genesis.block() in chain.values()
-        assert node._p2p.statistics().blocks.served >= len(chain)
+        assert node.p2p.statistics().blocks.served >= len(chain)
         nursery.cancel_scope.cancel()
 
 

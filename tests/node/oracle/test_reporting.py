@@ -10,7 +10,8 @@ from outcry.exchange import BlockInput, Exchange
 from outcry.exchange.types.genesis import Market, MarketRules, Token
 from outcry.features.perpetuals.service.oracle.own_book import BEHIND_MS_MAX, OwnBook
 from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
-from outcry.node.telemetry.vitals import of_parts, of_perpetuals
+from outcry.features.perpetuals.service.service import ORACLE_SHOWN, market_metrics
+from outcry.node.telemetry.metrics import from_statistics
 from outcry.primitives.prices import Price, decode_prices
 from tests.exchange.world import World, buy, sell
 from tests.node.oracle.configured import DEVELOPMENT, GENESIS_MS, REAL, configured, genesis_on
@@ -89,7 +90,7 @@ async def test_exchanges_are_asked_once_there_are_markets_and_a_broken_one_is_le
     assert prices == [Price(BTC, 600_001, 0, 3), Price(ETH, 300_007, 0, 3)]
     found = {
         (metric.name, *metric.labels.values()): metric.value
-        for metric in of_parts({"oracle": reporter.statistics()})
+        for metric in from_statistics("outcry_oracle", reporter.statistics(), ORACLE_SHOWN)
     }
     assert found["outcry_oracle_sources", "BTC-PERP"] == 3
     assert [found["outcry_oracle_source_up", name] for name in ("kraken", "gemini")] == [1, 0]
@@ -100,7 +101,7 @@ def test_metrics_name_the_state_of_each_market(tmp_path):
     open_markets(exchange)
     found = [
         tuple(metric.labels.values())
-        for metric in of_perpetuals(exchange.perpetuals.markets())
+        for metric in market_metrics(exchange.perpetuals.markets())
         if metric.value
     ]
     assert found == [(f"{asset}-PERP", "halted") for asset in ("BTC", "ETH", "XOM")]

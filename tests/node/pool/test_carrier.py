@@ -116,7 +116,7 @@ async def test_nothing_is_sent_that_a_block_would_refuse_or_that_pays_too_little
     world.notes._day = replace(world.notes._day, staying=[HIDDEN // 2, 0, 0])
     assert kinds(await world.carry(*refused.values())) == [*refused]
     assert world.node.waiting == []
-    assert world.node.ledger.proofs.statistics().checked == 0
+    assert world.node.pool.proofs.statistics().checked == 0
     counted = world.node.pool.carrier.statistics().refused
     assert counted == {fault.code: 1 for fault in refused}
 
@@ -181,9 +181,9 @@ async def test_a_restarted_node_uses_no_nonce_of_what_is_still_under_way(world):
     await world.carry(world.spend())
     await world.block()
     await world.carry(world.spend())
-    node.pool = Pool(node, world.keys[0], node.ledger.proofs, node.ledger.groups)
+    node.pool = Pool(node)
     async with trio.open_nursery() as nursery:
-        await nursery.start(node.pool.run)
+        nursery.start_soon(node.pool.run)
         await world.carry(world.spend())
         await world.block()
         nursery.cancel_scope.cancel()
@@ -212,11 +212,11 @@ async def test_a_node_carries_as_soon_as_its_account_has_a_bond(tmp_path):
     async with open_pool_world(tmp_path, bonds=0) as world:
         pool = world.node.pool
         assert pool.view().carrier is None
-        assert world.carrier.address.hex() in pool.status().not_carrying
+        assert world.carrier.address.hex() in world.node.status().pool.not_carrying
         assert kinds(await world.carry(world.spend())) == [faults.NotCarrying]
         world.deposit(world.carrier, USD, BOND)
         await world.block()
-        assert pool.status().not_carrying == ""
+        assert world.node.status().pool.not_carrying == ""
         assert kinds(await world.carry(world.spend())) == [CarriedView]
 
 
@@ -228,7 +228,8 @@ async def test_a_node_does_not_carry_if_it_is_told_so(tmp_path):
 
 async def test_a_node_does_not_carry_without_its_evm_key(world):
     node = world.node
-    pool = Pool(node, with_keys(world.keys[0], evm=b""), node.ledger.proofs, node.ledger.groups)
+    node.keys = with_keys(node.keys, evm=b"")
+    pool = Pool(node)
     with pytest.raises(faults.NotCarrying, match="signer"):
         await pool.carry(world.spend())
 
@@ -237,4 +238,4 @@ async def test_a_node_that_catches_up_offers_and_carries_nothing(world):
     world.node.why_closed = NotReady("it catches up; wait")
     assert world.node.pool.view().carrier is None
     assert kinds(await world.carry(world.spend())) == [NotReady]
-    assert world.node.pool.parts()["pool"] is None
+    assert not any(metric.name.startswith("outcry_pool") for metric in world.node.pool.metrics())

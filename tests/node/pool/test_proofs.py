@@ -66,7 +66,7 @@ async def test_workers_start_with_the_first_proof_and_no_accident_changes_a_verd
 ):
     monkeypatch.setattr(worker_pool, "RESTART_PAUSE_S", 0)
     async with open_pool_world(tmp_path, workers=1) as world:
-        numbers = world.node.ledger.proofs.statistics
+        numbers = world.node.pool.proofs.statistics
         assert workers() == []
         await bring_right_and_wrong(world)
         for accident in (psutil.Process.kill, psutil.Process.suspend):

@@ -17,7 +17,6 @@ from outcry.features.notes.types.responses import CarriedView, PoolPage, PoolVie
 from outcry.node.api import allowance
 from outcry.node.api.application import DOCUMENT
 from outcry.node.api.server import serve_api
-from outcry.node.telemetry.vitals import of_parts
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import EMPTY_LOG, continued
 from tests.exchange.pool_world import KEYS, WRONG
@@ -126,7 +125,7 @@ async def test_a_client_has_only_so_many_proofs_checked_and_entries_sent(world, 
     async with serving(world) as http:
         assert [refusal(await post(http, wrong))[1] for _ in range(2)] == ["E165", "E429"]
         assert [(await http.get("/v1/pool/entries")).status_code for _ in range(2)] == [200, 429]
-    assert world.node.ledger.proofs.statistics().checked == 1
+    assert world.node.pool.proofs.statistics().checked == 1
 
 
 async def test_a_node_hands_out_the_proving_keys_while_it_has_them(tmp_path):
@@ -155,13 +154,13 @@ async def test_a_network_without_a_pool_says_so_on_every_route(world, tmp_path):
         assert refusal(await http.get("/v1/pool/entries")) == (409, "E120")
         assert refusal(await http.get("/v1/pool/keys")) == (409, "E120")
         assert refusal(await post(http, world.spend())) == (409, "E120")
-        assert (plain.node.pool.status(), plain.node.pool.parts()) == (None, {})
+        assert (plain.node.status().pool, [*plain.node.pool.metrics()]) == (None, [])
 
 
 async def test_the_metrics_have_what_the_alerts_look_at(world):
     await world.do(world.alice, replace(world.spend(), proof=WRONG))
-    parts = {name: part.statistics() for name, part in world.node.pool.parts().items()}
-    shown = {(metric.name, *metric.labels.items()): metric.value for metric in of_parts(parts)}
+    metrics = world.node.pool.metrics()
+    shown = {(metric.name, *metric.labels.items()): metric.value for metric in metrics}
     assert shown["outcry_pool_hidden_units", ("token", "USD")] == HIDDEN
     assert shown["outcry_pool_wrong_proofs",] == shown["outcry_proofs_checked_total",] == 1
     assert shown["outcry_carrier_ready",] == 1

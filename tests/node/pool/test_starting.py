@@ -4,9 +4,9 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.features.notes.cli.doctor import check_pool
-from outcry.features.notes.service.service import Pool, carrier_fees, check_kernel
+from outcry.features.notes.service.service import Pool, carrier_fees
 from outcry.features.notes.service.settings import PoolSection
-from outcry.node.config import Config, EvmSection, NodeSection
+from outcry.node.config import Config, EvmSection, NodeSection, config_type
 from outcry.node.faults import ConfigInvalid
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys
@@ -45,7 +45,7 @@ async def test_a_node_whose_network_may_have_notes_needs_the_kernel_before_it_wr
 
 @pytest.mark.usefixtures("no_compiler")
 def test_a_node_of_a_network_with_the_first_vault_needs_no_kernel():
-    check_kernel(make_genesis(KEYS, staked=False).exchange)
+    Pool.check_machine(make_genesis(KEYS, staked=False).exchange)
 
 
 def test_fees_are_whole_tokens_by_symbol_in_any_case():
@@ -65,12 +65,12 @@ async def test_a_key_file_that_is_missing_or_of_another_network_is_refused(tmp_p
         for name, said in (("missing", "cannot read"), ("other", "does not hold")):
             node.config = replace(node.config, pool=PoolSection(keys=str(tmp_path / name)))
             with pytest.raises(ConfigInvalid, match=said):
-                await Pool(node, world.keys[0], node.ledger.proofs, node.ledger.groups).run()
+                await Pool(node).prepare()
 
 
 def states_by_doctor(directory, genesis, **pool):
     node, evm = NodeSection("solo"), EvmSection(["http://127.0.0.1:1"])
-    config = Config(node, evm, pool=PoolSection(**pool), directory=str(directory))
+    config = config_type()(node, evm, pool=PoolSection(**pool), directory=str(directory))
     return [finding.state for finding in check_pool(config, genesis)]
 
 

@@ -11,11 +11,19 @@ from outcry.consensus import ReplicaStatistics
 from outcry.consensus.participation import SCORE_ONE
 from outcry.consensus.replica.meter import RoundStatistics
 from outcry.features.leases.service.keeping import KeepingStatistics
-from outcry.features.loans.service.service import WatchStatistics
+from outcry.features.leases.service.service import KEEPING_SHOWN
+from outcry.features.loans.service.service import WATCH_SHOWN, WatchStatistics
 from outcry.features.notes.service.proofs import ProofStatistics
 from outcry.features.notes.service.relayer import RelayerStatistics
-from outcry.features.notes.service.service import PoolStatistics
+from outcry.features.notes.service.service import (
+    POOL_SHOWN,
+    PROOFS_SHOWN,
+    RELAYER_SHOWN,
+    PoolStatistics,
+)
 from outcry.features.perpetuals.service.oracle.reporting import PriceStatistics
+from outcry.features.perpetuals.service.service import ORACLE_SHOWN
+from outcry.features.staking.service.service import StakingService
 from outcry.node.agreement.driver import DriverStatistics
 from outcry.node.chat.service import TalkStatistics
 from outcry.node.execution.feed import FeedStatistics
@@ -25,6 +33,7 @@ from outcry.node.files.downloads import DownloadsStatistics
 from outcry.node.files.mirror import MirrorStatistics
 from outcry.node.files.pruning import PruningStatistics
 from outcry.node.files.uploads import FilesStatistics
+from outcry.node.keys import create_keys
 from outcry.node.orders.intake import IntakeStatistics
 from outcry.node.orders.mempool import MempoolStatistics
 from outcry.node.orders.unsealing import UnsealingStatistics
@@ -34,6 +43,7 @@ from outcry.node.settlement.observer import ObserverStatistics
 from outcry.node.settlement.rollups import RollupsStatistics
 from outcry.node.signing.remote import RemoteStatistics
 from outcry.node.sync.requests import SyncStatistics
+from outcry.node.telemetry import vitals
 from outcry.node.telemetry.metrics import (
     LABEL_VALUES_MAX,
     Metric,
@@ -41,7 +51,7 @@ from outcry.node.telemetry.metrics import (
     exposition,
     from_statistics,
 )
-from outcry.node.telemetry.vitals import SHOWN, of_agreement, of_disk, of_node, of_peers
+from outcry.node.telemetry.vitals import of_agreement, of_disk, of_peers
 from outcry.p2p import NetworkStatistics, PeerStatus
 from outcry.p2p.statistics import BlockStatistics, GossipStatistics, RequestStatistics
 from outcry.storage import (
@@ -53,6 +63,15 @@ from outcry.storage import (
 )
 from outcry.storage.faults import QueriesBusy
 
+SHOWN = {
+    **vitals.SHOWN,
+    "oracle": ORACLE_SHOWN,
+    "pool": POOL_SHOWN,
+    "proofs": PROOFS_SHOWN,
+    "carrier": RELAYER_SHOWN,
+    "watch": WATCH_SHOWN,
+    "keeping": KEEPING_SHOWN,
+}
 PARTS = {
     "consensus": (ReplicaStatistics, RoundStatistics),
     "ledger": (LedgerStatistics,),
@@ -249,12 +268,10 @@ def test_a_node_shows_how_its_validator_stands_once_it_has_caught_up():
     fault = NotReady("this node is catching up; wait, or try another one")
 
     def shown(closed):
-        members = SimpleNamespace(names=["ann"], is_member=False)
         jailed = OwnView("jailed", jailed_until=9, stake=5, score=SCORE_ONE // 4)
-        node = SimpleNamespace(name="ann", role="validator", members=members)
-        node.exchange = SimpleNamespace(perpetuals=None)
-        node.closed, node.own = lambda: closed, lambda: jailed
-        return {name: item.value for name, item in by_name(of_node(node, {}, [])).items()}
+        node = SimpleNamespace(role="validator", keys=create_keys(), closed=lambda: closed)
+        node.service = lambda _kind: SimpleNamespace(own=lambda _evm: jailed)
+        return {metric.name: metric.value for metric in StakingService(node).metrics()}
 
     assert [name for name in shown(fault) if name.startswith("outcry_own")] == []
     found = shown(None)

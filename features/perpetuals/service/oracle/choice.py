@@ -15,7 +15,13 @@ from outcry.features.perpetuals.rules.oracle import SOURCES_MIN
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
 from outcry.features.perpetuals.service.oracle.replay import read_replay
-from outcry.features.perpetuals.service.oracle.settings import AUTO, OWN_BOOK, REPLAY, WALK
+from outcry.features.perpetuals.service.oracle.settings import (
+    AUTO,
+    OWN_BOOK,
+    REPLAY,
+    WALK,
+    OracleSection,
+)
 from outcry.features.perpetuals.service.oracle.simulated import Series, Simulated
 from outcry.features.perpetuals.service.oracle.source import Source
 from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, SteeringFile
@@ -64,7 +70,7 @@ def choose(config: Config, genesis: NetworkGenesis, now_ms: Callable[[], int]) -
 
 
 def _written(config: Config, genesis: NetworkGenesis) -> list[str]:
-    source = config.oracle.source
+    source = config.section(OracleSection).source
     if source == AUTO:
         return [WALK] if is_development(genesis) else [*EXCHANGES, OWN_BOOK]
     return [text.strip() for text in ([source] if isinstance(source, str) else source)]
@@ -106,7 +112,8 @@ def _simulated(kind: str, rest: str, config: Config, genesis: NetworkGenesis) ->
         series, name = read_replay(path, terms_of(genesis.exchange)), f"{REPLAY}:{path.name}"
     else:
         raise ConfigInvalid(f'{_WHERE} has {REPLAY} without a file; write "{REPLAY}:prices.csv"')
-    settings, usual = config.oracle, config.path(config.node.genesis).with_name(FILE_NAME)
+    settings = config.section(OracleSection)
+    usual = config.path(config.node.genesis).with_name(FILE_NAME)
     steering = SteeringFile(config.path(settings.steering) if settings.steering else usual)
     return Simulated(name, series, genesis.time_ms, config.node.name, settings, steering)
 

@@ -34,3 +34,6 @@ class OracleSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     seed: Annotated[int, msgspec.Meta(ge=0, le=2**_SEED_MAX_BITS - 1)] = 0
     fault: SourceFault = ""
     steering: str = ""
+
+
+SETTINGS = [("oracle", OracleSection)]
