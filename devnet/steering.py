@@ -47,6 +47,11 @@ def steer(layout: Layout, prices: Mapping[str, str | Fraction | None]) -> None:
     steer_file(_file_of(layout), prices)
 
 
+def hold_first_prices(layout: Layout) -> None:
+    """Keep every asset at the price with which it begins. Errors: those of `steer`."""
+    steer(layout, {asset: str(price) for asset, price in FIRST_PRICES.items()})
+
+
 def steer_file(path: Path, prices: Mapping[str, str | Fraction | None]) -> None:
     """`steer` for the sources that obey this file. Errors: `SteeringRefused`."""
     wanted = {

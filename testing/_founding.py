@@ -10,9 +10,8 @@ from outcry.devnet import creation
 from outcry.devnet.layout import Layout
 from outcry.devnet.markets import read_markets
 from outcry.devnet.plan import DAY_S, Plan
-from outcry.devnet.steering import steer
+from outcry.devnet.steering import hold_first_prices
 from outcry.exchange.protocol import NEWEST
-from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.testing._node import LocalNode, LocalNodeMisused
 
@@ -55,7 +54,7 @@ def local_node(
         # The clock reaches the machine's with the opening: chat goes by that one.
         state = creation.create(layout, plan, evm, age_ms=OPENING_S * 1_000)
         layout.save(state)
-        steer(layout, {asset: str(price) for asset, price in FIRST_PRICES.items()})
+        hold_first_prices(layout)
         config = layout.node(state.nodes[0].name) / "config.toml"
         node = LocalNode(config, layout.passphrase.read_text(), vault=vault, realtime=realtime)
         with node:

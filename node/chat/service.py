@@ -107,7 +107,6 @@ class Talk:
         members: Members,
     ) -> None:
         self._network_id = genesis.network_id()
-        self._exchange = exchange
         self._network = network
         self._feed = feed
         self._members = members
@@ -123,8 +122,8 @@ class Talk:
         self._checked_until_s = 0.0
         self._connected = trio.Event()
         markets = [market.symbol for market in genesis.exchange.markets]
-        self._speakers = Speakers(index, exchange, markets)
-        self.service = chat.ChatService(index, self._network_id, self._speakers)
+        self.speakers = Speakers(index, exchange, markets)
+        self.service = chat.ChatService(index, self._network_id, self.speakers)
 
     async def say(self, wires: Sequence[bytes]) -> list[bytes | RemoteFault]:
         """Take messages from a client and pass them on; the CID or the fault of each, in order."""
@@ -142,9 +141,9 @@ class Talk:
     async def follow(self, record: ChainRecord) -> None:
         """A block was executed: keys may have lost the scope to chat, rooms opened or closed."""
         since_ms = record.block.time_ms
-        if self._speakers.follow(record.rooms):
-            await read(self.service.set_rooms, self._speakers.rooms)
-        for room in {row.room for row in record.rooms}.intersection(self._speakers.rooms):
+        if self.speakers.follow(record.rooms):
+            await read(self.service.set_rooms, self.speakers.rooms)
+        for room in {row.room for row in record.rooms}.intersection(self.speakers.rooms):
             await read(self.service.recheck_room, room, since_ms)
         for account, key in {(row.account, row.key) for row in record.keys}:
             await read(self.service.recheck, account, key, since_ms)
@@ -154,8 +153,8 @@ class Talk:
 
         The exchange has to be where the node goes on.
         """
-        self._speakers.install(self._exchange.rooms())
-        await trio.to_thread.run_sync(self.service.set_rooms, self._speakers.rooms)
+        self.speakers.follow(())  # the rooms of markets that were opened since the genesis
+        await trio.to_thread.run_sync(self.service.set_rooms, self.speakers.rooms)
         self._network.serve(
             PROTOCOL_CHAT,
             self._serve,

@@ -5,10 +5,9 @@ from collections.abc import Iterable, Sequence
 from typing import Final
 
 from outcry.chat import LANES, RoomRules
-from outcry.exchange import Exchange, RoomView
+from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.genesis import Market
-from outcry.features.rooms.rules import chat_name
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import Index, KeyRow, RoomRow
 
@@ -44,12 +43,6 @@ class Speakers:
     def rooms(self) -> tuple[str, ...]:
         """All rooms that there are: those of markets first, then the lanes of private ones."""
         return tuple(self._rules)
-
-    def install(self, rooms: Iterable[RoomView]) -> None:
-        """The community rooms that there are when a node begins; those of markets are found."""
-        self.follow(())
-        for room in rooms:
-            self._rules[chat_name(room.name)] = _rules(room)
 
     def follow(self, changes: Iterable[RoomRow]) -> bool:
         """What a block did to community rooms, and to markets; whether there are others now."""
@@ -102,5 +95,5 @@ class Speakers:
         return found.owner.address, POSTS_PER_MINUTE_KNOWN if known else POSTS_PER_MINUTE
 
 
-def _rules(room: RoomView | RoomRow) -> RoomRules:
+def _rules(room: RoomRow) -> RoomRules:
     return RoomRules(room.since_ms, room.slow_ms, room.keep_hours * _HOUR_MS)

@@ -1,8 +1,7 @@
 """Builds the rows of the order history.
 
 Orders in the books have one, and so have those outside: which wait for a price or an entry, which
-others trade for, private offers and backstop offers. Each row says for which of these an order was
-placed.
+others trade for, and private offers. Each row says for which of these an order was placed.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -34,8 +33,6 @@ from outcry.exchange.types.events import (
     Triggered,
     Unplaced,
 )
-from outcry.features.perpetuals.types.actions import Backstop
-from outcry.features.perpetuals.types.events import BackstopPlaced
 from outcry.storage import OrderClosed, OrderFilled, OrderRow
 
 KINDS: Final[Mapping[type, OrderKind]] = {
@@ -44,11 +41,10 @@ KINDS: Final[Mapping[type, OrderKind]] = {
     AllOrNone: "all-or-none",
     AtMarket: "at-market",
     Conditional: "conditional",
-    Backstop: "backstop",
 }
 """The kind of an order that waits outside the book, by the action that asked for it."""
 
-_OUTSIDE: Final = (Armed, ParentStarted, Offered, BackstopPlaced, Unplaced)
+_OUTSIDE: Final = (Armed, ParentStarted, Offered, Unplaced)
 
 Events = Mapping[type, Sequence[Any]]
 """Those of a block by their type."""
@@ -86,7 +82,7 @@ def order_rows(happened: Sequence[Event], by_type: Events, height: int) -> list[
     return sorted([*rows, *outside.values()], key=lambda row: row.order) if outside else rows
 
 
-def _kind(event: Armed | ParentStarted | Offered | BackstopPlaced | Unplaced) -> OrderKind:
+def _kind(event: Armed | ParentStarted | Offered | Unplaced) -> OrderKind:
     """What an order outside the book is; of one that was refused its first event has said it."""
     if isinstance(event, Unplaced):
         return ""

@@ -20,18 +20,10 @@ from outcry.exchange.types.events import (
 )
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.features.perpetuals.rules.terms import insurance_address
-from outcry.features.perpetuals.service.margin_history import (
-    ENTERED,
-    entry_rows,
-    instalment_rows,
-    liquidation_rows,
-)
-from outcry.features.perpetuals.types.events import Funded, PositionChanged
-from outcry.features.rooms.rules import chat_name
-from outcry.features.rooms.types import RoomClosed, RoomSet
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.flows import flow_rows, has_postings
 from outcry.node.execution.history import offer_fills, order_ends, order_rows
+from outcry.node.execution.recorder import recorders
 from outcry.node.settlement.signers import encode_signers, signers_in
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
@@ -92,8 +84,7 @@ def chain_record(
     events: defaultdict[type, list[Any]] = defaultdict(list)
     for event in result.events:
         events[type(event)].append(event)
-    has_entries = not ENTERED.isdisjoint(events)
-    return storage.ChainRecord(
+    record = storage.ChainRecord(
         block=storage.BlockRow(height, block.cid, batch_cid, time_ms, result.root),
         blocks=[(block.cid, block.wire), (batch_cid, data)],
         orders=order_rows(result.events, events, height),
@@ -120,7 +111,6 @@ def chain_record(
             for event in events[ActionRejected]
         ],
         keys=[_key(event, network, time_ms, height) for event in events[Authorized]],
-        rooms=_rooms(result, time_ms) if events[RoomSet] or events[RoomClosed] else [],
         rollups=_rollups(result, in_force),
         unsettled=[] if result.rollup is None else [(result.rollup.number, result.rollup.changes)],
         withdrawals=_withdrawals(result),
@@ -132,10 +122,10 @@ def chain_record(
         flows=[]
         if not any(map(has_postings, events))
         else flow_rows(result.events, stake_token, insurance_address(network), day_ms, height),
-        margin_entries=entry_rows(result.events, height, time_ms) if has_entries else [],
-        instalments=instalment_rows(events[Funded], height, time_ms),
-        liquidations=liquidation_rows(events[PositionChanged], height, time_ms),
     )
+    for recorder in recorders():
+        record = recorder.add_block(record, result.events, events)
+    return record
 
 
 def _marks(block: Block) -> list[tuple[str, bytes]]:
@@ -205,19 +195,6 @@ def _private_trade(event: OfferTaken, height: int, time_ms: int) -> storage.Priv
 def _key(event: Authorized, network: bytes, time_ms: int, height: int) -> storage.KeyRow:
     address = subaccount_address(network, event.account, event.subaccount)
     return storage.KeyRow(address, event.key, time_ms, event.scope, event.expires_ms, height)
-
-
-def _rooms(result: BlockResult, time_ms: int) -> list[storage.RoomRow]:
-    """What became of community rooms, in order: one may be closed, and opened by somebody else."""
-    found, height = [], result.height
-    for event in result.events:
-        if isinstance(event, RoomSet):
-            said = event.since_ms, event.account, event.slow_ms, event.keep_hours
-            looking = b"".join(event.moderators)
-            found.append(storage.RoomRow(chat_name(event.room), height, time_ms, *said, looking))
-        elif isinstance(event, RoomClosed):
-            found.append(storage.RoomRow(chat_name(event.room), height, time_ms, 0, b"", 0, 0, b""))
-    return found
 
 
 def _rollups(result: BlockResult, in_force: ValidatorSet | None) -> list[storage.RollupRow]:

@@ -4,12 +4,15 @@ The entries of an account in the margin's token, less their fees, add up to its 
 funding that no event has settled yet.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from typing import Final
 
-from outcry.exchange import Event
+from outcry.exchange import Event, Exchange
 from outcry.exchange.types.actions import Side
+from outcry.features.perpetuals.rules.backstops import BackstopOffer
 from outcry.features.perpetuals.types.events import (
+    BackstopPlaced,
     CollateralSold,
     DebtCancelled,
     Funded,
@@ -18,7 +21,9 @@ from outcry.features.perpetuals.types.events import (
     MarginMoved,
     PositionChanged,
 )
-from outcry.storage import MARGIN_TOKEN, InstalmentRow, LiquidationRow, MarginEntryRow
+from outcry.node.execution.history import Events, waiting_row
+from outcry.node.execution.recorder import Recorder
+from outcry.storage import MARGIN_TOKEN, ChainRecord, InstalmentRow, LiquidationRow, MarginEntryRow
 
 ENTERED: Final = frozenset(
     {MarginMoved, PositionChanged, FundingSettled, CollateralSold, DebtCancelled, LossShared}
@@ -85,3 +90,48 @@ def liquidation_rows(events: Iterable[Event], height: int, time_ms: int) -> list
         for event in events
         if isinstance(event, PositionChanged) and event.cause in _DELEVERAGED
     ]
+
+
+class MarginRecorder(Recorder):
+    """Records margin entries, funding and liquidations."""
+
+    def add_block(
+        self, record: ChainRecord, events: Sequence[Event], by_type: Events
+    ) -> ChainRecord:
+        if not by_type[Funded] and not any(by_type[kind] for kind in ENTERED):
+            return record
+        height, time_ms = record.block.height, record.block.time_ms
+        return replace(
+            record,
+            margin_entries=entry_rows(events, height, time_ms),
+            instalments=instalment_rows(by_type[Funded], height, time_ms),
+            liquidations=liquidation_rows(by_type[PositionChanged], height, time_ms),
+        )
+
+
+class BackstopRecorder(Recorder):
+    """Records backstop offers in the order history."""
+
+    def add_block(
+        self, record: ChainRecord, _events: Sequence[Event], by_type: Events
+    ) -> ChainRecord:
+        if not by_type[BackstopPlaced]:
+            return record
+        height = record.block.height
+        offers = [
+            waiting_row(event.order, event.account, event.action, "backstop", event.source, height)
+            for event in by_type[BackstopPlaced]
+        ]
+        return replace(record, orders=sorted([*record.orders, *offers], key=lambda row: row.order))
+
+    def add_snapshot(self, record: ChainRecord, exchange: Exchange) -> ChainRecord:
+        """The core has a row for every waiting order, but lacks the kind and fills of these."""
+        orders = list(record.orders)
+        for place, row in enumerate(orders):
+            offer = exchange.accounts.known(row.account).waiting.get(row.order)
+            if isinstance(offer, BackstopOffer):
+                orders[place] = row._replace(kind="backstop", filled=row.size - offer.left)
+        return replace(record, orders=orders)
+
+
+RECORDERS = [MarginRecorder(), BackstopRecorder()]

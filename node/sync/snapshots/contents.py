@@ -25,9 +25,8 @@ from outcry.exchange.orders.offers import PrivateOffer
 from outcry.exchange.orders.parents import Parent
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.features.perpetuals.rules.backstops import BackstopOffer
-from outcry.features.rooms.rules import chat_name
 from outcry.node.execution.history import KINDS, waiting_row
+from outcry.node.execution.recorder import recorders
 from outcry.node.execution.state import State, read_state
 from outcry.node.faults import SnapshotInvalid, StorageMismatch
 from outcry.node.sync.snapshots.history import History
@@ -112,12 +111,14 @@ def install(
                 *_keys(exchange, {(row.account, row.key) for row in history.keys}),
                 *history.keys,
             ],
-            rooms=[*_rooms(exchange), *history.rooms],
+            rooms=history.rooms,
             transactions=history.transactions(),
             rollups=history.rollup_rows(),
             withdrawals=history.withdrawal_rows(),
             marks=sets,
         )
+        for recorder in recorders():
+            record = recorder.add_snapshot(record, exchange)
         index.record_block(record)
     return replace(state, batch=batch)
 
@@ -149,7 +150,7 @@ def _waiting_orders(exchange: Exchange) -> Iterator[storage.OrderRow]:
             kind = "exit" if isinstance(item, Exit) else KINDS.get(type(item.action), "offer")
             whose = item.number, account.address
             row = waiting_row(*whose, item.action, kind, b"", exchange.height)
-            if isinstance(item, Parent | PrivateOffer | BackstopOffer):
+            if isinstance(item, Parent | PrivateOffer):
                 row = row._replace(filled=row.size - item.left)
             yield row
 
@@ -163,13 +164,6 @@ def _keys(exchange: Exchange, known: Container[tuple[bytes, bytes]]) -> Iterator
             address = subaccount_address(exchange.network, account.address, key.subaccount)
             if (address, public) not in known:
                 yield storage.KeyRow(address, public, 0, key.scope, key.expires_ms)
-
-
-def _rooms(exchange: Exchange) -> Iterator[storage.RoomRow]:
-    """Those that are open, as if they had always been as they are; what is known better follows."""
-    for room in exchange.rooms():
-        said = room.since_ms, room.owner, room.slow_ms, room.keep_hours, b"".join(room.moderators)
-        yield storage.RoomRow(chat_name(room.name), 0, room.since_ms, *said)
 
 
 def newest_state(

@@ -1,0 +1,29 @@
+"""The base class by which a feature adds its own rows to the index."""
+
+from collections.abc import Sequence
+from functools import cache
+
+from outcry import features
+from outcry.exchange import Event, Exchange
+from outcry.node.execution.history import Events
+from outcry.storage import ChainRecord
+
+
+class Recorder:
+    """Extends the records that the core has built. It has no state, and does no I/O."""
+
+    def add_block(
+        self, record: ChainRecord, _events: Sequence[Event], _by_type: Events, /
+    ) -> ChainRecord:
+        """The record of an executed block, with the rows for the feature's events."""
+        return record
+
+    def add_snapshot(self, record: ChainRecord, _exchange: Exchange, /) -> ChainRecord:
+        """The first record of a node that joins from a snapshot, with the feature's open items."""
+        return record
+
+
+@cache
+def recorders() -> Sequence[Recorder]:
+    """The `RECORDERS` of all features."""
+    return features.declared("service", "RECORDERS")
