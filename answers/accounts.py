@@ -230,3 +230,12 @@ class ValueHistory(msgspec.Struct, frozen=True):
     height: Number
     reference: str
     points: list[ValuePointView]
+
+
+class CollectedFeesView(msgspec.Struct, frozen=True, tag_field="type", tag="fees_collected"):
+    """The account is one of those to which the genesis gives a part of all fees, and got that part
+    of this block's. `source`: fees, bond (one that another account lost)."""
+
+    token: Number
+    units: Number
+    source: str

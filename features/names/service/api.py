@@ -7,10 +7,7 @@ from outcry.answers.accounts import Names, NameView
 from outcry.answers.queries import Nothing
 from outcry.features.names import types
 from outcry.features.names.types import AccountsQuery, Named, NameQuery
-from outcry.node.api.channels.event_table import (
-    Entry,
-    to_account,
-)
+from outcry.node.api.channels.event_table import derived
 from outcry.node.api.faults import UnknownName
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed, unhexed
@@ -36,12 +33,4 @@ async def list_names(call: Call[AccountsQuery, Nothing]) -> Names:
 
 
 ROUTES = [Route.of(types.NAMES, list_names), Route.of(types.NAME, read_name)]
-
-
-def _named(event: Named, _: object) -> NamedView:
-    return NamedView(hexed(event.source), event.name, event.left, event.until_ms)
-
-
-ACCOUNT_EVENTS: list[Entry] = [
-    to_account(Named, _named),
-]
+ACCOUNT_EVENTS = [derived(Named, NamedView)]

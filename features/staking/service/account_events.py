@@ -1,32 +1,17 @@
 """What an account's stream says of its validator."""
 
 from outcry.features.staking.types import event_views, events
-from outcry.node.api.channels.event_table import Entry, to_nobody, to_operator
-from outcry.node.api.texts import hexed
+from outcry.node.api.channels.event_table import Entry, derived, to_nobody
 
 ACCOUNT_EVENTS: list[Entry] = [
-    to_operator(
-        events.Joined,
-        lambda event: event_views.JoinedView(hexed(event.source), event.node.name, event.stake),
-    ),
-    to_operator(
-        events.StakeChanged,
-        lambda event: event_views.StakeChangedView(event.units, event.change, event.reason),
-    ),
-    to_operator(
-        events.Slashed, lambda event: event_views.SlashedView(event.units, event.slash_ppm)
-    ),
-    to_operator(
-        events.Rewarded,
-        lambda event: event_views.RewardedView(event.token, event.units, event.source),
-    ),
-    to_operator(events.Jailed, lambda event: event_views.JailedView(event.epoch)),
-    to_operator(events.Unjailed, lambda event: event_views.ReleaseAskedView(hexed(event.source))),
-    to_operator(events.Released, lambda event: event_views.ReleasedView(event.epoch)),
-    to_operator(events.LeaveAnnounced, lambda event: event_views.LeavingView(event.reason)),
-    to_operator(
-        events.KeysRotated,
-        lambda event: event_views.KeysRotatedView(hexed(event.source), hexed(event.consensus)),
-    ),
+    derived(events.Joined, event_views.JoinedView, to="operator", name="node.name"),
+    derived(events.StakeChanged, event_views.StakeChangedView, to="operator"),
+    derived(events.Slashed, event_views.SlashedView, to="operator"),
+    derived(events.Rewarded, event_views.RewardedView, to="operator"),
+    derived(events.Jailed, event_views.JailedView, to="operator"),
+    derived(events.Unjailed, event_views.ReleaseAskedView, to="operator"),
+    derived(events.Released, event_views.ReleasedView, to="operator"),
+    derived(events.LeaveAnnounced, event_views.LeavingView, to="operator"),
+    derived(events.KeysRotated, event_views.KeysRotatedView, to="operator", key="consensus"),
     to_nobody(events.EpochClosed, "`rewarded` has told each operator its part"),
 ]

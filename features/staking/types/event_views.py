@@ -5,6 +5,7 @@ Stakes are in units of the stake token; `GET /v1/validators` names it.
 
 import msgspec
 
+from outcry.answers.accounts import CollectedFeesView
 from outcry.answers.texts import Hex32, Number
 
 
@@ -76,15 +77,6 @@ class KeysRotatedView(msgspec.Struct, frozen=True, tag_field="type", tag="keys_r
 
     envelope: Hex32
     key: Hex32
-
-
-class CollectedFeesView(msgspec.Struct, frozen=True, tag_field="type", tag="fees_collected"):
-    """The account is one of those to which the genesis gives a part of all fees, and got that part
-    of this block's. `source`: fees, bond (one that another account lost)."""
-
-    token: Number
-    units: Number
-    source: str
 
 
 StakeEventView = (

@@ -13,53 +13,21 @@ from typing import Final
 from msgspec.structs import replace
 
 from outcry import features
-from outcry.answers.account_events import (
-    AccountClosedView,
-    ArmedView,
-    AuthorizedView,
-    ChildPlacedView,
-    ClosedView,
-    CommittedView,
-    DepositedView,
-    DisarmedView,
-    DisplayedView,
-    EventView,
-    FeeSharedView,
-    FencedView,
-    FilledView,
-    ForfeitedView,
-    OtherView,
-    ParentEndedView,
-    ParentStartedView,
-    PlacedView,
-    ReferredView,
-    RejectedView,
-    ReplacedView,
-    ResizedView,
-    RevealedView,
-    SwitchSetView,
-    SwitchWorkedView,
-    TierChangedView,
-    TimedView,
-    TransferredView,
-    TriggeredView,
-    WithdrawnView,
-)
+from outcry.answers import account_events as views
+from outcry.answers.accounts import CollectedFeesView
 from outcry.exchange import ParentView
 from outcry.exchange.orders.brackets import order_of
 from outcry.exchange.types import events as happened
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.events import Event
 from outcry.exchange.views import armed_view
-from outcry.features.staking.types.event_views import (
-    CollectedFeesView,
-)
 from outcry.node.api.channels.event_table import (
     Entry,
     Names,
     Notifications,
     Notifier,
     complete,
+    derived,
     to_account,
     to_nobody,
     to_several,
@@ -94,7 +62,7 @@ def notify_block(
             yield from notify(event, names)
 
 
-def notify_fees(share: FeeShare) -> tuple[bytes, EventView]:
+def notify_fees(share: FeeShare) -> tuple[bytes, views.EventView]:
     """The account that gets a part of a block's fees, and what it is told."""
     return share.account, CollectedFeesView(share.token, share.units, "fees")
 
@@ -102,8 +70,8 @@ def notify_fees(share: FeeShare) -> tuple[bytes, EventView]:
 # ---- views that take more than a line ---------------------------------------------------------
 
 
-def _placed(event: happened.Placed, names: Names) -> PlacedView:
-    return PlacedView(
+def _placed(event: happened.Placed, names: Names) -> views.PlacedView:
+    return views.PlacedView(
         envelope=hexed(event.source),
         order=event.order,
         market=names.markets[event.market],
@@ -115,7 +83,7 @@ def _placed(event: happened.Placed, names: Names) -> PlacedView:
     )
 
 
-def _fills(event: happened.Filled, names: Names) -> Iterator[tuple[bytes, FilledView]]:
+def _fills(event: happened.Filled, names: Names) -> Iterator[tuple[bytes, views.FilledView]]:
     market = names.markets[event.market]
     for role, account, order, side, fee in (
         ("maker", event.maker_account, event.maker, event.side.opposite, event.maker_fee),
@@ -123,7 +91,7 @@ def _fills(event: happened.Filled, names: Names) -> Iterator[tuple[bytes, Filled
     ):
         yield (
             account,
-            FilledView(
+            views.FilledView(
                 market=market,
                 trade=event.trade,
                 price=event.price,
@@ -136,64 +104,61 @@ def _fills(event: happened.Filled, names: Names) -> Iterator[tuple[bytes, Filled
         )
 
 
-def _armed(event: happened.Armed, names: Names) -> ArmedView:
+def _armed(event: happened.Armed, names: Names) -> views.ArmedView:
     waiting = armed_view(event.source, event.order, event.action, event.entry)
-    return ArmedView(waiting_order(waiting, names.markets[order_of(event.action).market]))
+    return views.ArmedView(waiting_order(waiting, names.markets[order_of(event.action).market]))
 
 
-def _parent_started(event: happened.ParentStarted, names: Names) -> ParentStartedView:
+def _parent_started(event: happened.ParentStarted, names: Names) -> views.ParentStartedView:
     parent = ParentView(event.source, event.order, 0, event.until_ms, event.action)
-    return ParentStartedView(parent_order(parent, names.markets[event.action.order.market]))
+    return views.ParentStartedView(parent_order(parent, names.markets[event.action.order.market]))
 
 
-def _committed(event: happened.Committed, names: Names) -> CommittedView:
+def _committed(event: happened.Committed, names: Names) -> views.CommittedView:
     market, name = names.markets[event.market], hexed(event.hash)
-    return CommittedView(hexed(event.source), event.position, market, name, event.bonds)
+    return views.CommittedView(hexed(event.source), event.position, market, name, event.bonds)
 
 
 def _forfeited(event: happened.Forfeited, names: Names) -> Notifications:
     place = hexed(event.source), event.position
-    yield event.account, ForfeitedView(*place, event.token, event.units, event.reason)
+    yield event.account, views.ForfeitedView(*place, event.token, event.units, event.reason)
     yield names.fee_account, CollectedFeesView(event.token, event.units, "bond")
 
 
 def _transferred(event: happened.Transferred, _: Names) -> Notifications:
     names = hexed(event.account), hexed(event.recipient)
-    view = TransferredView(hexed(event.source), *names, event.token, event.units)
+    view = views.TransferredView(hexed(event.source), *names, event.token, event.units)
     return [(event.account, view), (event.recipient, view)]
 
 
-def _authorized(event: happened.Authorized, _: Names) -> AuthorizedView:
+def _authorized(event: happened.Authorized, _: Names) -> views.AuthorizedView:
     may = hexed(event.key), event.scope, event.expires_ms
-    return AuthorizedView(hexed(event.source), *may, event.subaccount, broker_text(event.broker))
+    return views.AuthorizedView(
+        hexed(event.source), *may, event.subaccount, broker_text(event.broker)
+    )
 
 
 def _referred(event: happened.Referred, _: Names) -> Notifications:
-    view = ReferredView(hexed(event.source), hexed(event.account), hexed(event.referrer))
+    view = views.ReferredView(hexed(event.source), hexed(event.account), hexed(event.referrer))
     return [(event.account, view), (event.referrer, view)]
 
 
-def _withdrawn(event: happened.Withdrawn, _: Names) -> WithdrawnView:
-    recipient = hexed(event.recipient)
-    return WithdrawnView(hexed(event.source), event.token, event.units, recipient)
-
-
-def _rejected(event: happened.Rejected | happened.ActionRejected, _: Names) -> RejectedView:
+def _rejected(event: happened.Rejected | happened.ActionRejected, _: Names) -> views.RejectedView:
     told = meaning_of(event.code)
-    view = RejectedView(hexed(event.source), 0, event.code, "", told.message, told.next)
+    view = views.RejectedView(hexed(event.source), 0, event.code, "", told.message, told.next)
     if isinstance(event, happened.Rejected):
         return view
     return replace(view, position=event.position, client_id=event.client_id)
 
 
-def _as_it_is(event: happened.AccountEvent, names: Names) -> OtherView:
+def _as_it_is(event: happened.AccountEvent, names: Names) -> views.OtherView:
     """An event of a kind without a view: its name in small letters, and its fields."""
     told = {name: getattr(event, name) for name in event.__struct_fields__}
     source, _ = told.pop("source"), told.pop("account")
     if "market" in told:
         told["market"] = names.markets[told["market"]]
     fields = {name: hexed(item) if type(item) is bytes else item for name, item in told.items()}
-    return OtherView(hexed(source), event.stream_name(), fields, hexed(codec.encode(event)))
+    return views.OtherView(hexed(source), event.stream_name(), fields, hexed(codec.encode(event)))
 
 
 # ---- the table --------------------------------------------------------------------------------
@@ -202,94 +167,43 @@ _ENTRIES: Final[list[Entry]] = [
     # orders
     to_account(happened.Placed, _placed),
     to_several(happened.Filled, _fills),
-    to_account(
-        happened.Closed,
-        lambda event, names: ClosedView(
-            event.order, names.markets[event.market], event.remaining, event.reason
-        ),
-    ),
-    to_account(
-        happened.Resized,
-        lambda event, names: ResizedView(
-            hexed(event.source), event.order, names.markets[event.market], event.size
-        ),
-    ),
-    to_account(
-        happened.Replaced,
-        lambda event, names: ReplacedView(
-            hexed(event.source), event.order, event.by, names.markets[event.market], event.filled
-        ),
-    ),
-    to_account(
-        happened.Timed,
-        lambda event, names: TimedView(event.order, names.markets[event.market], event.until_ms),
-    ),
-    to_account(
-        happened.Displayed,
-        lambda event, names: DisplayedView(event.order, names.markets[event.market], event.visible),
-    ),
-    to_account(
-        happened.SwitchSet, lambda event, _: SwitchSetView(hexed(event.source), event.at_ms)
-    ),
-    to_account(happened.SwitchWorked, lambda *_: SwitchWorkedView()),
+    derived(happened.Closed, views.ClosedView),
+    derived(happened.Resized, views.ResizedView),
+    derived(happened.Replaced, views.ReplacedView),
+    derived(happened.Timed, views.TimedView),
+    derived(happened.Displayed, views.DisplayedView),
+    derived(happened.SwitchSet, views.SwitchSetView),
+    derived(happened.SwitchWorked, views.SwitchWorkedView),
     to_account(happened.ActionRejected, _rejected),
     to_nobody(happened.Rejected, "it names no account; `notify_block` knows whose envelope it was"),
     # orders that wait, and those that others trade for
     to_account(happened.Armed, _armed),
-    to_account(
-        happened.Triggered,
-        lambda event, names: TriggeredView(event.order, names.markets[event.market], event.trade),
-    ),
-    to_account(
-        happened.Disarmed,
-        lambda event, names: DisarmedView(event.order, names.markets[event.market], event.reason),
-    ),
+    derived(happened.Triggered, views.TriggeredView),
+    derived(happened.Disarmed, views.DisarmedView),
     to_nobody(happened.Unplaced, "the rejection before it has said so"),
     to_account(happened.ParentStarted, _parent_started),
-    to_account(
-        happened.ChildPlaced,
-        lambda event, names: ChildPlacedView(event.order, event.child, names.markets[event.market]),
-    ),
-    to_account(
-        happened.ParentEnded,
-        lambda event, names: ParentEndedView(
-            event.order, names.markets[event.market], event.reason
-        ),
-    ),
+    derived(happened.ChildPlaced, views.ChildPlacedView),
+    derived(happened.ParentEnded, views.ParentEndedView),
     # hidden orders
     to_account(happened.Committed, _committed),
-    to_account(
-        happened.Revealed,
-        lambda event, names: RevealedView(
-            hexed(event.source), event.position, names.markets[event.market]
-        ),
-    ),
+    derived(happened.Revealed, views.RevealedView),
     to_several(happened.Forfeited, _forfeited),
     # private offers
     to_several(happened.Offered, lambda event, names: offer_events(event, names.markets)),
     to_several(happened.OfferTaken, lambda event, names: offer_events(event, names.markets)),
     to_several(happened.OfferEnded, lambda event, names: offer_events(event, names.markets)),
     # money
-    to_account(
-        happened.Deposited,
-        lambda event, _: DepositedView(event.index, event.token, event.units),
-    ),
-    to_account(happened.Withdrawn, _withdrawn),
+    derived(happened.Deposited, views.DepositedView, deposit="index"),
+    derived(happened.Withdrawn, views.WithdrawnView),
     to_several(happened.Transferred, _transferred),
-    to_account(happened.TierChanged, lambda event, _: TierChangedView(event.tier)),
-    to_account(
-        happened.FeeShared,
-        lambda event, _: FeeSharedView(event.token, event.units, event.reason),
-    ),
+    derived(happened.TierChanged, views.TierChangedView),
+    derived(happened.FeeShared, views.FeeSharedView),
     to_several(happened.Referred, _referred),
     to_nobody(happened.RollupCut, "`withdrawn` has told each withdrawal in it"),
     # keys and accounts
     to_account(happened.Authorized, _authorized),
-    to_account(
-        happened.Fenced,
-        lambda event, _: FencedView(hexed(event.source), hexed(event.key), event.nonce),
-    ),
-    to_account(happened.AccountClosed, lambda event, _: AccountClosedView(hexed(event.source))),
+    derived(happened.Fenced, views.FencedView),
+    derived(happened.AccountClosed, views.AccountClosedView),
     # what later versions of the protocol add
     to_account(happened.AccountEvent, _as_it_is),
     # markets

@@ -3,13 +3,15 @@
 from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Any, Protocol, TypeVar
+from operator import attrgetter
+from typing import Any, Final, Protocol, TypeVar
 
-from outcry.answers.account_events import (
-    EventView,
-)
-from outcry.exchange import Exchange
+from outcry.answers.account_events import EventView
+from outcry.exchange import Event, Exchange
 from outcry.features.perpetuals.rules.terms import insurance_address
+from outcry.node.api.routes.markets import side_text
+from outcry.node.api.texts import hexed
+from outcry.primitives.ipfs.cid import to_text
 
 Notifications = Iterable[tuple[bytes, EventView]]
 """Accounts, and what each is told."""
@@ -38,15 +40,19 @@ class _OfAccount(Protocol):
     def account(self) -> bytes: ...
 
 
-class _OfOperator(Protocol):
-    @property
-    def operator(self) -> bytes: ...
-
-
 E = TypeVar("E")
 A = TypeVar("A", bound=_OfAccount)
-V = TypeVar("V", bound=_OfOperator)
 Entry = tuple[type, Notifier]
+
+# How a view shows its field of this name; any other is as in the event.
+_FORMATS: Final[dict[str, Callable[[Any, Names], str]]] = {
+    "envelope": lambda source, _: hexed(source),
+    "key": lambda key, _: hexed(key),
+    "recipient": lambda address, _: hexed(address),
+    "cid": lambda cid, _: to_text(cid),
+    "side": lambda side, _: side_text(side),
+    "market": lambda market, names: names.markets[market],
+}
 
 
 def to_account(kind: type[A], view: Callable[[A, Names], EventView]) -> Entry:
@@ -54,9 +60,27 @@ def to_account(kind: type[A], view: Callable[[A, Names], EventView]) -> Entry:
     return kind, lambda event, names: [(event.account, view(event, names))]
 
 
-def to_operator(kind: type[V], view: Callable[[V], EventView]) -> Entry:
-    """The validator's operator is told."""
-    return kind, lambda event, _: [(event.operator, view(event))]
+def derived(kind: type[Event], view: type[EventView], to: str = "account", **paths: str) -> Entry:
+    """An entry whose view copies the event's fields by name, for the account in the field `to`.
+
+    `paths` say where the event has a field that it calls otherwise; `envelope` is its `source`.
+    Errors: `TypeError` if the event lacks a field.
+    """
+    paths = {"envelope": "source", **paths}
+    sources = {name: paths.get(name, name) for name in view.__struct_fields__}
+    needed = {to, *(path.partition(".")[0] for path in sources.values())}
+    if missing := needed.difference(kind.__struct_fields__):
+        raise TypeError(f"{kind.__name__} lacks {', '.join(sorted(missing))} for {view.__name__}")
+    account = attrgetter(to)
+    fields = [(attrgetter(path), _FORMATS.get(name)) for name, path in sources.items()]
+
+    def notify(event: Event, names: Names) -> Notifications:
+        values: list[Any] = [
+            show(get(event), names) if show else get(event) for get, show in fields
+        ]
+        return [(account(event), view(*values))]
+
+    return kind, notify
 
 
 def to_several(kind: type[E], told: Callable[[E, Names], Notifications]) -> Entry:

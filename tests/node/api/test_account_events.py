@@ -13,7 +13,7 @@ from outcry.exchange import BlockInput, BlockResult
 from outcry.exchange.types.events import Event, Filled, Halted
 from outcry.features.staking.types import event_views as staked
 from outcry.node.api.channels.account import AccountChannel
-from outcry.node.api.channels.event_table import complete
+from outcry.node.api.channels.event_table import complete, derived
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
 from outcry.node.execution.fee_shares import fee_shares, fee_totals
@@ -127,3 +127,8 @@ def test_an_event_without_an_entry_stops_the_node_from_loading():
         complete([item for item in entries if item[0] is not Halted], Event.__subclasses__())
     with pytest.raises(TypeError, match=r": Filled$"):
         complete([*entries, (Filled, lambda *_: ())], Event.__subclasses__())
+
+
+def test_a_view_is_not_derived_from_an_event_that_lacks_its_fields() -> None:
+    with pytest.raises(TypeError, match="Halted lacks account, tier for TierChangedView"):
+        derived(Halted, said.TierChangedView)
