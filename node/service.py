@@ -20,7 +20,10 @@ if TYPE_CHECKING:
 
 
 class Service:
-    """A feature's component of one node. All methods are optional, and the first four start it."""
+    """A feature's component of one node. Every method is optional.
+
+    A node starts it with `check_machine`, the constructor, `prepare` and `run`, in this order.
+    """
 
     @staticmethod
     def check_machine(_genesis: ExchangeGenesis, /) -> None:

@@ -3,6 +3,8 @@
 Alice buys 100 lots for 6,000 USD. After her fee she has 300 USD, and has to keep about 30.
 """
 
+from contextlib import closing
+
 import pytest
 import trio
 
@@ -20,6 +22,10 @@ from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
 from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate, RemoveMargin
 from outcry.node.api.channels import watched
+from outcry.node.execution.state import State
+from outcry.node.sync.snapshots.contents import install
+from outcry.node.sync.snapshots.history import History
+from outcry.storage import Index
 from tests.node.api.api_client import connected
 from tests.node.api.api_perpetual_world import (
     BTC,
@@ -233,6 +239,18 @@ async def test_a_backstop_offer_that_was_cancelled_stays_in_the_history(world):
     await world.do(world.bob, CancelAll(None))
     ended = (await history(world, world.bob))[0]
     assert (ended["kind"], ended["status"], ended["price"]) == ("backstop", "cancelled", 500_000)
+
+
+async def test_a_node_that_joins_knows_what_a_backstop_offer_has_taken(world, tmp_path):
+    await world.do(world.bob, Backstop(buy(0, 500, market=PERP)))
+    await world.move(SHORT)
+    (offer,) = (await world.margin(world.bob))["backstops"]
+    state = State(world.node.exchange, None, world.node.ledger.upgrades)
+    with closing(Index.open(tmp_path / "joined.db", world.node.network)) as index:
+        install(state, History([], [], [], []), [b"block", b"batch"], index, [])
+        (row,) = index.orders(world.bob.address, status="waiting", limit=10)
+    assert row.kind == "backstop"
+    assert row.filled == 500 - offer["remaining"] > 0
 
 
 async def test_a_stop_loss_for_the_whole_position_says_what_it_traded(world):
