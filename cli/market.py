@@ -13,7 +13,7 @@ from outcry.cli._options import (
     moment,
 )
 from outcry.cli._output import print_json, print_table
-from outcry.features.listings import cli
+from outcry.features.listings.cli import markets as listings
 from outcry.features.perpetuals.cli import markets
 
 if TYPE_CHECKING:
@@ -173,4 +173,4 @@ def candles(
 
 
 markets.register(app)
-cli.register(app)
+listings.register(app)

@@ -31,19 +31,19 @@ from outcry.cli.devnet.demo_tables import show_demo
 from outcry.cli.devnet.env import EXAMPLE as ENV_EXAMPLE
 from outcry.cli.devnet.env import env
 from outcry.cli.devnet.flow import RECORD_EXAMPLE, REPLAY_EXAMPLE, record_flow, replay_flow
-from outcry.cli.devnet.linking import EXAMPLES as LINKING_EXAMPLES
-from outcry.cli.devnet.linking import linking
 from outcry.cli.devnet.live import EXAMPLE as LIVE_EXAMPLE
 from outcry.cli.devnet.live import live, trade_while_up
 from outcry.cli.devnet.membership import join, leave, release, rotate, start, stop
 from outcry.cli.devnet.participation import EXAMPLES as PARTICIPATION_EXAMPLES
 from outcry.cli.devnet.participation import participation
-from outcry.cli.devnet.payments import EXAMPLE as PAYMENTS_EXAMPLE
-from outcry.cli.devnet.payments import payments
-from outcry.cli.devnet.prices import PRICE_EXAMPLE, price, source
 from outcry.cli.devnet.simulation import EXAMPLES, simulate
 from outcry.cli.devnet.twins import EXAMPLES as TWINS_EXAMPLES
 from outcry.cli.devnet.twins import twins
+from outcry.features.notes.cli.devnet.linking import EXAMPLES as LINKING_EXAMPLES
+from outcry.features.notes.cli.devnet.linking import linking
+from outcry.features.notes.cli.devnet.payments import EXAMPLE as PAYMENTS_EXAMPLE
+from outcry.features.notes.cli.devnet.payments import payments
+from outcry.features.perpetuals.cli.devnet import PRICE_EXAMPLE, price, source
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster

@@ -6,7 +6,6 @@ import inspect
 from outcry.cli.devnet import commands as cli
 from outcry.cli.devnet import crash
 from outcry.cli.devnet.participation import participation
-from outcry.cli.devnet.payments import payments
 from outcry.devnet.crash import CrashPlan, crowd
 from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
 from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
@@ -17,6 +16,7 @@ from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.types.actions import CLIENT_ID_CHARS_MAX
+from outcry.features.notes.cli.devnet.payments import payments
 from outcry.features.perpetuals.rules.guards import CALM_UPDATES, JUMP_PPM_MAX
 from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
 from outcry.primitives.text.tables import ROWS_MAX

@@ -1,0 +1,1 @@
+"""The commands of `outcry devnet` for private payments."""
