@@ -78,6 +78,11 @@ class App(typer.Typer):
 
         return decorate
 
+    def add_commands(self, *others: "App") -> None:
+        """Register all commands of the `others` in this group."""
+        for other in others:
+            self.registered_commands += other.registered_commands
+
 
 def _with_fields(function: Callable[..., Any]) -> Callable[..., Any]:
     """`function` with a parameter for each field of its `options`, as Typer needs them."""

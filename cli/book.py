@@ -19,12 +19,10 @@ if TYPE_CHECKING:
 DEPTH_LEVELS_DEFAULT = 10
 DEPTH_LEVELS_MAX = 1_000
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("book", epilog="Example: outcry book XOM-USD --depth 5 --group 0.05")(book)
+app = App()
 
 
+@app.command("book", epilog="Example: outcry book XOM-USD --depth 5 --group 0.05")
 def book(
     options: QueryOptions,
     market: MarketArgument,

@@ -172,5 +172,5 @@ def candles(
     print_table(f"{market.upper()} {interval}", columns, [list(row.values()) for row in rows])
 
 
-markets.register(app)
-listings.register(app)
+app.add_commands(markets.app)
+app.add_commands(listings.app)

@@ -17,12 +17,10 @@ if TYPE_CHECKING:
     from outcry.client.moving import Moved, Staying
     from outcry.features.staking.types.resolutions import Moving
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("move", epilog="Example: outcry move --evm URL")(move)
+app = App()
 
 
+@app.command("move", epilog="Example: outcry move --evm URL")
 def move(
     options: OwnerOptions,
     to: Annotated[

@@ -24,13 +24,12 @@ HOST = "127.0.0.1"
 PORT_DEFAULT = 8_765  # always the same: a browser keeps its trading key for one address
 PORT_NUMBER_MAX = 65_535
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    example = "Example: outcry page --node https://one.example.org,https://two.example.org"
-    app.command("page", epilog=example)(page)
+app = App()
 
 
+@app.command(
+    "page", epilog="Example: outcry page --node https://one.example.org,https://two.example.org"
+)
 def page(
     options: QueryOptions,
     port: Annotated[

@@ -2,7 +2,7 @@
 
     typer.Typer(cls=Commands)      # `outcry book` imports `cli.book`, `outcry --help` all
 
-A module either has an `app`, which becomes a group, or adds its commands by `register`.
+A module has an `app`. With a `help` that is a group; without one, its commands stand alone.
 """
 
 from collections.abc import Iterator, Mapping
@@ -123,12 +123,12 @@ class Commands(TyperGroup):
 def _load(name: str) -> Any:
     """Import the module of a command, and build the command."""
     entry = next((one for one in _CORE if one.name == name), None) or all_commands()[name]
-    found = import_module(entry.module)
+    app: App = import_module(entry.module).app
     holder = App(rich_markup_mode="rich", pretty_exceptions_enable=False)
-    if hasattr(found, "register"):
-        found.register(holder)
+    if app.info.help:
+        holder.add_typer(app, name=name)
     else:
-        holder.add_typer(found.app, name=name)
+        holder.add_commands(app)
     made: Any = typer.main.get_group(holder).commands[name]
     made.rich_help_panel = entry.heading.value
     for command in (made, *getattr(made, "commands", {}).values()):

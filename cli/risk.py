@@ -20,12 +20,10 @@ if TYPE_CHECKING:
 
 _PERCENT_DIGITS = 2
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("risk", epilog="Example: outcry risk --in USD --subaccount 2")(risk)
+app = App()
 
 
+@app.command("risk", epilog="Example: outcry risk --in USD --subaccount 2")
 def risk(
     options: TraderOptions,
     address: ShownArgument = None,

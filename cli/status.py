@@ -23,14 +23,10 @@ if TYPE_CHECKING:
 
 ANNOUNCED_PERCENT_MIN = 80  # of the power, before a version of the protocol is certain
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("status", epilog="Example: outcry status --node http://127.0.0.1:8001 --json")(
-        status
-    )
+app = App()
 
 
+@app.command("status", epilog="Example: outcry status --node http://127.0.0.1:8001 --json")
 def status(
     options: QueryOptions,
     ready: Annotated[

@@ -21,12 +21,10 @@ if TYPE_CHECKING:
 
 ROWS_DEFAULT = 20
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("trades", epilog="Example: outcry trades XOM-USD --limit 5")(trades)
+app = App()
 
 
+@app.command("trades", epilog="Example: outcry trades XOM-USD --limit 5")
 def trades(
     options: TraderOptions,
     market: MarketArgument,

@@ -29,12 +29,10 @@ EXAMPLES = (
     "outcry verify-order 120 --archive chain.car --genesis genesis.json"
 )
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("verify-order", epilog=EXAMPLES)(verify_order)
+app = App()
 
 
+@app.command("verify-order", epilog=EXAMPLES)
 def verify_order(
     options: QueryOptions,
     height: Annotated[

@@ -52,12 +52,10 @@ _AnotherOption = Annotated[
     bool, typer.Option("--another", help="Withdraw again although the same one was interrupted.")
 ]
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("withdraw", epilog="Example: outcry withdraw USD 250 --receive --evm URL")(withdraw)
+app = App()
 
 
+@app.command("withdraw", epilog="Example: outcry withdraw USD 250 --receive --evm URL")
 def withdraw(
     options: SendOptions,
     token: TokenArgument,

@@ -13,12 +13,10 @@ from outcry.cli.doctor.findings import COLOURS
 if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("doctor", epilog="Example: outcry doctor --config alice/node.toml")(doctor)
+app = App()
 
 
+@app.command("doctor", epilog="Example: outcry doctor --config alice/node.toml")
 def doctor(
     config: Annotated[
         Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")

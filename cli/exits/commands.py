@@ -66,15 +66,10 @@ _WHILE_IT_RUNS = {
 _REPAID = re.compile(r"all|[1-9][0-9]*")
 _OWN_IMPORT = re.compile(r"^from (outcry\.[\w.]+) import (?:\([^)]*\)|.*)\n", re.MULTILINE)
 
-
-def register(app: App) -> None:
-    """Add the commands to `app`."""
-    app.command("exit", epilog="Example: outcry exit --rpc http://127.0.0.1:8545 --vault 0x...")(
-        take_out
-    )
-    app.command("exit-kit", epilog="Example: outcry exit-kit --vault 0x... --watch")(save_kit)
+app = App()
 
 
+@app.command("exit", epilog="Example: outcry exit --rpc http://127.0.0.1:8545 --vault 0x...")
 def take_out(
     rpc: RpcOption,
     vault: VaultOption,
@@ -263,6 +258,7 @@ class _Run:
             raise
 
 
+@app.command("exit-kit", epilog="Example: outcry exit-kit --vault 0x... --watch")
 def save_kit(
     rpc: RpcOption,
     vault: VaultOption,

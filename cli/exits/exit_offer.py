@@ -41,15 +41,10 @@ PAYMENT_GAS_MAX = 400_000  # a payment to a contract that needs more is left to 
 NOTES_GAS_MAX = 1_200_000  # the same for private notes and pledges, whose proof is checked
 PERCENT_MAX = 50.0  # the vault allows no more
 
-
-def register(app: App) -> None:
-    """Add the commands to `app`."""
-    app.command("exit-offer", epilog="Example: outcry exit-offer 5 --vault 0x... > offer.json")(
-        offer
-    )
-    app.command("exit-send", epilog="Example: outcry exit-send offer.json")(send_offer)
+app = App()
 
 
+@app.command("exit-offer", epilog="Example: outcry exit-offer 5 --vault 0x... > offer.json")
 def offer(
     percent: Annotated[
         float,
@@ -117,6 +112,7 @@ def _of_pool(
     return [opening, *payments] if opening else payments
 
 
+@app.command("exit-send", epilog="Example: outcry exit-send offer.json")
 def send_offer(
     file: Annotated[
         Path, typer.Argument(help="File with an offer of outcry exit-offer; - for standard input.")

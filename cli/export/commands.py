@@ -45,10 +45,7 @@ _FORMULA = (
 )  # a cell that begins with one of these is a formula to spreadsheets
 _YEARS = range(1970, 9_999)
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("export", epilog="Example: outcry export --year 2026 --output 2026.csv")(export)
+app = App()
 
 
 @dataclass(frozen=True)
@@ -60,6 +57,7 @@ class Span:
     zone: tzinfo
 
 
+@app.command("export", epilog="Example: outcry export --year 2026 --output 2026.csv")
 def export(
     options: OwnerOptions,
     who: OwnerArgument = None,

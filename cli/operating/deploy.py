@@ -22,15 +22,12 @@ GENESIS_DEFAULT = Path("genesis.json")
 COIN_DIGITS = 18
 GWEI_DIGITS = 9
 
-
-def register(app: App) -> None:
-    """Add the commands to `app`."""
-    example = "Example: outcry settlement deploy network.toml --rpc http://127.0.0.1:8545"
-    app.command("deploy", epilog=example)(deploy)
-    example = "Example: outcry settlement check genesis.json --rpc http://127.0.0.1:8545"
-    app.command("check", epilog=example)(check)
+app = App()
 
 
+@app.command(
+    "deploy", epilog="Example: outcry settlement deploy network.toml --rpc http://127.0.0.1:8545"
+)
 def deploy(
     network: Annotated[
         Path,
@@ -103,6 +100,9 @@ def deploy(
     _tell(genesis, plan.peers, to, as_json=as_json)
 
 
+@app.command(
+    "check", epilog="Example: outcry settlement check genesis.json --rpc http://127.0.0.1:8545"
+)
 def check(
     genesis: Annotated[Path, typer.Argument(metavar="FILE", help="The network's genesis.json.")],
     rpc: RpcOption,

@@ -86,12 +86,10 @@ keep = "100 GB"  # of history; or "30 days", "500000 heights", "all"
 ipfs = "{ipfs}"
 """
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("init", epilog="Example: outcry init --name alice --directory alice")(init)
+app = App()
 
 
+@app.command("init", epilog="Example: outcry init --name alice --directory alice")
 def init(
     name: NameOption,
     directory: DirectoryOption = Path(),

@@ -23,7 +23,7 @@ app = App(
     no_args_is_help=True,
     epilog="Example: outcry settlement check genesis.json --rpc http://127.0.0.1:8545",
 )
-deploy.register(app)
+app.add_commands(deploy.app)
 
 
 @app.command(

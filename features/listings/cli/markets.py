@@ -10,16 +10,13 @@ from outcry.cli._option_groups import App, OwnerSendOptions
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader
 
-
-def register(app: App) -> None:
-    """Add both commands."""
-    app.command("open", epilog=_OPEN_EXAMPLE)(open_market)
-    app.command("close", epilog="Example: outcry market close XOM-USD2")(close)
+app = App()
 
 
 _OPEN_EXAMPLE = "Example: outcry market open XOM-USD2 --price-step 0.01 --size-step 0.1"
 
 
+@app.command("open", epilog=_OPEN_EXAMPLE)
 def open_market(
     options: OwnerSendOptions,
     market: Annotated[
@@ -64,6 +61,7 @@ def open_market(
     send(work, done, options)
 
 
+@app.command("close", epilog="Example: outcry market close XOM-USD2")
 def close(
     options: OwnerSendOptions,
     market: Annotated[str, typer.Argument(help="Market, such as XOM-USD2.")],

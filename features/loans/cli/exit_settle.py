@@ -24,12 +24,10 @@ from outcry.cli.exits.vault import (
 if TYPE_CHECKING:
     from outcry.privacy.loans.keeper import Keeper
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("exit-settle", epilog="Example: outcry exit-settle --config node.toml")(settle)
+app = App()
 
 
+@app.command("exit-settle", epilog="Example: outcry exit-settle --config node.toml")
 def settle(
     rpc: RpcOption,
     vault: VaultOption,

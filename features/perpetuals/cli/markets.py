@@ -35,13 +35,7 @@ BeforeOption = Annotated[
     ),
 ]
 
-
-def register(app: App) -> None:
-    """Add the commands to `app`."""
-    app.command("perpetuals", epilog="Example: outcry market perpetuals")(perpetuals)
-    app.command("funding", epilog="Example: outcry market funding BTC-PERP --limit 5")(funding)
-    app.command("liquidations", epilog="Example: outcry market liquidations BTC-PERP")(liquidations)
-    app.command("insurance", epilog="Example: outcry market insurance")(insurance)
+app = App()
 
 
 def price_or_none(grid: "Grid", ticks: int | None) -> str | None:
@@ -49,6 +43,7 @@ def price_or_none(grid: "Grid", ticks: int | None) -> str | None:
     return None if ticks is None else grid.price_text(ticks)
 
 
+@app.command("perpetuals", epilog="Example: outcry market perpetuals")
 def perpetuals(options: QueryOptions) -> None:
     """List the perpetual markets with their prices, funding, open interest and terms.
 
@@ -108,6 +103,7 @@ def _market_row(viewer: "Viewer", found: "PerpetualView") -> dict[str, Any]:
     }
 
 
+@app.command("funding", epilog="Example: outcry market funding BTC-PERP --limit 5")
 def funding(
     options: QueryOptions,
     market: PerpetualArgument,
@@ -143,6 +139,7 @@ def funding(
     print_table(f"funding of {told['market']}", columns, rows)
 
 
+@app.command("liquidations", epilog="Example: outcry market liquidations BTC-PERP")
 def liquidations(
     options: QueryOptions,
     market: PerpetualArgument,
@@ -182,6 +179,7 @@ def liquidations(
     print_table(f"liquidations in {told['market']}", columns, [list(row.values()) for row in shown])
 
 
+@app.command("insurance", epilog="Example: outcry market insurance")
 def insurance(options: QueryOptions) -> None:
     """Show the insurance that pays for bankrupt accounts, and whether all margin is there.
 

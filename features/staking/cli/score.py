@@ -14,12 +14,10 @@ if TYPE_CHECKING:
 
 EPOCHS_MAX = 2**63 - 1
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("score", epilog="Example: outcry score v2 --epoch 7 --explain")(score)
+app = App()
 
 
+@app.command("score", epilog="Example: outcry score v2 --epoch 7 --explain")
 def score(
     options: QueryOptions,
     validator: Annotated[
