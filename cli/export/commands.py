@@ -3,7 +3,7 @@
 import csv
 import json
 import sys
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import AsyncExitStack, contextmanager
 from dataclasses import asdict, dataclass
 from datetime import UTC, datetime, tzinfo
@@ -25,6 +25,7 @@ from outcry.cli._options import (
 from outcry.cli._output import check_target, instant, say
 from outcry.cli._who import shown_account
 from outcry.cli.export import ledger
+from outcry.cli.extensions import export_histories
 from outcry.primitives.text.times import read_time
 
 if TYPE_CHECKING:
@@ -107,16 +108,16 @@ def export(
         async with AsyncExitStack() as stack:
             viewer = await stack.enter_async_context(open_viewer(options.node))
             accounts = await viewer.accounts_of((await find(viewer))[0])
-            entries = await _entries(stack, viewer, accounts, chain_endpoints(evm) if evm else [])
+            history = await _history(stack, viewer, accounts, chain_endpoints(evm) if evm else [])
             file = stack.enter_context(_opened(output))
             table = _Table(file, span.zone, decimal_comma=decimal_comma, as_json=options.as_json)
-            async for entry in entries:
+            async for entry in history.entries:
                 if entry.time_ms < span.start_ms:
                     break
                 if entry.time_ms < span.end_ms:
                     table.add(entry)
                     count += 1
-            await _warn_forgotten(viewer, span)
+            await _warn_forgotten(viewer, history.markets, span)
         return count
 
     count = run(work)
@@ -156,9 +157,9 @@ def _moment(text: str, zone: tzinfo) -> int:
         raise typer.BadParameter(str(error)) from None
 
 
-async def _entries(
+async def _history(
     stack: AsyncExitStack, viewer: "Viewer", accounts: "list[AccountView]", evm: list[str]
-) -> AsyncIterator[ledger.Entry]:
+) -> ledger.History:
     """All entries of these accounts, newest first."""
     from outcry.client.evm.moves import chain_moves
 
@@ -171,12 +172,11 @@ async def _entries(
     streams += [
         ledger.private_trades(viewer, address, account) for address, account in known.items()
     ]
-    if viewer.perpetuals.symbols():
-        streams += [
-            ledger.margin_entries(viewer, address, account) for address, account in known.items()
-        ]
-    if viewer.genesis.exchange.pays_notes and known:
-        streams.append(ledger.pool_entries(viewer, known))
+    markets = list(viewer.symbols())
+    for histories in export_histories:
+        for history in histories(ledger.Owner(viewer, known)):
+            streams.append(history.entries)
+            markets += history.markets
     if evm and known:
         given = await viewer.account_withdrawals_to_others(next(iter(known)))
         places = [(item.rollup, item.index) for item in given]
@@ -184,12 +184,12 @@ async def _entries(
             chain_moves(evm, viewer.genesis, list(known), places)
         )
         streams.append(ledger.chain_entries(viewer, moves, known))
-    return ledger.newest_first(streams)
+    return ledger.History(ledger.newest_first(streams), markets)
 
 
-async def _warn_forgotten(viewer: "Viewer", span: Span) -> None:
+async def _warn_forgotten(viewer: "Viewer", markets: Sequence[str], span: Span) -> None:
     """Warn if the node's history begins later than the span."""
-    for market in viewer.symbols() + viewer.perpetuals.symbols():
+    for market in markets:
         since_ms = await ledger.forgotten_until(viewer, market)
         if since_ms is not None and since_ms > span.start_ms:
             say(

@@ -1,29 +1,25 @@
-"""Everything that changed an owner's balances: trades, fees, futures, deposits and withdrawals,
-and what went into private notes or came out of them.
+"""The rows of `outcry export`: trades, deposits, withdrawals, and the postings of events.
 
     async for entry in newest_first(streams): ...
 
 Each stream reads one page at a time, and only as far as its reader goes. So one page for each
-market and account is in memory, however long the history is. Only the pool's log is read whole.
+market and account is in memory, however long the history is.
 """
 
+import re
 from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass, replace
 from heapq import heapify, heappop, heapreplace
-from typing import TYPE_CHECKING, Any
+from itertools import zip_longest
+from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
-    from outcry.client import FillView, Grid, MarginEntryView, PrivateTradeView, Viewer
+    from outcry.client import FillView, Grid, PrivateTradeView, Viewer
     from outcry.client.evm.moves import ChainMove
-    from outcry.primitives.notes.entries import PoolEntry
+    from outcry.exchange.types.events import Event
 
 PAGE_ROWS = 200  # of one page of a market and account
-_MARGIN_KINDS = {  # the type of a line if money came, and if it went; all others are trades
-    "funding": ("funding received", "funding paid"),
-    "debt": ("debt cancelled",) * 2,
-    "profit share": ("shared loss",) * 2,
-    "socialised": ("shared loss",) * 2,
-}
+_WORD = re.compile("(?<=[a-z])(?=[A-Z])")  # where the next one begins
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +39,20 @@ class Entry:
     fee: str = ""
     fee_token: str = ""
     reference: str = ""
+
+
+class Owner(NamedTuple):
+    """The owner whose history is exported: the numbers of its `accounts`, by address."""
+
+    viewer: "Viewer"
+    accounts: dict[bytes, str]
+
+
+class History(NamedTuple):
+    """A source of rows, newest first. A node deletes them with the trades of its `markets`."""
+
+    entries: AsyncIterator[Entry]
+    markets: Sequence[str] = ()
 
 
 async def own_trades(
@@ -65,7 +75,7 @@ async def private_trades(viewer: "Viewer", address: bytes, account: str) -> Asyn
     while page := await viewer.account_private_trades(address, limit=PAGE_ROWS, before=before):
         for trade in page:
             grid = viewer.grid(trade.market)
-            if grid.is_perpetual:  # no tokens changed hands; see `margin_entries`
+            if grid.is_perpetual:  # no tokens changed hands
                 continue
             entry = _traded(grid, trade, "private trade", account)
             yield replace(entry, reference=f"offer {trade.offer} with {trade.other}")
@@ -79,61 +89,6 @@ def _traded(grid: "Grid", trade: "FillView | PrivateTradeView", kind: str, accou
     price = grid.price_text(trade.price)
     told = trade.time_ms, kind, account, grid.symbol, trade.side, price
     return Entry(*told, *received, *sent)
-
-
-async def margin_entries(viewer: "Viewer", address: bytes, account: str) -> AsyncIterator[Entry]:
-    """What perpetual futures have brought and cost an account, newest first.
-
-    A trade there buys no token: it has a line for its fee, and one for what it has realised. Money
-    that moves between the balance and the margin stays the owner's, and has none.
-    """
-    before = None
-    half: Entry | None = None  # of a sale of collateral, which has two entries
-    while page := await viewer.perpetuals.account_margin_history(
-        address, limit=PAGE_ROWS, before=before
-    ):
-        for item in page:
-            if item.kind != "collateral":
-                for entry in _of_margin(viewer, item, account):
-                    yield entry
-            elif half is None:
-                half = _moved(viewer, item, account, "collateral sale", item.units)
-            else:
-                other = _moved(viewer, item, account, half.kind, item.units)
-                sale, proceeds = (half, other) if half.sent else (other, half)
-                yield replace(
-                    sale, received=proceeds.received, received_token=proceeds.received_token
-                )
-                half = None
-        before = page[-1].number
-    if half is not None:  # the node has deleted the other one
-        yield half
-
-
-def _of_margin(viewer: "Viewer", item: "MarginEntryView", account: str) -> Iterator[Entry]:
-    """The lines for an entry in the history of a margin."""
-    if item.units and item.kind != "margin":
-        gained, lost = _MARGIN_KINDS.get(item.kind, ("realised profit", "realised loss"))
-        yield _moved(viewer, item, account, gained if item.units > 0 else lost, item.units)
-    if item.fee:
-        entry = _moved(viewer, item, account, "futures fee", -item.fee)
-        yield replace(entry, fee=entry.sent, fee_token=entry.sent_token)
-
-
-def _moved(viewer: "Viewer", item: "MarginEntryView", account: str, kind: str, units: int) -> Entry:
-    """A line for `units` of the entry's token that came, or below 0 went."""
-    from outcry.client import text
-
-    token, reference = viewer.genesis.exchange.tokens[item.token], f"margin entry {item.number}"
-    if item.market and item.size:
-        grid = viewer.grid(item.market)
-        size, price = grid.size_text(abs(item.size)), grid.price_text(item.price)
-        reference += f": {item.kind}, {'buy' if item.size > 0 else 'sell'} {size} at {price}"
-    entry = Entry(item.time_ms, kind, account, item.market or "", reference=reference)
-    amount = text(abs(units), token)
-    if units < 0:
-        return replace(entry, sent=amount, sent_token=token.symbol)
-    return replace(entry, received=amount, received_token=token.symbol)
 
 
 async def chain_entries(
@@ -158,45 +113,29 @@ async def chain_entries(
         yield replace(entry, sent=units, sent_token=token.symbol)
 
 
-async def pool_entries(viewer: "Viewer", accounts: dict[bytes, str]) -> AsyncIterator[Entry]:
-    """What these accounts have shielded, got out of notes, earned as relayers and liquidators, and
-    bought of seized pledges; newest first."""
+def posted_entries(
+    owner: Owner, event: "Event", time_ms: int, reference: str, kind: str = ""
+) -> Iterator[Entry]:
+    """The rows for the postings of any event to the owner's accounts.
+
+    What an account got and what it gave share a row, as in a trade. The rows' type is `kind`, or
+    else the event's name: "pool swapped" for `PoolSwapped`.
+    """
     from outcry.client import text
-    from outcry.primitives.notes.entries import decode_entry
+    from outcry.exchange.types.events.base import PostingContext
 
-    pool, tokens = await viewer.notes.pool(), viewer.genesis.exchange.tokens
-    log = await viewer.notes.log() if pool.entries else []
-    for number in reversed(range(len(log))):
-        item = decode_entry(log[number])
-        for kind, address, sides in _pool_moves(item, [one.fee for one in pool.tokens]):
-            if address not in accounts or not any(units for _, units in sides.values()):
-                continue
-            entry = Entry(item.time_ms, kind, accounts[address], reference=f"pool entry {number}")
-            told: dict[str, Any] = {}
-            for side, (token, units) in sides.items():
-                told |= {side: text(units, tokens[token]), f"{side}_token": tokens[token].symbol}
-            yield replace(entry, **told)
-
-
-def _pool_moves(
-    item: "PoolEntry", fees: Sequence[int]
-) -> Iterator[tuple[str, bytes, dict[str, tuple[int, int]]]]:
-    """(type, account, token and units by the field of `Entry`) for an entry of the pool's log."""
-    from outcry.primitives.notes.entries import Dealing, Purchase, Reward, Shielding, Spending
-
-    if isinstance(item, Shielding):
-        fee = fees[item.token]
-        sides = {"sent": (item.token, item.units + fee), "fee": (item.token, fee)}
-        yield "shielding", item.account, sides
-    elif isinstance(item, Spending):
-        token = item.fee_token if isinstance(item, Dealing) else item.token
-        yield "unshielding", item.recipient, {"received": (token, item.out - item.fee)}
-        yield "carrier fee", item.carrier, {"received": (token, item.fee - fees[token])}
-    elif isinstance(item, Purchase):
-        sides = {"received": (item.token, item.units), "sent": (item.paid_in, item.paid)}
-        yield "pledge purchase", item.account, sides
-    elif isinstance(item, Reward):
-        yield "liquidation reward", item.account, {"received": (item.token, item.units)}
+    rules = owner.viewer.genesis.exchange
+    tokens = dict(enumerate(rules.tokens))
+    # Only events of margins refer to their token and their insurance, and have rows of their own.
+    context = PostingContext(rules.staking.token if rules.staking else 0, -1, b"")
+    postings = event.postings(context)
+    kind = kind or _WORD.sub(" ", type(event).__name__).lower()
+    for address, account in owner.accounts.items():
+        own = [(units, tokens[token]) for to, token, units in postings if to == address]
+        got = [(text(units, token), token.symbol) for units, token in own if units > 0]
+        gave = [(text(-units, token), token.symbol) for units, token in own if units < 0]
+        for received, sent in zip_longest(got, gave, fillvalue=("", "")):
+            yield Entry(time_ms, kind, account, "", "", "", *received, *sent, reference=reference)
 
 
 async def newest_first(streams: Sequence[AsyncIterator[Entry]]) -> AsyncIterator[Entry]:

@@ -12,6 +12,7 @@ import pytest
 import trio
 from msgspec.structs import replace
 
+from outcry import features
 from outcry.cli.export.ledger import PAGE_ROWS, Entry, forgotten_until, newest_first
 from outcry.client import Viewer
 from tests.client.conftest import make_genesis
@@ -206,4 +207,41 @@ def test_futures_are_profits_funding_and_fees_and_only_collateral_is_sold(outcry
         ["realised loss", "", "", "", "3", "USD", ""],
         ["funding received", "", "0.2", "USD", "", "", ""],
         ["futures fee", "", "", "", "0.45", "USD", "0.45"],
+    ]
+
+
+SWAPS = f"""
+from outcry.cli.export.ledger import History, posted_entries
+from outcry.cli.extensions import export_histories
+
+class PoolSwapped:  # no subclass of Event, which other tests would find among all events
+    def postings(self, _context):
+        main, second, other = bytes.fromhex("{OWNER[2:]}"), bytes.fromhex("{SECOND[2:]}"), bytes(20)
+        swap = [(main, 0, -480_000), (main, 1, 1_000), (other, 0, 480_000)]
+        return [*swap, (second, 0, 0), (second, 0, 20_000), (second, 1, 3)]
+
+@export_histories.add
+def swaps(owner):
+    async def entries():
+        for row in posted_entries(owner, PoolSwapped(), {START_MS + STEP_MS + 1}, "swap 1"):
+            yield row
+
+    yield History(entries())
+"""
+
+
+def test_the_postings_of_a_new_features_event_are_rows(
+    outcry: Outcry, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "swaps" / "cli").mkdir(parents=True)
+    (tmp_path / "swaps" / "cli" / "export.py").write_text(SWAPS)
+    monkeypatch.setattr(features, "__path__", [*features.__path__, str(tmp_path)])
+    monkeypatch.setattr(features, "NAMES", (*features.NAMES, "swaps"))
+    done, _ = exported(outcry, answers(2))
+    assert [line.split(",", 2)[2] for line in done.out.splitlines()[1:]] == [
+        "trade,0,BTC-USD,buy,30000,0.0005,BTC,15,USD,0.000001,BTC,trade 2",
+        "pool swapped,0,,,,0.001,BTC,48,USD,,,swap 1",
+        "pool swapped,2,,,,2,USD,,,,,swap 1",
+        "pool swapped,2,,,,0.000003,BTC,,,,,swap 1",
+        "trade,0,BTC-USD,buy,30000,0.0005,BTC,15,USD,0.000001,BTC,trade 1",
     ]
