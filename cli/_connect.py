@@ -81,13 +81,18 @@ def ask(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
         return glance(endpoints(node)[0], work, network=known_network())
     except TakesLonger:
         pass  # now with retries, the other nodes, and a full error message
+    return as_viewer(node, work)
+
+
+def as_viewer(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
+    """Run `work` once, with a connected viewer. Errors: those of `open_viewer`, and its own."""
     from outcry.cli._run import run
 
-    async def asking() -> T:
+    async def connected() -> T:
         async with open_viewer(node) as viewer:
             return await work(viewer)
 
-    return run(asking)
+    return run(connected)
 
 
 _VAULT_ENDPOINTS: list[str] = []  # where `outcry --through-vault` sends actions

@@ -7,17 +7,22 @@ Each hook names a module of a feature's package `cli`, which is imported only wh
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from importlib import import_module
 from importlib.machinery import PathFinder
 from importlib.util import find_spec
 from types import ModuleType
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
 from outcry import features
+from outcry.cli._option_groups import App
 
 if TYPE_CHECKING:
+    from outcry.cli.doctor.findings import Finding
     from outcry.cli.export.ledger import History, Owner
+    from outcry.client import Viewer
+    from outcry.exchange.types.network import NetworkGenesis
+    from outcry.node.config import Config
 
 F = TypeVar("F", bound=Callable[..., object])
 
@@ -39,8 +44,29 @@ class Hook(Generic[F]):
             yield from self._added[module.__name__]
 
 
+class Remark(NamedTuple):
+    """A line of `text` about an account's money that is in `place`, and not among its balances."""
+
+    place: str
+    text: str
+
+
+balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Hook("remarks")
+"""The remarks on an account below `outcry wallet balance` and `outcry risk`."""
+doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
+"""The checks of `outcry doctor`."""
 export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")
 """The sources of rows for `outcry export`."""
+
+
+def subcommands(module: str) -> list[App]:
+    """The `app` of each feature's `module`: "markets" for `outcry market`, or "devnet"."""
+    return [found.app for found in _modules(module)]
+
+
+async def remarks_on(viewer: "Viewer", address: bytes) -> list[Remark]:
+    """The remarks of all features on an account's balances."""
+    return [remark for find in balance_remarks for remark in await find(viewer, address)]
 
 
 def _modules(name: str) -> Iterator[ModuleType]:

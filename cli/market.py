@@ -13,8 +13,7 @@ from outcry.cli._options import (
     moment,
 )
 from outcry.cli._output import print_json, print_table
-from outcry.features.listings.cli import markets as listings
-from outcry.features.perpetuals.cli import markets
+from outcry.cli.extensions import subcommands
 
 if TYPE_CHECKING:
     from outcry.client import Grid, StatisticsView, Viewer
@@ -172,5 +171,4 @@ def candles(
     print_table(f"{market.upper()} {interval}", columns, [list(row.values()) for row in rows])
 
 
-app.add_commands(markets.app)
-app.add_commands(listings.app)
+app.add_commands(*subcommands("markets"))

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import money_may_be_left, open_trader, open_viewer, open_wallet
+from outcry.cli._connect import as_viewer, money_may_be_left, open_trader, open_wallet
 from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import (
     EvmOption,
@@ -15,7 +15,6 @@ from outcry.cli._output import confirm, instant, print_json, say, waiting_may_en
 if TYPE_CHECKING:
     from outcry.client import Wallet
     from outcry.client.moving import Moved, Staying
-    from outcry.features.staking.types.resolutions import Moving
 
 app = App()
 
@@ -46,15 +45,10 @@ def move(
     if not evm:
         raise typer.BadParameter("this needs the chain; add --evm URL, or set OUTCRY_EVM")
 
-    async def look() -> "Moving":
-        async with open_viewer(options.node) as viewer:
-            named = await moving.successor(viewer)
-        if named is None:
-            raise moving.NoSuccessor("this network has no successor; your money can stay")
-        return named
-
     with money_may_be_left():
-        named = run(look)
+        named = as_viewer(options.node, moving.successor)
+    if named is None:
+        raise moving.NoSuccessor("this network has no successor; your money can stay")
     say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
     say(f"this network runs until {instant(named.ends_ms)} at least")
     opened, path = (
@@ -91,11 +85,10 @@ def move(
 def _find_staying(node: str, wallet: "Wallet") -> "list[Staying] | None":
     """None if that cannot be found out, which keeps no account from moving."""
     from outcry.client import moving
-    from outcry.features.notes.cli.shielded_wallet import with_viewer
     from outcry.primitives.faults import Fault
 
     try:
-        return with_viewer(node, lambda viewer, _line: moving.staying(viewer, wallet))
+        return as_viewer(node, lambda viewer: moving.staying(viewer, wallet))
     except Fault as fault:
         say(f"warning {fault.code}: {fault.told()[0]}")
         return None

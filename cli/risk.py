@@ -13,7 +13,7 @@ from outcry.cli._options import (
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.cli._who import shown_account
-from outcry.features.perpetuals.cli.tables import margin_remark
+from outcry.cli.extensions import Remark, remarks_on
 
 if TYPE_CHECKING:
     from outcry.client import MeasureView, RiskView, Viewer
@@ -37,12 +37,12 @@ def risk(
 
     find = shown_account(address, options.account, options.wallet)
 
-    async def work(viewer: "Viewer") -> tuple[dict[str, Any], str]:
+    async def work(viewer: "Viewer") -> tuple[dict[str, Any], list[Remark]]:
         at = subaccount_address(viewer.network, *await find(viewer))
         told = _told(viewer, await viewer.account_risk(at, reference=reference))
-        return told, "" if options.as_json else await margin_remark(viewer, at)
+        return told, [] if options.as_json else await remarks_on(viewer, at)
 
-    told, remark = ask(options.node, work)
+    told, remarks = ask(options.node, work)
     if options.as_json:
         print_json(told)
         return
@@ -64,8 +64,8 @@ def risk(
         for name, (measure, shown) in figures.items()
     ]
     print_table("risk", ["measure", "figure>", "days"], rows)
-    if remark:
-        typer.echo(f"these figures leave out perpetual futures; {remark}")
+    for remark in remarks:
+        typer.echo(f"these figures leave out {remark.place}; {remark.text}")
 
 
 def _told(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:

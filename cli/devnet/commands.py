@@ -39,11 +39,7 @@ from outcry.cli.devnet.participation import participation
 from outcry.cli.devnet.simulation import EXAMPLES, simulate
 from outcry.cli.devnet.twins import EXAMPLES as TWINS_EXAMPLES
 from outcry.cli.devnet.twins import twins
-from outcry.features.notes.cli.devnet.linking import EXAMPLES as LINKING_EXAMPLES
-from outcry.features.notes.cli.devnet.linking import linking
-from outcry.features.notes.cli.devnet.payments import EXAMPLE as PAYMENTS_EXAMPLE
-from outcry.features.notes.cli.devnet.payments import payments
-from outcry.features.perpetuals.cli.devnet import PRICE_EXAMPLE, price, source
+from outcry.cli.extensions import subcommands
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster
@@ -67,20 +63,17 @@ app.command(epilog=CRASH_EXAMPLE)(crash)
 app.command(epilog=ENV_EXAMPLE)(env)
 app.command(epilog="Example: outcry devnet join --wait")(join)
 app.command(epilog="Example: outcry devnet leave v5 --wait")(leave)
-app.command(epilog=LINKING_EXAMPLES)(linking)
 app.command(epilog=LIVE_EXAMPLE)(live)
-app.command(epilog=PAYMENTS_EXAMPLE)(payments)
-app.command(epilog=PRICE_EXAMPLE)(price)
 app.command("record-flow", epilog=RECORD_EXAMPLE)(record_flow)
 app.command("replay-flow", epilog=REPLAY_EXAMPLE)(replay_flow)
 app.command(epilog="Example: outcry devnet release v1 --wait")(release)
 app.command(epilog="Example: outcry devnet rotate v2")(rotate)
-app.command(epilog="Example: outcry devnet source v3 x1000")(source)
 app.command(epilog="Example: outcry devnet start v4")(start)
 app.command(epilog="Example: outcry devnet stop v4")(stop)
 app.command(epilog=EXAMPLES)(simulate)
 app.command(epilog=PARTICIPATION_EXAMPLES)(participation)
 app.command(epilog=TWINS_EXAMPLES)(twins)
+app.add_commands(*subcommands("devnet"))
 
 EvmOption = Annotated[
     str, typer.Option("--evm", metavar="KIND", help="EVM chain: embedded, or anvil if installed.")

@@ -24,10 +24,6 @@ from outcry.cli.doctor.diagnosis import diagnose, gas_findings
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
 from outcry.consensus.upgrades import first_unknown
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.perpetuals.rules.terms import terms_of
-from outcry.features.perpetuals.service.oracle.choice import choose
-from outcry.features.perpetuals.service.oracle.settings import OWN_BOOK
-from outcry.node.agreement.clock import Clock
 from outcry.node.config import EMBEDDED, Config, split_listen
 from outcry.node.execution.upgrading import KNOWN, newest_of, stored_starts
 from outcry.node.founding.genesis import load_genesis
@@ -215,23 +211,6 @@ def check_protocol(config: Config, genesis: NetworkGenesis | None) -> Iterator[F
     version, epoch = unknown
     what = f"version {version} starts with epoch {epoch}, this release supports only {newest}"
     yield fail("protocol", what, "install a newer release, and start the node with it")
-
-
-def check_oracle(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
-    """Whether a validator's sources of prices can be used and are enough; none is contacted."""
-    if genesis is None or config.node.role != "validator":
-        return
-    try:
-        chosen = choose(config, genesis, Clock().now_ms)
-    except LocalFault as fault:
-        yield blamed("oracle", fault)
-        return
-    for warning in chosen.warnings:
-        what, _, advice = warning.partition("; ")
-        yield warn("oracle", what, advice)
-    if not chosen.warnings and terms_of(genesis.exchange):
-        names = [source.name for source in chosen.outside] + [OWN_BOOK] * chosen.has_own_book
-        yield ok("oracle", f"prices from {', '.join(names)} (see outcry oracle status)")
 
 
 def check_disk(config: Config) -> Finding:

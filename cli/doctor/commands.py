@@ -9,6 +9,7 @@ from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption, endpoints, passphrase
 from outcry.cli._output import print_json, progress
 from outcry.cli.doctor.findings import COLOURS
+from outcry.cli.extensions import doctor_checks
 
 if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
@@ -62,7 +63,6 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     from outcry.cli._run import quiet_logs
     from outcry.cli.doctor import checks, vault_checks
     from outcry.cli.doctor.findings import ok
-    from outcry.features.notes.cli import doctor as _pool_check
     from outcry.node.config import load_config
     from outcry.node.directory import DIRECTORY_NAME, load_directory
 
@@ -85,8 +85,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         of_journal,
         *of_running,
         *checks.check_protocol(config, genesis),
-        *checks.check_oracle(config, genesis),
-        *_pool_check.check_pool(config, genesis),
+        *(finding for check in doctor_checks for finding in check(config, genesis)),
         checks.check_disk(config),
         *checks.check_ports(config, is_running=in_use or running is not None),
         *checks.check_peers(config, keys),

@@ -34,8 +34,7 @@ ConfigOption = Annotated[
 def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
     """Show what a node stores, and how much space it takes. The node may be running."""
     with progress("reading"), _view(config) as (settings, view):
-        from outcry.features.leases.service.keeping import KEPT_PINS
-        from outcry.node.files.uploads import FILE_PINS
+        from outcry.node.files.uploads import FILE_PINS, KEPT_PINS
         from outcry.storage import SnapshotFolder
 
         found, pins = view.statistics(), view.pins.all()

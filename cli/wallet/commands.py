@@ -22,10 +22,10 @@ from outcry.cli._options import (
 )
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
+from outcry.cli.extensions import Remark, remarks_on
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
-from outcry.features.perpetuals.cli.tables import margin_remark
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -75,14 +75,14 @@ def balance(options: TraderOptions, evm: EvmOption = "") -> None:
 
     opened = open_wallet(options.wallet)
 
-    async def work() -> tuple[str, str, list[dict[str, Any]], str | None]:
+    async def work() -> tuple[str, list[Remark], list[dict[str, Any]], str | None]:
         async with open_trader(options.node, opened, evm, account=options.account) as trader:
             address = checksum_address(trader.address)
-            remark = "" if options.as_json else await margin_remark(trader, trader.address)
-            return address, remark, *await _balances(trader, with_chain=bool(evm))
+            remarks = [] if options.as_json else await remarks_on(trader, trader.address)
+            return address, remarks, *await _balances(trader, with_chain=bool(evm))
 
     with money_may_be_left():
-        address, remark, rows, coin = run(work)
+        address, remarks, rows, coin = run(work)
     if options.as_json:
         print_json({"address": address, "coin": coin, "tokens": rows})
         return
@@ -94,8 +94,8 @@ def balance(options: TraderOptions, evm: EvmOption = "") -> None:
     )
     if coin is not None:
         typer.echo(f"{coin} of the chain's own coin to pay for gas")
-    if remark:
-        typer.echo(remark)
+    for remark in remarks:
+        typer.echo(remark.text)
 
 
 async def _balances(

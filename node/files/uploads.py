@@ -42,6 +42,7 @@ READING_THREADS_MAX: Final = 2  # requests looked at at once; further ones wait 
 WRITING_THREADS_MAX: Final = 1  # however many files come, votes and blocks wait for one of them
 DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
 FILE_PINS: Final = "file/0x"  # then the account's hex, a slash, and the file's name
+KEPT_PINS: Final = "lease/"  # then the number of the lease
 
 Request = TypeVar("Request", KeepFile, RemoveFile)
 T = TypeVar("T")

@@ -31,7 +31,7 @@ from outcry.features.staking.service.challenges import Answer, Question
 from outcry.features.staking.service.participation import Participation
 from outcry.node.faults import FilesFull
 from outcry.node.files.downloads import Downloads
-from outcry.node.files.uploads import disk_room
+from outcry.node.files.uploads import KEPT_PINS, disk_room
 from outcry.node.reading import read
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import is_cid, to_text
@@ -46,7 +46,6 @@ RATE_BYTES_MIN: Final = 1_048_576  # a second; what comes slower makes way for t
 WAIT_S_MAX: Final = 20.0  # before that counts
 SPARE_BYTES: Final = 65_536  # more than twice a file's size and this in its blocks: FileInvalid
 TURN_S: Final = 0.000_5  # of looking at leases, then as long a pause: agreement runs beside it
-KEPT_PINS: Final = "lease/"  # then the number of the lease
 
 log = structlog.get_logger(__name__)
 

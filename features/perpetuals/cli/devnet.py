@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption
 from outcry.cli._output import print_json, print_table, say
 from outcry.cli._run import run
@@ -20,6 +21,8 @@ INDEX_S_MAX = 15.0  # then the command shows the index as it is
 POLL_S = 0.25
 WALK = "walk"
 PRICE_EXAMPLE = "Example: outcry devnet price BTC 58000; later: outcry devnet price BTC walk"
+
+app = App()
 
 
 class SourceFault(StrEnum):
@@ -43,6 +46,7 @@ _EFFECTS = {
 }
 
 
+@app.command(epilog=PRICE_EXAMPLE)
 def price(
     asset: Annotated[
         str, typer.Argument(metavar="[ASSET]", help="An asset such as BTC, or its market.")
@@ -72,6 +76,7 @@ def price(
         typer.echo(f"It stays there until: outcry devnet price {quote(asset)} {WALK}{there}")
 
 
+@app.command(epilog="Example: outcry devnet source v3 x1000")
 def source(
     name: Annotated[str, typer.Argument(metavar="NODE", help="A validator, as in status.")],
     fault: Annotated[

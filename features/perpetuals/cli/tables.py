@@ -129,16 +129,6 @@ async def margins_or_none(viewer: "Viewer", address: bytes) -> "list[MarginView]
         return []
 
 
-async def margin_remark(viewer: "Viewer", address: bytes) -> str:
-    """A line about money that is in margins, and so not among the balances; or nothing."""
-    margins = await margins_or_none(viewer, address)
-    if not any(margin.equity or margin.collateral for margin in margins):
-        return ""
-    grid = viewer.grid(viewer.perpetuals.symbols()[0])
-    equity = grid.money_text(sum(margin.equity for margin in margins))
-    return f"besides, the margin is worth {equity}: outcry margin status"
-
-
 async def isolated_remark(trader: "Trader") -> str:
     """A line about the subaccounts that have the orders of isolated positions; or nothing."""
     found = [

@@ -1,0 +1,31 @@
+"""The check of `outcry doctor` for a validator's sources of prices."""
+
+from collections.abc import Iterator
+
+from outcry.cli.doctor.findings import Finding, blamed, ok, warn
+from outcry.cli.extensions import doctor_checks
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.service.oracle.choice import choose
+from outcry.features.perpetuals.service.oracle.settings import OWN_BOOK
+from outcry.node.agreement.clock import Clock
+from outcry.node.config import Config
+from outcry.primitives.faults import LocalFault
+
+
+@doctor_checks.add
+def check_oracle(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
+    """Whether a validator's sources of prices can be used and are enough; none is contacted."""
+    if genesis is None or config.node.role != "validator":
+        return
+    try:
+        chosen = choose(config, genesis, Clock().now_ms)
+    except LocalFault as fault:
+        yield blamed("oracle", fault)
+        return
+    for warning in chosen.warnings:
+        what, _, advice = warning.partition("; ")
+        yield warn("oracle", what, advice)
+    if not chosen.warnings and terms_of(genesis.exchange):
+        names = [source.name for source in chosen.outside] + [OWN_BOOK] * chosen.has_own_book
+        yield ok("oracle", f"prices from {', '.join(names)} (see outcry oracle status)")
