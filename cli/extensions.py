@@ -11,6 +11,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from importlib import import_module
 from importlib.machinery import PathFinder
 from importlib.util import find_spec
+from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
@@ -19,10 +20,12 @@ from outcry.cli._option_groups import App
 
 if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
+    from outcry.cli.exits.holdings import ExitRequest, Holdings
     from outcry.cli.export.ledger import History, Owner
     from outcry.client import Viewer
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config
+    from outcry.settlement.pool_exit import PoolExit
 
 F = TypeVar("F", bound=Callable[..., object])
 
@@ -55,6 +58,10 @@ balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Ho
 """The remarks on an account below `outcry wallet balance` and `outcry risk`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
+exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
+"""What `outcry exit` and `outcry exit-offer` take out of the vault's pool."""
+exit_kit_files: "Hook[Callable[[PoolExit, Path | None, Path], None]]" = Hook("exits")
+"""The writers of further files for `outcry exit-kit`, given the pool, `--keys` and the folder."""
 export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")
 """The sources of rows for `outcry export`."""
 

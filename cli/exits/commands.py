@@ -4,7 +4,6 @@ import re
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from functools import partial
 from importlib import import_module
 from inspect import getsource
 from pathlib import Path
@@ -25,8 +24,8 @@ from outcry.cli._output import (
     progress,
     say,
 )
+from outcry.cli.exits.holdings import ExitRequest
 from outcry.cli.exits.vault import (
-    KEYS_FILE,
     KIT_DEFAULT,
     POOL_FILE,
     UNSENT,
@@ -35,22 +34,18 @@ from outcry.cli.exits.vault import (
     RpcOption,
     VaultOption,
     amount_text,
-    find_notes,
     folder_of,
     follow,
     note_tokens,
     notes_recipient,
     open_vault,
     pay,
-    pay_notes,
     saved_pool,
     send,
 )
+from outcry.cli.extensions import exit_kit_files
 
 if TYPE_CHECKING:
-    from outcry.client import Wallet
-    from outcry.features.loans.cli.exits import LoansLeaving
-    from outcry.features.notes.cli.exits import Leaving
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.pool_exit import LastPool
 
@@ -113,7 +108,8 @@ def take_out(
     opened, folder = open_wallet(wallet), folder_of(kit or KIT_DEFAULT)
     with open_vault(rpc, vault, opened.account) as exits:
         recipient = notes_recipient(exits, notes_to, opened)
-        run = _Run(exits, rpc, opened, saved_pool(kit) if kit else None)
+        request = ExitRequest(exits, opened, recipient, keys, folder, repaid)
+        run = _Run(request, rpc, saved_pool(kit) if kit else None)
         run.read()
         if run.standing.is_due and not dry_run:
             run.stop()
@@ -122,10 +118,9 @@ def take_out(
             run.send_payments()
         show = run.print_json if as_json else run.print_text
         try:
-            leaving = run.find_notes(recipient, repaid)
-            if leaving and run.standing.stopped and not dry_run:
-                run.send_notes(leaving, keys, recipient, folder)
-                run.send_loans(leaving, keys, repaid, folder)
+            request.find_holdings(run.saved)
+            if run.standing.stopped and not dry_run:
+                run.send_holdings()
         except Fault:  # what keeps the notes in has not kept the rest in: tell of that first
             if run.payments:
                 show()
@@ -136,15 +131,12 @@ def take_out(
 class _Run:
     """One run of `outcry exit`: what is `owed`, and what was done about it."""
 
-    def __init__(
-        self, exits: "Exits", rpc: str, wallet: "Wallet", saved: "LastPool | None"
-    ) -> None:
-        self.exits, self.rpc, self.wallet, self.saved = exits, rpc, wallet, saved
+    def __init__(self, request: ExitRequest, rpc: str, saved: "LastPool | None") -> None:
+        self.request, self.rpc, self.saved = request, rpc, saved
+        self.exits, self.wallet = request.exits, request.wallet
         self.owed: list[Payment] = []
         self.done: dict[Payment, dict[str, Any]] = {}
         self.has_stopped_it = False
-        self.tokens = exits.deployment.tokens
-        self.loans: LoansLeaving | None = None
 
     def read(self) -> None:
         if self.saved is None:
@@ -169,45 +161,21 @@ class _Run:
         if ready or claims:
             self.done |= self._send(lambda chain: pay(chain, ready + claims))
 
-    def find_notes(self, recipient: bytes, repaid: list[str]) -> "Leaving | None":
-        leaving = find_notes(self.exits, self.wallet, self.saved)
-        if leaving:
-            from outcry.features.loans.cli.exits import find_loans
-
-            self.tokens = note_tokens(self.exits, leaving.way.last)
-            self.owed += leaving.owed()
-            self.loans = find_loans(self.exits, leaving, recipient)
-        if repaid:
-            from outcry.features.loans.cli.exits import check_numbers
-
-            check_numbers(repaid, leaving)
-        return leaving
-
-    def send_notes(
-        self, leaving: "Leaving", keys: Path | None, recipient: bytes, kit: Path
-    ) -> None:
-        if not leaving.steps:
-            return
-        proven, first = leaving.prove(keys, recipient, kit=kit), len(self.owed) - len(leaving.steps)
-        self.owed[first : first + len(proven)] = proven
-        opening = leaving.way.opening()
-        self.done |= self._send(lambda chain: pay_notes(chain, opening, proven))
-
-    def send_loans(
-        self, leaving: "Leaving", keys: Path | None, repaid: list[str], kit: Path
-    ) -> None:
-        if self.loans:
-            self.loans.take_out(self._send, partial(leaving.keys, keys, kit), repaid)
+    def send_holdings(self) -> None:
+        for holdings in self.request.holdings:
+            holdings.take_out(self._send)
 
     @property
     def payments(self) -> "list[tuple[Payment, dict[str, Any]]]":
         told = [(item, self.done.get(item, UNSENT)) for item in self.owed]
-        return told + (self.loans.payments() if self.loans else [])
+        return told + [item for holdings in self.request.holdings for item in holdings.payments()]
 
     def print_json(self) -> None:
         told = {"stopped": self.standing.stopped, "stoppable": self._stoppable}
-        loans = self.loans.for_programs() if self.loans else {}
-        print_json(told | {"payments": self._rows} | loans)
+        result = told | {"payments": self._rows}
+        for holdings in self.request.holdings:
+            result |= holdings.for_programs()
+        print_json(result)
 
     def print_text(self) -> None:
         if self.has_stopped_it:
@@ -216,7 +184,7 @@ class _Run:
             [row["amount"], row["token"], row["from"], row["tx"] or row["refused"] or "not yet"]
             for row in self._rows
         ]
-        lines = list(self.loans.for_people()) if self.loans else []
+        lines = [line for holdings in self.request.holdings for line in holdings.for_people()]
         if cells:
             print_table(self.wallet.address, ["amount>", "token", "from", "paid"], cells)
         elif lines:
@@ -242,7 +210,8 @@ class _Run:
 
     @property
     def _rows(self) -> list[dict[str, Any]]:
-        return [_told(self.tokens, item) | outcome for item, outcome in self.payments]
+        tokens = note_tokens(self.exits, self.request.pool.last if self.request.pool else None)
+        return [_told(tokens, item) | outcome for item, outcome in self.payments]
 
     def _send(self, work: "Callable[[Chain], Awaitable[T]]") -> T:
         from outcry.settlement.faults import TransactionRefused
@@ -319,7 +288,7 @@ def _save(
     from outcry.primitives import codec
     from outcry.primitives.runtime.durable import replace_file
     from outcry.primitives.secp256k1 import checksum_address
-    from outcry.settlement.pool_exit import LastPool
+    from outcry.settlement.pool_exit import LastPool, PoolExit
 
     pool = LastPool.of(exits.balances)
     steps = [{"what": "stop the exchange", "data": "0x" + exits.standing().stop_data.hex()}]
@@ -342,7 +311,8 @@ def _save(
     replace_file(directory.absolute() / "exit.py", program().encode())
     replace_file(directory.absolute() / "kit.json", msgspec.json.format(msgspec.json.encode(kit)))
     if pool is not None:
-        _save_keys(exits, pool, keys, directory)
+        for write in exit_kit_files:
+            write(PoolExit(exits, pool), keys, directory.absolute())
     if as_json:
         print_json_line({"directory": str(directory), "rollup": exits.number, "steps": len(steps)})
     else:
@@ -350,21 +320,6 @@ def _save(
             f"saved after rollup block {exits.number}: {len(steps) - 1} payments. To use the kit: "
             f"python {quote(str(directory / 'exit.py'))} URL"
         )
-
-
-def _save_keys(exits: "Exits", pool: "LastPool", keys: Path | None, directory: Path) -> None:
-    """Errors: `PoolKeysMissing` and `KeysUnusable`, for `keys` that were named."""
-    from outcry.features.notes.cli.exits import keep_keys
-    from outcry.settlement.faults import PoolKeysMissing
-    from outcry.settlement.pool_exit import PoolExit
-
-    try:
-        keep_keys(PoolExit(exits, pool), keys, directory.absolute() / KEYS_FILE)
-    except PoolKeysMissing:
-        if keys is not None:
-            raise
-        say("the kit has no proving keys, without which private notes cannot leave. If you have")
-        say("notes, fetch the keys while a node runs, and repeat this: outcry private balance")
 
 
 def _told(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:

@@ -5,7 +5,6 @@ offer can be published.
 """
 
 import sys
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -15,13 +14,13 @@ from outcry.cli._connect import open_wallet
 from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli._output import print_json, print_table, say
+from outcry.cli.exits.holdings import ExitRequest
 from outcry.cli.exits.vault import (
     KeysOption,
     NotesToOption,
     RpcOption,
     VaultOption,
     amount_text,
-    find_notes,
     follow,
     note_tokens,
     notes_recipient,
@@ -32,7 +31,6 @@ from outcry.cli.exits.vault import (
 )
 
 if TYPE_CHECKING:
-    from outcry.features.notes.cli.exits import Leaving
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.loan_exit import LoanExit
 
@@ -80,8 +78,8 @@ def offer(
             for item in exits.payments(offering=(opened.evm, ppm))
             if item.way == "claim" or is_stopped
         ]
-        if is_stopped and (leaving := find_notes(exits, opened)):
-            payments += _of_pool(exits, leaving, keys, recipient, ppm)
+        if is_stopped:
+            payments += _of_pool(ExitRequest(exits, opened, recipient, keys), ppm)
         if not payments:
             say("the exchange owes you nothing that could be offered")
         print_json(
@@ -94,21 +92,10 @@ def offer(
         )
 
 
-def _of_pool(
-    exits: "Exits", leaving: "Leaving", keys: Path | None, recipient: bytes, ppm: int
-) -> "list[Payment]":
-    from outcry.features.loans.cli.exits import find_loans
-
-    payments = leaving.prove(keys, recipient, ppm) if leaving.steps else []
-    if loans := find_loans(exits, leaving, recipient):
-        unpaid = loans.offered(partial(leaving.keys, keys))
-        payments += unpaid
-        if unpaid:
-            say("pledges and a lender's later parts earn nothing: their sender needs --unpaid")
-        for one in loans.positions:
-            if one.is_owing:
-                say(f"{one.name} has a debt, and is not offered: see outcry exit --dry-run")
-    opening = leaving.way.opening() if payments else None
+def _of_pool(request: ExitRequest, ppm: int) -> "list[Payment]":
+    request.find_holdings()
+    payments = [item for holdings in request.holdings for item in holdings.offered(ppm)]
+    opening = request.pool.opening() if request.pool and payments else None
     return [opening, *payments] if opening else payments
 
 

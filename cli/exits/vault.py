@@ -14,7 +14,6 @@ from outcry.cli._output import counted, say
 
 if TYPE_CHECKING:
     from outcry.client import Wallet
-    from outcry.features.notes.cli.exits import Leaving
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.pool_exit import LastPool, PoolExit
 
@@ -121,25 +120,6 @@ def _follow(exits: "Exits") -> None:
                 tell(read)
 
 
-def find_notes(
-    exits: "Exits", wallet: "Wallet", saved: "LastPool | None" = None
-) -> "Leaving | None":
-    """The wallet's private notes in what was read of the chain, or in a `saved` log; None if it has
-    none, and nobody has lent. Errors: those of `PoolExit` and `Leaving`."""
-    from outcry.settlement.pool_exit import LastPool, PoolExit
-
-    last = saved or LastPool.of(exits.balances)
-    if last is None:
-        return None
-    from outcry.features.notes.cli.exits import Leaving
-
-    way = PoolExit(exits, last)
-    if saved is not None:
-        way.check_current()
-    leaving = Leaving(way, wallet)
-    return leaving if leaving.steps or last.annex.loans else None
-
-
 def folder_of(kit: Path) -> Path:
     """That of a kit, which may be named by its file."""
     return kit.parent if kit.is_file() else kit
@@ -225,7 +205,7 @@ def note_tokens(exits: "Exits", last: "LastPool | None") -> "list[TokenDeploymen
     """All that a note can hold, by number: the vault's tokens, and the lenders' shares."""
     from msgspec.structs import replace
 
-    from outcry.features.loans.rules.terms import SHARES_SYMBOL
+    from outcry.primitives.notes.deeds import SHARES_SYMBOL
 
     tokens, loans = exits.deployment.tokens, last and last.annex.loans
     return [*tokens, replace(tokens[loans.token], symbol=SHARES_SYMBOL)] if loans else tokens

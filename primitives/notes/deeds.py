@@ -17,6 +17,7 @@ from outcry.primitives.notes.formulas import PLEDGES
 
 SEALED_BYTES: Final = 80  # 32 secret bytes in a sealed box of libsodium
 POSITION_SALT_BYTES: Final = 16
+SHARES_SYMBOL: Final = "SHARES"  # of the token that lenders get
 
 _OPENING: Final = "outcry/loans/opening/1"
 

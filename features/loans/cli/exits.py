@@ -1,28 +1,26 @@
 """The emergency exit of a wallet's positions and shares from the vault, for `outcry exit`."""
 
 import sys
-from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final
 
 import typer
 
-from outcry.cli._output import progress
+from outcry.cli._output import progress, say
+from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
 from outcry.cli.exits.vault import UNSENT, amount_text, money_text, open_pool, pay
-from outcry.features.notes.cli.exits import PROOFS_MAX, Leaving
+from outcry.cli.extensions import exit_holdings
+from outcry.features.notes.cli.exits import PROOFS_MAX, NoteHoldings
 from outcry.features.notes.client.faults import NoSuchPosition
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.wallet.positions import OwnPosition
-from outcry.settlement import Chain, Exits, Payment, TransactionReverted
+from outcry.settlement import Chain, Payment, TransactionReverted
 from outcry.settlement.faults import DebtUncovered
 from outcry.settlement.loan_exit import LoanExit, Locked
 
 ALL: Final = "all"
-
-Outcomes = dict[Payment, dict[str, Any]]
-Send = Callable[[Callable[[Chain], Awaitable[Outcomes]]], Outcomes]
 
 
 @dataclass
@@ -46,15 +44,16 @@ class Pledged:
         return self.locked.due > 0 and not self.is_repaid
 
 
-class LoansLeaving:
-    """The `positions` of a wallet, and what it has lent. `recipient` gets all of it.
+class LoanHoldings(Holdings):
+    """The `positions` of a wallet, and what it has lent.
 
     Errors of all methods: those of the chain.
     """
 
-    def __init__(self, exits: Exits, leaving: Leaving, loans: LoanExit, recipient: bytes) -> None:
+    def __init__(self, request: ExitRequest, notes: NoteHoldings, loans: LoanExit) -> None:
+        exits, leaving, recipient = request.exits, notes.leaving, request.recipient
         self._exits, self._leaving, self._loans = exits, leaving, loans
-        self._recipient = recipient
+        self._notes, self._recipient, self._repay = notes, recipient, request.repay
         self._lenders = list(dict.fromkeys([recipient, leaving.account]))
         self._lent = exits.deployment.tokens[loans.terms.token]
         self._collected: list[tuple[Payment, dict[str, Any]]] = []
@@ -66,17 +65,17 @@ class LoansLeaving:
 
     # ---- sending ------------------------------------------------------------------------------
 
-    def take_out(self, send: Send, keys: Callable[[], ProvingKeys], repay: Collection[str]) -> None:
-        """Collect, and then unlock: a position with a debt only if the user wants to `repay` it.
+    def take_out(self, send: Send) -> None:
+        """Collect, and then unlock: a position with a debt only if the user wants to repay it.
 
-        Errors: `DebtUncovered`, after all that can be done; those of `keys`.
+        Errors: `DebtUncovered`, after all that can be done; those of `find_keys`.
         """
         if self.positions and (refusal := open_pool(self._loans.way, send)):
             for one in self.positions:
                 one.outcomes = dict.fromkeys(self._unproven(one), refusal)
         elif self._loans.way.pool.is_open():
             self._collect(send)
-            self._unlock_all(send, keys, repay)
+            self._unlock_all(send)
 
     def _collect(self, send: Send) -> None:
         """Have the lenders' part paid, for the shares that have left their notes."""
@@ -85,19 +84,17 @@ class LoansLeaving:
             self._collected += send(partial(pay, payments=self._waiting)).items()
             self._waiting = []
 
-    def _unlock_all(
-        self, send: Send, keys: Callable[[], ProvingKeys], repay: Collection[str]
-    ) -> None:
+    def _unlock_all(self, send: Send) -> None:
         lacking, proofs = 0, 0
         for one in self.positions:
-            if proofs == PROOFS_MAX or (one.is_owing and not self._is_wanted(one, repay)):
+            if proofs == PROOFS_MAX or (one.is_owing and not self._is_wanted(one, self._repay)):
                 continue
             one.locked = self._locked(one.own)  # it may have been settled while the user thought
             if one.is_owing and self._exits.held(self._loans.terms.token) < one.locked.due:
                 lacking += one.locked.due
                 continue
             proofs += 1
-            one.outcomes = send(partial(self._unlock, one, self._proven(one, keys())))
+            one.outcomes = send(partial(self._unlock, one, self._proven(one)))
             one.is_repaid = one.is_owing and any(told["tx"] for told in one.outcomes.values())
         if self._shares and any(one.is_repaid for one in self.positions):
             self._collect(send)
@@ -106,10 +103,16 @@ class LoansLeaving:
             address = checksum_address(self._leaving.account)
             raise DebtUncovered(self._money(lacking), self._money(held), address)
 
-    def offered(self, keys: Callable[[], ProvingKeys]) -> list[Payment]:
+    def offered(self, _ppm: int, /) -> list[Payment]:
         """What anybody may send without paying a debt."""
         free = [one for one in self.positions if not one.is_owing][:PROOFS_MAX]
-        return [*self._collections(), *(item for one in free for item in self._proven(one, keys()))]
+        unpaid = [*self._collections(), *(item for one in free for item in self._proven(one))]
+        if unpaid:
+            say("pledges and a lender's later parts earn nothing: their sender needs --unpaid")
+        for one in self.positions:
+            if one.is_owing:
+                say(f"{one.name} has a debt, and is not offered: see outcry exit --dry-run")
+        return unpaid
 
     async def _unlock(self, one: Pledged, payments: Sequence[Payment], chain: Chain) -> Outcomes:
         """The first payment that the vault accepts pays the debt."""
@@ -140,7 +143,8 @@ class LoansLeaving:
         question = f"{self._bargain(one)}. Pay that from the wallet?"
         return sys.stdin.isatty() and typer.confirm(question, err=True)
 
-    def _proven(self, one: Pledged, keys: ProvingKeys) -> list[Payment]:
+    def _proven(self, one: Pledged) -> list[Payment]:
+        keys = self._notes.keys  # first: loading them shows a progress of its own
         with progress(f"proving {one.name}"):
             proved = self._leaving.prove_position(one.own, keys, self._recipient)
         return self._loans.unlockings(one.name, one.locked, proved, self._recipient)
@@ -209,17 +213,18 @@ class LoansLeaving:
         return money_text(units, self._lent)
 
 
-def check_numbers(repay: Collection[str], leaving: Leaving | None) -> None:
-    """Errors: `NoSuchPosition` unless the wallet has all positions that these words name."""
-    known = {ALL, *(str(own.number) for own in (leaving.positions if leaving else ()))}
-    if unknown := sorted({*repay} - known):
+@exit_holdings.add
+def find_loans(request: ExitRequest) -> Iterator[Holdings]:
+    """The wallet's positions and shares, if anybody has lent.
+
+    Errors: `NoSuchPosition` unless the wallet has all positions that it is to repay.
+    """
+    notes = next((one for one in request.holdings if isinstance(one, NoteHoldings)), None)
+    if notes and (loans := LoanExit.of(notes.leaving.way)):
+        yield LoanHoldings(request, notes, loans)
+    known = {ALL, *(str(own.number) for own in (notes.leaving.positions if notes else ()))}
+    if unknown := sorted({*request.repay} - known):
         raise NoSuchPosition(
             f"the wallet has no position {unknown[0]}; see outcry exit --dry-run, and name one of "
             "those with --repay"
         )
-
-
-def find_loans(exits: Exits, leaving: Leaving, recipient: bytes) -> LoansLeaving | None:
-    """None if nobody has lent."""
-    loans = LoanExit.of(leaving.way)
-    return None if loans is None else LoansLeaving(exits, leaving, loans, recipient)

@@ -5,9 +5,9 @@ from pathlib import Path
 from typing import Any
 
 from outcry.cli._output import counted, progress
+from outcry.cli.exits.holdings import Send
 from outcry.cli.exits.vault import KEYS_FILE, UNSENT, amount_text, open_pool, pay
 from outcry.client import Wallet
-from outcry.features.loans.cli.exits import Send
 from outcry.features.notes.cli.exits import PAGE_ENTRIES, PROOFS_MAX, Leaving, find_keys
 from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.loans.keeper import Keeper

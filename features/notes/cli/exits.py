@@ -1,12 +1,16 @@
 """The emergency exit of a wallet's notes from the vault, for `outcry exit` and `exit-offer`."""
 
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import cached_property
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
-from outcry.cli._output import counted, progress
-from outcry.cli.exits.vault import KEYS_FILE, KIT_DEFAULT
+from outcry.cli._output import counted, progress, say
+from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
+from outcry.cli.exits.vault import KEYS_FILE, UNSENT, pay_notes
+from outcry.cli.extensions import exit_holdings, exit_kit_files
 from outcry.client import Wallet
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.formulas import NO_ORIGIN
@@ -34,7 +38,6 @@ class Leaving:
     def __init__(self, way: PoolExit, owner: Wallet) -> None:
         """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""
         self.way, self.account = way, owner.account
-        self._keys: ProvingKeys | None = None
         self._key = SpendingKey.of(owner.evm.secret)
         self._wallet = notes.Wallet(self._key.viewing)
         entries = way.last.entries
@@ -54,21 +57,11 @@ class Leaving:
         """What each step would pay. Without a proof there is nothing to send yet."""
         return [Payment("notes", NOTES, step.token, self._out(step), b"") for step in self.steps]
 
-    def keys(self, file: Path | None, kit: Path = KIT_DEFAULT) -> ProvingKeys:
-        """Those of the vault, loaded once. Errors: those of `find_keys`."""
-        if self._keys is None:
-            with progress("loading the proving keys"):
-                self._keys = find_keys(self.way, file, kit / KEYS_FILE)
-        return self._keys
-
-    def prove(
-        self, file: Path | None, recipient: bytes, offered_ppm: int = 0, kit: Path = KIT_DEFAULT
-    ) -> list[Payment]:
+    def prove(self, keys: ProvingKeys, recipient: bytes, offered_ppm: int) -> list[Payment]:
         """The payments for the first steps, of which their sender gets the part that is offered.
 
-        Errors: `PoolKeysMissing`, `KeysUnusable`, `PoolLogDiffers`.
+        Errors: `PoolLogDiffers`.
         """
-        keys = self.keys(file, kit)
         steps, payments = self.steps[:PROOFS_MAX], []
         with counted("proving", len(steps)) as tell:
             for step in steps:
@@ -92,13 +85,55 @@ class Leaving:
         return sum(self._units[place] for place in step.places)
 
 
-def keep_keys(way: PoolExit, file: Path | None, kept: Path) -> None:
-    """Have the vault's proving keys at `kept`, unless every machine can derive them.
+class NoteHoldings(Holdings):
+    """The private notes of a wallet in an emergency exit."""
 
-    Errors: those of `find_keys`.
+    def __init__(self, request: ExitRequest, leaving: Leaving) -> None:
+        self._request, self.leaving = request, leaving
+        self._owed = leaving.owed()
+        self._done = Outcomes()
+
+    def payments(self) -> list[tuple[Payment, dict[str, Any]]]:
+        return [(item, self._done.get(item, UNSENT)) for item in self._owed]
+
+    def take_out(self, send: Send) -> None:
+        if proven := self.offered(0):
+            self._owed[: len(proven)] = proven
+            opening = self.leaving.way.opening()
+            self._done = send(lambda chain: pay_notes(chain, opening, proven))
+
+    def offered(self, ppm: int) -> list[Payment]:
+        return self.leaving.prove(self.keys, self._request.recipient, ppm) if self._owed else []
+
+    @cached_property
+    def keys(self) -> ProvingKeys:
+        """The vault's proving keys. Errors: those of `find_keys`."""
+        with progress("loading the proving keys"):
+            return find_keys(self.leaving.way, self._request.keys, self._request.kit / KEYS_FILE)
+
+
+@exit_holdings.add
+def find_notes(request: ExitRequest) -> Iterator[Holdings]:
+    """The wallet's notes, if the vault has a pool. Errors: those of `Leaving`."""
+    if request.pool:
+        yield NoteHoldings(request, Leaving(request.pool, request.wallet))
+
+
+@exit_kit_files.add
+def keep_keys(way: PoolExit, file: Path | None, kit: Path) -> None:
+    """Have the vault's proving keys in the `kit`, unless every machine can derive them.
+
+    Errors: `PoolKeysMissing` and `KeysUnusable`, for a `file` that was named.
     """
-    if file is not None or not (way.takes(development_keys()) or _first_taken(way, [kept])):
-        find_keys(way, file).save(kept)
+    kept = kit / KEYS_FILE
+    try:
+        if file is not None or not (way.takes(development_keys()) or _first_taken(way, [kept])):
+            find_keys(way, file).save(kept)
+    except PoolKeysMissing:
+        if file is not None:
+            raise
+        say("the kit has no proving keys, without which private notes cannot leave. If you have")
+        say("notes, fetch the keys while a node runs, and repeat this: outcry private balance")
 
 
 def find_keys(way: PoolExit, file: Path | None, *spare: Path) -> ProvingKeys:
