@@ -134,8 +134,9 @@ def posted_entries(
         own = [(units, tokens[token]) for to, token, units in postings if to == address]
         got = [(text(units, token), token.symbol) for units, token in own if units > 0]
         gave = [(text(-units, token), token.symbol) for units, token in own if units < 0]
-        for received, sent in zip_longest(got, gave, fillvalue=("", "")):
-            yield Entry(time_ms, kind, account, "", "", "", *received, *sent, reference=reference)
+        for (received, bought), (sent, sold) in zip_longest(got, gave, fillvalue=("", "")):
+            row = Entry(time_ms, kind, account, reference=reference)
+            yield replace(row, received=received, received_token=bought, sent=sent, sent_token=sold)
 
 
 async def newest_first(streams: Sequence[AsyncIterator[Entry]]) -> AsyncIterator[Entry]:
