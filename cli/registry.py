@@ -2,7 +2,7 @@
 
     typer.Typer(cls=Commands)      # `outcry book` imports `cli.book`, `outcry --help` all
 
-A module has an `app`. With a `help` that is a group; without one, its commands stand alone.
+A module has an `app`, which either has a command of that name, or is the group of that name.
 """
 
 from collections.abc import Iterator, Mapping
@@ -125,10 +125,10 @@ def _load(name: str) -> Any:
     entry = next((one for one in _CORE if one.name == name), None) or all_commands()[name]
     app: App = import_module(entry.module).app
     holder = App(rich_markup_mode="rich", pretty_exceptions_enable=False)
-    if app.info.help:
-        holder.add_typer(app, name=name)
-    else:
+    if any(command.name == name for command in app.registered_commands):
         holder.add_commands(app)
+    else:
+        holder.add_typer(app, name=name)
     made: Any = typer.main.get_group(holder).commands[name]
     made.rich_help_panel = entry.heading.value
     for command in (made, *getattr(made, "commands", {}).values()):
