@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import typer
 
-from outcry.cli._option_groups import OwnerSendOptions
+from outcry.cli._option_groups import OwnerOptions, OwnerSendOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
     chain_endpoints,
@@ -141,6 +141,22 @@ async def open_trader(
             yield trader.acting_for(await address_of(trader, account))
         else:
             yield trader.subaccount(int(account)) if int(account) else trader
+
+
+def as_trader(options: OwnerOptions, work: "Callable[[Trader], Awaitable[T]]", evm: str = "") -> T:
+    """Open the wallet, and run `work` with a trader for the account in the `options`.
+
+    Errors: those of `open_wallet` and `open_trader`, and its own.
+    """
+    from outcry.cli._run import run
+
+    opened = open_wallet(options.wallet)
+
+    async def connected() -> T:
+        async with open_trader(options.node, opened, evm, account=options.account) as trader:
+            return await work(trader)
+
+    return run(connected)
 
 
 def _tell_busy(refused: "RefusedByNode") -> None:

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, open_viewer
+from outcry.cli._connect import as_viewer, ask
 from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import (
     FollowOption,
@@ -47,23 +47,20 @@ def book(
     async def look(viewer: "Viewer") -> dict[str, Any]:
         return _told(viewer, await viewer.book(market, depth, group=group), depth)
 
-    async def go_on() -> None:
-        async with open_viewer(options.node) as viewer:
-            symbol = viewer.grid(market).symbol
-            async with viewer.stream("book", market=symbol) as updates:
-                async for update in updates:
-                    if update.book is None:
-                        continue
-                    found = update.book
-                    if group is not None:  # a stream has too few levels to merge
-                        found = await viewer.book(market, depth, group=group)
-                    told = _told(viewer, found, depth)
-                    print_json_line(told) if options.as_json else _show(told)
+    async def go_on(viewer: "Viewer") -> None:
+        symbol = viewer.grid(market).symbol
+        async with viewer.stream("book", market=symbol) as updates:
+            async for update in updates:
+                if update.book is None:
+                    continue
+                found = update.book
+                if group is not None:  # a stream has too few levels to merge
+                    found = await viewer.book(market, depth, group=group)
+                told = _told(viewer, found, depth)
+                print_json_line(told) if options.as_json else _show(told)
 
     if follow:
-        from outcry.cli._run import run
-
-        run(go_on)
+        as_viewer(options.node, go_on)
         return
     told = ask(options.node, look)
     print_json(told) if options.as_json else _show(told)

@@ -7,7 +7,12 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import finish, open_trader, open_viewer, open_wallet, telling_more
+from outcry.cli._connect import (
+    as_trader,
+    as_viewer,
+    finish,
+    telling_more,
+)
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
@@ -26,7 +31,7 @@ from outcry.cli._who import shown_account
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
-    from outcry.client import FilesView, FileView, LeasesView, LeaseView, Viewer
+    from outcry.client import FilesView, FileView, LeasesView, LeaseView, Trader, Viewer
 
 _KEY_BYTES = 32
 _DAY_MS = 86_400_000
@@ -79,23 +84,19 @@ def put(
     With --lease, several validators store it too, even if the node is gone. Repeat the command to
     extend the lease.
     """
-    from outcry.cli._run import run
 
-    opened = open_wallet(options.wallet)
-
-    async def work() -> "tuple[FileView, LeaseView | None]":
-        async with open_trader(options.node, opened) as trader:
-            with transferred("sending") as progress:
-                kept = await trader.put_file(path, name=name, progress=progress)
-            if lease is None:
-                return kept, None
-            await finish(trader, await trader.leases.lease_file(path, lease), wait=True)
-            with telling_more():
-                leased = (await trader.leases()).leases
-                return kept, next((item for item in leased if item.cid == kept.cid), None)
+    async def work(trader: "Trader") -> "tuple[FileView, LeaseView | None]":
+        with transferred("sending") as progress:
+            kept = await trader.put_file(path, name=name, progress=progress)
+        if lease is None:
             return kept, None
+        await finish(trader, await trader.leases.lease_file(path, lease), wait=True)
+        with telling_more():
+            leased = (await trader.leases()).leases
+            return kept, next((item for item in leased if item.cid == kept.cid), None)
+        return kept, None
 
-    kept, leased = run(work)
+    kept, leased = as_trader(options, work)
     if options.as_json:
         print_json({"cid": kept.cid, "name": kept.name, "size": kept.size, "lease": leased})
         return
@@ -146,14 +147,12 @@ def get(
 
 def _download(node: str, cid: str, target: Path, key: bytes = b"") -> int:
     """Write a file of the network to `target`; its size."""
-    from outcry.cli._run import run
 
-    async def work() -> int:
-        async with open_viewer(node) as viewer:
-            with transferred("downloading") as progress:
-                return await viewer.get_file(cid, target, key=key, progress=progress)
+    async def work(viewer: "Viewer") -> int:
+        with transferred("downloading") as progress:
+            return await viewer.get_file(cid, target, key=key, progress=progress)
 
-    return run(work)
+    return as_viewer(node, work)
 
 
 @app.command("pin", epilog="Example: outcry file pin report.pdf --ipfs http://127.0.0.1:5001")
@@ -228,15 +227,12 @@ def _cid_unless_file(source: str) -> bytes | None:
 @app.command("list", epilog="Example: outcry file list --json")
 def list_files(options: OwnerOptions, address: OwnerArgument = None) -> None:
     """List the files that a node stores for an owner, and the space that they use."""
-    from outcry.cli._run import run
-
     find = shown_account(address, MAIN_ACCOUNT, options.wallet)
 
-    async def work() -> "FilesView":
-        async with open_viewer(options.node) as viewer:
-            return await viewer.files_of((await find(viewer))[0])
+    async def work(viewer: "Viewer") -> "FilesView":
+        return await viewer.files_of((await find(viewer))[0])
 
-    found = run(work)
+    found = as_viewer(options.node, work)
     if options.as_json:
         print_json(found)
         return
@@ -248,16 +244,13 @@ def list_files(options: OwnerOptions, address: OwnerArgument = None) -> None:
 @app.command("leases", epilog="Example: outcry file leases --json")
 def list_leases(options: OwnerOptions, address: OwnerArgument = None) -> None:
     """List the leased files of an owner with their ends and validators, and the price of more."""
-    from outcry.cli._run import run
-
     find = shown_account(address, MAIN_ACCOUNT, options.wallet)
 
-    async def work() -> "tuple[LeasesView, str]":
-        async with open_viewer(options.node) as viewer:
-            found = await viewer.leases.of((await find(viewer))[0])
-            return found, _price(viewer, found)
+    async def work(viewer: "Viewer") -> "tuple[LeasesView, str]":
+        found = await viewer.leases.of((await find(viewer))[0])
+        return found, _price(viewer, found)
 
-    found, price = run(work)
+    found, price = as_viewer(options.node, work)
     if options.as_json:
         print_json(found)
         return
@@ -290,16 +283,12 @@ def _keepers(lease: "LeaseView") -> str:
 @app.command("end-lease", epilog="Example: outcry file end-lease bafybeib...")
 def end_lease(options: OwnerOptions, cid: CidArgument) -> None:
     """End the lease of a file, so that validators stop storing it. There is no refund."""
-    from outcry.cli._run import run
-
     _check(cid)
-    opened = open_wallet(options.wallet)
 
-    async def work() -> dict[str, object]:
-        async with open_trader(options.node, opened) as trader:
-            return await finish(trader, await trader.leases.end_lease(cid), wait=True)
+    async def work(trader: "Trader") -> dict[str, object]:
+        return await finish(trader, await trader.leases.end_lease(cid), wait=True)
 
-    told = run(work)
+    told = as_trader(options, work)
     if options.as_json:
         print_json({"cid": cid, **told})
     else:
@@ -309,16 +298,12 @@ def end_lease(options: OwnerOptions, cid: CidArgument) -> None:
 @app.command("remove", epilog="Example: outcry file remove bafybeib...")
 def remove(options: OwnerOptions, cid: CidArgument) -> None:
     """Remove your file from a node. Others who downloaded it still have it."""
-    from outcry.cli._run import run
-
     _check(cid)
-    opened = open_wallet(options.wallet)
 
-    async def work() -> None:
-        async with open_trader(options.node, opened) as trader:
-            await trader.remove_file(cid)
+    async def work(trader: "Trader") -> None:
+        await trader.remove_file(cid)
 
-    run(work)
+    as_trader(options, work)
     if options.as_json:
         print_json({"cid": cid})
     else:

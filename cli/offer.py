@@ -4,7 +4,13 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import finish, open_trader, open_wallet, say_done, send, telling_more
+from outcry.cli._connect import (
+    as_trader,
+    finish,
+    say_done,
+    send,
+    telling_more,
+)
 from outcry.cli._option_groups import App, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli._options import (
     LimitOption,
@@ -89,15 +95,11 @@ def accept(
 @app.command("list", epilog="Example: outcry offer list")
 def list_offers(options: TraderOptions) -> None:
     """List the private offers that you have made or received."""
-    from outcry.cli._run import run
 
-    opened = open_wallet(options.wallet)
+    async def work(trader: "Trader") -> list[dict[str, Any]]:
+        return [_row(trader, item) for item in await trader.offers()]
 
-    async def work() -> list[dict[str, Any]]:
-        async with open_trader(options.node, opened, account=options.account) as trader:
-            return [_row(trader, item) for item in await trader.offers()]
-
-    rows = run(work)
+    rows = as_trader(options, work)
     if options.as_json:
         print_json({"offers": rows})
         return
@@ -108,15 +110,11 @@ def list_offers(options: TraderOptions) -> None:
 @app.command("trades", epilog="Example: outcry offer trades")
 def list_trades(options: TraderOptions, limit: LimitOption = 50) -> None:
     """List your trades by private offers, newest first."""
-    from outcry.cli._run import run
 
-    opened = open_wallet(options.wallet)
+    async def work(trader: "Trader") -> list[dict[str, Any]]:
+        return [_trade_row(trader, item) for item in await trader.private_trades(limit=limit)]
 
-    async def work() -> list[dict[str, Any]]:
-        async with open_trader(options.node, opened, account=options.account) as trader:
-            return [_trade_row(trader, item) for item in await trader.private_trades(limit=limit)]
-
-    rows = run(work)
+    rows = as_trader(options, work)
     if options.as_json:
         print_json({"trades": rows})
         return
@@ -159,21 +157,17 @@ def _send(
     work: "Callable[[Trader], Awaitable[Submission]]", done: str, options: OwnerSendOptions
 ) -> None:
     """Send what makes offers, and print the new offers, or `done` if there are none."""
-    from outcry.cli._run import run
 
-    opened = open_wallet(options.wallet)
+    async def sending(trader: "Trader") -> dict[str, Any]:
+        sent = await work(trader)
+        told = await finish(trader, sent, wait=options.wait)
+        rows, name = [], "0x" + sent.id.hex()
+        if options.wait:
+            with telling_more():
+                rows = [_row(trader, item) for item in await trader.offers()]
+        return told | {"offers": [row for row in rows if row["envelope"] == name]}
 
-    async def sending() -> dict[str, Any]:
-        async with open_trader(options.node, opened, account=options.account) as trader:
-            sent = await work(trader)
-            told = await finish(trader, sent, wait=options.wait)
-            rows, name = [], "0x" + sent.id.hex()
-            if options.wait:
-                with telling_more():
-                    rows = [_row(trader, item) for item in await trader.offers()]
-            return told | {"offers": [row for row in rows if row["envelope"] == name]}
-
-    told = run(sending)
+    told = as_trader(options, sending)
     if options.as_json:
         print_json(told)
         return

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_viewer, open_wallet
+from outcry.cli._connect import as_viewer, open_wallet
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions, TraderOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
@@ -21,7 +21,7 @@ from outcry.cli._output import check_target, print_json, print_json_line
 from outcry.cli.chat import group
 
 if TYPE_CHECKING:
-    from outcry.client import ChatView, Wallet
+    from outcry.client import ChatView, Viewer, Wallet
 
 app = App(
     help="Read and write messages in rooms: XOM-USD belongs to a market, #lounge to a community. "
@@ -250,7 +250,6 @@ def export(
 
     Each message is a block with its author's signature; the file's root links to all of them.
     """
-    from outcry.cli._run import run
     from outcry.cli.chat.terminal.rooms import is_private
     from outcry.client import room_name
     from outcry.primitives.ipfs.cid import cid_of, from_text, to_text
@@ -264,11 +263,10 @@ def export(
         )
     check_target(path)
 
-    async def work() -> "tuple[bytes, list[ChatView]]":
-        async with open_viewer(options.node) as viewer:
-            return viewer.network, await viewer.search(room, "")
+    async def work(viewer: "Viewer") -> "tuple[bytes, list[ChatView]]":
+        return viewer.network, await viewer.search(room, "")
 
-    network, found = run(work)
+    network, found = as_viewer(options.node, work)
     blocks = [(from_text(item.cid), item.block) for item in found]
     root = encode(["outcry/room/1", network, room_name(room), [Link(cid) for cid, _ in blocks]])
     with replacing(path.absolute(), mode=0o666) as file:

@@ -9,13 +9,14 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from outcry.cli._connect import open_viewer
+from outcry.cli._connect import as_viewer
 from outcry.cli._option_groups import App
 from outcry.cli._options import endpoints, passphrase
 from outcry.cli._output import print_json, progress
 from outcry.cli.faults import NodeExists
 
 if TYPE_CHECKING:
+    from outcry.client import Viewer
     from outcry.exchange.types.network import NetworkGenesis
 
 NAME_PATTERN = re.compile(r"[a-z0-9][a-z0-9-]{0,31}")
@@ -142,22 +143,20 @@ def init(
 
 def fetch_network(url: str) -> "tuple[NetworkGenesis, list[str]]":
     """The genesis of a network, and the known addresses of its nodes."""
-    from outcry.cli._run import run
 
-    async def work() -> "tuple[NetworkGenesis, list[str]]":
-        async with open_viewer(",".join(endpoints(url))) as viewer:
-            peers = [
-                peer.address if "/p2p/" in peer.address else f"{peer.address}/p2p/{peer.peer_id}"
-                for peer in (await viewer.status()).peers
-                if peer.connected and peer.validator is not None
-            ]
-            if viewer.genesis.exchange.staking is not None:
-                members = (await viewer.validators()).in_force
-                peers = [item.keys.address for item in members] + peers
-            return viewer.genesis, [item for item in peers if ADDRESS_PATTERN.fullmatch(item)]
+    async def work(viewer: "Viewer") -> "tuple[NetworkGenesis, list[str]]":
+        peers = [
+            peer.address if "/p2p/" in peer.address else f"{peer.address}/p2p/{peer.peer_id}"
+            for peer in (await viewer.status()).peers
+            if peer.connected and peer.validator is not None
+        ]
+        if viewer.genesis.exchange.staking is not None:
+            members = (await viewer.validators()).in_force
+            peers = [item.keys.address for item in members] + peers
+        return viewer.genesis, [item for item in peers if ADDRESS_PATTERN.fullmatch(item)]
 
     with progress("fetching the genesis"):
-        return run(work)
+        return as_viewer(",".join(endpoints(url)), work)
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._all import owned_amount
-from outcry.cli._connect import finish, money_may_be_left, open_trader, open_wallet
+from outcry.cli._connect import as_trader, finish, money_may_be_left, open_trader, open_wallet
 from outcry.cli._option_groups import (
     App,
     OwnerOptions,
@@ -70,19 +70,15 @@ DustOption = Annotated[
 @app.command("balance", epilog="Example: outcry wallet balance --evm http://127.0.0.1:8545")
 def balance(options: TraderOptions, evm: EvmOption = "") -> None:
     """Show the balances in the exchange and, with --evm, on the chain."""
-    from outcry.cli._run import run
     from outcry.primitives.secp256k1 import checksum_address
 
-    opened = open_wallet(options.wallet)
-
-    async def work() -> tuple[str, list[Remark], list[dict[str, Any]], str | None]:
-        async with open_trader(options.node, opened, evm, account=options.account) as trader:
-            address = checksum_address(trader.address)
-            remarks = [] if options.as_json else await remarks_on(trader, trader.address)
-            return address, remarks, *await _balances(trader, with_chain=bool(evm))
+    async def work(trader: "Trader") -> tuple[str, list[Remark], list[dict[str, Any]], str | None]:
+        address = checksum_address(trader.address)
+        remarks = [] if options.as_json else await remarks_on(trader, trader.address)
+        return address, remarks, *await _balances(trader, with_chain=bool(evm))
 
     with money_may_be_left():
-        address, remarks, rows, coin = run(work)
+        address, remarks, rows, coin = as_trader(options, work, evm)
     if options.as_json:
         print_json({"address": address, "coin": coin, "tokens": rows})
         return
@@ -208,30 +204,26 @@ def _say_deposited(told: dict[str, Any], what: str) -> None:
 @app.command("claim", epilog="Example: outcry wallet claim --evm http://127.0.0.1:8545")
 def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) -> None:
     """Pay out all withdrawals that are ready, by transactions on the chain."""
-    from outcry.cli._run import run
     from outcry.client import text
 
-    opened = open_wallet(options.wallet)
-
-    async def work() -> list[dict[str, Any]]:
-        async with open_trader(options.node, opened, evm) as trader:
-            with progress("claiming"):
-                paid = await trader.claim(dust=dust)
-            tokens = trader.genesis.exchange.tokens
-            return [
-                {
-                    "rollup": item.rollup,
-                    "index": item.index,
-                    "token": tokens[item.token].symbol,
-                    "amount": text(item.units, tokens[item.token]),
-                    "account": item.account,
-                    "tx": "0x" + mined.tx.hex(),
-                }
-                for item, mined in paid
-            ]
+    async def work(trader: "Trader") -> list[dict[str, Any]]:
+        with progress("claiming"):
+            paid = await trader.claim(dust=dust)
+        tokens = trader.genesis.exchange.tokens
+        return [
+            {
+                "rollup": item.rollup,
+                "index": item.index,
+                "token": tokens[item.token].symbol,
+                "amount": text(item.units, tokens[item.token]),
+                "account": item.account,
+                "tx": "0x" + mined.tx.hex(),
+            }
+            for item, mined in paid
+        ]
 
     with money_may_be_left():
-        rows = run(work)
+        rows = as_trader(options, work, evm)
     if options.as_json:
         print_json({"claimed": rows})
     elif not rows:
@@ -247,34 +239,30 @@ def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) 
 @app.command("withdrawals", epilog="Example: outcry wallet withdrawals")
 def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
     """Show the state of your withdrawals, newest first, also of those to other addresses."""
-    from outcry.cli._run import run
     from outcry.client import text
     from outcry.primitives.secp256k1 import checksum_address
 
-    opened = open_wallet(options.wallet)
+    async def work(trader: "Trader") -> tuple[list[dict[str, Any]], int]:
+        tokens = trader.genesis.exchange.tokens
+        found = [
+            {
+                "amount": text(item.units, tokens[item.token]),
+                "token": tokens[item.token].symbol,
+                "fee": text(item.fee, tokens[item.token]),
+                "rollup": item.rollup,
+                "index": item.index,
+                "to": checksum_address(bytes.fromhex(item.account.removeprefix("0x"))),
+                "state": item.state,
+            }
+            for item in sorted(
+                [*await trader.withdrawals(dust=dust), *await trader.withdrawals_to_others()],
+                key=lambda item: (item.rollup, item.index),
+                reverse=True,
+            )
+        ]
+        return found, sum(held.waiting_withdrawals for held in await trader.accounts())
 
-    async def work() -> tuple[list[dict[str, Any]], int]:
-        async with open_trader(options.node, opened) as trader:
-            tokens = trader.genesis.exchange.tokens
-            found = [
-                {
-                    "amount": text(item.units, tokens[item.token]),
-                    "token": tokens[item.token].symbol,
-                    "fee": text(item.fee, tokens[item.token]),
-                    "rollup": item.rollup,
-                    "index": item.index,
-                    "to": checksum_address(bytes.fromhex(item.account.removeprefix("0x"))),
-                    "state": item.state,
-                }
-                for item in sorted(
-                    [*await trader.withdrawals(dust=dust), *await trader.withdrawals_to_others()],
-                    key=lambda item: (item.rollup, item.index),
-                    reverse=True,
-                )
-            ]
-            return found, sum(held.waiting_withdrawals for held in await trader.accounts())
-
-    rows, waiting = run(work)
+    rows, waiting = as_trader(options, work)
     if options.as_json:
         print_json({"withdrawals": rows, "waiting": waiting})
         return

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_viewer, send
+from outcry.cli._connect import as_viewer, send
 from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli._options import (
     span,
@@ -13,7 +13,7 @@ from outcry.cli._output import person, print_json, print_table, who_text
 from outcry.cli.registry import Command, Heading
 
 if TYPE_CHECKING:
-    from outcry.client import RoomView, Submission, Trader
+    from outcry.client import RoomView, Submission, Trader, Viewer
 
 app = App(
     help="Open and manage chat rooms for communities.",
@@ -54,27 +54,25 @@ KeepOption = Annotated[
 @app.command("list", epilog="Example: outcry room list --json")
 def list_rooms(options: QueryOptions) -> None:
     """List all rooms with their owners and moderators."""
-    from outcry.cli._run import run
 
-    async def work() -> list[dict[str, Any]]:
-        async with open_viewer(options.node) as viewer:
-            rooms = await viewer.rooms()
-            people = [who for room in rooms for who in (room.owner, *room.moderators) if who]
-            called = await viewer.names(people)
-            return [
-                {
-                    "room": room.name,
-                    "about": room.about,
-                    "owner": person(room.owner, called) if room.owner else None,
-                    "moderators": [person(account, called) for account in room.moderators],
-                    "slow_s": room.slow_ms / 1_000,
-                    "keep_hours": room.keep_hours,
-                    "bond": viewer.stake_text(room.bond) if room.bond else None,
-                }
-                for room in rooms
-            ]
+    async def work(viewer: "Viewer") -> list[dict[str, Any]]:
+        rooms = await viewer.rooms()
+        people = [who for room in rooms for who in (room.owner, *room.moderators) if who]
+        called = await viewer.names(people)
+        return [
+            {
+                "room": room.name,
+                "about": room.about,
+                "owner": person(room.owner, called) if room.owner else None,
+                "moderators": [person(account, called) for account in room.moderators],
+                "slow_s": room.slow_ms / 1_000,
+                "keep_hours": room.keep_hours,
+                "bond": viewer.stake_text(room.bond) if room.bond else None,
+            }
+            for room in rooms
+        ]
 
-    rooms = run(work)
+    rooms = as_viewer(options.node, work)
     if options.as_json:
         print_json({"rooms": rooms})
         return

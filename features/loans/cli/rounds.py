@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, open_trader, open_wallet, send
+from outcry.cli._connect import as_trader, ask, send
 from outcry.cli._option_groups import OwnerOptions, QueryOptions, SendOptions
 from outcry.cli._output import instant, print_json, print_rows, say
 from outcry.cli._shares import ppm_percent
@@ -157,16 +157,12 @@ def liquidate(options: OwnerOptions, keys: KeysOption = None) -> None:
 
     Validators publish the secret of a position that nobody has liquidated for ten minutes.
     """
-    from outcry.cli._run import run
 
-    opened = open_wallet(options.wallet)
+    async def work(trader: "Trader") -> int:
+        with status_line() as line:
+            return await trader.loans.liquidate_exposed(keys=keys, progress=line)
 
-    async def work() -> int:
-        async with open_trader(options.node, opened) as trader:
-            with status_line() as line:
-                return await trader.loans.liquidate_exposed(keys=keys, progress=line)
-
-    count = run(work)
+    count = as_trader(options, work)
     if options.as_json:
         print_json({"liquidated": count})
     elif count:

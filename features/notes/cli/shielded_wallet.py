@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated, TypeVar
 import typer
 
 from outcry.cli._connect import (
+    as_viewer,
     money_may_be_left,
     open_trader,
     open_viewer,
@@ -134,14 +135,12 @@ def read_file(path: Path, bytes_max: int) -> str:
 
 def with_viewer(node: str, work: "Callable[[Viewer, StatusLine], Awaitable[T]]") -> T:
     """The result of `work`. Errors: those of `open_viewer`, and its own."""
-    from outcry.cli._run import run
 
-    async def working() -> T:
-        async with open_viewer(node) as viewer:
-            with status_line() as line:
-                return await work(viewer, line)
+    async def working(viewer: "Viewer") -> T:
+        with status_line() as line:
+            return await work(viewer, line)
 
-    return run(working)
+    return as_viewer(node, working)
 
 
 def with_purse(

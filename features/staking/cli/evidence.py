@@ -5,14 +5,14 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_viewer
+from outcry.cli._connect import as_viewer, open_viewer
 from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import JsonOption, endpoints
 from outcry.cli._output import check_target, print_json, print_table
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
 
 if TYPE_CHECKING:
-    from outcry.client import ContradictionView
+    from outcry.client import ContradictionView, Viewer
     from outcry.features.staking.cli.evidence_file import EvidenceFile
 
 app = App(
@@ -138,13 +138,11 @@ def _read(path: Path) -> bytes:
 
 def _fetch(node: str, limit: int) -> tuple[bytes, "list[ContradictionView]"]:
     """The network's id, and the proofs that its nodes know."""
-    from outcry.cli._run import run
 
-    async def work() -> "tuple[bytes, list[ContradictionView]]":
-        async with open_viewer(node) as viewer:
-            return viewer.network, await viewer.validators.evidence(limit=limit)
+    async def work(viewer: "Viewer") -> "tuple[bytes, list[ContradictionView]]":
+        return viewer.network, await viewer.validators.evidence(limit=limit)
 
-    return run(work)
+    return as_viewer(node, work)
 
 
 def _founder(found: "EvidenceFile", path: Path) -> str:

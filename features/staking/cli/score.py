@@ -38,7 +38,6 @@ def score(
     ] = False,
 ) -> None:
     """Show how well a validator did its duties in an epoch, and what its misses cost."""
-
     if validator is None:
         if epoch is not None or explain:
             raise typer.BadParameter(

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, finish, open_trader, open_viewer, open_wallet
+from outcry.cli._connect import as_trader, ask, finish, open_viewer
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._output import instant, print_json, print_table
 
@@ -160,19 +160,15 @@ def abstain(options: OwnerOptions) -> None:
 
 def _vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
     """Have the operator's vote executed, and show where things stand then."""
-    from outcry.cli._run import run
     from outcry.features.staking.cli.shared import allow_staking
 
-    opened = open_wallet(options.wallet)
+    async def work(trader: "Trader") -> "tuple[dict[str, Any], ResolutionsView]":
+        action = await motion(trader)
+        await allow_staking(trader)
+        told = await finish(trader, await trader.batch([action]), wait=True)
+        return told, await trader.validators.resolutions()
 
-    async def work() -> "tuple[dict[str, Any], ResolutionsView]":
-        async with open_trader(options.node, opened) as trader:
-            action = await motion(trader)
-            await allow_staking(trader)
-            told = await finish(trader, await trader.batch([action]), wait=True)
-            return told, await trader.validators.resolutions()
-
-    told, found = run(work)
+    told, found = as_trader(options, work)
     if options.as_json:
         print_json(told | {"resolutions": found})
     else:
