@@ -149,6 +149,9 @@ WalletOption = Annotated[
     Path,
     typer.Option("--wallet", envvar="OUTCRY_WALLET", metavar="FILE", help="Wallet file."),
 ]
+ConfigOption = Annotated[
+    Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
+]
 AccountOption = Annotated[
     str,
     typer.Option(

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption, endpoints, passphrase
+from outcry.cli._options import ConfigOption, JsonOption, endpoints, passphrase
 from outcry.cli._output import print_json, progress
 from outcry.cli.doctor.findings import COLOURS
 from outcry.cli.extensions import doctor_checks
@@ -19,9 +19,7 @@ app = App()
 
 @app.command("doctor", epilog="Example: outcry doctor --config alice/node.toml")
 def doctor(
-    config: Annotated[
-        Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
-    ],
+    config: ConfigOption,
     peer: Annotated[
         str,
         typer.Option("--peer", metavar="URL[,URL]", help="Other nodes, to compare the clock with."),

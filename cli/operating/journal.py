@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption, passphrase
+from outcry.cli._options import ConfigOption, JsonOption, passphrase
 from outcry.cli._output import print_json, progress
 
 if TYPE_CHECKING:
@@ -18,9 +18,6 @@ app = App(
     epilog="Example: outcry journal show --config alice/node.toml",
 )
 
-ConfigOption = Annotated[
-    Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
-]
 Place = tuple[Path, bytes, bytes]  # the journal, the consensus key, the network
 
 # The unit of the number in a slot. It follows the epoch, if the slot has one.

@@ -1,11 +1,11 @@
 """`outcry node`: running a node."""
 
-from pathlib import Path
 from typing import Annotated
 
 import typer
 
 from outcry.cli._option_groups import App
+from outcry.cli._options import ConfigOption
 from outcry.cli._output import explain
 
 app = App(
@@ -17,9 +17,7 @@ app = App(
 
 @app.command("run", epilog="Example: outcry node run --config alice/node.toml")
 def run_node(
-    config: Annotated[
-        Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
-    ],
+    config: ConfigOption,
     stay_down: Annotated[
         bool,
         typer.Option(

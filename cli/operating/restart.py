@@ -11,9 +11,8 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption, YesOption, passphrase, span
+from outcry.cli._options import ConfigOption, JsonOption, YesOption, passphrase, span
 from outcry.cli._output import check_target, confirm, instant, print_json, progress
-from outcry.cli.operating.journal import ConfigOption
 
 if TYPE_CHECKING:
     from outcry.consensus import Restart, Signer

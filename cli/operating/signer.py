@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption, passphrase
+from outcry.cli._options import ConfigOption, JsonOption, passphrase
 from outcry.cli._output import explain, print_json, progress
 from outcry.cli.faults import NodeExists
 from outcry.cli.operating.init import LIGHT_SCRYPT_N, LISTEN_PATTERN, LightOption
@@ -49,9 +49,7 @@ def _checked(listen: str) -> str:
     epilog="Example: outcry signer split --config eve/node.toml --to safe --address 10.0.0.2:9100",
 )
 def split(
-    config: Annotated[
-        Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
-    ],
+    config: ConfigOption,
     to: Annotated[
         Path, typer.Option("--to", metavar="DIR", help="Directory for the signer's files.")
     ],

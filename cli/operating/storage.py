@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption
+from outcry.cli._options import ConfigOption, JsonOption
 from outcry.cli._output import check_target, counted, print_json, print_table, progress, size_text
 
 if TYPE_CHECKING:
@@ -24,10 +24,6 @@ app = App(
 
 FINDINGS_SHOWN_MAX = 20  # of damaged and missing blocks; --json has all
 _EXPORTED_HEIGHTS_MAX = 2_000  # in one archive of a node's API
-
-ConfigOption = Annotated[
-    Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
-]
 
 
 @app.command("stat", epilog="Example: outcry storage stat --config alice/node.toml --json")

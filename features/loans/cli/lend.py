@@ -13,6 +13,7 @@ from outcry.cli._output import print_json, print_rows, print_table, say
 from outcry.cli._shares import ppm_percent
 from outcry.features.loans.cli.operations import amount_of, dealt_row, price_of, print_dealt
 from outcry.features.notes.cli import shielded_wallet
+from outcry.features.notes.cli.shielded_wallet import SpendOptions
 
 if TYPE_CHECKING:
     from outcry.client import LoansView, ShieldedWallet, Viewer
@@ -43,13 +44,7 @@ app = App(
 
 
 @app.command(_USUAL, epilog="Example: outcry lend add 1000, or outcry lend 1000")
-def add(
-    options: OwnerOptions,
-    amount: LentArgument,
-    fee_max: shielded_wallet.FeeMaxOption = None,
-    through_account: shielded_wallet.ThroughAccountOption = False,
-    keys: shielded_wallet.KeysOption = None,
-) -> None:
+def add(options: SpendOptions, amount: LentArgument) -> None:
     """Turn notes into the lenders' shares. The fee comes on top. You can leave out the word add.
 
     Shares earn interest, and lose value if a liquidation brings less than its debt. Everybody sees
@@ -57,34 +52,23 @@ def add(
     """
 
     async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
-        return dealt_row(viewer, await purse.lend(amount, fee_max=fee_max))
+        return dealt_row(viewer, await purse.lend(amount, fee_max=options.fee_max))
 
     told = shielded_wallet.with_sending_purse(
-        options.node, open_wallet(options.wallet), keys, work, "this loan", own=through_account
+        options, open_wallet(options.wallet), work, "this loan"
     )
     _show(told, as_json=options.as_json)
 
 
 @app.command(epilog="Example: outcry lend redeem all")
-def redeem(
-    options: OwnerOptions,
-    amount: LentArgument,
-    fee_max: shielded_wallet.FeeMaxOption = None,
-    through_account: shielded_wallet.ThroughAccountOption = False,
-    keys: shielded_wallet.KeysOption = None,
-) -> None:
+def redeem(options: SpendOptions, amount: LentArgument) -> None:
     """Turn shares into notes again, as far as their money is free. The fee comes out of it."""
 
     async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
-        return dealt_row(viewer, await purse.redeem(amount, fee_max=fee_max))
+        return dealt_row(viewer, await purse.redeem(amount, fee_max=options.fee_max))
 
     told = shielded_wallet.with_sending_purse(
-        options.node,
-        open_wallet(options.wallet),
-        keys,
-        work,
-        "this redemption",
-        own=through_account,
+        options, open_wallet(options.wallet), work, "this redemption"
     )
     _show(told, as_json=options.as_json)
 

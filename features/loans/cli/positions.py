@@ -1,7 +1,6 @@
 """`outcry loan list`, `open`, `add`, `borrow`, `repay` and `take-out`: a wallet's positions."""
 
 from collections.abc import Awaitable, Callable
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -11,6 +10,7 @@ from outcry.cli._option_groups import OwnerOptions
 from outcry.cli._output import print_json, print_rows, say
 from outcry.features.loans.cli.operations import dealt_row, position_row, print_dealt
 from outcry.features.notes.cli import shielded_wallet
+from outcry.features.notes.cli.shielded_wallet import SpendOptions
 
 if TYPE_CHECKING:
     from outcry.client import Dealt, ShieldedWallet, Viewer
@@ -39,23 +39,20 @@ def list_(options: OwnerOptions, viewing_key: shielded_wallet.ViewingKeyOption =
 
 
 def open_(
-    options: OwnerOptions,
+    options: SpendOptions,
     fee_token: Annotated[
         str | None,
         typer.Option(metavar="TOKEN", help="Token for the fee; default: a pledge that you hold."),
     ] = None,
-    fee_max: shielded_wallet.FeeMaxOption = None,
-    through_account: shielded_wallet.ThroughAccountOption = False,
-    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Open an empty position; a note pays the fee. Validators can read it, but not whose it is."""
 
     async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
-        opened = await purse.open_position(fee_token=fee_token, fee_max=fee_max)
+        opened = await purse.open_position(fee_token=fee_token, fee_max=options.fee_max)
         return position_row(viewer, (await viewer.loans()).token, opened)
 
     told = shielded_wallet.with_sending_purse(
-        options.node, open_wallet(options.wallet), keys, work, "a position", own=through_account
+        options, open_wallet(options.wallet), work, "a position"
     )
     if options.as_json:
         print_json(told)
@@ -65,13 +62,10 @@ def open_(
 
 
 def add(
-    options: OwnerOptions,
+    options: SpendOptions,
     token: PledgeArgument,
     amount: SomeArgument,
     position: PositionOption = None,
-    fee_max: shielded_wallet.FeeMaxOption = None,
-    through_account: shielded_wallet.ThroughAccountOption = False,
-    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Pledge notes to a position. The fee comes on top.
 
@@ -80,18 +74,15 @@ def add(
     """
 
     def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.pledge(token, amount, position=position, fee_max=fee_max)
+        return purse.pledge(token, amount, position=position, fee_max=options.fee_max)
 
-    _change(change, options, keys, own=through_account)
+    _change(change, options)
 
 
 def borrow(
-    options: OwnerOptions,
+    options: SpendOptions,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 1000.")],
     position: PositionOption = None,
-    fee_max: shielded_wallet.FeeMaxOption = None,
-    through_account: shielded_wallet.ThroughAccountOption = False,
-    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Borrow notes, until the debt is 70% of the pledges. At 80% the position is liquidated.
 
@@ -101,51 +92,39 @@ def borrow(
     """
 
     def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.borrow(amount, position=position, fee_max=fee_max)
+        return purse.borrow(amount, position=position, fee_max=options.fee_max)
 
-    _change(change, options, keys, own=through_account)
+    _change(change, options)
 
 
 def repay(
-    options: OwnerOptions,
+    options: SpendOptions,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 500, or all.")],
     position: PositionOption = None,
-    fee_max: shielded_wallet.FeeMaxOption = None,
-    through_account: shielded_wallet.ThroughAccountOption = False,
-    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Repay a debt from your notes; rounded and sent like a loan. The fees come on top."""
 
     def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.repay(amount, position=position, fee_max=fee_max)
+        return purse.repay(amount, position=position, fee_max=options.fee_max)
 
-    _change(change, options, keys, own=through_account)
+    _change(change, options)
 
 
 def take_out(
-    options: OwnerOptions,
+    options: SpendOptions,
     token: PledgeArgument,
     amount: SomeArgument,
     position: PositionOption = None,
-    fee_max: shielded_wallet.FeeMaxOption = None,
-    through_account: shielded_wallet.ThroughAccountOption = False,
-    keys: shielded_wallet.KeysOption = None,
 ) -> None:
     """Turn a pledge into a note again, as far as the debt allows. The fee comes out of it."""
 
     def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.take_out(token, amount, position=position, fee_max=fee_max)
+        return purse.take_out(token, amount, position=position, fee_max=options.fee_max)
 
-    _change(change, options, keys, own=through_account)
+    _change(change, options)
 
 
-def _change(
-    change: "Callable[[ShieldedWallet], Awaitable[Dealt]]",
-    options: OwnerOptions,
-    keys: Path | None,
-    *,
-    own: bool,
-) -> None:
+def _change(change: "Callable[[ShieldedWallet], Awaitable[Dealt]]", options: SpendOptions) -> None:
     """Make a change, and show the position after it."""
 
     async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
@@ -154,7 +133,7 @@ def _change(
         return dealt_row(viewer, dealt) | {"position": after}
 
     told = shielded_wallet.with_sending_purse(
-        options.node, open_wallet(options.wallet), keys, work, "this change of a position", own=own
+        options, open_wallet(options.wallet), work, "this change of a position"
     )
     if options.as_json:
         print_json(told)

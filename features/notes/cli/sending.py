@@ -1,7 +1,6 @@
 """`outcry private shield`, `pay` and `withdraw`: into the pool, within it, and out of it."""
 
 from collections.abc import Awaitable, Callable
-from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -15,7 +14,7 @@ from outcry.cli._connect import (
     sending_may_end,
     telling_more,
 )
-from outcry.cli._option_groups import OwnerOptions, SendOptions
+from outcry.cli._option_groups import SendOptions
 from outcry.cli._options import (
     AmountArgument,
     TokenArgument,
@@ -25,10 +24,8 @@ from outcry.cli._output import confirm, instant, print_json, say
 from outcry.cli._who import check_who, is_name, receiver_of
 from outcry.features.notes.cli.balances import row_of
 from outcry.features.notes.cli.shielded_wallet import (
-    FeeMaxOption,
-    KeysOption,
+    SpendOptions,
     StatusLine,
-    ThroughAccountOption,
     money,
     status_line,
     text_of,
@@ -107,16 +104,13 @@ async def _all_but_the_fee(trader: "Trader", token: str) -> str:
 
 
 def pay(
-    options: OwnerOptions,
+    options: SpendOptions,
     token: TokenArgument,
     amount: SentArgument,
     address: Annotated[str, typer.Argument(help="The payee's private address, or a file with it.")],
     memo: Annotated[
         str, typer.Option("--memo", help="A few words that only you and the payee read.")
     ] = "",
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
 ) -> None:
     """Pay from your private notes. Nobody else sees payer, payee or amount.
 
@@ -134,16 +128,9 @@ def pay(
     payee = PrivateAddress.parse(written).text()
 
     async def work(_: "Viewer", purse: "ShieldedWallet", _line: StatusLine) -> "Sent":
-        return await purse.pay(token, amount, payee, memo=memo, fee_max=fee_max)
+        return await purse.pay(token, amount, payee, memo=memo, fee_max=options.fee_max)
 
-    told = _send(
-        options.node,
-        open_wallet(options.wallet),
-        keys,
-        work,
-        "a private payment",
-        own=through_account,
-    )
+    told = _send(options, open_wallet(options.wallet), work, "a private payment")
     if options.as_json:
         print_json(told)
     else:
@@ -152,16 +139,13 @@ def pay(
 
 
 def withdraw(
-    options: OwnerOptions,
+    options: SpendOptions,
     token: TokenArgument,
     amount: SentArgument,
     account: Annotated[
         str, typer.Argument(help="Address or name of the account that gets it, or me for yours.")
     ],
     yes: YesOption = False,
-    fee_max: FeeMaxOption = None,
-    through_account: ThroughAccountOption = False,
-    keys: KeysOption = None,
 ) -> None:
     """Move money from your private notes to an account, which may be new.
 
@@ -188,11 +172,9 @@ def withdraw(
                 confirm(f"Withdraw {what['amount']} {what['token']}?")
 
         to = opened.account if account == _OWN else await receiver_of(viewer, account)
-        return await purse.withdraw(token, amount, to, fee_max=fee_max, approve=approve)
+        return await purse.withdraw(token, amount, to, fee_max=options.fee_max, approve=approve)
 
-    told = (
-        _send(options.node, opened, keys, work, "this withdrawal", own=through_account) | assessed
-    )
+    told = _send(options, opened, work, "this withdrawal") | assessed
     if options.as_json:
         print_json(told)
     else:
@@ -212,13 +194,10 @@ def _tell_habits(assessment: "Assessment") -> dict[str, Any]:
 
 
 def _send(
-    node: str,
+    options: SpendOptions,
     wallet: "Wallet",
-    keys: Path | None,
     work: "Callable[[Viewer, ShieldedWallet, StatusLine], Awaitable[Sent]]",
     what: str,
-    *,
-    own: bool,
 ) -> dict[str, Any]:
     """What `work` has sent, for programs."""
 
@@ -229,7 +208,7 @@ def _send(
         fees = money(viewer, sent.movement.token, sent.fees)["amount"]
         return row_of(viewer, sent.movement) | {"fees": fees, "begun_ms": sent.begun_ms}
 
-    return with_sending_purse(node, wallet, keys, sending, what, own=own)
+    return with_sending_purse(options, wallet, sending, what)
 
 
 def _print_sent(told: dict[str, Any], done: str) -> None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING, Annotated, TypeVar
@@ -16,6 +17,7 @@ from outcry.cli._connect import (
     open_wallet,
     speaks_through_vault,
 )
+from outcry.cli._option_groups import OwnerOptions
 from outcry.cli._output import LINE_S, say, waiting_may_end
 
 if TYPE_CHECKING:
@@ -57,6 +59,18 @@ ThroughAccountOption = Annotated[
         help="Send the proof from your own account, if no node carries it. Everybody sees that.",
     ),
 ]
+
+
+@dataclass(frozen=True)
+class _ProvingOptions:
+    fee_max: FeeMaxOption = None
+    through_account: ThroughAccountOption = False
+    keys: KeysOption = None
+
+
+@dataclass(frozen=True)
+class SpendOptions(OwnerOptions, _ProvingOptions):  # the help lists the last base first
+    """The options of a command that spends notes."""
 
 
 class StatusLine:
@@ -161,27 +175,25 @@ def with_purse(
 
 
 def with_sending_purse(
-    node: str,
+    options: SpendOptions,
     wallet: "Wallet",
-    keys: Path | None,
     work: "Callable[[Viewer, ShieldedWallet, StatusLine], Awaitable[T]]",
     what: str,
-    *,
-    own: bool,
 ) -> T:
     """Run `work`, which sends `what` from the shielded wallet, and return its result.
 
-    Through the vault the wallet's `own` account is always the relayer.
+    Through the vault the wallet's own account is always the relayer.
     """
     from outcry.cli._run import run
 
-    if own := own or speaks_through_vault():
+    node = options.node
+    if own := options.through_account or speaks_through_vault():
         say(f"warning: everybody will see that your account made {what}")
 
     async def sending() -> T:
         async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
             with status_line() as line:
-                purse = viewer.notes.wallet(wallet, keys=keys, progress=line)
+                purse = viewer.notes.wallet(wallet, keys=options.keys, progress=line)
                 return await work(viewer, purse.through_account() if own else purse, line)
 
     with waiting_may_end("the same command, which pays only once"):

@@ -11,6 +11,7 @@ from outcry.cli._options import (
     NODE_DEFAULT,
     WALLET_DEFAULT,
     ApiOption,
+    ConfigOption,
     JsonOption,
     WalletOption,
 )
@@ -54,9 +55,6 @@ app = App(
 
 WATCH_PAUSE_S = 2.0
 
-ConfigOption = Annotated[
-    Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
-]
 AddressOption = Annotated[
     str,
     typer.Option(
