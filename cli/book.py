@@ -7,10 +7,7 @@ import typer
 
 from outcry.cli._connect import as_viewer, ask
 from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import (
-    FollowOption,
-    MarketArgument,
-)
+from outcry.cli._options import FollowOption, MarketArgument
 from outcry.cli._output import instant, print_json, print_json_line, print_table
 
 if TYPE_CHECKING:

@@ -6,9 +6,7 @@ import typer
 
 from outcry.cli._connect import ask, send
 from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._options import (
-    MarketArgument,
-)
+from outcry.cli._options import MarketArgument
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.cli._who import address_of, check_who

@@ -7,18 +7,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import (
-    as_trader,
-    as_viewer,
-    finish,
-    telling_more,
-)
+from outcry.cli._connect import as_trader, as_viewer, finish, telling_more
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    OwnerArgument,
-    span,
-)
+from outcry.cli._options import MAIN_ACCOUNT, OwnerArgument, span
 from outcry.cli._output import (
     check_target,
     instant,

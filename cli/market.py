@@ -1,18 +1,13 @@
 """`outcry market`: markets and their history."""
 
-from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
 from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import (
-    LimitOption,
-    MarketArgument,
-    moment,
-)
-from outcry.cli._output import print_json, print_table
+from outcry.cli._options import LimitOption, MarketArgument, moment
+from outcry.cli._output import instant, print_json, print_table
 from outcry.cli.extensions import subcommands
 
 if TYPE_CHECKING:
@@ -109,7 +104,7 @@ def _statistics_row(grid: "Grid", found: "StatisticsView") -> dict[str, Any]:
         "bid": None if found.bid is None else price(found.bid[0]),
         "ask": None if found.ask is None else price(found.ask[0]),
         "open": price(found.open),
-        "from": datetime.fromtimestamp(found.from_ms / 1_000, UTC).isoformat(),
+        "from": instant(found.from_ms),
     }
 
 
@@ -149,7 +144,7 @@ def candles(
         grid = viewer.grid(market)
         return [
             {
-                "start": datetime.fromtimestamp(item.start_ms / 1_000, UTC).isoformat(),
+                "start": instant(item.start_ms),
                 "open": grid.price_text(item.open),
                 "high": grid.price_text(item.high),
                 "low": grid.price_text(item.low),

@@ -6,10 +6,7 @@ import typer
 
 from outcry.cli._connect import as_viewer, money_may_be_left, open_trader, open_wallet
 from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import (
-    EvmOption,
-    YesOption,
-)
+from outcry.cli._options import EvmOption, YesOption
 from outcry.cli._output import confirm, instant, print_json, say, waiting_may_end
 
 if TYPE_CHECKING:

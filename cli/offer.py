@@ -4,17 +4,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import (
-    as_trader,
-    finish,
-    say_done,
-    send,
-    telling_more,
-)
+from outcry.cli._connect import as_trader, finish, say_done, send, telling_more
 from outcry.cli._option_groups import App, OwnerSendOptions, SendOptions, TraderOptions
-from outcry.cli._options import (
-    LimitOption,
-)
+from outcry.cli._options import LimitOption
 from outcry.cli._output import print_json, print_table
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.order.options import (

@@ -6,11 +6,7 @@ import typer
 
 from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import (
-    NETWORK_VARIABLE,
-    endpoints,
-    known_network,
-)
+from outcry.cli._options import NETWORK_VARIABLE, endpoints, known_network
 from outcry.cli._output import print_json_line, say
 from outcry.cli.faults import NoPage, PagePortTaken
 

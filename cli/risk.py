@@ -7,9 +7,7 @@ import typer
 
 from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import (
-    ShownArgument,
-)
+from outcry.cli._options import ShownArgument
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.cli._who import shown_account

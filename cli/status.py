@@ -9,11 +9,7 @@ from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._output import print_json
 from outcry.cli._shares import ppm_percent
-from outcry.cli.doctor.diagnosis import (
-    CLOCK_AHEAD_MS_WARN,
-    clock_text,
-    diagnose,
-)
+from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose
 from outcry.cli.doctor.findings import COLOURS
 
 if TYPE_CHECKING:

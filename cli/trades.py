@@ -7,11 +7,7 @@ import typer
 
 from outcry.cli._connect import ask, open_trader, open_viewer, open_wallet
 from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import (
-    FollowOption,
-    LimitOption,
-    MarketArgument,
-)
+from outcry.cli._options import FollowOption, LimitOption, MarketArgument
 from outcry.cli._output import print_json, print_json_line, print_table
 
 if TYPE_CHECKING:

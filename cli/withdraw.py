@@ -17,11 +17,7 @@ from outcry.cli._connect import (
     telling_more,
 )
 from outcry.cli._option_groups import App, SendOptions
-from outcry.cli._options import (
-    AmountArgument,
-    EvmOption,
-    TokenArgument,
-)
+from outcry.cli._options import AmountArgument, EvmOption, TokenArgument
 from outcry.cli._output import instant, print_json, progress
 from outcry.cli._who import check_who, receiver_of
 

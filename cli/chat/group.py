@@ -8,9 +8,7 @@ import typer
 
 from outcry.cli._connect import open_wallet
 from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import (
-    passphrase,
-)
+from outcry.cli._options import passphrase
 from outcry.cli._output import person, print_json, print_table, who_text
 
 if TYPE_CHECKING:

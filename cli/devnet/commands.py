@@ -15,8 +15,7 @@ import typer
 from outcry.cli._option_groups import App
 from outcry.cli._output import check_folder, check_target, print_table, say, write_json
 from outcry.cli._run import run, sigterm_interrupts
-from outcry.cli.devnet.attacks import EXAMPLES as ATTACKS_EXAMPLES
-from outcry.cli.devnet.attacks import attacks
+from outcry.cli.devnet import attacks, crash, env, participation, twins
 from outcry.cli.devnet.chaos import chaos
 from outcry.cli.devnet.cluster import (
     UP_DIRECTORY,
@@ -25,20 +24,12 @@ from outcry.cli.devnet.cluster import (
     JsonFileOption,
     running_cluster,
 )
-from outcry.cli.devnet.crash import EXAMPLE as CRASH_EXAMPLE
-from outcry.cli.devnet.crash import crash
 from outcry.cli.devnet.demo_tables import show_demo
-from outcry.cli.devnet.env import EXAMPLE as ENV_EXAMPLE
-from outcry.cli.devnet.env import env
 from outcry.cli.devnet.flow import RECORD_EXAMPLE, REPLAY_EXAMPLE, record_flow, replay_flow
 from outcry.cli.devnet.live import EXAMPLE as LIVE_EXAMPLE
 from outcry.cli.devnet.live import live, trade_while_up
 from outcry.cli.devnet.membership import join, leave, release, rotate, start, stop
-from outcry.cli.devnet.participation import EXAMPLES as PARTICIPATION_EXAMPLES
-from outcry.cli.devnet.participation import participation
 from outcry.cli.devnet.simulation import EXAMPLES, simulate
-from outcry.cli.devnet.twins import EXAMPLES as TWINS_EXAMPLES
-from outcry.cli.devnet.twins import twins
 from outcry.cli.extensions import subcommands
 
 if TYPE_CHECKING:
@@ -57,10 +48,10 @@ DAY_S = 86_400  # as in devnet.plan, which takes a while to import
 DEMO_DIRECTORY = Path("devnet-state") / "demo"
 
 app = App(no_args_is_help=True)
-app.command(epilog=ATTACKS_EXAMPLES)(attacks)
+app.command(epilog=attacks.EXAMPLES)(attacks.attacks)
 app.command(epilog="Example: outcry devnet chaos --minutes 3 --seed 1")(chaos)
-app.command(epilog=CRASH_EXAMPLE)(crash)
-app.command(epilog=ENV_EXAMPLE)(env)
+app.command(epilog=crash.EXAMPLE)(crash.crash)
+app.command(epilog=env.EXAMPLE)(env.env)
 app.command(epilog="Example: outcry devnet join --wait")(join)
 app.command(epilog="Example: outcry devnet leave v5 --wait")(leave)
 app.command(epilog=LIVE_EXAMPLE)(live)
@@ -71,8 +62,8 @@ app.command(epilog="Example: outcry devnet rotate v2")(rotate)
 app.command(epilog="Example: outcry devnet start v4")(start)
 app.command(epilog="Example: outcry devnet stop v4")(stop)
 app.command(epilog=EXAMPLES)(simulate)
-app.command(epilog=PARTICIPATION_EXAMPLES)(participation)
-app.command(epilog=TWINS_EXAMPLES)(twins)
+app.command(epilog=participation.EXAMPLES)(participation.participation)
+app.command(epilog=twins.EXAMPLES)(twins.twins)
 app.add_commands(*subcommands("devnet"))
 
 EvmOption = Annotated[

@@ -16,12 +16,7 @@ import typer
 
 from outcry.cli._connect import open_viewer
 from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    EvmOption,
-    OwnerArgument,
-    chain_endpoints,
-)
+from outcry.cli._options import MAIN_ACCOUNT, EvmOption, OwnerArgument, chain_endpoints
 from outcry.cli._output import check_target, instant, say
 from outcry.cli._who import shown_account
 from outcry.cli.export import ledger

@@ -7,11 +7,7 @@ import typer
 
 from outcry.cli._connect import finish, open_trader, open_wallet
 from outcry.cli._option_groups import TraderOptions
-from outcry.cli._options import (
-    LightOption,
-    is_number,
-    passphrase,
-)
+from outcry.cli._options import LightOption, is_number, passphrase
 from outcry.cli._output import print_json, progress, say
 
 if TYPE_CHECKING:

@@ -14,12 +14,7 @@ from outcry.cli._option_groups import (
     SendOptions,
     TraderOptions,
 )
-from outcry.cli._options import (
-    MAIN_ACCOUNT,
-    EvmOption,
-    TokenArgument,
-    is_number,
-)
+from outcry.cli._options import MAIN_ACCOUNT, EvmOption, TokenArgument, is_number
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.extensions import Remark, remarks_on

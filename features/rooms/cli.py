@@ -6,9 +6,7 @@ import typer
 
 from outcry.cli._connect import as_viewer, send
 from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._options import (
-    span,
-)
+from outcry.cli._options import span
 from outcry.cli._output import person, print_json, print_table, who_text
 from outcry.cli.registry import Command, Heading
 

@@ -135,15 +135,7 @@ class PrivateRoom:
         return await self.say(await self.private.attach(path))
 
     async def notices(self) -> AsyncIterator[str]:
-        from outcry.chat.private import (
-            Doubled,
-            Invited,
-            Joined,
-            Left,
-            Removed,
-            Said,
-            Undecryptable,
-        )
+        from outcry.chat.private import Doubled, Invited, Joined, Left, Removed, Said, Undecryptable
 
         if self.private.until_ms < (time.time() + _SOON_S) * 1_000:
             yield (

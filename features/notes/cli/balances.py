@@ -7,13 +7,7 @@ import typer
 
 from outcry.cli._connect import ask, open_wallet
 from outcry.cli._option_groups import OwnerOptions, QueryOptions
-from outcry.cli._options import (
-    WALLET_DEFAULT,
-    JsonOption,
-    LimitOption,
-    WalletOption,
-    YesOption,
-)
+from outcry.cli._options import WALLET_DEFAULT, JsonOption, LimitOption, WalletOption, YesOption
 from outcry.cli._output import confirm, instant, print_json, print_rows, say
 from outcry.features.notes.cli.shielded_wallet import (
     StatusLine,

@@ -15,11 +15,7 @@ from outcry.cli._connect import (
     telling_more,
 )
 from outcry.cli._option_groups import SendOptions
-from outcry.cli._options import (
-    AmountArgument,
-    TokenArgument,
-    YesOption,
-)
+from outcry.cli._options import AmountArgument, TokenArgument, YesOption
 from outcry.cli._output import confirm, instant, print_json, say
 from outcry.cli._who import check_who, is_name, receiver_of
 from outcry.features.notes.cli.balances import row_of

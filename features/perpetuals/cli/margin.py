@@ -7,12 +7,7 @@ import typer
 from outcry.cli._all import free_amount, is_all
 from outcry.cli._connect import send
 from outcry.cli._option_groups import App, SendOptions, TraderOptions
-from outcry.cli._options import (
-    AmountArgument,
-    LimitOption,
-    ShownArgument,
-    TokenArgument,
-)
+from outcry.cli._options import AmountArgument, LimitOption, ShownArgument, TokenArgument
 from outcry.cli._output import instant, print_json, print_rows
 from outcry.cli._shares import ppm_percent
 from outcry.cli.order.options import MarketOption

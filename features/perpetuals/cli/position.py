@@ -6,9 +6,7 @@ import typer
 
 from outcry.cli._connect import send
 from outcry.cli._option_groups import App, SendOptions, TraderOptions
-from outcry.cli._options import (
-    ShownArgument,
-)
+from outcry.cli._options import ShownArgument
 from outcry.cli._output import print_json, print_rows
 from outcry.cli.order.options import SideArgument
 from outcry.cli.order.placing import Placing, send_placing, waiting_row

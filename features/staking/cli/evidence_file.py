@@ -18,14 +18,7 @@ from outcry.consensus import Committee, Evidence, Slot, Validator, check_evidenc
 from outcry.consensus.committee import VACANT
 from outcry.consensus.faults import BadEvidence, BadVoteSignature
 from outcry.primitives import codec
-from outcry.primitives.codec import (
-    Bytes20,
-    Bytes32,
-    Malformed,
-    Oversized,
-    Record,
-    Unsigned,
-)
+from outcry.primitives.codec import Bytes20, Bytes32, Malformed, Oversized, Record, Unsigned
 from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
 from outcry.primitives.hashing import digest
 from outcry.primitives.text import document
