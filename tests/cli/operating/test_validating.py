@@ -40,6 +40,13 @@ def network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Living]:
 
 
 @pytest.fixture
+def founders(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Living]:
+    """A network that no validator of another test has joined."""
+    with living(tmp_path_factory.mktemp("founders")) as found:
+        yield found
+
+
+@pytest.fixture
 def told(network: Living, outcry: Outcry, monkeypatch: pytest.MonkeyPatch) -> Outcry:
     """The command with the network in its environment; JSON comes back decoded."""
     monkeypatch.setenv("OUTCRY_NODE", network.url)
@@ -93,11 +100,11 @@ def saying(status: dict[str, Any]) -> Iterator[str]:
 
 
 def test_a_validator_is_made_with_the_genesis_and_the_peers_of_its_network(
-    told: Outcry, network: Living
+    told: Outcry, founders: Living
 ) -> None:
     done = told(
         *("validator", "init", "--name", "adam", "--directory", "adam", "--light"),
-        *("--network", network.url, "--bootstrap", "/ip4/127.0.0.1/tcp/4009/p2p/12D3KooWpeer"),
+        *("--network", founders.url, "--bootstrap", "/ip4/127.0.0.1/tcp/4009/p2p/12D3KooWpeer"),
     )
     record = json.loads(done.out)
     assert record["name"] == "adam"
@@ -106,10 +113,10 @@ def test_a_validator_is_made_with_the_genesis_and_the_peers_of_its_network(
     assert config.node.role == "validator"
     assert config.p2p.bootstrap == ["/ip4/127.0.0.1/tcp/4009/p2p/12D3KooWpeer"]
     genesis = load_genesis(config.path("genesis.json"))
-    assert genesis.network_id() == network.network.network_id()
+    assert genesis.network_id() == founders.network.network_id()
     again = told(
         *("validator", "init", "--name", "adam", "--directory", "adam", "--light"),
-        *("--network", network.url),
+        *("--network", founders.url),
         code=1,
     )
     assert "E467" in again.err

@@ -332,6 +332,7 @@ def test_the_order_of_trades_is_verified_from_public_data(
     assert "the newest is" in trade("verify-order", "999999999", code=1).err
     assert trade("verify-order", code=2)
     assert trade("verify-order", "--between", "x", "y", code=2)
+    trade("order", "cancel-all", "--wallet", carol)  # other tests expect an empty book
 
 
 def export_the_room(trade: Outcry, path: Path, said: str) -> None:
