@@ -59,7 +59,7 @@ balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Ho
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
-"""What `outcry exit` and `outcry exit-offer` take out of the vault's pool."""
+"""The holdings that `outcry exit` and `outcry exit-offer` take out of the vault's pool."""
 exit_kit_files: "Hook[Callable[[PoolExit, Path | None, Path], None]]" = Hook("exits")
 """The writers of further files for `outcry exit-kit`, given the pool, `--keys` and the folder."""
 export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")

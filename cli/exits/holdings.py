@@ -1,4 +1,4 @@
-"""What features hold for a wallet in the vault's pool, and how an emergency exit takes it out."""
+"""The holdings of a wallet in the vault's pool, which an emergency exit takes out."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Iterable, Sequence
