@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import typer
 
-from outcry.cli._option_groups import OwnerSendOptions
+from outcry.cli._option_groups import OwnerOptions, OwnerSendOptions
 from outcry.cli._options import (
     MAIN_ACCOUNT,
     chain_endpoints,
@@ -81,13 +81,18 @@ def ask(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
         return glance(endpoints(node)[0], work, network=known_network())
     except TakesLonger:
         pass  # now with retries, the other nodes, and a full error message
+    return as_viewer(node, work)
+
+
+def as_viewer(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
+    """Run `work` once, with a connected viewer. Errors: those of `open_viewer`, and its own."""
     from outcry.cli._run import run
 
-    async def asking() -> T:
+    async def connected() -> T:
         async with open_viewer(node) as viewer:
             return await work(viewer)
 
-    return run(asking)
+    return run(connected)
 
 
 _VAULT_ENDPOINTS: list[str] = []  # where `outcry --through-vault` sends actions
@@ -136,6 +141,22 @@ async def open_trader(
             yield trader.acting_for(await address_of(trader, account))
         else:
             yield trader.subaccount(int(account)) if int(account) else trader
+
+
+def as_trader(options: OwnerOptions, work: "Callable[[Trader], Awaitable[T]]", evm: str = "") -> T:
+    """Open the wallet, and run `work` with a trader for the account in the `options`.
+
+    Errors: those of `open_wallet` and `open_trader`, and its own.
+    """
+    from outcry.cli._run import run
+
+    opened = open_wallet(options.wallet)
+
+    async def connected() -> T:
+        async with open_trader(options.node, opened, evm, account=options.account) as trader:
+            return await work(trader)
+
+    return run(connected)
 
 
 def _tell_busy(refused: "RefusedByNode") -> None:

@@ -6,11 +6,7 @@ import typer
 
 from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import (
-    NETWORK_VARIABLE,
-    endpoints,
-    known_network,
-)
+from outcry.cli._options import NETWORK_VARIABLE, endpoints, known_network
 from outcry.cli._output import print_json_line, say
 from outcry.cli.faults import NoPage, PagePortTaken
 
@@ -24,13 +20,12 @@ HOST = "127.0.0.1"
 PORT_DEFAULT = 8_765  # always the same: a browser keeps its trading key for one address
 PORT_NUMBER_MAX = 65_535
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    example = "Example: outcry page --node https://one.example.org,https://two.example.org"
-    app.command("page", epilog=example)(page)
+app = App()
 
 
+@app.command(
+    "page", epilog="Example: outcry page --node https://one.example.org,https://two.example.org"
+)
 def page(
     options: QueryOptions,
     port: Annotated[

@@ -9,11 +9,7 @@ from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._output import print_json
 from outcry.cli._shares import ppm_percent
-from outcry.cli.doctor.diagnosis import (
-    CLOCK_AHEAD_MS_WARN,
-    clock_text,
-    diagnose,
-)
+from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose
 from outcry.cli.doctor.findings import COLOURS
 
 if TYPE_CHECKING:
@@ -23,14 +19,10 @@ if TYPE_CHECKING:
 
 ANNOUNCED_PERCENT_MIN = 80  # of the power, before a version of the protocol is certain
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("status", epilog="Example: outcry status --node http://127.0.0.1:8001 --json")(
-        status
-    )
+app = App()
 
 
+@app.command("status", epilog="Example: outcry status --node http://127.0.0.1:8001 --json")
 def status(
     options: QueryOptions,
     ready: Annotated[

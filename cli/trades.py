@@ -7,11 +7,7 @@ import typer
 
 from outcry.cli._connect import ask, open_trader, open_viewer, open_wallet
 from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import (
-    FollowOption,
-    LimitOption,
-    MarketArgument,
-)
+from outcry.cli._options import FollowOption, LimitOption, MarketArgument
 from outcry.cli._output import print_json, print_json_line, print_table
 
 if TYPE_CHECKING:
@@ -21,12 +17,10 @@ if TYPE_CHECKING:
 
 ROWS_DEFAULT = 20
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("trades", epilog="Example: outcry trades XOM-USD --limit 5")(trades)
+app = App()
 
 
+@app.command("trades", epilog="Example: outcry trades XOM-USD --limit 5")
 def trades(
     options: TraderOptions,
     market: MarketArgument,

@@ -17,11 +17,7 @@ from outcry.cli._connect import (
     telling_more,
 )
 from outcry.cli._option_groups import App, SendOptions
-from outcry.cli._options import (
-    AmountArgument,
-    EvmOption,
-    TokenArgument,
-)
+from outcry.cli._options import AmountArgument, EvmOption, TokenArgument
 from outcry.cli._output import instant, print_json, progress
 from outcry.cli._who import check_who, receiver_of
 
@@ -52,12 +48,10 @@ _AnotherOption = Annotated[
     bool, typer.Option("--another", help="Withdraw again although the same one was interrupted.")
 ]
 
-
-def register(app: App) -> None:
-    """Add the command to `app`."""
-    app.command("withdraw", epilog="Example: outcry withdraw USD 250 --receive --evm URL")(withdraw)
+app = App()
 
 
+@app.command("withdraw", epilog="Example: outcry withdraw USD 250 --receive --evm URL")
 def withdraw(
     options: SendOptions,
     token: TokenArgument,

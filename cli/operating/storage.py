@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption
+from outcry.cli._options import ConfigOption, JsonOption
 from outcry.cli._output import check_target, counted, print_json, print_table, progress, size_text
 
 if TYPE_CHECKING:
@@ -25,17 +25,12 @@ app = App(
 FINDINGS_SHOWN_MAX = 20  # of damaged and missing blocks; --json has all
 _EXPORTED_HEIGHTS_MAX = 2_000  # in one archive of a node's API
 
-ConfigOption = Annotated[
-    Path, typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml.")
-]
-
 
 @app.command("stat", epilog="Example: outcry storage stat --config alice/node.toml --json")
 def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
     """Show what a node stores, and how much space it takes. The node may be running."""
     with progress("reading"), _view(config) as (settings, view):
-        from outcry.features.leases.service.keeping import KEPT_PINS
-        from outcry.node.files.uploads import FILE_PINS
+        from outcry.node.files.uploads import FILE_PINS, KEPT_PINS
         from outcry.storage import SnapshotFolder
 
         found, pins = view.statistics(), view.pins.all()

@@ -1,0 +1,84 @@
+"""The hooks by which features extend the commands of the core.
+
+    @doctor_checks.add                    # in features/<name>/cli/doctor.py
+    def check_pool(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]: ...
+
+Each hook names a module of a feature's package `cli`, which is imported only when the hook is used.
+"""
+
+from collections import defaultdict
+from collections.abc import Awaitable, Callable, Iterator
+from importlib import import_module
+from importlib.machinery import PathFinder
+from importlib.util import find_spec
+from pathlib import Path
+from types import ModuleType
+from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
+
+from outcry import features
+from outcry.cli._option_groups import App
+
+if TYPE_CHECKING:
+    from outcry.cli.doctor.findings import Finding
+    from outcry.cli.exits.holdings import ExitRequest, Holdings
+    from outcry.cli.export.ledger import History, Owner
+    from outcry.client import Viewer
+    from outcry.exchange.types.network import NetworkGenesis
+    from outcry.node.config import Config
+    from outcry.settlement.pool_exit import PoolExit
+
+F = TypeVar("F", bound=Callable[..., object])
+
+
+class Hook(Generic[F]):
+    """The functions of type `F` that features add in their `module`, in the order of features."""
+
+    def __init__(self, module: str) -> None:
+        self._module = module
+        self._added: defaultdict[str, list[F]] = defaultdict(list)
+
+    def add(self, function: F) -> F:
+        """Add the decorated function."""
+        self._added[function.__module__].append(function)
+        return function
+
+    def __iter__(self) -> Iterator[F]:
+        for module in _modules(self._module):
+            yield from self._added[module.__name__]
+
+
+class Remark(NamedTuple):
+    """A line of `text` about an account's money that is in `place`, and not among its balances."""
+
+    place: str
+    text: str
+
+
+balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Hook("remarks")
+"""The remarks on an account below `outcry wallet balance` and `outcry risk`."""
+doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
+"""The checks of `outcry doctor`."""
+exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
+"""The holdings that `outcry exit` and `outcry exit-offer` take out of the vault's pool."""
+exit_kit_files: "Hook[Callable[[PoolExit, Path | None, Path], None]]" = Hook("exits")
+"""The writers of further files for `outcry exit-kit`, given the pool, `--keys` and the folder."""
+export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")
+"""The sources of rows for `outcry export`."""
+
+
+def subcommands(module: str) -> list[App]:
+    """The `app` of each feature's `module`: "markets" for `outcry market`, or "devnet"."""
+    return [found.app for found in _modules(module)]
+
+
+async def remarks_on(viewer: "Viewer", address: bytes) -> list[Remark]:
+    """The remarks of all features on an account's balances."""
+    return [remark for find in balance_remarks for remark in await find(viewer, address)]
+
+
+def _modules(name: str) -> Iterator[ModuleType]:
+    """Import `cli.<name>` of the features that have it, and no part of any other feature."""
+    for feature in features.NAMES:
+        part = find_spec(f"{features.__name__}.{feature}.cli")
+        if part and PathFinder.find_spec(name, part.submodule_search_locations or []):
+            yield import_module(f"{part.name}.{name}")
