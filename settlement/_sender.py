@@ -2,22 +2,23 @@
 
 One lock covers everything from taking a nonce to handing the signed bytes to an endpoint, so
 transactions reach the chain in the order of their nonces, and none is skipped.
-
-An endpoint may take a transaction and say something else, or nothing. So once one may have been
-sent, only its receipt decides, or another one that was mined with its nonce.
+`primitives.evm.sending` has the rules.
 """
 
 import threading
-from collections.abc import Sequence
-from typing import Any, cast
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from functools import partial
+from typing import Any, TypeVar, cast
 
 import msgspec
 import structlog
+import trio
 from web3.exceptions import ContractLogicError, Web3RPCError
-from web3.types import TxParams
+from web3.types import RPCEndpoint, TxParams
 
+from outcry.primitives.evm import sending
 from outcry.primitives.evm.anchors import keccak
-from outcry.primitives.evm.refusals import is_known, is_nonce_taken
+from outcry.primitives.evm.refusals import is_nonce_taken
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import RpcRefused, ask, integer
@@ -26,19 +27,23 @@ from outcry.settlement.faults import (
     ChainFault,
     ChainUnreachable,
     TransactionRefused,
+    TransactionReplaced,
     TransactionReverted,
+    TransactionUnmined,
 )
 
 log = structlog.get_logger(__name__)
 
-NONCE_ATTEMPTS_MAX = 4  # another process with our key took the nonce each time: refused
-GAS_MARGIN_PERCENT = 25  # over the estimate, because the state moves until the block
 TIP_WEI_MAX = 50 * 10**9
-FEE_WEI_MAX = 2_000 * 10**9  # per gas; a dearer chain refuses us rather than emptying the account
-REPLACEMENT_PERCENT = 125  # nodes ask for 10% more; this leaves the market some room
+REPLACE_AFTER_S = 20.0  # no receipt so long: sent again with a higher fee
 REPLACEMENTS_MAX = 3
+GIVEN_UP_ITEMS_MAX = 256  # those with higher nonces are not outbid
+OUTBID_TIMES_MAX = 4  # a transaction that offers more times today's fee is not stuck for its price
 
 _REVERT_PREFIX = "execution reverted"
+
+T = TypeVar("T")
+Run = Callable[[Callable[[], Any]], Awaitable[Any]]  # does blocking work, and returns its result
 
 
 class Receipt(msgspec.Struct, frozen=True):
@@ -48,21 +53,6 @@ class Receipt(msgspec.Struct, frozen=True):
     gas: int
     block: int
     contract: bytes | None = None
-
-
-class _Mined(msgspec.Struct, rename="camel"):
-    """A receipt as endpoints give it."""
-
-    status: str
-    gas_used: str
-    block_number: str
-    contract_address: str | None = None
-
-
-class _Priced(msgspec.Struct, rename="camel"):
-    """What a block says of the price of gas; chains differ in everything else."""
-
-    base_fee_per_gas: str
 
 
 class Call(msgspec.Struct, frozen=True):
@@ -88,6 +78,48 @@ def reason_of(error: ContractLogicError) -> str:
     return text.removeprefix(_REVERT_PREFIX).removeprefix(":").strip()
 
 
+class _Account(sending.SendingAccount):
+    """An account at blocking endpoints, whose requests `run` carries out."""
+
+    def __init__(self, address: bytes, endpoints: Endpoints, run: Run) -> None:
+        super().__init__(checksum_address(address))
+        self._endpoints = endpoints
+        self._run = run
+
+    async def _call(self, method: str, *params: Any) -> Any:
+        answer = await self._run(partial(self._endpoints.make_request, RPCEndpoint(method), params))
+        if "error" in answer:
+            raise TransactionRefused(f"the endpoint refuses {method}: {answer['error']['message']}")
+        return answer["result"]
+
+    async def _call_each(self, *requests: sending.Request) -> list[list[Any]]:
+        questions = [(method, params) for method, *params in requests]
+        try:
+            return list(await self._run(partial(self._endpoints.answers_together, questions)))
+        except ChainFault as fault:
+            log.info("no_answer", method=requests[0][0], fault=fault.sentence)
+            return []
+
+    def _integer(self, value: Any) -> int:
+        return integer(value if isinstance(value, str) else "")
+
+    def _too_dear(self, wei: int) -> TransactionRefused:
+        return TransactionRefused(f"gas costs {wei} wei; wait until the chain is less busy")
+
+
+async def _in_this_thread(work: Callable[[], T]) -> T:
+    return work()
+
+
+def _result(steps: Coroutine[Any, Any, T]) -> T:
+    """The result of a coroutine that works `_in_this_thread`, and so needs no event loop."""
+    try:
+        steps.send(None)
+    except StopIteration as end:
+        return cast(T, end.value)
+    raise RuntimeError("the coroutine needs an event loop")
+
+
 class Sender:
     """The owner of one account's nonces on one chain."""
 
@@ -97,7 +129,9 @@ class Sender:
         self._key = LocalKey(key) if isinstance(key, bytes) else key
         self._chain_id = chain_id
         self._lock = threading.Lock()
-        self._next_nonce: int | None = None
+        self._account = _Account(self.address, endpoints, _in_this_thread)
+        self._next_nonce = 0  # after ours, which endpoints may not count yet; 0: as they say
+        self._given_up: dict[int, dict[str, Any]] = {}  # fields, by nonce
         self.sent = 0
         self.resyncs = 0
         self.replaced = 0
@@ -115,14 +149,18 @@ class Sender:
         """
         fields = self._fields(Call(to, data, value, gas))
         with self._lock:
-            for _ in range(NONCE_ATTEMPTS_MAX):
-                sent = self._sign({**fields, "nonce": self._nonce(), **self._fees()}, [])
+            for attempt in range(sending.NONCE_ATTEMPTS_MAX):
+                nonce, fees = self._nonce(), self._fees()
+                if attempt == 0 and self._given_up:
+                    nonce, fees = self._take_over(nonce, fees)
+                sent = self._sign({**fields, "nonce": nonce, **fees}, [])
                 if self._broadcast(sent):
-                    self._next_nonce = sent.fields["nonce"] + 1
+                    self._given_up.pop(nonce, None)
+                    self._next_nonce = max(self._next_nonce, nonce + 1)
                     self.sent += 1
                     return sent
                 self.resyncs += 1
-                self._next_nonce = None
+                self._next_nonce = 0
         raise TransactionRefused("another process uses the same key; give each its own")
 
     def gas_of(self, call: Call) -> int:
@@ -133,7 +171,7 @@ class Sender:
     def next_nonce(self) -> int:
         """The nonce of this account's next transaction, as the chain says now."""
         with self._lock:
-            self._next_nonce = None
+            self._next_nonce = 0
             return self._nonce()
 
     def sign(self, calls: Sequence[Call], nonce: int) -> list[Sent]:
@@ -151,8 +189,8 @@ class Sender:
         """Send what was signed before, if the chain has not got it; False if its nonce was used
         for something else. Errors: `TransactionRefused`, `ChainUnreachable`."""
         with self._lock:
-            self._next_nonce = None  # others were signed for what follows, too
-            return self._is_known(signed) or self._broadcast(signed) or self._is_known(signed)
+            self._next_nonce = 0  # others were signed for what follows, too
+            return _result(self._account.is_known(signed.hashes)) or self._broadcast(signed)
 
     def replace(self, sent: Sent) -> Sent:
         """Send it again with the same nonce and a higher fee, in case it got stuck or lost.
@@ -161,10 +199,7 @@ class Sender:
         """
         if len(sent.hashes) > REPLACEMENTS_MAX:
             return sent
-        fees = {  # by today's price, if that has risen further
-            name: min(max(sent.fields[name] * REPLACEMENT_PERCENT // 100, today), FEE_WEI_MAX)
-            for name, today in self._fees().items()
-        }
+        fees = sending.outbid(sent.fields, self._fees())
         with self._lock:
             again = self._sign({**sent.fields, **fees}, sent.hashes)
             self._broadcast(again)
@@ -177,53 +212,57 @@ class Sender:
         Otherwise it, and all after it, would wait for the one that got lost or pays too little.
         """
         with self._lock:
-            self._next_nonce = sent.fields["nonce"]
+            self._next_nonce = 0
+            self._given_up[sent.fields["nonce"]] = sent.fields
+            if len(self._given_up) > GIVEN_UP_ITEMS_MAX:
+                del self._given_up[max(self._given_up)]
 
     def receipt(self, sent: Sent) -> Receipt | None:
         """The receipt of whichever version was mined, None while no endpoint tells of one.
 
         Errors: `TransactionReverted`.
         """
-        for tx in reversed(sent.hashes):
-            for told in self._told("eth_getTransactionReceipt", "0x" + tx.hex()):
-                try:
-                    found = msgspec.convert(told, _Mined)
-                except msgspec.ValidationError:  # none yet, or nonsense
-                    continue
-                block = integer(found.block_number)
-                if integer(found.status) != 1:
-                    raise TransactionReverted(self._reason(sent, block))
-                created = found.contract_address
-                contract = bytes.fromhex(created[2:]) if created else None
-                return Receipt(tx, integer(found.gas_used), block, contract)
-        return None
+        found = _result(self._account.mined(sent.hashes[::-1]))
+        return None if found is None else _result(self._receipt(sent, found, _in_this_thread))
 
-    def is_nonce_used(self, sent: Sent) -> bool:
-        """Whether a transaction with its nonce was mined, be it this one or another."""
-        owner = checksum_address(self.address)
-        counts = self._told("eth_getTransactionCount", owner, "latest")
-        return any(integer(str(count)) > sent.fields["nonce"] for count in counts)
+    async def outcome(self, sent: Sent, run: Run, turn: trio.Lock) -> Receipt:
+        """Wait for the receipt of `sent`, and replace it if it is stuck.
 
-    def is_replaced(self, sent: Sent) -> bool:
-        """Whether an endpoint says both that its nonce is used, and that it has no version of it.
-
-        One that tells nothing of transactions, as while it makes its index, says neither.
-        Errors: `ChainUnreachable`.
+        `run` works in a thread; a task that sends holds `turn`. No endpoint's error ends the wait.
+        Errors: `TransactionReverted`, `TransactionReplaced`, `TransactionUnmined`.
         """
-        counted = "eth_getTransactionCount", [checksum_address(self.address), "latest"]
-        asked = [("eth_getTransactionByHash", ["0x" + tx.hex()]) for tx in sent.hashes]
-        told = self._endpoints.answers_together([counted, *asked])
-        if any(any(found) for _, *found in told):
-            return False
-        return any(integer(str(count)) > sent.fields["nonce"] for count, *_ in told)
 
-    def _told(self, method: str, *params: Any) -> list[Any]:
-        """What endpoints say; an error of theirs is silence, not an answer."""
+        async def resend() -> None:
+            nonlocal sent
+            try:
+                async with turn:
+                    sent = await run(partial(self.replace, sent))
+            except ChainFault as fault:
+                log.info("nothing_told", code=fault.code, fault=fault.sentence)
+
         try:
-            return self._endpoints.answers(method, list(params))
-        except ChainFault as fault:
-            log.info("no_answer", method=method, fault=fault.sentence)
-            return []
+            found = await _Account(self.address, self._endpoints, run).wait(
+                sent.fields["nonce"],
+                lambda: sent.hashes[::-1],
+                resend,
+                resend_s=REPLACE_AFTER_S,
+                replaced_s=REPLACE_AFTER_S,
+            )
+        except sending.NonceTaken:
+            raise TransactionReplaced(sent.hashes[-1]) from None
+        if found is None:
+            await run(partial(self.give_up, sent))
+            raise TransactionUnmined(sent.hashes[-1], sending.RECEIPT_DEADLINE_S)
+        return await self._receipt(sent, found, run)
+
+    async def _receipt(self, sent: Sent, mined: sending.Mined, run: Run) -> Receipt:
+        tx, found = mined
+        block = integer(found["blockNumber"])
+        if integer(found["status"]) != 1:
+            raise TransactionReverted(await run(partial(self._reason, sent, block)))
+        created = None if "to" in sent.fields else found.get("contractAddress")
+        contract = bytes.fromhex(created[2:]) if created else None
+        return Receipt(tx, integer(found["gasUsed"]), block, contract)
 
     def _fields(self, call: Call) -> dict[str, Any]:
         fields: dict[str, Any] = {"data": "0x" + call.data.hex(), "value": call.value}
@@ -239,26 +278,28 @@ class Sender:
             raise TransactionReverted(reason_of(error)) from None
         except Web3RPCError as error:
             raise TransactionRefused(str(error.message)) from None
-        return estimate * (100 + GAS_MARGIN_PERCENT) // 100
+        return sending.gas_limit(estimate)
 
     def _fees(self) -> dict[str, int]:
-        try:
-            block = ask(self._web3, "eth_getBlockByNumber", ["latest", False], _Priced)
-            tip = integer(ask(self._web3, "eth_maxPriorityFeePerGas", [], str))
-        except RpcRefused as refusal:
-            raise TransactionRefused(
-                f"the endpoint does not say what gas costs: {refusal}"
-            ) from None
-        base, tip = integer(block.base_fee_per_gas), min(tip, TIP_WEI_MAX)
-        if base + tip > FEE_WEI_MAX:
-            raise TransactionRefused(f"gas costs {base} wei; wait until the chain is less busy")
-        return {"maxPriorityFeePerGas": tip, "maxFeePerGas": min(2 * base + tip, FEE_WEI_MAX)}
+        return _result(self._account.fees(TIP_WEI_MAX))
 
     def _nonce(self) -> int:
-        if self._next_nonce is None:
-            address = self._web3.to_checksum_address(self.address)
-            self._next_nonce = self._web3.eth.get_transaction_count(address, "pending")
-        return self._next_nonce
+        """The next free nonce. The chain is asked each time: if another process had sent the same
+        bytes with our key, they would pass for this transaction."""
+        free = _result(self._account.free_nonce())
+        if free > self._next_nonce > 0:
+            self.resyncs += 1
+        return max(free, self._next_nonce)
+
+    def _take_over(self, free: int, fees: dict[str, int]) -> tuple[int, dict[str, int]]:
+        """Nonce and fees that replace the first given-up transaction, if one is still unmined."""
+        mined = _result(self._account.mined_count())
+        self._given_up = {nonce: one for nonce, one in self._given_up.items() if nonce >= mined}
+        nonce = min([free, *self._given_up])
+        stuck = self._given_up.get(nonce)
+        if stuck is None or stuck[sending.FEE] > OUTBID_TIMES_MAX * fees[sending.FEE]:
+            return nonce, fees
+        return nonce, sending.outbid(stuck, fees)
 
     def _sign(self, fields: dict[str, Any], hashes: list[bytes]) -> Sent:
         raw = signed(fields, self._chain_id, self._key)
@@ -270,34 +311,26 @@ class Sender:
         Errors: `TransactionRefused`, `ChainUnreachable`: then it surely has not.
         """
         failures = self._endpoints.failures
+        fault: ChainFault
         try:
             ask(self._web3, "eth_sendRawTransaction", ["0x" + sent.raw.hex()], Any)
         except RpcRefused as refusal:
-            words = str(refusal)
-        except ChainUnreachable as fault:
-            if fault.may_have_arrived:
-                log.info("transaction_may_have_arrived", fault=fault.sentence)
-                return True
-            self._next_nonce = None
-            raise
+            fault = TransactionRefused(str(refusal))
+            # If an endpoint failed after taking it, this very transaction has used the nonce.
+            is_unsure = self._endpoints.failures > failures and is_nonce_taken(str(refusal))
+        except ChainUnreachable as unreachable:
+            fault, is_unsure = unreachable, unreachable.may_have_arrived
         else:
             return True
-        has_failed = self._endpoints.failures > failures
-        if is_known(words):
-            # Ours, if an endpoint failed after taking it. If none did, another process with our
-            # key sent the very same bytes, and this transaction is still to be made.
-            return len(sent.hashes) > 1 or has_failed
-        if is_nonce_taken(words):
-            return has_failed and self._is_known(sent)
-        if self._is_known(sent):  # it was taken, and something else was said
-            return True
-        self._next_nonce = None
-        raise TransactionRefused(words)
-
-    def _is_known(self, sent: Sent) -> bool:
-        return any(
-            any(self._told("eth_getTransactionByHash", "0x" + tx.hex())) for tx in sent.hashes
-        )
+        try:
+            _result(self._account.raise_if_unsent(fault, sent.hashes, may_have_arrived=is_unsure))
+        except sending.NonceTaken:
+            return False
+        except ChainFault:
+            self._next_nonce = 0
+            raise
+        log.info("transaction_may_have_arrived", fault=fault.sentence)
+        return True
 
     def _reason(self, sent: Sent, block: int) -> str:
         kept = ("to", "data", "value")

@@ -29,7 +29,6 @@ from outcry.settlement import artifacts
 from outcry.settlement._claimed import CLAIMED, CLAIMED_THREADS_MAX, read_claimed
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._inbox import VAULT_HEAD, ChainView, Confirmations, InboxLedger
-from outcry.settlement._outcome import outcome
 from outcry.settlement._posted import COMMITTED, read_posted
 from outcry.settlement._reading import BlockId, LogReader, decoded, read_block, view
 from outcry.settlement._sender import Call, Receipt, Sender, reason_of
@@ -448,7 +447,7 @@ class Chain:
         async with self._sending:
             # Whatever it takes: to leave it halfway would be not to know whether it was sent.
             sent = await self._run(partial(writer.submit, to, data, value, gas), math.inf)
-        return await outcome(writer, sent, self._run, self._sending)
+        return await writer.outcome(sent, self._run, self._sending)
 
     async def _run(
         self, work: Callable[[], T], deadline_s: float = CALL_DEADLINE_S, threads: _Threads = None

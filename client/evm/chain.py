@@ -18,7 +18,7 @@ import trio
 from outcry.client._logs import get_logger
 from outcry.client.evm.logs import newest_log
 from outcry.client.evm.rpc import Rpc, integer
-from outcry.client.evm.sending import RECEIPT_DEADLINE_S, Done, Sending, receipt
+from outcry.client.evm.sending import Done, Sending
 from outcry.client.faults import (
     ChainRefused,
     ClientFault,
@@ -32,6 +32,7 @@ from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.eip712 import TypedMessage
+from outcry.primitives.evm.sending import RECEIPT_DEADLINE_S
 from outcry.primitives.secp256k1 import checksum_address
 
 log = get_logger(__name__)
@@ -339,7 +340,7 @@ class Chain:
         """
 
         async def ask() -> Mined | None:
-            found = await receipt(self._rpc, tx)
+            found = await self._sending.receipt(tx)
             if found is None:
                 return None
             if integer(found.get("status")) != 1:

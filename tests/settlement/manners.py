@@ -3,6 +3,9 @@
 from contextlib import suppress
 from typing import Any
 
+from eth_account.typed_transactions import TypedTransaction
+from hexbytes import HexBytes
+
 from tests.providers import SEND, Chain, Manners, Silence, Told
 
 
@@ -145,3 +148,24 @@ class Stretched(Manners):
         if method == "eth_call" and isinstance(params[1], str):
             return chain(method, params[0], self._there(params[1]))
         return chain(method, *params)
+
+
+class Congested(Manners):
+    """Mines nothing. Like geth, it replaces a waiting transaction only for 10% more in fees."""
+
+    def __init__(self):
+        super().__init__()
+        self.waiting = {}
+
+    def answer(self, chain, method, params):
+        if method == "eth_getTransactionCount" and params[1] == "pending" and self.waiting:
+            return hex(max(self.waiting) + 1)
+        if method != "eth_sendRawTransaction":
+            return chain(method, *params)
+        new = TypedTransaction.from_bytes(HexBytes(params[0])).as_dict()
+        old = self.waiting.get(new["nonce"])
+        for fee in ("maxFeePerGas", "maxPriorityFeePerGas"):
+            if old and (new[fee] <= old[fee] or new[fee] < old[fee] * 110 // 100):
+                raise Told(-32000, "replacement transaction underpriced")
+        self.waiting[new["nonce"]] = new
+        return "0x" + 64 * "0"

@@ -8,10 +8,10 @@ import trio
 from web3.exceptions import ContractLogicError, Web3RPCError
 
 from outcry.primitives import bls
-from outcry.primitives.evm import anchors, keccak_tree
+from outcry.primitives.evm import anchors, keccak_tree, sending
 from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
-from outcry.settlement import Chain, Deployer, Deployment, _outcome, dev_key
+from outcry.settlement import Chain, Deployer, Deployment, _sender, dev_key
 from outcry.settlement.deployment import TokenPlan
 from outcry.settlement.faults import (
     BadRollupSignature,
@@ -115,7 +115,7 @@ async def test_a_transaction_whose_answer_was_lost_is_not_sent_twice(make_relay,
 async def test_a_transaction_that_got_lost_is_sent_again_with_a_higher_fee(
     make_relay, open_chain, monkeypatch
 ):
-    monkeypatch.setattr(_outcome, "REPLACE_AFTER_S", 0.2)
+    monkeypatch.setattr(_sender, "REPLACE_AFTER_S", 0.2)
     relay = make_relay()
     kept = keep_raw(relay, swallow=1)
     chain = open_chain(relay.url)
@@ -126,7 +126,7 @@ async def test_a_transaction_that_got_lost_is_sent_again_with_a_higher_fee(
 
 
 async def test_a_transaction_that_nobody_mines_is_reported(make_relay, open_chain, monkeypatch):
-    monkeypatch.setattr(_outcome, "RECEIPT_DEADLINE_S", 0.3)
+    monkeypatch.setattr(sending, "RECEIPT_DEADLINE_S", 0.3)
     relay = make_relay()
     kept = keep_raw(relay, swallow=1)
     chain = open_chain(relay.url)
@@ -153,10 +153,10 @@ async def test_a_transaction_that_nobody_mines_holds_up_no_other(
         return json.dumps({"jsonrpc": "2.0", "id": call["id"], "result": tx}).encode()
 
     relay.twist = keep_what_comes_too_early
-    monkeypatch.setattr(_outcome, "RECEIPT_DEADLINE_S", 0.3)
+    monkeypatch.setattr(sending, "RECEIPT_DEADLINE_S", 0.3)
     with pytest.raises(TransactionUnmined):
         await chain.send_wei(b"\x55" * 20, 1)
-    monkeypatch.setattr(_outcome, "RECEIPT_DEADLINE_S", 10)
+    monkeypatch.setattr(sending, "RECEIPT_DEADLINE_S", 10)
     await chain.send_wei(b"\x56" * 20, 1)
     assert len(kept) == 1
 

@@ -12,15 +12,17 @@ import trio
 from structlog.testing import capture_logs
 from web3.exceptions import ContractLogicError
 
-from outcry.primitives.evm import anchors
+from outcry.primitives.evm import anchors, sending
 from outcry.primitives.evm.calldata import calldata
-from outcry.settlement import Chain, Deployment, Exits, _outcome, dev_key, faults, inspect
+from outcry.settlement import Chain, Deployment, Exits, _sender, dev_key, faults, inspect
 from outcry.settlement._endpoints import Endpoints
+from outcry.settlement._sender import Sender
 from tests.providers import Busy, FewLogs, Loses, Manners, Silence, Stands, TakesAndDenies, Told
 from tests.settlement.books import Books
 from tests.settlement.manners import (
     Arbitrum,
     Bnb,
+    Congested,
     Elsewhere,
     Forgetful,
     HidesLogs,
@@ -31,6 +33,7 @@ from tests.settlement.manners import (
 
 RECEIPT = "eth_getTransactionReceipt"
 ALWAYS = 1 << 60
+TRANSFER_GAS = 21_000
 KEY = "s3cretKeyOfMine"
 
 
@@ -71,10 +74,53 @@ async def test_what_was_sent_is_sent_once_whatever_an_endpoint_says(served, open
     assert await chain.gas_balance(target) == 7
 
 
+@pytest.mark.parametrize("words", ["AlreadyKnown", "nonce too low"])
+async def test_a_send_that_a_balancer_repeats_by_itself_is_paid_once(served, open_chain, words):
+    chain = open_chain(served(TakesAndDenies(Told(-32010, words))))
+    target = anchors.keccak(words.encode())[:20]
+    await chain.send_wei(target, 7)
+    assert await chain.gas_balance(target) == 7
+
+
+@pytest.fixture
+def congested(served, shared):
+    """A sender whose endpoint mines nothing, and the transactions that wait there by nonce."""
+    manners = Congested()
+    with closing(Endpoints([served(manners)])) as endpoints:
+        yield Sender(endpoints, dev_key(5), shared.deployment.chain_id), manners.waiting
+
+
+@pytest.mark.parametrize("count", [1, 2])
+def test_the_next_transactions_outbid_those_that_were_given_up(congested, count):
+    sender, waiting = congested
+    for stuck in [sender.submit(bytes(20), b"", 1, TRANSFER_GAS) for _ in range(count)]:
+        sender.give_up(stuck)
+    for wei in (2, 3, 4):
+        sender.submit(bytes(20), b"", wei, TRANSFER_GAS)
+    assert [fields["value"] for fields in waiting.values()] == [2, 3, 4]
+
+
+def test_fees_stop_rising_if_a_chain_mines_nothing_at_any_price(congested):
+    sender, _ = congested
+    fees = []
+    for wei in range(12):
+        sender.give_up(sent := sender.submit(bytes(20), b"", wei, TRANSFER_GAS))
+        fees.append(sent.fields["maxFeePerGas"])
+    assert max(fees) <= 5 * fees[0]
+
+
+def test_a_transaction_that_was_given_up_and_mined_is_not_outbid(shared):
+    sender = Sender(shared.endpoints, dev_key(5), shared.deployment.chain_id)
+    sender.give_up(late := sender.submit(bytes(20), b"", 1))
+    following = sender.submit(bytes(20), b"", 1)
+    assert following.fields["nonce"] == late.fields["nonce"] + 1
+    assert following.fields["maxPriorityFeePerGas"] == late.fields["maxPriorityFeePerGas"]
+
+
 async def test_another_transaction_with_the_same_nonce_ends_the_waiting(
     evm, served, open_chain, monkeypatch
 ):
-    monkeypatch.setattr(_outcome, "REPLACE_AFTER_S", 0.5)
+    monkeypatch.setattr(_sender, "REPLACE_AFTER_S", 0.5)
     losing = open_chain(served(manners := Loses(ALWAYS)))
 
     async def lose():
@@ -92,8 +138,8 @@ async def test_another_transaction_with_the_same_nonce_ends_the_waiting(
 async def test_an_endpoint_that_tells_nothing_of_transactions_does_not_end_the_waiting(
     served, open_chain, monkeypatch
 ):
-    monkeypatch.setattr(_outcome, "REPLACE_AFTER_S", 0.3)
-    monkeypatch.setattr(_outcome, "RECEIPT_DEADLINE_S", 2.0)
+    monkeypatch.setattr(_sender, "REPLACE_AFTER_S", 0.3)
+    monkeypatch.setattr(sending, "RECEIPT_DEADLINE_S", 2.0)
     chain, target = open_chain(served(Indexing())), anchors.keccak(b"indexing")[:20]
     with pytest.raises(faults.TransactionUnmined):
         await chain.send_wei(target, 7)

@@ -128,8 +128,8 @@ def deposited(bank):
 @pytest.fixture
 def impatient(monkeypatch):
     """Waits of a client that would take minutes."""
-    monkeypatch.setattr("outcry.client.evm.sending.RECEIPT_DEADLINE_S", 1.0)
-    monkeypatch.setattr("outcry.client.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
+    monkeypatch.setattr("outcry.primitives.evm.sending.RECEIPT_DEADLINE_S", 1.0)
+    monkeypatch.setattr("outcry.primitives.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
 
 
 @pytest.mark.parametrize(
@@ -245,6 +245,7 @@ async def test_an_endpoint_that_tells_nothing_of_a_deposit_does_not_say_that_it_
     bank, funded, deposited, monkeypatch
 ):
     monkeypatch.setattr("outcry.client.evm.sending.REPLACED_S", 0.2)
+    monkeypatch.setattr("outcry.client.evm.sending.OFFER_AGAIN_S", 0.05)
     with provider(bank.url, KnowsNoTransactions()) as url:
         async with Chain.connect([url], funded(), bank.genesis) as chain:
             for _ in range(2):
@@ -329,7 +330,8 @@ async def test_another_transaction_in_its_place_ends_the_waiting(
     bank, funded, deposited, monkeypatch
 ):
     monkeypatch.setattr("outcry.client.evm.sending.REPLACED_S", 0.3)
-    monkeypatch.setattr("outcry.client.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
+    monkeypatch.setattr("outcry.client.evm.sending.OFFER_AGAIN_S", 0.05)
+    monkeypatch.setattr("outcry.primitives.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
     wallet, manners = funded(), Loses(ALWAYS)
     elsewhere = Wallet(wallet.evm.secret, wallet.trading_seed)
     with provider(bank.url, manners) as url:
@@ -356,6 +358,7 @@ async def test_a_deposit_whose_place_was_taken_is_not_made_anew_unasked(
     bank, funded, deposited, monkeypatch
 ):
     monkeypatch.setattr("outcry.client.evm.sending.REPLACED_S", 0.3)
+    monkeypatch.setattr("outcry.client.evm.sending.OFFER_AGAIN_S", 0.05)
     wallet = funded()
     elsewhere = Wallet(wallet.evm.secret, wallet.trading_seed)
     with provider(bank.url, Loses(ALWAYS)) as url:
