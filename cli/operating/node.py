@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._output import explain
+from outcry.cli._output import explain, print_json
 
 app = App(
     help="Run a validator or a gateway.",
@@ -43,3 +43,11 @@ def run_node(
         typer.echo(f"exit code 0 in place of {ended}: a restart would not help", err=True)
         raise typer.Exit
     raise typer.Exit(ended)
+
+
+@app.command("dashboard", epilog="Example: outcry node dashboard > dashboard.json")
+def print_dashboard() -> None:
+    """Print a dashboard of the nodes' metrics, as JSON that Grafana imports."""
+    from outcry.node.telemetry.dashboard import dashboard
+
+    print_json(dashboard())

@@ -104,7 +104,7 @@ def test_an_example_has_all_options_that_must_be_given(path: tuple[str, ...]) ->
 @pytest.mark.parametrize("path", [path for path in ALL if path[0] != "devnet"], ids=" ".join)
 def test_every_command_that_prints_a_result_can_print_json(path: tuple[str, ...]) -> None:
     names = {name for item in find(path).params for name in item.opts}
-    makers = {("init",), ("validator", "init"), ("exit-offer",)}  # they print only JSON
+    makers = {("init",), ("validator", "init"), ("exit-offer",), ("node", "dashboard")}  # only JSON
     others = makers | {("node", "run"), ("signer", "run"), ("chat", "join")}  # they go on
     assert "--json" in names or path in others
 
@@ -113,6 +113,10 @@ def test_help_is_shown_by_the_command_itself(outcry: Outcry) -> None:
     done = outcry("order", "place", "--help")
     assert done.code == 0
     assert "Example: outcry order place XOM-USD buy 5 1.05" in done.out
+
+
+def test_the_dashboard_is_printed_as_json(outcry: Outcry) -> None:
+    assert json.loads(outcry("node", "dashboard").out)["uid"] == "outcry"
 
 
 def test_the_version_is_shown(outcry: Outcry) -> None:

@@ -1,6 +1,5 @@
 """What dashboard and alerts ask for is what running nodes show."""
 
-import json
 import re
 from pathlib import Path
 
@@ -9,6 +8,8 @@ import pytest
 import trio
 import yaml
 from prometheus_client.parser import text_string_to_metric_families
+
+from outcry.node.telemetry.dashboard import dashboard
 
 pytestmark = pytest.mark.cluster
 
@@ -19,11 +20,10 @@ WORDS = re.compile(r"\b(?:outcry_\w+|process_\w+|up)\b")
 
 
 def queries():
-    dashboard = json.loads((FOLDER / "dashboard.json").read_text())
-    for panel in dashboard["panels"]:
+    for panel in dashboard()["panels"]:
         for target in panel.get("targets", []):
             yield f"panel {panel['title']}", target["expr"]
-    for variable in dashboard["templating"]["list"]:
+    for variable in dashboard()["templating"]["list"]:
         if variable["type"] == "query":
             yield f"variable {variable['name']}", variable["query"]["query"]
     for group in yaml.safe_load((FOLDER / "alerts.yml").read_text())["groups"]:

@@ -1,6 +1,5 @@
 """What operators are given agrees with itself: dashboard, alerts and their description."""
 
-import json
 import re
 from pathlib import Path
 
@@ -13,10 +12,11 @@ from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.timing import Timing
 from outcry.node.agreement.driver import UNEXECUTED_BLOCKS_MAX
 from outcry.node.opening import JOURNAL_BYTES_MAX
+from outcry.node.telemetry.dashboard import dashboard
 from outcry.p2p import Limits
 
 FOLDER = Path(__file__).resolve().parents[3] / "docs" / "operations"
-DASHBOARD = json.loads((FOLDER / "dashboard.json").read_text())
+DASHBOARD = dashboard()
 ALERTS = yaml.safe_load((FOLDER / "alerts.yml").read_text())
 PAGE = (FOLDER / "monitoring.md").read_text()
 PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
