@@ -1,11 +1,6 @@
-"""What Python makes of fixed inputs in public rooms, for the tests of `@outcry/protocol/chat`.
+"""What Python makes of fixed inputs in public rooms, for tests of `@outcry/protocol/chat`."""
 
-python -m tests.page.chat_vectors        # writes them again
-"""
-
-import json
 import random
-from pathlib import Path
 
 import msgspec
 
@@ -21,7 +16,6 @@ from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
 from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
 from outcry.primitives.text.human_text import pasted
 
-FILE = Path(__file__).resolve().parents[2] / "web/protocol/test/chat/vectors.json"
 NETWORK, ACCOUNT, SEED = b"n" * 32, b"a" * 20, b"s" * 32
 KEY = SigningKey(SEED)
 ROOM, TIME_MS = "#lounge", 1_800_000_000_000
@@ -189,18 +183,3 @@ def vectors():
             "wire": hexed(sign_file_request(keep, KEY, NETWORK)),
         },
     }
-
-
-def written():
-    """A line for each vector."""
-    parts = [
-        f'"{name}": [\n' + ",\n".join(map(json.dumps, part)) + "\n]"
-        if isinstance(part, list)
-        else f'"{name}": {json.dumps(part)}'
-        for name, part in vectors().items()
-    ]
-    return "{\n" + ",\n".join(parts) + "\n}\n"
-
-
-if __name__ == "__main__":
-    FILE.write_text(written())

@@ -1,7 +1,4 @@
-"""A log of the pool and what Python reads in it: web/protocol has to find the same positions.
-
-.venv/bin/python -m tests.page.loan_vectors
-"""
+"""A log of the pool and what Python reads in it: web/protocol has to find the same positions."""
 
 import json
 import random
@@ -25,10 +22,8 @@ from outcry.privacy.statements import Position, seizure
 from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares
 from outcry.privacy.wallet.keys import SpendingKey, ViewingKey
 from outcry.privacy.wallet.positions import OwnPositions, new_opening
-from tests.page.vectors import FILE as OTHERS
 from tests.page.vectors import NODES, SOMEBODY, geneses, shown
 
-FILE = OTHERS.parent / "loans" / "vectors.json"
 KEYS = [SpendingKey.of(bytes([number]) * 32).viewing for number in (1, 2, 3)]
 DOLLAR, TIME_MS = 10**6, 1_800_000_000_000
 QUOTE = Quote((600 * cover.ONE + 7, 30 * cover.ONE // 7, 0, 0), cover.ONE * 103 // 100)
@@ -191,11 +186,3 @@ def vectors():
             for index in (cover.ONE, QUOTE.index)
         ],
     }
-
-
-def text():
-    return json.dumps(vectors(), indent=1) + "\n"
-
-
-if __name__ == "__main__":
-    FILE.write_text(text())

@@ -1,12 +1,8 @@
 """What Python makes of fixed inputs in private rooms, for the tests of `@outcry/protocol/private`.
 
-    python -m tests.page.private_vectors        # writes them again
-
 What involves chance, such as Olm, is not here: `test_private.py` has both sides talk.
 """
 
-import json
-from pathlib import Path
 from typing import Any
 
 from outcry.chat.private._credentials import Credentials
@@ -23,7 +19,6 @@ from outcry.primitives.merkle import MerkleTree
 from outcry.primitives.statement import statement
 from outcry.primitives.validator_set import CHECKPOINT_DOMAIN
 
-FILE = Path(__file__).resolve().parents[2] / "web/protocol/test/private/vectors.json"
 NETWORK, ACCOUNT, SEED = b"n" * 32, b"a" * 20, b"s" * 32
 GROUP = ACCOUNT + b"g" * 12
 TIME_MS = 1_800_000_000_000
@@ -90,7 +85,3 @@ def proven_account() -> dict[str, Any]:
         "validators": [hexed(key.public) for key in validators],
         "signedProof": {"proof": proof, "epoch": EPOCH, "signatures": signatures},
     }
-
-
-if __name__ == "__main__":
-    FILE.write_text(json.dumps(vectors(), indent=2) + "\n")

@@ -13,7 +13,6 @@ from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.primitives.ipfs.cid import from_text
-from tests.page import chat_vectors
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded, funded_many
 
@@ -107,10 +106,6 @@ def act(page, text, deed):
 def heard(messages, kind, text=""):
     """The next message of a kind that the SDK has checked."""
     return next(one for one in messages if isinstance(one.body, kind) and text in one.text)
-
-
-def test_the_vectors_are_what_python_makes_today():
-    assert chat_vectors.FILE.read_text() == chat_vectors.written(), chat_vectors.__doc__
 
 
 def test_two_browsers_and_a_program_talk_in_a_markets_room(sign_in, wallets, program):

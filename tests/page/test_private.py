@@ -1,6 +1,5 @@
 """Private rooms in the page: with the SDK, with another browser, and over reloads and tabs."""
 
-import json
 import re
 import time
 from contextlib import ExitStack
@@ -13,7 +12,6 @@ from outcry import Wallet
 from outcry.chat.bodies import Attach, Retract
 from outcry.client.synchronous import Trader
 from outcry.primitives.ipfs.cid import from_text, to_text
-from tests.page import private_vectors
 from tests.page.browser import WAIT_MS, serious_faults
 from tests.page.wallet import connect, funded_many, install
 
@@ -81,10 +79,6 @@ def until(page, find):
 
 def heard(page, private, room, text):
     return until(page, lambda: [one for one in private.history(room) if one.text == text])[0]
-
-
-def test_the_vectors_are_those_of_this_python():
-    assert json.loads(private_vectors.FILE.read_text()) == private_vectors.vectors()
 
 
 def test_a_browser_begins_a_talk_with_the_sdk(visit, cluster, terminal, tmp_path):

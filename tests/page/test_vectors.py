@@ -1,8 +1,11 @@
-"""What Python writes for web/protocol is current: its test vectors, and the types of answers."""
+"""What Python writes for web/protocol: pinned test vectors, and current types of answers."""
 
+import hashlib
+import json
 import runpy
 from pathlib import Path
 
+import pytest
 from eth_account import Account
 from eth_account.messages import encode_typed_data
 
@@ -11,13 +14,21 @@ from outcry.exchange.types.scopes import Scope
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.types.actions import Bid
 from outcry.features.notes.rules import Notes
-from tests.page import loan_vectors, vectors
+from tests.page import vector_files, vectors
 
 VIEWS = Path(__file__).resolve().parents[2] / "scripts" / "views.py"
+DIGESTS = Path(__file__).with_name("vector_digests.json")
 
 
-def test_the_vectors_are_current():
-    assert vectors.FILE.read_text() == vectors.text(), "run: python -m tests.page.vectors"
+@pytest.mark.parametrize("file", vector_files.FILES)
+def test_the_vectors_are_those_that_were_published(file):
+    """A new vector gets a line in `DIGESTS`. If an old line differs, a format may have changed."""
+    parts = json.loads(json.dumps(vector_files.FILES[file]()))
+    parts |= {f"actions.{name}": action for name, action in parts.pop("actions", {}).items()}
+    assert {
+        name: hashlib.sha256(json.dumps(part, sort_keys=True).encode()).hexdigest()[:16]
+        for name, part in parts.items()
+    } == json.loads(DIGESTS.read_text())[file]
 
 
 def test_another_implementation_of_typed_data_signs_the_withdrawal_alike():
@@ -26,10 +37,6 @@ def test_another_implementation_of_typed_data_signs_the_withdrawal_alike():
     signed = Account.sign_message(message, vectors.OWNER_SECRET)
     assert signed.message_hash.to_0x_hex() == vector["digest"]
     assert signed.signature.to_0x_hex() == vector["signature"]
-
-
-def test_the_vectors_of_loans_are_current():
-    assert loan_vectors.FILE.read_text() == loan_vectors.text(), loan_vectors.__doc__
 
 
 def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vector():

@@ -1,11 +1,6 @@
-"""What Python encodes, signs and seals for fixed keys: web/protocol has to give the same bytes.
+"""What Python encodes, signs and seals for fixed keys: web/protocol has to give the same bytes."""
 
-.venv/bin/python -m tests.page.vectors
-"""
-
-import json
 import random
-from pathlib import Path
 from unittest import mock
 
 import msgspec
@@ -45,7 +40,6 @@ from outcry.primitives.text import document
 from outcry.primitives.validator_set import SET_DOMAIN, SetCertificate, SetSignature, ValidatorSet
 from tests.node.api.api_people import make_genesis
 
-FILE = Path(__file__).resolve().parents[2] / "web" / "protocol" / "test" / "vectors.json"
 OWNER_SECRET, SECRET = b"\x01" * 32, b"\x02" * 32
 OWNER, KEY = EvmKey(OWNER_SECRET), SigningKey(SECRET)
 NODES = [NodeKeys(*(bytes([8 * node + part]) * 32 for part in range(1, 6))) for node in range(8)]
@@ -289,11 +283,3 @@ def vectors():
         ],
         "receipt": document.render(receipt),
     }
-
-
-def text():
-    return json.dumps(vectors(), indent=1) + "\n"
-
-
-if __name__ == "__main__":
-    FILE.write_text(text())

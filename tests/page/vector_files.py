@@ -1,0 +1,18 @@
+"""Writes the test vectors of web/protocol, which are not committed; `scripts/page` runs this."""
+
+import json
+from pathlib import Path
+
+from tests.page import chat_vectors, loan_vectors, private_vectors, vectors
+
+FOLDER = Path(__file__).resolve().parents[2] / "web" / "protocol" / "test"
+FILES = {
+    "vectors.json": vectors.vectors,
+    "chat/vectors.json": chat_vectors.vectors,
+    "loans/vectors.json": loan_vectors.vectors,
+    "private/vectors.json": private_vectors.vectors,
+}
+
+if __name__ == "__main__":
+    for name, make in FILES.items():
+        (FOLDER / name).write_text(json.dumps(make(), indent=1) + "\n")
