@@ -4,10 +4,7 @@ RemoteFault   a peer, a trader or a chain broke a rule: only its message is reje
 LocalFault    this process broke a rule or lost data: it stops before it signs anything
 
 Every class that can reach a person carries a `code` that never changes; its sentence may
-improve. Codes are grouped by package:
-
-E0xx primitives   E1xx envelopes   E2xx exchange   E3xx consensus   E4xx node, API, CLI
-E5xx p2p          E6xx storage     E7xx settlement  E8xx chat       E9xx devnet
+improve. A code says nothing about the package: `scripts/errors.py` prints the next free one.
 """
 
 

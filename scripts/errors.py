@@ -1,7 +1,9 @@
-"""Writes docs/errors.md: every fault that can reach a person, from the classes themselves.
-And the refusals among them as node/api/meanings.json, which nodes serve.
+"""Lists every fault that can reach a person, from the classes that declare a code.
 
-    .venv/bin/python scripts/errors.py
+    python scripts/errors.py            # writes docs/errors.md, and prints the next free code
+    python scripts/errors.py --table    # writes node/api/meanings.json, for `scripts/generate`
+
+It reads the sources and imports none, so a wheel can be built without the packages of a node.
 
 The meaning is the first paragraph of a class' docstring: one sentence, mostly below 15 words, with
 the limit if there is one. Details follow in a second paragraph. The next step is the part of the
@@ -10,38 +12,21 @@ class' `advice`: one short instruction that is right for every cause.
 """
 
 import ast
-import importlib
-import inspect
 import json
-import pkgutil
 import re
-import textwrap
+import sys
 import tomllib
 from collections.abc import Iterator
+from functools import cache
+from itertools import groupby
 from pathlib import Path
-
-from outcry.primitives.faults import Fault, LocalFault
+from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs" / "errors.md"
 TABLE = ROOT / "node" / "api" / "meanings.json"
 
-# First digit of a code: what it is about, and the packages that may raise it.
-RANGES: dict[str, tuple[str, set[str]]] = {
-    "0": ("primitives", {"primitives"}),
-    "1": (
-        "envelopes, private payments",
-        {"primitives", "exchange", "privacy", "node", "client", "cli"},
-    ),
-    "2": ("exchange", {"exchange"}),
-    "3": ("consensus", {"primitives", "consensus"}),
-    "4": ("node, API, client, command line", {"node", "client", "cli"}),
-    "5": ("p2p", {"p2p"}),
-    "6": ("storage", {"storage"}),
-    "7": ("settlement", {"settlement"}),
-    "8": ("chat", {"chat"}),
-    "9": ("devnet", {"devnet", "testing"}),
-}
+RESERVED = {"E229", "E232", "E499", "E721", "E810"}  # once in use, so never given out again
 LOADED_BY = {
     "types": "exchange",
     "rules": "exchange",
@@ -61,6 +46,18 @@ Made by `python scripts/errors.py` from the classes; do not edit.
 """
 
 
+class Declared(NamedTuple):
+    """A fault as its class declares it; `package` is, in a feature, the one that loads its part."""
+
+    code: str
+    name: str
+    package: str
+    is_local: bool
+    meaning: str
+    advice: str
+    next_step: str
+
+
 def packages() -> list[str]:
     """The packages that the wheel ships and that have code."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
@@ -68,46 +65,68 @@ def packages() -> list[str]:
     return [name for name in names if (ROOT / name / "__init__.py").exists()]
 
 
-def load(package: str) -> None:
-    """Import every module of a package, so that all its faults exist; entry points are left out."""
-    imported = importlib.import_module(f"outcry.{package}")
-    for module in pkgutil.walk_packages(imported.__path__, f"outcry.{package}."):
-        if not module.name.endswith("__main__"):
-            importlib.import_module(module.name)
+def _classes() -> Iterator[tuple[str, ast.Module, ast.ClassDef]]:
+    """Package, module and definition of each class in the modules that can define faults."""
+    for package in packages():
+        for path in sorted((ROOT / package).rglob("*.py")):
+            source = path.read_text(encoding="utf-8")
+            if not re.search(r'code="E|^class \w+\(.*Fault', source, re.MULTILINE):
+                continue
+            parts = path.relative_to(ROOT).with_suffix("").parts
+            owner = LOADED_BY[parts[2]] if package == "features" else package
+            module = ast.parse(source)
+            for node in module.body:
+                if isinstance(node, ast.ClassDef):
+                    yield owner, module, node
 
 
-def _below(kind: type[Fault]) -> Iterator[type[Fault]]:
-    for child in kind.__subclasses__():
-        yield child
-        yield from _below(child)
+@cache
+def faults() -> list[Declared]:
+    """Every fault with a code of its own, in the order of the codes."""
+    classes = list(_classes())
+    by_name = {kind.name: kind for *_, kind in classes}
+
+    def is_local(kind: ast.ClassDef) -> bool:
+        names = (ast.unparse(base).rpartition(".")[2] for base in kind.bases)
+        bases = [by_name[name] for name in names if name in by_name and name != kind.name]
+        return kind.name == "LocalFault" or any(map(is_local, bases))
+
+    return sorted(
+        Declared(
+            ast.literal_eval(option.value), kind.name, package, is_local(kind), *texts(module, kind)
+        )
+        for package, module, kind in classes
+        for option in kind.keywords
+        if option.arg == "code"
+    )
 
 
-def package_of(kind: type[Fault]) -> str:
-    """The package in which a fault is written; in a feature, the one that loads its part."""
-    package, *inside = kind.__module__.removeprefix("outcry.").split(".")
-    return LOADED_BY[inside[1]] if package == "features" else package
+def texts(module: ast.Module, kind: ast.ClassDef) -> tuple[str, str, str]:
+    """The meaning, the `advice` and the next step of a class; empty where it has none."""
+    meaning = " ".join((ast.get_docstring(kind) or "").split("\n\n")[0].split())
+    advice = _constant(module, kind, "advice")
+    _, found, step = _template(kind).rpartition(";")
+    return meaning, advice, step.strip() if found else advice
 
 
-def faults(names: list[str]) -> list[type[Fault]]:
-    """Every fault of these packages that is raised itself: those with a code of their own."""
-    for name in {*names, "features"}:
-        load(name)
-    kinds = {
-        kind
-        for kind in _below(Fault)
-        if package_of(kind) in names
-        and ("code" in vars(kind) or not kind.__subclasses__())
-        and kind.__module__ != "outcry.primitives.faults"
-    }
-    return sorted(kinds, key=lambda kind: (kind.code, kind.__name__))
+def _constant(module: ast.Module, scope: ast.Module | ast.ClassDef, name: str) -> str:
+    """The text that `scope` assigns to `name`; empty if it assigns none."""
+    for line in scope.body:
+        match line:
+            case ast.Assign([ast.Name(target)], value) | ast.AnnAssign(ast.Name(target), _, value):
+                if target != name:
+                    continue
+                if isinstance(value, ast.Name):
+                    return _constant(module, module, value.id)
+                if not isinstance(value, ast.Constant):
+                    sys.exit(f"write a plain text, or a constant's name: {ast.unparse(line)}")
+                return str(value.value)
+    return ""
 
 
-def _template(kind: type[Fault]) -> str:
+def _template(kind: ast.ClassDef) -> str:
     """The message that a class gives itself, placeholders as …; empty when it has none."""
-    if "__init__" not in vars(kind):
-        return ""
-    tree = ast.parse(textwrap.dedent(inspect.getsource(kind)))
-    for node in ast.walk(tree):
+    for node in ast.walk(kind):
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "super().__init__":
             message = node.args[0] if node.args else None
             if isinstance(message, ast.Constant):
@@ -120,49 +139,41 @@ def _template(kind: type[Fault]) -> str:
     return ""
 
 
-def meaning(kind: type[Fault]) -> str:
-    """The first paragraph of the class' own docstring."""
-    own = inspect.cleandoc(vars(kind).get("__doc__") or "").split("\n\n")[0]
-    return " ".join(own.split())
+def free_codes() -> list[str]:
+    """The codes that a new fault of any package may take."""
+    taken = RESERVED | {fault.code for fault in faults()}
+    return sorted({f"E{number:03}" for number in range(1, 1000)} - taken)
 
 
-def next_step(kind: type[Fault]) -> str:
-    """What the message or the class advises; empty if neither does."""
-    advice = _template(kind).rpartition(";")
-    return advice[2].strip() if advice[1] else vars(kind).get("advice", "")
-
-
-def _row(kind: type[Fault]) -> str:
-    mark = "*" if issubclass(kind, LocalFault) else ""
-    cells = [f"`{kind.code}` `{kind.__name__}`{mark}", meaning(kind), next_step(kind)]
+def _row(fault: Declared) -> str:
+    mark = "*" if fault.is_local else ""
+    cells = [f"`{fault.code}` `{fault.name}`{mark}", fault.meaning, fault.next_step]
     return "| " + " | ".join(re.sub(r"([|*])", r"\\\1", cell) for cell in cells) + " |"
 
 
 def page() -> str:
     """The whole of docs/errors.md."""
-    kinds = faults(packages())
     parts = [INTRODUCTION]
-    for digit, (title, _) in RANGES.items():
-        rows = [_row(kind) for kind in kinds if kind.code[1:2] == digit]
-        if rows:
-            head = "| code and class | meaning | next step |\n|---|---|---|"
-            parts.append(f"## E{digit}xx: {title}\n\n{head}\n" + "\n".join(rows) + "\n")
+    head = "| code and class | meaning | next step |\n|---|---|---|"
+    for hundred, group in groupby(faults(), lambda fault: fault.code[:2]):
+        parts.append(f"## {hundred}xx\n\n{head}\n" + "\n".join(map(_row, group)) + "\n")
     return "\n".join(parts)
 
 
 def table() -> str:
-    """The whole of meanings.json: a line for each refusal, worded as the API's refusals are."""
-    lines = []
-    for kind in faults(packages()):
-        if not issubclass(kind, LocalFault) and package_of(kind) not in NOT_OF_NODES:
-            message = re.sub(r"^[A-Z](?![A-Z])", lambda first: first[0].lower(), meaning(kind))
-            step = vars(kind).get("advice") or next_step(kind)
-            told = json.dumps({"message": message.rstrip("."), "next": step}, ensure_ascii=False)
-            lines.append(f'"{kind.code}": {told}')
-    return '{"errors": {\n' + ",\n".join(lines) + "\n}}\n"
+    """The whole of meanings.json: each refusal, worded as the API's refusals are."""
+    errors = {}
+    for fault in faults():
+        if not fault.is_local and fault.package not in NOT_OF_NODES:
+            message = re.sub(r"^[A-Z](?![A-Z])", lambda first: first[0].lower(), fault.meaning)
+            step = fault.advice or fault.next_step
+            errors[fault.code] = {"message": message.rstrip("."), "next": step}
+    return json.dumps({"errors": errors})
 
 
 if __name__ == "__main__":
-    PAGE.write_text(page())
-    TABLE.write_text(table(), encoding="utf-8")
-    print(f"{PAGE.relative_to(ROOT)}: {len(faults(packages()))} faults")
+    TABLE.write_text(table())
+    if sys.argv[1:] != ["--table"]:
+        PAGE.write_text(page(), encoding="utf-8")
+        print(f"{PAGE.relative_to(ROOT)}: {len(faults())} faults")
+        print(f"next free code: {free_codes()[0]} ({len(free_codes())} are left)")

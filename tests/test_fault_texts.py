@@ -26,7 +26,6 @@ from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.types.resolutions import NOTICE_DAYS_MIN
-from outcry.primitives.faults import Fault
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.test_faults import ERRORS
@@ -67,14 +66,12 @@ LIMITS = {
 
 
 @pytest.fixture(scope="module")
-def faults() -> list[type[Fault]]:
-    return [
-        kind for kind in ERRORS.faults(ERRORS.packages()) if ERRORS.package_of(kind) in PACKAGES
-    ]
+def faults() -> list[ERRORS.Declared]:
+    return [kind for kind in ERRORS.faults() if kind.package in PACKAGES]
 
 
-def test_limits_are_those_of_the_program(faults: list[type[Fault]]) -> None:
-    told = {kind.code: f"{ERRORS.meaning(kind)} {ERRORS.next_step(kind)}" for kind in faults}
+def test_limits_are_those_of_the_program(faults: list[ERRORS.Declared]) -> None:
+    told = {kind.code: f"{kind.meaning} {kind.next_step}" for kind in faults}
     assert [
         part for code, parts in LIMITS.items() for part in parts if part not in told[code]
     ] == []
@@ -86,10 +83,10 @@ def test_limits_are_those_of_the_program(faults: list[type[Fault]]) -> None:
 
 def test_a_next_step_can_follow_a_semicolon() -> None:
     """Programs take what follows the last semicolon of a message for its next step."""
-    faults = ERRORS.faults(ERRORS.packages())
-    assert [kind.__name__ for kind in faults if ";" in kind.advice] == []
+    faults = ERRORS.faults()
+    assert [kind.name for kind in faults if ";" in kind.advice] == []
 
 
-def test_a_meaning_can_stand_inside_a_sentence(faults: list[type[Fault]]) -> None:
+def test_a_meaning_can_stand_inside_a_sentence(faults: list[ERRORS.Declared]) -> None:
     """As in "refused when its turn came: the market has halted"."""
-    assert [kind.__name__ for kind in faults if ";" in ERRORS.meaning(kind)] == []
+    assert [kind.name for kind in faults if ";" in kind.meaning] == []

@@ -1,6 +1,9 @@
-"""Every fault has a stable code of its package's range, a row in docs/errors.md, and a test."""
+"""Every fault has a stable code, a row in docs/errors.md, and a test."""
 
+import ast
 import importlib.util
+import inspect
+import pkgutil
 import re
 from collections import Counter
 from pathlib import Path
@@ -8,7 +11,7 @@ from types import ModuleType
 
 import pytest
 
-from outcry.primitives.faults import Fault, RemoteFault
+from outcry.primitives.faults import Fault, LocalFault, RemoteFault
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -27,44 +30,53 @@ MEANING_WORDS_MAX = 18
 
 
 @pytest.fixture(scope="module")
-def faults() -> list[type[Fault]]:
-    """Every fault of every package; imports them all."""
-    found: list[type[Fault]] = ERRORS.faults(ERRORS.packages())
+def faults() -> list[ERRORS.Declared]:
+    """Every fault of every package."""
+    found: list[ERRORS.Declared] = ERRORS.faults()
     assert found
     return found
 
 
-def test_codes_are_unique(faults: list[type[Fault]]) -> None:
+def test_codes_are_unique(faults: list[ERRORS.Declared]) -> None:
     counted = Counter(kind.code for kind in faults)
-    shared = [f"{kind.code} {kind.__qualname__}" for kind in faults if counted[kind.code] > 1]
+    shared = [f"{kind.code} {kind.name}" for kind in faults if counted[kind.code] > 1]
     assert shared == []
 
 
-def test_codes_are_their_own_and_well_formed(faults: list[type[Fault]]) -> None:
-    wrong = [
-        f"{kind.__module__}.{kind.__name__} {kind.code}"
-        for kind in faults
-        if "code" not in vars(kind) or not re.fullmatch(r"E\d{3}", kind.code)
-    ]
-    assert wrong == []
+def test_codes_are_well_formed_and_not_reserved(faults: list[ERRORS.Declared]) -> None:
+    assert [kind.name for kind in faults if not re.fullmatch(r"E\d{3}", kind.code)] == []
+    assert [kind.name for kind in faults if kind.code in ERRORS.RESERVED] == []
 
 
-def test_codes_lie_in_the_range_of_their_package(faults: list[type[Fault]]) -> None:
-    wrong = [
-        f"{kind.__module__}.{kind.__name__} {kind.code}"
-        for kind in faults
-        if ERRORS.package_of(kind) not in ERRORS.RANGES[kind.code[1]][1]
-    ]
-    assert wrong == []
+def test_no_fault_has_a_free_code(faults: list[ERRORS.Declared]) -> None:
+    assert ERRORS.free_codes()
+    assert {Fault.code, *(kind.code for kind in faults)}.isdisjoint(ERRORS.free_codes())
 
 
-def test_every_fault_says_what_it_means(faults: list[type[Fault]]) -> None:
-    assert [kind.__name__ for kind in faults if not ERRORS.meaning(kind)] == []
+def test_the_list_has_every_class_that_is_raised(faults: list[ERRORS.Declared]) -> None:
+    """The script reads sources; this imports them. A class without subclasses needs a code."""
+    for package in ERRORS.packages():
+        for module in pkgutil.walk_packages([str(ROOT / package)], f"outcry.{package}."):
+            if not module.name.endswith("__main__"):
+                importlib.import_module(module.name)
+    kinds = Fault.__subclasses__()
+    for kind in kinds:
+        kinds += kind.__subclasses__()
+    assert {
+        (kind.code, kind.__name__, issubclass(kind, LocalFault), vars(kind).get("advice", ""))
+        for kind in kinds
+        if kind.__module__.startswith("outcry.")
+        and ("code" in vars(kind) or not kind.__subclasses__())
+    } == {(kind.code, kind.name, kind.is_local, kind.advice) for kind in faults}
 
 
-def test_a_meaning_is_one_short_sentence(faults: list[type[Fault]]) -> None:
+def test_every_fault_says_what_it_means(faults: list[ERRORS.Declared]) -> None:
+    assert [kind.name for kind in faults if not kind.meaning] == []
+
+
+def test_a_meaning_is_one_short_sentence(faults: list[ERRORS.Declared]) -> None:
     """Details stand in the second paragraph of the docstring."""
-    told = {kind.__name__: ERRORS.meaning(kind) for kind in faults}
+    told = {kind.name: kind.meaning for kind in faults}
     assert {
         name: text
         for name, text in told.items()
@@ -72,10 +84,8 @@ def test_a_meaning_is_one_short_sentence(faults: list[type[Fault]]) -> None:
     } == {}
 
 
-def test_every_fault_says_what_to_do_next(faults: list[type[Fault]]) -> None:
-    silent = [
-        f"{ERRORS.package_of(k)} {k.code} {k.__name__}" for k in faults if not ERRORS.next_step(k)
-    ]
+def test_every_fault_says_what_to_do_next(faults: list[ERRORS.Declared]) -> None:
+    silent = [f"{k.package} {k.code} {k.name}" for k in faults if not k.next_step]
     assert silent == []
 
 
@@ -89,11 +99,11 @@ def test_the_table_that_nodes_serve_is_up_to_date() -> None:
     assert table == ERRORS.table(), "run: .venv/bin/python scripts/errors.py"
 
 
-def test_every_fault_appears_in_a_test(faults: list[type[Fault]]) -> None:
+def test_every_fault_appears_in_a_test(faults: list[ERRORS.Declared]) -> None:
     here = Path(__file__)
     tests = "\n".join(p.read_text() for p in (ROOT / "tests").rglob("*.py") if p != here)
     words = set(re.findall(r"\w+", tests))
-    assert [f"{k.code} {k.__name__}" for k in faults if not {k.code, k.__name__} & words] == []
+    assert [f"{k.code} {k.name}" for k in faults if not {k.code, k.name} & words] == []
 
 
 class _Torn(RemoteFault, code="E999"):
@@ -107,12 +117,7 @@ class _Torn(RemoteFault, code="E999"):
         super().__init__(f"{count} pages; ask for page {count} again")
 
 
-@pytest.mark.parametrize(
-    ("told", "expected"),
-    [
-        (ERRORS.meaning(_Torn), "The page is torn in two."),
-        (ERRORS.next_step(_Torn), "ask for page … again"),
-    ],
-)
-def test_a_row_is_read_from_the_class(told: str, expected: str) -> None:
-    assert told == expected
+def test_a_row_is_read_from_the_class() -> None:
+    module = ast.parse(inspect.getsource(_Torn))
+    [kind] = module.body
+    assert ERRORS.texts(module, kind) == ("The page is torn in two.", "", "ask for page … again")

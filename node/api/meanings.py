@@ -1,6 +1,6 @@
 """The meaning and next step of each error code, for refusals of which only the code is kept.
 
-The table is `meanings.json`, which scripts/errors.py writes from the classes of all faults: a node
+The table is `meanings.json`, which scripts/generate writes from the classes of all faults: a node
 does not load all of them, and some have their next step only in their source.
 """
 

@@ -12,6 +12,7 @@ from outcry.answers.node import Refusal
 from outcry.exchange.types.faults.lookup import fault_with
 from outcry.node.faults import RequestFault
 from outcry.primitives.faults import RemoteFault
+from outcry.settlement.faults import ChainFault
 
 RETRY_AFTER_S: Final = 1  # what a refusal that will pass advises, unless it knows better
 
@@ -64,6 +65,12 @@ _BY_CODE: Final = {
     "E641": 413,
     "E643": 503,
     "E644": 503,
+    "E720": 503,
+    "E735": 503,
+    "E736": 503,
+    "E737": 503,
+    "E750": 503,
+    "E751": 503,
     "E803": 413,
     "E805": 403,
     "E806": 404,
@@ -75,7 +82,6 @@ _BY_CODE: Final = {
     "E815": 409,
     "E816": 403,
 }
-_BY_RANGE: Final = {"E7": 503}  # the EVM chain did not do its part
 _MALFORMED: Final = 400
 _PASSING: Final = frozenset({429, 503})
 _NEXT: Final = "look the code up in docs/errors.md"  # for a fault that does not say what to do
@@ -85,7 +91,9 @@ def status_of(fault: RemoteFault) -> int:
     """The HTTP status of a fault."""
     if isinstance(fault, RequestFault):
         return fault.status
-    return _BY_CODE.get(fault.code) or _BY_RANGE.get(fault.code[:2], _MALFORMED)
+    if isinstance(fault, ChainFault):  # the EVM chain did not do its part
+        return 503
+    return _BY_CODE.get(fault.code, _MALFORMED)
 
 
 def refusal_of(fault: RemoteFault) -> Refusal:

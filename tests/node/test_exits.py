@@ -6,7 +6,6 @@ from outcry.consensus.faults import DoppelgangerSeen
 from outcry.node.exits import _EXITS, Exit, exit_of, run_to_end
 from outcry.node.faults import ConfigInvalid, PortTaken, VersionUnknown
 from outcry.p2p.faults import ListenFailed
-from outcry.primitives.faults import Fault, LocalFault
 from tests.test_faults import ERRORS
 
 BUSY = ListenFailed("127.0.0.1", 4001, "it is in use")
@@ -52,11 +51,4 @@ def test_a_defect_alone_comes_out_as_it_is():
 
 
 def test_every_code_in_the_table_is_that_of_a_local_fault():
-    for room in ERRORS.packages():
-        ERRORS.load(room)
-    known, waiting = {}, [Fault]
-    while waiting:
-        kind = waiting.pop()
-        known[kind.code] = kind
-        waiting += kind.__subclasses__()
-    assert [code for code in _EXITS if not issubclass(known[code], LocalFault)] == []
+    assert set(_EXITS) <= {fault.code for fault in ERRORS.faults() if fault.is_local}

@@ -22,7 +22,6 @@ def test_every_fault_has_a_code_of_its_own_and_a_line_in_the_tree():
     codes = {each.code: each.__name__ for each in every_fault() if each.code != Fault.code}
     assert len(codes) == 34
     for code, name in codes.items():
-        assert code.startswith("E5")
         assert any(
             line.split()[:2] == [name, code] for line in (faults.__doc__ or "").splitlines()
         ), name
