@@ -3,6 +3,7 @@ computes its gas."""
 
 from outcry.exchange.money.inbox import REQUESTS_PER_BLOCK_ITEMS_MAX
 from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX
+from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
 from outcry.node.config import EvmSection
 from outcry.node.founding.network_file import DAY_S, NetworkFile
 from outcry.node.settlement import observer
@@ -45,4 +46,5 @@ FIGURES = [
     f"at least two epochs long, or {2 * SILENCE_MS_MAX // 3_600_000} hours if that is shorter",
     f"of up to {ACTIONS_BYTES_MAX:,} bytes",
     f"in parts of at most {PART_BYTES_MAX:,} bytes",
+    f"has moved {ROLLUP_MOVE_PPM / 10**4:g}% since the last rollup block",
 ]

@@ -17,8 +17,6 @@ from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.types.actions import CLIENT_ID_CHARS_MAX
-from outcry.features.perpetuals.rules.guards import CALM_UPDATES, JUMP_PPM_MAX
-from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
 from outcry.primitives.text.tables import ROWS_MAX
 from outcry.settlement.embedded import faucet
 
@@ -30,7 +28,6 @@ _CRASH = {name: item.default for name, item in inspect.signature(crash.crash).pa
 _PLAN = Plan()
 assert (_CRASH["seconds"], _CRASH["wait_s"]) == (CrashPlan.seconds, CrashPlan.wait_s)
 assert _UP["funding_s"] * 1_000 == _PLAN.funding_ms
-assert CALM_UPDATES == 10
 assert (_UP["validators"], _UP["gateways"], _UP["traders"]) == (
     _PLAN.validators,
     _PLAN.gateways,
@@ -55,9 +52,6 @@ FIGURES = [
     f"{cli.EPOCH_SECONDS_MIN} |",
     f"| `--funding-minute` | {_UP['funding_s']} |",
     f"insurance begins with {_PLAN.insurance_usd:,} USD",
-    f"BTC starts at {int(FIRST_PRICES['BTC']):,} USD, ETH at {int(FIRST_PRICES['ETH']):,} and XOM "
-    f"at {FIRST_PRICES['XOM']}",
-    f"A jump of more than {JUMP_PPM_MAX // 10**4}% halts",
     f"| a fall of {crash.FALL_PERCENT}% | up to {crash.FALL_PERCENT_MAX}%, or "
     f"{crash.RISE_PERCENT_MAX}% |",
     f"| `--seconds` | {_CRASH['seconds']} |",

@@ -18,6 +18,7 @@ from outcry.node.api import (
     server,
     stream,
 )
+from outcry.node.api.allowance import _V6_PREFIX_BITS
 from outcry.node.api.channels import watched
 from outcry.node.chat.service import CHECK_PAUSES
 from outcry.node.config import P2pSection
@@ -120,4 +121,5 @@ FIGURES = [
     f"of one validator in a second, beside all those | {VALIDATOR_SECOND_ITEMS_MAX} |",
     f"that are not on the chain yet | {BACKLOG_ITEMS_MAX:,} |",
     f"and entries | {RELIEFS_SECOND_ITEMS_MAX}, and {SPARE_ENTRIES:,} |",
+    f"the first {_V6_PREFIX_BITS} bits of an IPv6 address",
 ]

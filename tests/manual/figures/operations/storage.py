@@ -3,7 +3,9 @@
 from outcry.chat._retention import LANE
 from outcry.chat.sealed import LANES
 from outcry.consensus import SEQUENCED_HEIGHTS_MAX
+from outcry.exchange.types.genesis import StorageRules
 from outcry.node.files.pruning import LOOSE_SHARE, PAUSE_S
+from outcry.node.files.uploads import DISK_SPARE_BYTES
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX
 from outcry.storage._pruning import ACCOUNT_DAYS_KEPT
@@ -13,6 +15,7 @@ from tests.test_tidy import ROOT
 
 _NUMBERS = {2: "two", 10: "ten"}
 _SHARES = {0.5: "half"}
+_LEASES = StorageRules()
 _KUBO = (ROOT / "scripts/setup-extras").read_text().partition("KUBO_VERSION=")[2].split()[0]
 
 FIGURES = [
@@ -27,4 +30,7 @@ FIGURES = [
     f"with more than {2 * RECORDS_PER_EPOCH:,} every third",
     f"blocks of more than {FOREIGN_BLOCK_BYTES_MAX >> 20} MiB from a daemon",
     f"The tests run against Kubo {_KUBO}",
+    f"all leases take up to {_LEASES.bytes_max >> 30} GiB, of which each of five validators "
+    f"stores about {_LEASES.bytes_max * _LEASES.copies // 5 >> 30}",
+    f"less than {DISK_SPARE_BYTES // 10**9} GB free",
 ]

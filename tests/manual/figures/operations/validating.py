@@ -21,7 +21,7 @@ FIGURES = [
     f"with {_SHARES[RAMP_SIXTHS[0] / RAMP_SIXTHS[-1]]} of its power, and has all of it after "
     f"{_NUMBERS[len(RAMP_SIXTHS) - 1]} epochs",
     f"{100 * INFLATION_DEFAULT_PPM // PPM}% a year of all stake tokens",
-    f"{100 * FEE_SHARE_DEFAULT_PPM // PPM}% of what traders paid",
+    f"{100 * FEE_SHARE_DEFAULT_PPM // PPM}% of the trading fees",
     f"beyond {STAKE_CEILING_PERCENT / 100} times the median",
     f"This costs {100 * _RULES.slash_contradiction_ppm // PPM}% of the stake, and jail for "
     f"{_RULES.jail_contradiction_epochs} epochs.",

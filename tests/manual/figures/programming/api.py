@@ -12,7 +12,6 @@ from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQ
 from outcry.features.perpetuals.types.queries import ROWS
 from outcry.features.staking.service.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.node.api.allowance import (
-    _V6_PREFIX_BITS,
     ENTRIES_PER_SECOND_MAX,
     PROOFS_PER_SECOND_MAX,
 )
@@ -72,7 +71,6 @@ FIGURES = [
     f"a message above {MESSAGE_BYTES_MAX // 1_024} KiB",
     f"no message for {IDLE_TIMEOUT_S / 60:g} minutes",
     f"{FAULTS_MAX} operations were refused",
-    f"the first {_V6_PREFIX_BITS} bits of an IPv6 address",
     f"would wait for more than {WAIT_MS_MAX / 1_000:g} seconds",
     f"room for at least {RESTED_PER_SECOND * WAIT_MS_MAX // 1_000:,} envelopes",
     f"for {BUSY_S:g} seconds in all",

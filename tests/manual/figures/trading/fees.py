@@ -12,6 +12,8 @@ from outcry.exchange.types.genesis import (
     Token,
     least_lot_units,
 )
+from outcry.features.perpetuals.rules import terms
+from outcry.features.perpetuals.rules.house import INSURANCE_SHARE_PPM
 
 
 def _percent(ppm: int) -> str:
@@ -37,8 +39,8 @@ _SAVED = _VOLUME * STANDARD.taker_ppm * _FIRST.taker_discount_ppm / PPM / PPM
 _COMPANY = PPM - FEE_SHARE_DEFAULT_PPM - FEES.fund_ppm
 
 FIGURES = [
-    f"was in the book first, pays {_percent(STANDARD.maker_ppm)}",
-    f"whose order met it, pays {_percent(STANDARD.taker_ppm)}",
+    f"was in the book first, {_percent(STANDARD.maker_ppm)}",
+    f"whose order met it, {_percent(STANDARD.taker_ppm)}",
     f"| *lots* | {_text(_LOT)} XOM |",
     f"| *ticks* | {_text(_TICK)} USD for one XOM |",
     f"| *units* | {_unit(_USD)}, {_unit(_XOM)} |",
@@ -60,4 +62,7 @@ FIGURES = [
     f"{_LOST:.2f} USD",
     f"Each then saves {_text(_SAVED)} USD on the next {_VOLUME:,.0f}",
     f"{_percent(_RETURNED)} of its fees come back",
+    f"makers pay {_percent(terms.MAKER_PPM)} of a trade's value",
+    f"takers {_percent(terms.TAKER_PPM)}",
+    f"A {'tenth' if 10 * INSURANCE_SHARE_PPM == PPM else '?'} of each fee",
 ]

@@ -10,12 +10,11 @@ from outcry.features.leases.rules import (
 from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.node.config import StorageSection
 from outcry.node.files.downloads import FETCHED_BYTES_MAX
-from outcry.node.files.uploads import DISK_SPARE_BYTES, FILES_PER_ACCOUNT_MAX
+from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
 
 _GB, _GIB = 10**9, 2**30
-_NUMBERS = {3: "three", 5: "five"}
+_NUMBERS = {3: "three"}
 _RULES = StorageRules()
-_VALIDATORS = 5
 assert _RULES.free_bytes == _GIB
 
 FIGURES = [
@@ -29,10 +28,6 @@ FIGURES = [
     f"a {OWNER_PARTS}th of the free places that others have left: "
     f"{LEASES_ITEMS_MAX // 2 // OWNER_PARTS} at first",
     f"it gets up to {FETCHED_BYTES_MAX // _GB} GB from its peers",
-    f"all leases take up to {_RULES.bytes_max // _GIB} GiB, of which each of "
-    f"{_NUMBERS[_VALIDATORS]} validators stores about "
-    f"{_RULES.bytes_max * _RULES.copies // _VALIDATORS // _GIB}",
-    f"less than {DISK_SPARE_BYTES // _GB} GB free",
     f"validators that store each file | {_RULES.copies} |",
     f"each counted once | {_RULES.bytes_max // _GIB} GiB |",
     f"free storage for each owner | {_RULES.free_bytes // _GIB} GiB |",

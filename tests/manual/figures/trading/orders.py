@@ -10,7 +10,6 @@ from outcry.client import Trader
 from outcry.client.envelopes.nonces import FENCE_NONCES
 from outcry.client.orders.placing import SLICE_S_DEFAULT
 from outcry.client.orders.switch import SIGNS_OF_LIFE
-from outcry.client.transport.http import BUSY_S
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.orders import all_or_none, at_market, percentage_of_volume, twaps
@@ -25,7 +24,7 @@ from outcry.exchange.orders.switches import CANCELLED_PER_BLOCK_ITEMS_MAX, SWITC
 from outcry.exchange.orders.triggers import TRIGGERED_ORDERS_PER_BLOCK_MAX
 from outcry.exchange.types import actions
 from outcry.features.perpetuals.rules.desk import ORDERS_PER_MARKET_MAX
-from outcry.node.orders.forecast import WAIT_MS_MAX
+from outcry.features.perpetuals.rules.plan import FOK_ORDERS_MAX
 from outcry.primitives.codec import AMOUNT_MAX
 
 DAY_MS = 24 * 3_600_000
@@ -53,8 +52,6 @@ FIGURES = [
     f"at most 2^{actions.PRICE_TICKS_MAX.bit_length() - 1} ticks",
     f"at most 2^{actions.SIZE_LOTS_MAX.bit_length() - 1} lots",
     f"less than 2^{AMOUNT_MAX.bit_length()} units",
-    f"would wait for more than {WAIT_MS_MAX // 1_000} seconds",
-    f"for {BUSY_S:g} seconds. An accepted order",
     f"no more than {FOK_MAKERS_MAX} other orders",
     f"There can be {SCALED.min} to {SCALED.max} orders; the default is {SCALED.default}.",
     f"{PLACES_PER_ACCOUNT_MAX} for an account and {PLACES_PER_MARKET_MAX:,} for a market",
@@ -80,4 +77,5 @@ FIGURES = [
     f"repeats it {NUMBERS[SIGNS_OF_LIFE]} times in that span",
     f"A block cancels about {CANCELLED_PER_BLOCK_ITEMS_MAX:,} orders",
     f"{FENCE_NONCES:,} nonces ahead",
+    f"meets at most {FOK_ORDERS_MAX} others",
 ]

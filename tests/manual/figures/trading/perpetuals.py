@@ -13,9 +13,6 @@ from outcry.features.perpetuals.rules import (
 )
 from outcry.features.perpetuals.rules.deleveraging import CLASSES
 from outcry.features.perpetuals.rules.departures import DEPARTURES_PER_UPDATE_MAX
-from outcry.features.perpetuals.rules.desk import ORDERS_PER_MARKET_MAX
-from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
-from outcry.features.perpetuals.rules.house import INSURANCE_SHARE_PPM
 from outcry.features.perpetuals.rules.liquidations import (
     DUST_DOLLARS,
     OFFERS_PER_UPDATE_MAX,
@@ -23,7 +20,6 @@ from outcry.features.perpetuals.rules.liquidations import (
     REVIEWED_ORDERS_PER_UPDATE_MAX,
 )
 from outcry.features.perpetuals.rules.margin import INSTALMENTS
-from outcry.features.perpetuals.rules.plan import FOK_ORDERS_MAX
 from outcry.features.perpetuals.rules.queries import WARNING_PERCENT
 from tests.exchange.perpetual_world import MARKETS, TOKENS
 from tests.exchange.world import make_genesis
@@ -46,17 +42,12 @@ FIGURES = [
         for it in (_BTC, _ETH, _XOM)
     ),
     "called {}, {}, {} or {};".format(*terms.DOLLARS),
-    f"Makers pay {_percent(terms.MAKER_PPM)} of a trade's value",
-    f"takers {_percent(terms.TAKER_PPM)}",
-    f"A {_TENTH[INSURANCE_SHARE_PPM]} of each fee",
     f"your leverage: {terms.LEVERAGE_DEFAULT} unless",
     f"a {_TENTH[requirements.STAYING_PPM]} of the positions' value stays",
     f"| BTC, ETH | {_tiers(_BTC)} |",
     f"| XOM | {_tiers(_XOM)} |",
     "from {} to {} million USD".format(*(units // 10**12 for units in _BTC.crowded)),
     "XOM: from {} to {} million".format(*(units // 10**12 for units in _XOM.crowded)),
-    f"at most {ORDERS_PER_MARKET_MAX} open ones",
-    f"meets at most {FOK_ORDERS_MAX} others",
     f"no more than {_percent(requirements.BAND_PPM)} worse than the mark",
     f"counts for {oracle.AGE_MS_MAX // 1_000} seconds",
     f"at least {oracle.SOURCES_MIN} sources that are within {_percent(oracle.SPREAD_PPM_MAX)}",
@@ -82,5 +73,4 @@ FIGURES = [
     f"more than {DEPARTURES_PER_UPDATE_MAX} accounts are leaving",
     f"a {_TENTH[losses.DAILY_PARTS]} of what it would have",
     f"or {losses.DAILY_DOLLARS_MIN:,} USD if that is more",
-    f"a mark has moved {_percent(ROLLUP_MOVE_PPM)}",
 ]

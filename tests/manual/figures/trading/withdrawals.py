@@ -23,7 +23,7 @@ FIGURES = [
     f"has neither, than 1/{DUST_TOKEN_PARTS:,}",
     "If they leave that out for a day",
     "After a day without a rollup block",
-    f"at least one every {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours",
+    f"at least every {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours",
     f"For {KEPT_MS // 86_400_000} days it finds",
     f"expires after {WITHDRAWAL_LIFETIME_MS // 60_000} minutes or {LIFETIME_BLOCKS:,} blocks",
     f"or is silent for {ATTEMPT_S_MAX:.0f} seconds",
