@@ -121,7 +121,7 @@ def pool_costs(make_bench):
     calls = {
         "open the pool": end.opening(),
         "take two notes": end.taking(end.notes(DOLLAR, 5, owner, **made), owner),
-        "pay a debt and unlock a pledge": end.unlock(paid, 0, owner),
+        "pay a debt and unlock collateral": end.unlock(paid, 0, owner),
         "present the shares of an account": present_call(end.balances, 0),
         "collect a lender's part": collect_call(owner, DOLLAR),
     }

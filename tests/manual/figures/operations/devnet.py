@@ -51,7 +51,7 @@ FIGURES = [
     f"| `--epoch-seconds` | {EPOCH_MS // 1_000} | length of an epoch, at least "
     f"{cli.EPOCH_SECONDS_MIN} |",
     f"| `--funding-minute` | {_UP['funding_s']} |",
-    f"insurance begins with {_PLAN.insurance_usd:,} USD",
+    f"insurance fund begins with {_PLAN.insurance_usd:,} USD",
     f"| a fall of {crash.FALL_PERCENT}% | up to {crash.FALL_PERCENT_MAX}%, or "
     f"{crash.RISE_PERCENT_MAX}% |",
     f"| `--seconds` | {_CRASH['seconds']} |",

@@ -43,7 +43,7 @@ FIGURES = [
     f"blocks from outside, up to {range_of(config.StorageSection, 'pinned_gb')[1]:,} GB",
     f"of each account, up to {range_of(config.StorageSection, 'file_gb_per_account')[1]} GB",
     f"or a list of up to {SOURCES_MAX} sources",
-    f"so long ago, up to {LAG_MS_MAX:,} ms",
+    f"source's prices, up to {LAG_MS_MAX:,} ms",
     f"this bound, up to {NOISE_PPM_MAX:,} millionths",
     f"Above {REPORT_IDLE_MS_MAX:,} the node warns",
     f"In milliseconds, {_least_ms} to {_most_ms:,}",

@@ -41,7 +41,7 @@ FIGURES = [
     f"describes the room in up to {ABOUT_CHARS_MAX} characters",
     f"two messages of one account, up to {_SPANS[SLOW_MS_MAX]}",
     f"change the moderators, up to {MODERATORS_ITEMS_MAX}. ",
-    f"It is {_PARTS[BOND_RATIO]} of the least stake of a validator",
+    f"It is {_PARTS[BOND_RATIO]} of a validator's minimum stake",
     f"There can be {ROOMS_ITEMS_MAX} rooms",
     f"{POSTS_PER_MINUTE_KNOWN} a minute if the owner has traded or has a stake, "
     f"otherwise {POSTS_PER_MINUTE}; up to {POSTS_BURST_MAX} at once",

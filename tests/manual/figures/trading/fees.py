@@ -39,8 +39,8 @@ _SAVED = _VOLUME * STANDARD.taker_ppm * _FIRST.taker_discount_ppm / PPM / PPM
 _COMPANY = PPM - FEE_SHARE_DEFAULT_PPM - FEES.fund_ppm
 
 FIGURES = [
-    f"was in the book first, {_percent(STANDARD.maker_ppm)}",
-    f"whose order met it, {_percent(STANDARD.taker_ppm)}",
+    f"was in the book first, pays {_percent(STANDARD.maker_ppm)}",
+    f"whose order met it, pays {_percent(STANDARD.taker_ppm)}",
     f"| *lots* | {_text(_LOT)} XOM |",
     f"| *ticks* | {_text(_TICK)} USD for one XOM |",
     f"| *units* | {_unit(_USD)}, {_unit(_XOM)} |",

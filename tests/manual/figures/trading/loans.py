@@ -29,11 +29,11 @@ FIGURES = [
     f"rounds them down to {changes.PRICE_DIGITS} digits",
     f"costs you up to {1 / deals.SLACK_PARTS:.2%}",
     f"rounded to {changes.AMOUNT_DIGITS} digits",
-    f"| lent out | 0% | {lenders.KINK_PPM // 10_000}% | 100% |",
+    f"| lent out (utilization) | 0% | {lenders.KINK_PPM // 10_000}% | 100% |",
     "| " + " | ".join(f"{ppm // 10_000}%" for ppm in RATES) + " |",
     f"and for {deals.CALM_MS // 1_000} seconds after",
-    f"for up to {ROUND_ITEMS_MAX} of them",
-    f"hold for {QUOTE_AGE_MS_MAX // 1_000} seconds",
+    f"for up to {ROUND_ITEMS_MAX} positions",
+    f"stay valid for {QUOTE_AGE_MS_MAX // 1_000} seconds",
     f"prices of the last {QUOTE_AGE_MS_MAX // 1_000} seconds",
     f"Every {sale.AUCTION_MS // 1_000} seconds",
     f"down to {sale.FIRST_DISCOUNT_PPM // 10_000}% below the price, and each time "
@@ -41,7 +41,7 @@ FIGURES = [
     f"A bid has {sale.BID_DOLLARS_MIN} dollars or more",
     f"at most {sale.BIDS_ITEMS_MAX} bids",
     f"nothing for {discovery.TURN_MS // 1_000} seconds",
-    f"waits {discovery.ALONE_MS // 1_000} seconds for company unless its health is below "
+    f"waits {discovery.ALONE_MS // 1_000} seconds for a second one unless its health is below "
     f"{discovery.ALONE_HEALTH_PERCENT_MIN}%",
     f"for {discovery.EXPOSE_MS // 60_000} minutes in which prices allow it",
     f"After {CEILING_MS // 3_600_000} hours without its price",

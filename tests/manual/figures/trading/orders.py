@@ -60,7 +60,7 @@ FIGURES = [
     f"{PLACES_PER_MARKET_MAX // 2 // OWNER_PARTS} in one that is half full",
     f"at most** {TRIGGERED_ORDERS_PER_BLOCK_MAX:,} triggered orders and exits",
     f"{twaps.SLICES_PER_BLOCK_MAX} TWAP slices",
-    f"{percentage_of_volume.CHILD_ORDERS_PER_BLOCK_MAX} parts of the volume",
+    f"{percentage_of_volume.CHILD_ORDERS_PER_BLOCK_MAX} children of participation orders",
     f"{at_market.CHILD_ORDERS_PER_BLOCK_MAX} orders that a band had stopped",
     f"tries {all_or_none.TRIES_PER_BLOCK_MAX} all-or-none orders",
     f"one or {NUMBERS[actions.EXITS_ITEMS_MAX]} *exits*",

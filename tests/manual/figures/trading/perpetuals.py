@@ -68,7 +68,7 @@ FIGURES = [
     "exceed {} times their equity, then {} times".format(*CLASSES),
     f"at most {OFFERS_PER_UPDATE_MAX:,} accounts",
     f"{REVIEWED_ORDERS_PER_UPDATE_MAX // REVIEWED_ORDERS_MIN} accounts or about",
-    f"about {REVIEWED_ORDERS_PER_UPDATE_MAX:,} orders each",
+    f"about {REVIEWED_ORDERS_PER_UPDATE_MAX:,} orders, and",
     f"worth less than {DUST_DOLLARS} USD",
     f"more than {DEPARTURES_PER_UPDATE_MAX} accounts are leaving",
     f"a {_TENTH[losses.DAILY_PARTS]} of what it would have",
