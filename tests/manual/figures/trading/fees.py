@@ -12,6 +12,8 @@ from outcry.exchange.types.genesis import (
     Token,
     least_lot_units,
 )
+from outcry.features.perpetuals.rules import terms
+from outcry.features.perpetuals.rules.house import INSURANCE_SHARE_PPM
 
 
 def _percent(ppm: int) -> str:
@@ -60,4 +62,7 @@ FIGURES = [
     f"{_LOST:.2f} USD",
     f"Each then saves {_text(_SAVED)} USD on the next {_VOLUME:,.0f}",
     f"{_percent(_RETURNED)} of its fees come back",
+    f"makers pay {_percent(terms.MAKER_PPM)} of a trade's value",
+    f"takers {_percent(terms.TAKER_PPM)}",
+    f"A {'tenth' if 10 * INSURANCE_SHARE_PPM == PPM else '?'} of each fee",
 ]
