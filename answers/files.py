@@ -1,10 +1,8 @@
 """Files: what an account keeps on a node, and what validators keep for it."""
 
-from typing import TYPE_CHECKING
-
 import msgspec
 
-from outcry import features
+from outcry.aliases import keep_released_names
 from outcry.answers.texts import Cid, Hex20, Number
 
 
@@ -32,5 +30,4 @@ class Removed(msgspec.Struct, frozen=True):
     cid: Cid
 
 
-if not TYPE_CHECKING:  # released programs import types from here that have moved
-    __getattr__ = features.find_type
+keep_released_names(__name__)

@@ -12,6 +12,7 @@ grid is refused before anything is signed. Everything that can go wrong is in `c
 
 from typing import TYPE_CHECKING
 
+from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # a command that only asks a node does without most of it
@@ -203,3 +204,6 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.privacy.wallet.records import Movement as Movement
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)
+
+keep_released_names(__name__)
+del keep_released_names  # `outcry` would export it

@@ -1,7 +1,7 @@
 """Names that earlier releases exported, and that programs may still use.
 
-The SDK calls these itself, because a released subclass may have the name of a namespace for
-something else.
+The SDK calls these itself, because a released subclass may override them, or have the name of a
+namespace for something else.
 """
 
 from __future__ import annotations
@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, Final, cast
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
+    from collections.abc import Awaitable
+
     from outcry.client.amounts import Amount
     from outcry.client.envelopes.submission import Submission
     from outcry.client.trader import Trader
@@ -91,15 +93,21 @@ class TraderAliases:
         """With a market, `perpetuals.close_position`. Without arguments, `close_account`, with a
         warning: it does not close the connection, which ends with the `with` block.
         """
-        trader = cast("Trader", self)
+        return await self._close_position_or_account(market, size, price)
+
+    def _close_position_or_account(
+        self, market: str = "account", size: Amount | None = None, price: Amount | None = None
+    ) -> Awaitable[Submission]:
+        """`close` as a plain function, so that it warns in the caller's thread in all styles."""
+        trader = cast("Trader", super())  # a subclass's own `close_position` may call `close`
         if (market, size, price) != ("account", None, None):
-            return await trader.close_position(market, size, price)
+            return trader.close_position(market, size, price)
         warnings.warn(
             "trader.close() closes the account, not the connection; if you mean that, call "
             "trader.close_account()",
-            stacklevel=2,
+            stacklevel=3,
         )
-        return await trader.close_account()
+        return trader.close_account()
 
 
 def as_written(room: str) -> lazy_exports.ModuleHooks:

@@ -162,7 +162,8 @@ async def move(
         on_step("closing the account")
         _save(path, progress)
         await old.confirm(await old.authorize())
-        await old.confirm(await old.close_account())
+        is_overridden = type(old).close is not Trader.close  # by a released subclass
+        await old.confirm(await (old.close() if is_overridden else old.close_account()))
         progress.is_closed = True
         _save(path, progress)
     if progress.parts is None:

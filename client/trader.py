@@ -24,7 +24,6 @@ from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
 from outcry.client._beside import beside
-from outcry.client._features import TraderFeatures
 from outcry.client._money import Money
 from outcry.client._owner import Owner
 from outcry.client.aliases import TraderAliases
@@ -35,6 +34,7 @@ from outcry.client.evm.chain import Chain
 from outcry.client.faults import NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
+from outcry.client.operator import Operator
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.offers import Offers
 from outcry.client.orders.switch import keep_alive
@@ -77,7 +77,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderFeatures, TraderAliases, Offers, Money, Owner, Outcomes):
+class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     """A wallet on a network: all methods of a `Viewer`, and those that sign. Made by `connect`.
 
     It acts for the account at `address`, which is the wallet's main account unless `subaccount` or

@@ -10,6 +10,7 @@ strategy, rely on it. A test holds each field to that of the answer.
 
 import msgspec
 
+from outcry.aliases import keep_released_names
 from outcry.answers.accounts import BalanceView, KeyView, RestingNameView, StandingView
 from outcry.answers.files import Files
 from outcry.answers.markets import CollectedView
@@ -263,3 +264,6 @@ class FeesView(msgspec.Struct, frozen=True):
     fund: str | None
     company: str
     collected: list[CollectedView]
+
+
+keep_released_names(__name__)

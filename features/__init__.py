@@ -44,20 +44,6 @@ def declared(part: Part, name: str) -> list[Any]:
     return [item for feature in NAMES for item in getattr(load(feature, part), name, ())]
 
 
-def find_type(name: str) -> Any:
-    """An action, event or error of any feature, or one of their bounds, by its name.
-
-    It is the `__getattr__` of the modules that had them in earlier releases.
-    Errors: AttributeError.
-    """
-    if name[:1].isupper():
-        for feature in NAMES:
-            for module in type_modules(feature):
-                if name in vars(module):
-                    return vars(module)[name]
-    raise AttributeError(f"neither the exchange nor a feature has a type {name!r}")
-
-
 def type_modules(feature: str) -> Iterator[ModuleType]:
     """Import all modules of a feature's types."""
     from pkgutil import iter_modules

@@ -1,4 +1,4 @@
-"""The released modules of the SDK and of its types that have moved, under their released names."""
+"""The modules and types of the SDK that have moved, under their released paths."""
 
 import sys
 from collections.abc import Sequence
@@ -31,7 +31,6 @@ MOVED: Final = {
     "client.notes.lender": "features.loans.client.lender",
     "client.notes.progress": "features.notes.client.progress",
     "client.notes.purse": "features.notes.client.shielded_wallet",
-    "client.operator": "features.staking.client.trader",
     "client.private": "client.private_chat",
     "client.private.private": "client.private_chat.private",
     "client.rates": "client.markets.rates",
@@ -43,6 +42,7 @@ MOVED: Final = {
     "exchange.types.events.perpetuals": "features.perpetuals.types.events",
     "exchange.types.events.rooms": "features.rooms.types",
     "exchange.types.events.staking": "features.staking.types.events",
+    "exchange.types.events.told": "exchange.types.events.account_event",
     "exchange.types.faults.leases": "features.leases.types",
     "exchange.types.faults.loans": "features.loans.types.errors",
     "exchange.types.faults.names": "features.names.types",
@@ -90,6 +90,56 @@ MOVED: Final = {
     "features.notes.client.lender": "features.loans.client.lender",
     "features.notes.client.purse": "features.notes.client.shielded_wallet",
 }
+MOVED_NAMES: Final = {
+    "answers.files": {
+        "features.leases.types": "LeaseView LeasesOfAccount LeasesOfFile",
+    },
+    "client.views": {
+        "client": """AuctionView BookView CandleView ClaimView LeasesView OfferView ParentOrderView
+            PrivateTradeView StatisticsView TradeView ValidatorView ValidatorsView
+            WaitingOrderView""",
+    },
+    "exchange.types.actions": {
+        "exchange.types.registration": "ValidatorKeys",
+        "features.leases.types": "EndLease LEASE_BYTES_MAX Lease",
+        "features.names.types": "PersonName TakeName",
+        "features.rooms.types": """ABOUT_CHARS_MAX About CloseRoom KEEP_HOURS_MAX
+            MODERATORS_ITEMS_MAX RoomName SLOW_MS_MAX SetRoom""",
+        "features.staking.types.actions": "Join Leave RotateKeys TopUp Unjail",
+    },
+    "exchange.types.events": {
+        "exchange.types.events.account_event": "Told",
+        "features.leases.types": "LeaseEnded Leased",
+        "features.names.types": "Named",
+        "features.notes.types.events": "Carried Shielded Unshielded",
+        "features.perpetuals.types.events": """BackstopPlaced CollateralSold DebtCancelled Funded
+            FundingSettled InsurancePaid Isolated LeverageSet Liquidating LossShared MarginMoved
+            PositionChanged PriceStateChanged""",
+        "features.rooms.types": "RoomClosed RoomSet",
+        "features.staking.types.events": """EpochClosed Jailed Joined KeysRotated LeaveAnnounced
+            Released Rewarded Slashed StakeChanged Unjailed""",
+    },
+    "exchange.types.faults": {
+        "features.leases.types": "LeaseDiffers LeasesFull UnknownLease",
+        "features.loans.types.errors": """BidRefused DeedMalformed LendersShort LendersWait NoLoans
+            NoWatcher NotWatched PricesMoved RoundMalformed""",
+        "features.names.types": "NameTaken NamesResting NotMainAccount",
+        "features.notes.types.errors": """CarrierBondMissing DayLimitReached NotAScalar NoteSpent
+            PoolBusy PoolClosed PoolFeeWrong PoolShort ProofWrong RootUnknown SpendExpired
+            TermsRefused TreeFull""",
+        "features.perpetuals.types.errors": """BeingLiquidated CollateralRefused IsolationRefused
+            LeverageTooHigh MarginBound MarginShort NoPosition NotPerpetual PositionTooLarge
+            PriceUncertain""",
+        "features.rooms.types": "NotYourRoom RoomsFull",
+        "features.staking.types.errors": """AlreadyRegistered KeyTaken NoStaking NotJailed
+            NotRegistered RegistrationLeaving RegistryFull RotatedAlready StakeTooSmall""",
+    },
+    "features.loans.types.actions": {
+        "features.loans.types.events": "BidSet FinderRewarded PledgesBought RoundHeld",
+    },
+}
+"""The names that have left a released module, by the module that has them now."""
+
 _PREFIX: Final = "outcry."
 
 
@@ -111,3 +161,27 @@ class MovedModules:
         """Replace the placeholder by the module itself, so that its classes exist only once."""
         name = placeholder.__name__
         sys.modules[name] = import_module(_PREFIX + MOVED[name.removeprefix(_PREFIX)])
+
+
+def keep_released_names(module: str) -> None:
+    """Give `module` the names and submodules that have left it. Each is imported at its first use.
+
+    Call it last: it extends the module's own `__getattr__`, if there is one.
+    """
+    members, path = vars(sys.modules[module]), module.removeprefix(_PREFIX)
+    own_getattr = members.get("__getattr__")
+    moved = MOVED_NAMES.get(path, {})
+    origins = {name: origin for origin, names in moved.items() for name in names.split()}
+
+    def find(name: str) -> object:
+        if name in origins:
+            return getattr(import_module(_PREFIX + origins[name]), name)
+        if f"{path}.{name}" in MOVED:
+            return import_module(f"{module}.{name}")
+        if own_getattr is not None:
+            return own_getattr(name)
+        if name == "__all__":  # for `from module import *`
+            return [item for item in (*members, *origins) if not item.startswith("_")]
+        raise AttributeError(f"module {module!r} has no attribute {name!r}")
+
+    members["__getattr__"] = find

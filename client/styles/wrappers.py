@@ -25,6 +25,7 @@ from typing import Any, ClassVar
 from anyio.from_thread import BlockingPortal
 
 from outcry.client._features import Alias, NamespaceAttribute
+from outcry.client.aliases import TraderAliases
 from outcry.client.namespace import Namespace
 from outcry.client.styles.portal import PORTALS, Body
 
@@ -207,6 +208,8 @@ def _shown(real: type, name: str, member: Any, style: type[Style]) -> Any:
     """One member of a class, as its wrapper has it."""
     if isinstance(member, staticmethod):
         return member
+    if member is TraderAliases.close:
+        return _method(TraderAliases._close_position_or_account.__name__, member)
     if isinstance(member, Alias):
         member = getattr(real, name)
     if isinstance(member, NamespaceAttribute):

@@ -4,11 +4,11 @@ Prices are in ticks, sizes in lots, amounts in units of the token (see `genesis.
 """
 
 from enum import IntEnum
-from typing import TYPE_CHECKING, Annotated, ClassVar
+from typing import Annotated, ClassVar
 
 import msgspec
 
-from outcry import features
+from outcry.aliases import keep_released_names
 from outcry.exchange.types.genesis import MARKETS_ITEMS_MAX, Units
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.subaccounts import AccountNumber
@@ -373,5 +373,4 @@ def needs_wide_markets(action: Action) -> bool:
     )
 
 
-if not TYPE_CHECKING:  # released programs import the features' types from here
-    __getattr__ = features.find_type
+keep_released_names(__name__)

@@ -4,9 +4,7 @@ Events are canonical records; each begins with an integer tag. `source` is the i
 transaction that caused it; rewards name what they were paid from instead.
 """
 
-from typing import TYPE_CHECKING
-
-from outcry import features
+from outcry.aliases import keep_released_names
 from outcry.exchange.types.actions import Action, AtMarket, Bracket, CancelClient, Iceberg, Place
 from outcry.exchange.types.events.account_event import AccountEvent as AccountEvent
 from outcry.exchange.types.events.accounts import AccountClosed as AccountClosed
@@ -62,5 +60,4 @@ def rejected(
     return ActionRejected(source, position, account, code, client_id)
 
 
-if not TYPE_CHECKING:  # released programs import the features' types from here
-    __getattr__ = features.find_type
+keep_released_names(__name__)

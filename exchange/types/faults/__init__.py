@@ -9,9 +9,7 @@ LocalFault        see `exchange.types.faults.local`
 All are listed with their codes in docs/errors.md.
 """
 
-from typing import TYPE_CHECKING
-
-from outcry import features
+from outcry.aliases import keep_released_names
 from outcry.exchange.types.faults.accounts import AccountBound as AccountBound
 from outcry.exchange.types.faults.accounts import KeyRestricted as KeyRestricted
 from outcry.exchange.types.faults.accounts import UnknownRecipient as UnknownRecipient
@@ -74,5 +72,4 @@ from outcry.exchange.types.faults.orders import UnknownOrder as UnknownOrder
 from outcry.exchange.types.faults.orders import WouldMatch as WouldMatch
 from outcry.exchange.types.faults.orders import WrongExit as WrongExit
 
-if not TYPE_CHECKING:  # released programs import the features' types from here
-    __getattr__ = features.find_type
+keep_released_names(__name__)

@@ -18,7 +18,7 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
 
     async def __call__(self) -> LeasesView:
         """An account's files that validators store, where they are, and the price of more."""
-        return await self.of(self._client.address)
+        return await self._client.leases_of(self._client.address)
 
     async def lease_file(self, path: str | Path, seconds: float) -> Submission:
         """Have validators store a file for at least so many seconds, or for so much longer. Put it

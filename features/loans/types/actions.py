@@ -4,11 +4,11 @@
 """
 
 from itertools import pairwise
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 import msgspec
 
-from outcry import features
+from outcry.aliases import keep_released_names
 from outcry.exchange.types.actions import Action, TokenId
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.scopes import Scope
@@ -151,5 +151,4 @@ class Expose(Action, tag=71):
     secrets: _Names
 
 
-if not TYPE_CHECKING:  # released programs import types from here that have moved
-    __getattr__ = features.find_type
+keep_released_names(__name__)

@@ -70,25 +70,27 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
     async def margin(self) -> MarginView:
         """The account's margin, without isolated positions."""
-        return (await self.account_margins(self._client.address))[0]
+        return (await self._client.account_margins(self._client.address))[0]
 
     async def margin_history(
         self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[MarginEntryView]:
         """All that has changed an account's margin, newest first: trades, funding, liquidations."""
-        return await self.account_margin_history(
+        return await self._client.account_margin_history(
             self._client.address, market=market, limit=limit, before=before
         )
 
     async def positions(self) -> list[PositionView]:
         """The account's positions, then the isolated ones. A size below 0 is short."""
-        margins = await self.account_margins(self._client.address)
+        margins = await self._client.account_margins(self._client.address)
         return [position for margin in margins for position in margin.positions]
 
     async def position(self, market: str) -> PositionView | None:
         """The account's position in a market; if it has none, the isolated one, or None."""
-        symbol = self.terms(market).market.symbol
-        return next((item for item in await self.positions() if item.market == symbol), None)
+        symbol = self._symbol(market)
+        return next(
+            (item for item in await self._client.positions() if item.market == symbol), None
+        )
 
     async def holder_of(self, market: str) -> Trader:
         """The trader that has the `position`: this one, or that of an isolated subaccount. Errors:
@@ -98,8 +100,8 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
     async def isolated(self, market: str) -> Trader | None:
         """A trader for the account's isolated subaccount in a market, if there is one."""
-        symbol = self.terms(market).market.symbol
-        margins = await self.account_margins(self._client.address)
+        symbol = self._symbol(market)
+        margins = await self._client.account_margins(self._client.address)
         return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)
 
     async def set_leverage(self, market: str, leverage: int) -> Submission:
@@ -165,7 +167,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         `leverage` is by default that of the isolated position in this market, or else of the main
         account. Errors: `LeverageTooHigh`.
         """
-        terms = self.terms(self._client.symbol_of(order))
+        terms = self._client.terms(self._client.symbol_of(order))
         if isinstance(order, Reduce):
             raise InvalidOrder(
                 "an isolated order cannot be reduce-only; close the position instead"
@@ -181,7 +183,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         """Offer to take over up to `size` of what the book leaves of liquidations, at their
         discount, but at no worse than `price`. `margin` lists the offer, and `cancel` ends it.
         """
-        symbol = self.terms(market).market.symbol
+        symbol = self._symbol(market)
         return await self._client.batch(
             [Backstop(self._client.order(symbol, side, size, price, Lifetime.GTC))]
         )
@@ -192,7 +194,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         """The margin and the liquidation price if `order` were filled, with another `leverage`, or
         with `isolated` dollars as by `isolate`. Nothing is sent. Errors: `LeverageTooHigh`.
         """
-        terms = self.terms(self._client.symbol_of(order))
+        terms = self._client.terms(self._client.symbol_of(order))
         units = None
         if isolated is not None:
             units = amounts.units(isolated, self._client.grid(terms.market.symbol).quote)
@@ -223,15 +225,16 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     async def _isolating(self, terms: Terms, leverage: int | None) -> int:
         """The leverage of an isolated order."""
         if leverage is None:
-            symbol, margins = terms.market.symbol, await self.account_margins(self._client.address)
+            symbol = terms.market.symbol
+            margins = await self._client.account_margins(self._client.address)
             own = next((item for item in margins if item.isolated == symbol), margins[0])
             leverage = own.leverage.get(symbol, terms.leverage_default)
         return _allowed(terms, leverage)
 
     async def _held(self, market: str) -> tuple[Trader, PositionView]:
         """The position that `position` finds, and who has it."""
-        symbol = self.terms(market).market.symbol
-        for margin in await self.account_margins(self._client.address):
+        symbol = self._symbol(market)
+        for margin in await self._client.account_margins(self._client.address):
             for position in margin.positions:
                 if position.market == symbol:
                     return self._of(margin), position

@@ -84,7 +84,7 @@ class PerpetualsViewer(Namespace):
         before: int | None = None,
     ) -> list[responses.MarginEntryView]:
         """All that has changed an account's margin, newest first: trades, funding, liquidations."""
-        symbol = None if market is None else self.terms(market).market.symbol
+        symbol = None if market is None else self._symbol(market)
         found = await self._client.query(
             queries.MARGIN_ENTRIES,
             address=checksum_address(address),
@@ -95,4 +95,4 @@ class PerpetualsViewer(Namespace):
         return found.entries
 
     def _symbol(self, symbol: str) -> str:
-        return self.terms(symbol).market.symbol
+        return self._client.terms(symbol).market.symbol

@@ -23,11 +23,12 @@ class StakingTrader(StakingViewer, TraderNamespace):
         """Register a validator with `keys`, made by `prove_keys`. The trading key needs the scope
         STAKE.
         """
-        return await self._client.batch([Join(keys, await self.check_stake(stake))])
+        return await self._client.batch([Join(keys, await self._client.check_stake(stake))])
 
     async def top_up(self, amount: Amount) -> Submission:
         """Add to the validator's stake."""
-        return await self._client.batch([TopUp(await self.check_stake(amount, joins=False))])
+        units = await self._client.check_stake(amount, joins=False)
+        return await self._client.batch([TopUp(units)])
 
     async def check_stake(self, stake: Amount, *, joins: bool = True) -> int:
         """The units of a stake, after checking that the account has them free and, if it `joins`,
@@ -38,7 +39,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
         units = amounts.units(stake, self._client.stake_token)
         if joins:
             await self._check_unregistered()
-            await self.check_joining(units)
+            await self._client.check_joining(units)
         held = await self._client.account(self._client.address)
         free = held.free(self._client.staking.token)
         if free < units:
@@ -53,7 +54,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
 
     async def _check_unregistered(self) -> None:
         """Errors: `AlreadyRegistered`."""
-        known = (await self()).find("0x" + self._client.address.hex())
+        known = (await self._client.validators()).find("0x" + self._client.address.hex())
         if known is not None:
             raise AlreadyRegistered(
                 f"the account has a validator, {known.name}, which is {known.status}; "
