@@ -14,11 +14,11 @@ from secrets import randbelow
 
 from outcry.client import amounts
 from outcry.client._owner import Owner
-from outcry.client.envelopes.renewal import Renewing
+from outcry.client._renewal import Renewing
 from outcry.client.envelopes.sent import Sent
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
-from outcry.client.evm.pending import Note
 from outcry.client.faults import OrderRejected, RefusedByNode
+from outcry.client.pending import Note
 from outcry.client.views import EnvelopeView, Status
 from outcry.exchange.envelope import (
     ENVELOPE_BYTES_MAX,

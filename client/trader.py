@@ -26,9 +26,8 @@ from outcry.client import files
 from outcry.client._beside import beside
 from outcry.client._money import Money
 from outcry.client._owner import Owner
+from outcry.client._renewal import Renewal
 from outcry.client.aliases import TraderAliases
-from outcry.client.envelopes.outcomes import Outcomes
-from outcry.client.envelopes.renewal import Renewal
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client.evm.chain import Chain
 from outcry.client.faults import NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
@@ -38,6 +37,7 @@ from outcry.client.operator import Operator
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.offers import Offers
 from outcry.client.orders.switch import keep_alive
+from outcry.client.outcomes import Outcomes
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes

@@ -12,8 +12,8 @@ import secrets
 from pathlib import Path
 from typing import Any, Self
 
-from outcry.client.evm.pending import LockedNotes, Notes
 from outcry.client.faults import InvalidKey, WalletExists, WalletInvalid
+from outcry.client.pending import LockedNotes, Notes
 from outcry.exchange.envelope import Scope
 from outcry.primitives import keystore
 from outcry.primitives.ed25519 import SigningKey

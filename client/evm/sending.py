@@ -5,7 +5,7 @@
 
 An endpoint may take a transaction and answer with an error, or not at all. So after a transaction
 was sent, only its receipt decides, or another one that was mined with its nonce. Until then it is
-under way: `client.evm.pending` remembers it, and a call for the same waits for that one.
+under way: `client.pending` remembers it, and a call for the same waits for that one.
 All that is signed for one purpose has one nonce, so the chain takes it once at most.
 """
 
@@ -18,8 +18,8 @@ import trio
 
 from outcry.client import faults
 from outcry.client._logs import get_logger
-from outcry.client.evm.pending import Note
 from outcry.client.evm.rpc import SEND, Rpc, integer
+from outcry.client.pending import Note
 from outcry.client.wallet import Wallet
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.refusals import is_nonce_taken

@@ -10,8 +10,8 @@ from msgspec.structs import replace
 
 from outcry.client import OrderRejected, RefusedByNode, Viewer, Wallet, _withdrawing
 from outcry.client.envelopes.submission import Submitter
-from outcry.client.evm.pending import SIGNATURES_KEPT_ITEMS_MAX
 from outcry.client.faults import OutcomeUnknown
+from outcry.client.pending import SIGNATURES_KEPT_ITEMS_MAX
 from outcry.client.synchronous import Trader
 from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope

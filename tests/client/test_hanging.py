@@ -6,8 +6,7 @@ from functools import partial
 import pytest
 import trio
 
-from outcry.client import Trader, Viewer, Wallet
-from outcry.client.envelopes import outcomes
+from outcry.client import Trader, Viewer, Wallet, outcomes
 from outcry.client.transport import http, websocket
 from tests.client.test_stream import frame
 

@@ -7,11 +7,11 @@ import msgspec
 import pytest
 
 from outcry.client import Wallet
-from outcry.client.evm.pending import KEPT_MS, SIGNATURES_KEPT_ITEMS_MAX, LockedNotes, Notes
+from outcry.client.pending import KEPT_MS, SIGNATURES_KEPT_ITEMS_MAX, LockedNotes, Notes
 
 HOLDER = """
 import pathlib, sys
-from outcry.client.evm.pending import LockedNotes
+from outcry.client.pending import LockedNotes
 notes = LockedNotes(pathlib.Path(sys.argv[1]))
 notes.add(notes.begin("withdraw 5", b"raw"), b"again")
 print(flush=True)

@@ -6,7 +6,7 @@
         begun.end()                   # the log shows what became of it
 
 All attempts at one step spend the same notes, so the exchange executes one at most. A loan notes
-its goal in the same way. The file lies with those of `client.evm.pending`; it shows nothing to a
+its goal in the same way. The file lies with those of `client.pending`; it shows nothing to a
 reader without the viewing key.
 """
 
@@ -16,7 +16,7 @@ from typing import Generic, Self, TypeVar
 from nacl.exceptions import CryptoError
 from nacl.secret import Aead
 
-from outcry.client.evm.pending import Note, Notes
+from outcry.client.pending import Note, Notes
 from outcry.primitives import codec
 from outcry.privacy.wallet.keys import ViewingKey
 

@@ -12,7 +12,7 @@ import trio
 from outcry.client import amounts
 from outcry.client._logs import get_logger
 from outcry.client.amounts import Amount
-from outcry.client.evm.pending import Notes
+from outcry.client.pending import Notes
 from outcry.client.trader import Trader
 from outcry.client.transport.http import Nodes
 from outcry.client.viewer import Viewer

@@ -4,7 +4,7 @@ import pytest
 import trio
 
 from outcry import client
-from outcry.client.envelopes import outcomes
+from outcry.client import outcomes
 
 
 @pytest.fixture

@@ -4,8 +4,8 @@ from outcry.cli.exits.commands import CLAIMS_ITEMS_MAX
 from outcry.cli.registry import all_commands
 from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
-from outcry.client.evm.pending import KEPT_MS
 from outcry.client.evm.rpc import ATTEMPT_S_MAX, CALL_S_MAX
+from outcry.client.pending import KEPT_MS
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
 from outcry.features.notes.cli.exits import PROOFS_MAX

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, cast
 import trio
 
 from outcry.client import faults
+from outcry.client._renewal import Renewing
 from outcry.client.envelopes.meanings import meaning
 from outcry.client.envelopes.refusals import (
     FUNDS,
@@ -21,7 +22,6 @@ from outcry.client.envelopes.refusals import (
     order_of,
     subaccount_option,
 )
-from outcry.client.envelopes.renewal import Renewing
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.transport.polling import poll
 from outcry.client.views import EnvelopeView, OrderView
