@@ -5,9 +5,11 @@ import re
 import subprocess
 import sys
 import tomllib
+from graphlib import TopologicalSorter
 from pathlib import Path
 from typing import get_args
 
+import grimp
 import pytest
 from importlinter.cli import lint_imports
 
@@ -101,6 +103,19 @@ def test_the_core_imports_no_further_feature() -> None:
                 found.append(" ".join([str(path), *sorted(set(names))]))
     known = Path(__file__).with_name("core_imports.txt").read_text().splitlines()[1:]
     assert sorted(found) == known
+
+
+def test_the_sdk_has_no_import_cycle() -> None:
+    """Neither among modules, with those of features, nor among the folders of `client`.
+
+    Imports in functions count. Those for type checkers do not, because a trader and its namespaces
+    have to name each other; a contract could leave them out only for all other contracts, too.
+    """
+    graph = grimp.build_graph("outcry", exclude_type_checking_imports=True, cache_dir=None)
+    modules = [name for name in graph.modules if "client" in name.split(".")]
+    imports = {name: graph.find_modules_directly_imported_by(name) for name in modules}
+    TopologicalSorter(imports).prepare()  # its error names the cycle
+    assert graph.nominate_cycle_breakers("outcry.client") == set()
 
 
 def test_the_list_of_features_has_every_folder() -> None:
