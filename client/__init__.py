@@ -80,6 +80,8 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import WalletInvalid as WalletInvalid
     from outcry.client.faults import WrongChain as WrongChain
     from outcry.client.markets.rates import RateView as RateView
+    from outcry.client.orders.results import OrderResult as OrderResult
+    from outcry.client.orders.results import PlacedOrder as PlacedOrder
     from outcry.client.phrase import phrase_of as phrase_of
     from outcry.client.phrase import wallet_of as wallet_of
     from outcry.client.stream import Stream as Stream

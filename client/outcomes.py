@@ -4,6 +4,7 @@ An outcome is told as it is. If a node fails while it is asked something about t
 outcome still stands: no fault of that question takes its place.
 """
 
+from collections import defaultdict
 from contextlib import suppress
 from typing import TYPE_CHECKING, cast
 
@@ -23,6 +24,7 @@ from outcry.client.envelopes.refusals import (
     subaccount_option,
 )
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
+from outcry.client.orders.results import OrderResult, PlacedOrder
 from outcry.client.transport.polling import poll
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.types.actions import Action
@@ -35,6 +37,7 @@ EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # likewise, for what has to become old on the EVM chain first
 SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
 EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
+FILLS_ITEMS_MAX = 1_000  # of a market, searched for those of an order; older ones are left out
 
 _REJECTED = "rejected"
 _NOT_FOUND, _TOO_MANY = 404, 429
@@ -123,6 +126,35 @@ class Outcomes(Renewing):
         wanted = "0x" + self._submitter.lately.newest(identity).hex()
         found = await self.account_orders(self.address, closed=True)
         return [order for order in reversed(found) if order.envelope == wanted]
+
+    async def order_result(self, identity: bytes) -> OrderResult:
+        """What became of the orders of an executed envelope; call it after `confirm`.
+
+        `placed` has each `order` with its `fills`, `average_price` and `fee`. `parents` still trade
+        in parts, `waiting` ones wait for a price or their entry, and older orders were `cancelled`
+        to prevent a self-trade. It searches the account's newest 100 orders, and 1,000 trades in
+        each market. For an isolated order, call it on `perpetuals.holder_of_order`.
+        """
+        envelope = "0x" + self._submitter.lately.newest(identity).hex()
+        recent = await self.account_orders(self.address, closed=True)
+        orders = [order for order in reversed(recent) if order.envelope == envelope]
+        fills = defaultdict(list)
+        for market in sorted({order.market for order in orders if order.filled}):
+            for fill in await self.account_trades(self.address, market, limit=FILLS_ITEMS_MAX):
+                fills[fill.order].append(fill)
+        parents = await self.account_parent_orders(self.address)
+        waiting = await self.account_waiting_orders(self.address)
+        times = {order.time_ms for order in orders} - {0}  # older nodes give no times
+        return OrderResult(
+            placed=[PlacedOrder(order, fills[order.order]) for order in orders],
+            parents=[order for order in parents if order.envelope == envelope],
+            waiting=[order for order in waiting if order.envelope == envelope],
+            cancelled=[
+                order
+                for order in recent
+                if order.status == "self" and order.envelope != envelope and order.ended_ms in times
+            ],
+        )
 
     async def _rejection(
         self, identity: bytes, done: EnvelopeView, count: int

@@ -21,10 +21,16 @@ from outcry.primitives.text.human_text import harmless
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from outcry.client import FillView, OrderView, Submission, Trader, Viewer, WaitingOrderView
+    from outcry.client import (
+        OrderResult,
+        OrderView,
+        PlacedOrder,
+        Submission,
+        Trader,
+        Viewer,
+        WaitingOrderView,
+    )
 
-FILLS_ITEMS_MAX = 1_000  # searched for the price and the fee of an order
-ENDED_ITEMS_MAX = 100  # searched for own orders that were cancelled to avoid a self-trade
 REASONS = {
     "self": "cancelled: it would have traded with your own order",
     "other": "cancelled: the order paired with it traded",
@@ -91,8 +97,9 @@ def send_placing(
                 told["preview"] = placing.preview
             if options.wait:
                 with telling_more():
-                    told["orders"] = await placed_rows(placing.holder, told["envelope"])
-                    told["made_way"] = await _made_way(placing.holder, told["envelope"])
+                    result = await placing.holder.order_result(placing.sent.id)
+                    told["orders"] = result_rows(trader, result)
+                    told["made_way"] = [order.order for order in result.cancelled]
                     more = await placing.tell(told) if placing.tell else []
                 if placing.follow is not None:
                     await placing.follow(told)
@@ -140,45 +147,22 @@ def _until(order: dict[str, Any], price: str) -> str:
     return f"{done}, {when}" if order["trigger"] else done
 
 
-async def _made_way(trader: "Trader", envelope: str) -> list[int]:
-    """The account's older orders that were cancelled because an order of this envelope would have
-    traded with them."""
-    found = await trader.orders(closed=True, limit=ENDED_ITEMS_MAX)
-    times = {order.time_ms for order in found if order.envelope == envelope} - {0}  # of older nodes
-    return [
-        order.order
-        for order in found
-        if order.status == "self" and order.envelope != envelope and order.ended_ms in times
-    ]
-
-
-async def placed_rows(trader: "Trader", envelope: str) -> Rows:
+def result_rows(trader: "Trader", result: "OrderResult") -> Rows:
     """The orders that an envelope has placed, with those that still trade in parts or wait."""
-    orders = await trader.placed_by(bytes.fromhex(envelope[2:]))
-    markets = {order.market for order in orders if order.filled}
-    fills = [
-        fill
-        for market in sorted(markets)
-        for fill in await trader.fills(market, limit=FILLS_ITEMS_MAX)
-    ]
-    going_on = [parent_row(trader, item) for item in await trader.parent_orders()]
-    waiting = [waiting_row(trader, item) for item in await trader.waiting_orders()]
-    placed = [order_row(trader, item) | _paid(trader, item, fills) for item in orders]
     return [
-        *(row for row in going_on if row["envelope"] == envelope),
-        *placed,
-        *(row for row in waiting if row["envelope"] == envelope),
+        *(parent_row(trader, order) for order in result.parents),
+        *(order_row(trader, placed.order) | _paid(trader, placed) for placed in result.placed),
+        *(waiting_row(trader, order) for order in result.waiting),
     ]
 
 
-def _paid(trader: "Trader", order: "OrderView", fills: "list[FillView]") -> dict[str, Any]:
+def _paid(trader: "Trader", placed: "PlacedOrder") -> dict[str, Any]:
     """The average price and the fees of an order; empty if nothing was filled."""
-    grid, own = trader.grid(order.market), [fill for fill in fills if fill.order == order.order]
-    if not own:
+    if not placed.fills:
         return {"average": "", "fee": ""}
-    average = grid.average_text([(fill.price, fill.size) for fill in own])
-    fee = grid.fee_text(order.side, sum(fill.fee for fill in own))
-    return {"average": average, "fee": fee}
+    grid = trader.grid(placed.order.market)
+    average = grid.average_text([(fill.price, fill.size) for fill in placed.fills])
+    return {"average": average, "fee": grid.fee_text(placed.order.side, placed.fee)}
 
 
 def waiting_row(trader: "Viewer", order: "WaitingOrderView") -> dict[str, Any]:

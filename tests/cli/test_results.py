@@ -28,7 +28,7 @@ def test_nobody_is_told_to_repeat_what_was_executed(trade, make_wallet, away):
 def test_an_order_that_cannot_be_shown_is_said_to_be_executed(trade, make_wallet, away):
     wallet = make_wallet("ivan")
     trade("wallet", "deposit", "USD", "100", "--wallet", wallet)
-    for name in ("placed_by", "offers", "receive"):
+    for name in ("order_result", "offers", "receive"):
         away(name)
     told = trade("order", "place", "BTC-USD", "buy", "0.001", "100", "--wallet", wallet)
     assert told.out.startswith("executed: see outcry order list --all, envelope 0x")

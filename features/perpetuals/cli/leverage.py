@@ -8,7 +8,7 @@ import typer
 from outcry.cli._connect import open_trader, open_wallet
 from outcry.cli._option_groups import TraderOptions
 from outcry.cli._output import print_json, say
-from outcry.cli.order.placing import Placing, placed_rows
+from outcry.cli.order.placing import Placing, result_rows
 from outcry.features.perpetuals.cli.tables import position_row
 from outcry.primitives.faults import Fault
 from outcry.primitives.text.human_text import harmless
@@ -172,26 +172,24 @@ async def isolate(
         await _check_exits(trader, grid, order, exits)
 
     async def tell(told: dict[str, Any]) -> list[str]:
-        holders = [await trader.perpetuals.isolated(grid.symbol)]
-        if holders == [None]:  # it has not traded, and its subaccount is free again
-            holders = [trader.subaccount(it.subaccount) for it in (await trader.accounts())[1:]]
-        for holder in filter(None, holders):
-            if await holder.placed_by(bytes.fromhex(told["envelope"][2:])):
-                told["subaccount"] = (await holder.account(holder.address)).subaccount
-                told["orders"] = await placed_rows(holder, told["envelope"])
-                return [_whereabouts(told)]
-        return []
+        holder = await trader.perpetuals.holder_of_order(grid.symbol, sent.id)
+        if holder is None:
+            return []
+        told["subaccount"] = (await holder.account(holder.address)).subaccount
+        told["orders"] = result_rows(holder, await holder.order_result(sent.id))
+        return [_whereabouts(told)]
 
     async def protect(told: dict[str, Any]) -> None:
         try:
             holder = await trader.perpetuals.isolated(grid.symbol)
             if holder is None or await holder.perpetuals.position(grid.symbol) is None:
                 return
-            done = await holder.confirm(await holder.perpetuals.protect(grid.symbol, *exits))
+            protection = await holder.perpetuals.protect(grid.symbol, *exits)
+            await holder.confirm(protection)
         except Fault:
             say("the order was executed, but its exits are not set; see: outcry position list")
             raise
-        told["orders"] += await placed_rows(holder, done.id)
+        told["orders"] += result_rows(holder, await holder.order_result(protection.id))
 
     sent = await trader.perpetuals.isolate(order, chosen.isolated, chosen.times)
     return Placing(sent, trader, tell, protect if any(exits) else None)

@@ -104,6 +104,17 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         margins = await self._client.account_margins(self._client.address)
         return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)
 
+    async def holder_of_order(self, market: str, identity: bytes) -> Trader | None:
+        """A trader for the subaccount in which an executed `isolate` placed its order, if any."""
+        client = self._client
+        holders = [await self.isolated(market)]
+        if holders == [None]:  # it has not traded, and its subaccount is free again
+            holders = [client.subaccount(it.subaccount) for it in (await client.accounts())[1:]]
+        for holder in filter(None, holders):
+            if await holder.placed_by(identity):
+                return holder
+        return None
+
     async def set_leverage(self, market: str, leverage: int) -> Submission:
         """Let the account's position and orders in a market need at least their value divided by
         `leverage` as margin. Errors: `LeverageTooHigh`.
