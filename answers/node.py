@@ -208,3 +208,17 @@ class Refused(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The body of each refusal."""
 
     error: Refusal
+
+
+class SealingView(msgspec.Struct, frozen=True):
+    """The validators to which orders are encrypted from `epoch` on, and the proof that it is they.
+
+    `certificate` holds the set and the signatures of the epoch before under it
+    (`primitives.validator_set.SetCertificate`); it is empty for the set of the genesis. Orders that
+    are encrypted to this set are accepted until the end of the epoch after its last one. `left_ms`
+    is the block time until the present epoch ends.
+    """
+
+    epoch: int
+    left_ms: int
+    certificate: str

@@ -36,6 +36,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.orders import PrivateTradeView as PrivateTradeView
     from outcry.answers.orders import WaitingOrderView as WaitingOrderView
     from outcry.answers.settlement import ClaimView as ClaimView
+    from outcry.client.aliases import *  # noqa: F403
     from outcry.client.aliases import as_written as as_written
     from outcry.client.amounts import Amount as Amount
     from outcry.client.amounts import Grid as Grid
@@ -98,11 +99,9 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.views import FeesView as FeesView
     from outcry.client.views import FilesView as FilesView
     from outcry.client.views import FillView as FillView
-    from outcry.client.views import LeasesView as LeasesView
     from outcry.client.views import MarketView as MarketView
     from outcry.client.views import OrderView as OrderView
     from outcry.client.views import Status as Status
-    from outcry.client.views import ValidatorsView as ValidatorsView
     from outcry.client.wallet import Wallet as Wallet
     from outcry.client.wallet import parse_address as parse_address
     from outcry.exchange.envelope import Scope as Scope
@@ -136,76 +135,8 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.exchange.types.actions import Withdraw as Withdraw
     from outcry.exchange.types.registration import ValidatorKeys as ValidatorKeys
     from outcry.exchange.types.registration import prove_keys as prove_keys
-    from outcry.features.leases.types import EndLease as EndLease
-    from outcry.features.leases.types import Lease as Lease
-    from outcry.features.leases.types import LeaseView as LeaseView
-    from outcry.features.loans.client.borrower import LoanPosition as LoanPosition
-    from outcry.features.loans.client.lender import LentBalance as LentBalance
-    from outcry.features.loans.types.responses import BidView as BidView
-    from outcry.features.loans.types.responses import LoansView as LoansView
-    from outcry.features.loans.types.responses import RoundView as RoundView
-    from outcry.features.names.types import TakeName as TakeName
-    from outcry.features.notes.client.checks import ShownOrigin as ShownOrigin
-    from outcry.features.notes.client.checks import ShownPayment as ShownPayment
-    from outcry.features.notes.client.faults import AmountUnfit as AmountUnfit
-    from outcry.features.notes.client.faults import CarrierTooDear as CarrierTooDear
-    from outcry.features.notes.client.faults import LogUnproven as LogUnproven
-    from outcry.features.notes.client.faults import NoCarrier as NoCarrier
-    from outcry.features.notes.client.faults import NoPool as NoPool
-    from outcry.features.notes.client.faults import NoProvingKeys as NoProvingKeys
-    from outcry.features.notes.client.faults import NoSuchEntry as NoSuchEntry
-    from outcry.features.notes.client.faults import NoSuchPosition as NoSuchPosition
-    from outcry.features.notes.client.faults import NotCovered as NotCovered
-    from outcry.features.notes.client.faults import NotesTooSmall as NotesTooSmall
-    from outcry.features.notes.client.faults import NotOpened as NotOpened
-    from outcry.features.notes.client.faults import OnlyViewing as OnlyViewing
-    from outcry.features.notes.client.faults import Overtaken as Overtaken
-    from outcry.features.notes.client.faults import ShieldedForOther as ShieldedForOther
-    from outcry.features.notes.client.faults import Unsettled as Unsettled
-    from outcry.features.notes.client.goals import Dealt as Dealt
-    from outcry.features.notes.client.shielded_wallet import PrivateBalance as PrivateBalance
-    from outcry.features.notes.client.shielded_wallet import Purse as Purse
-    from outcry.features.notes.client.shielded_wallet import Sent as Sent
-    from outcry.features.notes.client.shielded_wallet import ShieldedWallet as ShieldedWallet
-    from outcry.features.notes.types.responses import PoolView as PoolView
-    from outcry.features.perpetuals.types.actions import AddMargin as AddMargin
-    from outcry.features.perpetuals.types.actions import Backstop as Backstop
-    from outcry.features.perpetuals.types.actions import Isolate as Isolate
-    from outcry.features.perpetuals.types.actions import RemoveMargin as RemoveMargin
-    from outcry.features.perpetuals.types.actions import SetLeverage as SetLeverage
-    from outcry.features.perpetuals.types.responses import BackstopView as BackstopView
-    from outcry.features.perpetuals.types.responses import CollateralView as CollateralView
-    from outcry.features.perpetuals.types.responses import InstalmentView as InstalmentView
-    from outcry.features.perpetuals.types.responses import InsuranceView as InsuranceView
-    from outcry.features.perpetuals.types.responses import LiquidationView as LiquidationView
-    from outcry.features.perpetuals.types.responses import MarginEntryView as MarginEntryView
-    from outcry.features.perpetuals.types.responses import MarginTierView as MarginTierView
-    from outcry.features.perpetuals.types.responses import MarginView as MarginView
-    from outcry.features.perpetuals.types.responses import OracleMarketView as OracleMarketView
-    from outcry.features.perpetuals.types.responses import OracleView as OracleView
-    from outcry.features.perpetuals.types.responses import PerpetualView as PerpetualView
-    from outcry.features.perpetuals.types.responses import PositionView as PositionView
-    from outcry.features.perpetuals.types.responses import PostedView as PostedView
-    from outcry.features.perpetuals.types.responses import PreviewView as PreviewView
-    from outcry.features.perpetuals.types.responses import PriceReportView as PriceReportView
-    from outcry.features.perpetuals.types.responses import SourceView as SourceView
-    from outcry.features.rooms.types import CloseRoom as CloseRoom
-    from outcry.features.rooms.types import SetRoom as SetRoom
-    from outcry.features.staking.types.actions import Join as Join
-    from outcry.features.staking.types.actions import Leave as Leave
-    from outcry.features.staking.types.actions import RotateKeys as RotateKeys
-    from outcry.features.staking.types.actions import TopUp as TopUp
-    from outcry.features.staking.types.actions import Unjail as Unjail
-    from outcry.features.staking.types.responses import ContradictionView as ContradictionView
-    from outcry.features.staking.types.responses import CostView as CostView
-    from outcry.features.staking.types.responses import DutyView as DutyView
-    from outcry.features.staking.types.responses import ScoreView as ScoreView
-    from outcry.features.staking.types.responses import ValidatorView as ValidatorView
-    from outcry.privacy.habits import Assessment as Assessment
-    from outcry.privacy.wallet.association import AssociationSet as AssociationSet
-    from outcry.privacy.wallet.records import Movement as Movement
 else:
-    __getattr__, __dir__ = lazy_exports.as_imported(__name__)
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__, f"{__name__}.aliases")
 
 keep_released_names(__name__)
 del keep_released_names  # `outcry` would export it

@@ -32,7 +32,7 @@ from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
-from outcry.features.staking.types.resolutions import MOVED, Moving
+from outcry.exchange.types.successor import MOVED, Moving
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.faults import Fault, LocalFault
 from outcry.primitives.runtime.durable import replace_file

@@ -25,8 +25,6 @@ from outcry.answers.node import (
     ProtocolView,
 )
 from outcry.answers.orders import EnvelopeStatus, OwnTradeView
-from outcry.features.leases.types import LeasesOfAccount
-from outcry.features.staking.types.responses import ListingView, ValidatorView
 
 SCORE_PARTS = 10**9  # a whole score, quality, share or cost
 
@@ -45,24 +43,6 @@ class FillList(msgspec.Struct, frozen=True):
 
 class FilesView(Files, frozen=True):
     """The files that an account keeps on a node."""
-
-
-class LeasesView(LeasesOfAccount, frozen=True):
-    """The files that validators keep for an account."""
-
-
-class ValidatorsView(ListingView, frozen=True):
-    """All validators: those in force by place, the next set, and all other registrations."""
-
-    @property
-    def validators(self) -> list[ValidatorView]:
-        """Those in force, then all others."""
-        return [*self.in_force, *self.others]
-
-    def find(self, who: str) -> ValidatorView | None:
-        """The validator with this name or operator's address."""
-        wanted = who.lower()
-        return next((i for i in self.validators if wanted in (i.name, i.operator)), None)
 
 
 # ---- described once more ---------------------------------------------------------------------

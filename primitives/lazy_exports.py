@@ -22,10 +22,11 @@ ModuleHooks = tuple[Callable[[str], Any], Callable[[], list[str]]]
 _EXPORT = re.compile(r"^    from (\S+) import (?:\(\s+)?(\w+) as \2\b", re.MULTILINE)
 
 
-def as_imported(package: str) -> ModuleHooks:
-    """Export the names that `package` imports for type checkers, one on each line."""
+def as_imported(package: str, *others: str) -> ModuleHooks:
+    """Export the names that `package` and `others` import for type checkers, one on each line."""
     module = sys.modules[package]
-    source = Path(str(module.__file__)).read_text(encoding="utf-8")
+    files = (Path(str(one.__file__)) for one in (module, *map(import_module, others)))
+    source = "".join(file.read_text(encoding="utf-8") for file in files)
     origins = {name: origin for origin, name in _EXPORT.findall(source)}
     return _loader(package, lambda: origins), lambda: sorted({*vars(module), *origins})
 

@@ -9,10 +9,10 @@ from contextlib import suppress
 
 import trio
 
+from outcry.answers.node import SealingView
 from outcry.client.faults import KeysUnproven
 from outcry.client.transport.http import Nodes
 from outcry.exchange.types.network import group_of
-from outcry.features.staking.types.responses import SealingView
 from outcry.primitives import codec
 from outcry.primitives.sealing import Group
 from outcry.primitives.skipping import skip_to

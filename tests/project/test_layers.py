@@ -93,10 +93,11 @@ def test_an_import_from_a_higher_layer_is_refused(tmp_path: Path, package: str, 
 
 
 def test_the_core_imports_no_further_feature() -> None:
-    """Protocol versions have to list the features, and devnets run scenarios with them."""
+    """Protocol versions and released names have to list features; devnets run their scenarios."""
+    allowed = "features/", "devnet/", "exchange/protocol/", "client/aliases.py"
     found = []
     for path in PRODUCT:
-        if not str(path).startswith(("features/", "devnet/", "exchange/protocol/")):
+        if not str(path).startswith(allowed):
             source = (ROOT / path).read_text()
             names = re.findall(r"^ *(?:from|import) outcry\.features\.(\w+)", source, re.M)
             if names:

@@ -2,6 +2,7 @@
 
 import ast
 import importlib
+import re
 import tomllib
 from pathlib import Path
 
@@ -15,7 +16,12 @@ PACKAGES = ["outcry", *(f"outcry.{name}" for name in WHEEL["wheel"]["sources"])]
 def imported_for_type_checkers(package):
     source = ast.parse(Path(package.__file__).read_text())
     blocks = [node.body for node in source.body if isinstance(node, ast.If)]
-    return [item.name for block in blocks for line in block for item in line.names]
+    for line in (line for block in blocks for line in block):
+        if line.names[0].name == "*":
+            exports = Path(importlib.import_module(line.module).__file__).read_text()
+            yield from re.findall(r"(\w+) as \1\b", exports)
+        else:
+            yield from (item.name for item in line.names)
 
 
 @pytest.mark.parametrize("name", [*PACKAGES[1:], "outcry.devnet.crash"])

@@ -7,8 +7,7 @@ import trio
 from outcry.client.envelopes.submission import Submission
 from outcry.client.files import measure
 from outcry.client.namespace import TraderNamespace
-from outcry.client.views import LeasesView
-from outcry.features.leases.client.viewer import LeasesViewer
+from outcry.features.leases.client.viewer import LeasesView, LeasesViewer
 from outcry.features.leases.types import LEASE_BYTES_MAX, EndLease, Lease, LeasesFull
 from outcry.primitives.ipfs.cid import from_text
 

@@ -3,10 +3,11 @@
 from msgspec.structs import astuple
 
 from outcry.client.namespace import Namespace
-from outcry.client.views import (
-    LeasesView,
-)
 from outcry.features.leases import types
+
+
+class LeasesView(types.LeasesOfAccount, frozen=True):
+    """The files that validators keep for an account."""
 
 
 class LeasesViewer(Namespace):

@@ -4,17 +4,29 @@ from msgspec.structs import astuple
 
 from outcry.client.namespace import Namespace
 from outcry.client.viewer import ROWS_DEFAULT
-from outcry.client.views import (
-    ValidatorsView,
-)
 from outcry.features.staking.types import queries
 from outcry.features.staking.types.errors import StakeTooSmall
 from outcry.features.staking.types.resolution_responses import ResolutionsView
 from outcry.features.staking.types.responses import (
     ContradictionView,
+    ListingView,
     ScoreView,
     ValidatorView,
 )
+
+
+class ValidatorsView(ListingView, frozen=True):
+    """All validators: those in force by place, the next set, and all other registrations."""
+
+    @property
+    def validators(self) -> list[ValidatorView]:
+        """Those in force, then all others."""
+        return [*self.in_force, *self.others]
+
+    def find(self, who: str) -> ValidatorView | None:
+        """The validator with this name or operator's address."""
+        wanted = who.lower()
+        return next((i for i in self.validators if wanted in (i.name, i.operator)), None)
 
 
 class StakingViewer(Namespace):

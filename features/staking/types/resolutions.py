@@ -10,20 +10,18 @@ from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.exchange.types.scopes import Scope
+from outcry.exchange.types.successor import MOVED as MOVED
+from outcry.exchange.types.successor import URL_CHARS_MAX as URL_CHARS_MAX
+from outcry.exchange.types.successor import Moving as Moving
+from outcry.exchange.types.successor import NodeUrl as NodeUrl
 from outcry.primitives import codec
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 from outcry.primitives.hashing import digest
 
 NOTICE_DAYS_MIN: Final = 30  # a move with less is refused with E196, except on a development chain
 NOTICE_DAYS_MAX: Final = 3_650  # with more: E101
-URL_CHARS_MAX: Final = 200  # a longer address of a node: E101
-MOVED: Final = "moved"  # the tag of a `Moving` in the counters of the state root
 
 _MOTION: Final = "outcry/motion/1"
-
-NodeUrl = Annotated[
-    str, msgspec.Meta(max_length=URL_CHARS_MAX, pattern=r"^https?://[0-9A-Za-z._:/\[\]-]+\Z")
-]
 
 
 class Motion(Action):
@@ -72,15 +70,6 @@ class Abstain(Action, tag=64):
     """Take back all votes of the operator for what is not resolved yet."""
 
     scope = Scope.STAKE
-
-
-class Moving(Record):
-    """A move that was resolved. The old network runs until block time `ends_ms` at least."""
-
-    network: Bytes32
-    vault: Bytes20
-    node: NodeUrl
-    ends_ms: Unsigned
 
 
 class Voted(AccountEvent, tag=120):

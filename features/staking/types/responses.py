@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 import msgspec
 
+from outcry.answers.node import SealingView as SealingView
 from outcry.answers.texts import one_of
 
 State = Literal["voting", "entering", "leaving", "jailed", "candidate", "unbonding"]
@@ -105,20 +106,6 @@ class ListingView(msgspec.Struct, frozen=True):
     in_force: list[ValidatorView]
     following: NextSetView | None
     others: list[ValidatorView]
-
-
-class SealingView(msgspec.Struct, frozen=True):
-    """The validators to which orders are encrypted from `epoch` on, and the proof that it is they.
-
-    `certificate` holds the set and the signatures of the epoch before under it
-    (`primitives.validator_set.SetCertificate`); it is empty for the set of the genesis. Orders that
-    are encrypted to this set are accepted until the end of the epoch after its last one. `left_ms`
-    is the block time until the present epoch ends.
-    """
-
-    epoch: int
-    left_ms: int
-    certificate: str
 
 
 class SaidView(msgspec.Struct, frozen=True):
