@@ -5,6 +5,7 @@ scripts/sdk.py writes.
 """
 
 import inspect
+from collections.abc import Iterator
 from functools import cache, wraps
 from typing import Any
 
@@ -84,7 +85,11 @@ def _base(roles: tuple[str, ...], released: dict[str, str]) -> type:
     }
     paths = {name: path.split(".") for name, path in released.items()}
     methods = {name: Alias(namespaces[first], second) for name, (first, second) in paths.items()}
-    return type(f"{roles[0]}Features", (), namespaces | methods)
+
+    def each(client: Any) -> Iterator[Namespace]:
+        return (attribute.kind(client) for attribute in namespaces.values())
+
+    return type(f"{roles[0]}Features", (), namespaces | methods | {"_namespaces": each})
 
 
 ViewerFeatures = _base(("Viewer",), aliases.VIEWER_METHODS)

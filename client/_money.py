@@ -285,28 +285,6 @@ class Money(Withdrawing):
             paid.append((item, mined))
         return paid
 
-    # Into private notes
-
-    async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
-        """Turn free money into a private note of the wallet (`notes.wallet`). The network's fee
-        comes on top. Everybody sees the account and the amount.
-
-        Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
-        another owner's.
-        """
-        from outcry.features.notes.client.faults import NoPool, ShieldedForOther
-        from outcry.privacy.wallet.drafts import shield
-        from outcry.privacy.wallet.keys import SpendingKey
-
-        number, parameters = find_token(self.genesis, token)
-        units = amounts.units(amount, parameters)
-        if self.acts_for_others:
-            raise ShieldedForOther
-        if not (await self.pool()).is_open:
-            raise NoPool
-        viewing = SpendingKey.of(self.wallet.evm.secret).viewing
-        return await self.batch([shield(viewing, number, units, memo)])
-
     # Where no node can refuse
 
     async def insist(self, actions: Sequence[Action]) -> Submission:

@@ -134,6 +134,7 @@ TRADER_METHODS: Final = {
     "isolate": "perpetuals.isolate",
     "backstop": "perpetuals.backstop",
     "preview": "perpetuals.preview",
+    "shield": "notes.shield",
     "bid_for_pledges": "loans.bid",
     "end_bid": "loans.end_bid",
     "liquidate_exposed": "loans.liquidate_exposed",

@@ -34,7 +34,7 @@ from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
 from outcry.exchange.types.successor import MOVED, Moving
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.faults import Fault, LocalFault
+from outcry.primitives.faults import LocalFault
 from outcry.primitives.runtime.durable import replace_file
 
 PAID_DEADLINE_S: Final = 900.0  # then E198, and the same call goes on later
@@ -107,42 +107,8 @@ async def successor(viewer: Viewer) -> Moving | None:
 
 
 async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
-    """What a wallet has lent or pledged. Errors: those of `Viewer.loans` and of a
-    `ShieldedWallet`."""
-    from outcry.features.loans.rules.terms import loan_terms
-    from outcry.features.loans.types.errors import NoLoans
-    from outcry.features.notes.client.faults import NoPool
-
-    terms, tokens = loan_terms(viewer.genesis.exchange), viewer.genesis.exchange.tokens
-    if terms is None:
-        return []
-    try:
-        lenders = (await viewer.loans()).lenders
-        if not lenders.supply:
-            return []
-        purse = viewer.purse(wallet)
-        balances, positions = await purse.balances(), await purse.positions()
-    except Fault as fault:
-        if fault.code in (NoPool.code, NoLoans.code):
-            return []
-        raise
-    by_symbol, lent = {token.symbol: token for token in tokens}, tokens[terms.token].symbol
-
-    def money(units: int, symbol: str) -> str:
-        return f"{amounts.text(units, by_symbol[symbol])} {symbol}"
-
-    found = []
-    if shares := sum(one.units for one in balances if one.token == terms.shares):
-        worth = money(lenders.units_for(shares), lent)
-        found.append(Staying(f"{worth} are lent", ["outcry lend redeem all"]))
-    for one in positions:
-        if pledges := {symbol: units for symbol, units in one.pledges.items() if units}:
-            held = " and ".join(money(units, symbol) for symbol, units in pledges.items())
-            debt = f", and owes {money(one.debt, lent)}" if one.debt else ""
-            steps = ["repay"] * bool(one.debt) + [f"take-out {symbol}" for symbol in pledges]
-            commands = [f"outcry loan {step} all --position {one.number}" for step in steps]
-            found.append(Staying(f"position {one.number} holds {held}{debt}", commands))
-    return found
+    """A wallet's money that a move leaves behind, such as loans and their collateral."""
+    return [item for one in viewer._namespaces() for item in await one._staying(wallet)]
 
 
 async def move(

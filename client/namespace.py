@@ -9,18 +9,40 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from outcry.client.amounts import Grid
+    from outcry.client.moving import Staying
     from outcry.client.trader import Trader
     from outcry.client.viewer import Viewer
+    from outcry.client.wallet import Wallet
     from outcry.exchange.types.actions import Action
 
 _OF_FUNCTIONS = ("__name__", "__code__", "__defaults__", "__kwdefaults__", "__annotations__")
 
 
 class Namespace:
-    """The methods of one feature that need no wallet."""
+    """The methods of one feature that need no wallet.
+
+    The SDK calls the hooks below on all features; a namespace overrides those that concern it.
+    """
 
     def __init__(self, client: Viewer) -> None:
         self._client = client
+
+    async def _explain(self, _action: Action, _code: str, /) -> tuple[str, str] | None:
+        """Why an action was rejected, and the next step; None if the feature has nothing to add."""
+        return None
+
+    async def _trigger_price(self, _grid: Grid, /) -> int | None:
+        """The price in ticks that conditional orders watch, if the market is this feature's."""
+        return None
+
+    async def _bond_witnesses(self, _account: bytes, /) -> set[str]:
+        """The nodes that say that this feature holds money which covers the bond for a seal."""
+        return set()
+
+    async def _staying(self, _wallet: Wallet, /) -> list[Staying]:
+        """A wallet's money in this feature that a move to the successor leaves behind."""
+        return []
 
     if not TYPE_CHECKING:
 

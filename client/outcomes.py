@@ -6,7 +6,6 @@ outcome still stands: no fault of that question takes its place.
 
 from collections import defaultdict
 from contextlib import suppress
-from typing import TYPE_CHECKING, cast
 
 import trio
 
@@ -16,6 +15,7 @@ from outcry.client.envelopes.meanings import meaning
 from outcry.client.envelopes.refusals import (
     FUNDS,
     KEY,
+    Need,
     advice_for,
     authorizing,
     funds_text,
@@ -27,11 +27,7 @@ from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.orders.results import OrderResult, PlacedOrder
 from outcry.client.transport.polling import poll
 from outcry.client.views import EnvelopeView, OrderView
-from outcry.exchange.types.actions import Action
-from outcry.features.perpetuals.client.trader import PerpetualsTrader
-
-if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+from outcry.exchange.types.actions import Action, Place
 
 EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # likewise, for what has to become old on the EVM chain first
@@ -173,13 +169,20 @@ class Outcomes(Renewing):
 
     async def _explained(self, action: Action, code: str) -> tuple[str, str]:
         """Why an action was refused, and the command that helps."""
-        whose = subaccount_option(self._number)
-        need = need_of(action, self.genesis.exchange, self._known) if code == FUNDS else None
-        if need is None:
-            if told := await PerpetualsTrader(cast("Trader", self))._explain(action, code, whose):
-                return told
-            order = order_of(action)
-            market = self._known[order.market].symbol if order else ""
-            return meaning(code)[0], advice_for(code, market, whose)
+        for namespace in self._namespaces():
+            if explanation := await namespace._explain(action, code):
+                return explanation
+        if code == FUNDS and (need := need_of(action, self._known)):
+            return await self._shortfall(*need)
+        return self._general_advice(order_of(action), code)
+
+    def _general_advice(self, order: Place | None, code: str) -> tuple[str, str]:
+        """The meaning of a code, and the next step for an action that would have placed `order`."""
+        market = self._known[order.market].symbol if order else ""
+        return meaning(code)[0], advice_for(code, market, subaccount_option(self._number))
+
+    async def _shortfall(self, token: int, units: int) -> tuple[str, str]:
+        """How far the free balance falls short of `units`, and the command that brings the rest."""
         balances = (await self.account(self.address)).balances
-        return funds_text(need, balances, self.genesis.exchange, whose)
+        whose = subaccount_option(self._number)
+        return funds_text(Need(token, units), balances, self.genesis.exchange, whose)

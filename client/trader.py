@@ -95,7 +95,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     ) -> None:
         super().__init__(nodes, genesis)
         self._chain = chain
-        self._submitter = Submitter(nodes, wallet, genesis, self._seals if sealed else None)
+        seals = self._seals if sealed else None
+        self._submitter = Submitter(nodes, wallet, genesis, seals, self._bond_witnesses)
         self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None
         self.wallet = wallet
         self.address = wallet.account
@@ -246,6 +247,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         if self._is_insisting:
             return await self.insist(actions)
         return await self._renewing(partial(self._submitter.submit, actions, lifetime_blocks))
+
+    async def _bond_witnesses(self, account: bytes) -> set[str]:
+        return {node for one in self._namespaces() for node in await one._bond_witnesses(account)}
 
     async def sign(
         self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS

@@ -132,12 +132,13 @@ def stub() -> str:
 
 def feature_stub() -> str:
     """`client/_features.pyi`."""
-    needed = {"Any": ("typing", "Any")}
+    needed = {kind.__name__: (kind.__module__, kind.__name__) for kind in (Iterator, Namespace)}
+    each = "def _namespaces(self) -> Iterator[Namespace]: ..."
     bodies = [
-        f"class {base.__name__}:\n" + indent("\n".join(_of_features(base, needed)), "    ")
+        f"class {base.__name__}:\n" + indent("\n".join([each, *_of_features(base, needed)]), "    ")
         for base in BASES.values()
     ]
-    others = ["class NamespaceAttribute:\n    kind: type[Any]", "class Alias: ..."]
+    others = ["class NamespaceAttribute:\n    kind: type[Namespace]", "class Alias: ..."]
     return _module(FEATURE_TYPES, [*others, *bodies], needed)
 
 

@@ -30,13 +30,10 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.scopes import Scope
-from outcry.features.notes.types.actions import Shield
-from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate
-from outcry.features.staking.types.actions import TopUp
 
 FUNDS, KEY = faults.InsufficientFunds.code, faults.KeyNotAuthorized.code
 
-_HOLD_AN_ORDER = (AllOrNone, Backstop, Iceberg, Isolate, Offer, Participate, PlaceUntil, Twap)
+_HOLD_AN_ORDER = (AllOrNone, Iceberg, Offer, Participate, PlaceUntil, Twap)
 _SEE_THE_BOOK = frozenset(
     {faults.WouldMatch.code, faults.NotFillable.code, faults.NoLiquidity.code}
 )
@@ -52,20 +49,16 @@ class Need(NamedTuple):
     units: int
 
 
-def need_of(action: Action, exchange: ExchangeGenesis, known: KnownMarkets) -> Need | None:
+def need_of(action: Action, known: KnownMarkets) -> Need | None:
     """What an action takes; None where that depends on the market, or it takes nothing."""
-    if isinstance(action, Transfer | Pay | Withdraw | AddMargin):
+    if isinstance(action, Transfer | Pay | Withdraw):
         return Need(action.token, action.units)
-    if isinstance(action, Shield) and exchange.pool is not None:
-        return Need(action.token, action.units + exchange.pool.fee_units[action.token])
-    if isinstance(action, TopUp) and exchange.staking is not None:
-        return Need(exchange.staking.token, action.units)
     order = order_of(action)
     if order is None:
         return None
     market = known[order.market]
     if market.is_perpetual:
-        return Need(market.quote, action.units) if isinstance(action, Isolate) else None
+        return None
     if order.side is Side.SELL:
         return Need(market.base, order.size * market.lot_units)
     if order.price:

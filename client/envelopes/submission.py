@@ -6,7 +6,7 @@ that may have arrived nothing is ever signed anew; the same bytes are sent again
 are asked what became of them. Otherwise one order could be placed twice.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from copy import copy
 from dataclasses import dataclass, replace
 from typing import Any
@@ -30,9 +30,6 @@ from outcry.exchange.types.actions import Action, Fence, Place, PlaceUntil, Redu
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, check_receipt
-from outcry.features.perpetuals.types.responses import OwnMargins
-from outcry.features.staking.types.actions import Join, RotateKeys
-from outcry.features.staking.types.resolutions import OpenPool
 from outcry.primitives.codec import Malformed
 from outcry.primitives.sealing import Group
 from outcry.primitives.secp256k1 import checksum_address
@@ -56,8 +53,6 @@ NONCE_USED = "E104"
 _EXPIRED, _NOT_FOUND = "E103", 404
 _BAD_SEAL, _NO_BOND = "E020", "E237"
 _PLACING = (Place, PlaceUntil, Replace)
-# The proofs of registrations are looked at before they get a place; a pool's keys fit into no seal.
-_UNSEALED = (Join, RotateKeys, OpenPool)
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,11 +81,20 @@ class Submitter:
     """Sends one wallet's envelopes, for one account."""
 
     def __init__(
-        self, nodes: Nodes, wallet: Wallet, genesis: NetworkGenesis, seals: Seals | None
+        self,
+        nodes: Nodes,
+        wallet: Wallet,
+        genesis: NetworkGenesis,
+        seals: Seals | None,
+        bond_witnesses: Callable[[bytes], Awaitable[set[str]]],
     ) -> None:
-        """With `seals` nobody reads an order before its place is fixed, where a network can."""
+        """With `seals` nobody reads an order before its place is fixed, where a network can.
+
+        `bond_witnesses` finds the nodes that see an account's bond for a seal outside its balances.
+        """
         self._nodes = nodes
         self._seals = seals
+        self._bond_witnesses = bond_witnesses
         self._key = wallet.trading
         self.is_perpetual: Callable[[int], bool] = lambda _: False  # of a market's number
         self._account = wallet.account
@@ -321,7 +325,8 @@ class Submitter:
 
     async def _group(self, actions: Sequence[Action], seals: Seals | None) -> Group | None:
         """To whom these are sealed; None for what travels open. Errors: those of `Seals.group`."""
-        if seals is None or any(isinstance(action, _UNSEALED) for action in actions):
+        # The proofs of slow actions are checked before they get a place.
+        if seals is None or any(action.is_slow or not action.fits_seal for action in actions):
             return None
         return await seals.group()
 
@@ -368,12 +373,11 @@ class Submitter:
             return False
         told = await self._nodes.get_each(_path(self._account), AccountView)
         told.pop(refusing, None)
-        margins = await self._nodes.get_each(f"{_path(self._account)}/margin", OwnMargins)
+        witnesses = await self._bond_witnesses(self._account)
 
         def lacks(endpoint: str) -> bool:
-            own = margins[endpoint].margins[:1] if endpoint in margins else []
             free = {item.token: item.free for item in told[endpoint].balances}
-            return all(item.equity <= item.maintenance for item in own) and all(
+            return endpoint not in witnesses and all(
                 free.get(token, 0) < bond for token, bond in enumerate(bonds) if bond
             )
 

@@ -44,7 +44,6 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.faults import InvalidOrder
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.types.errors import PriceUncertain
 from outcry.primitives.secp256k1 import checksum_address
 
 SLICE_S_DEFAULT = 10  # so far apart are slices unless told, or as far as the most that may be
@@ -256,11 +255,9 @@ class Orders(Viewer):
 
     async def _followed(self, grid: Grid, side: Side) -> int:
         """The price at which a trailing stop begins. Errors: `NoPrice`, `PriceUncertain`."""
-        if grid.is_perpetual:
-            mark = (await self.perpetual(grid.symbol)).mark
-            if mark is None:
-                raise PriceUncertain(f"{grid.symbol} has no mark yet; {PriceUncertain.advice}")
-            return mark
+        for namespace in self._namespaces():
+            if (price := await namespace._trigger_price(grid)) is not None:
+                return price
         book = await self.book(grid.symbol, depth=1)
         best = book.bids if side is Side.SELL else book.asks
         if not best:

@@ -38,12 +38,14 @@ ClientId = Annotated[str, msgspec.Meta(max_length=CLIENT_ID_CHARS_MAX, pattern=r
 class Action(Record):
     """Something that an envelope can ask for.
 
-    scope    what a key needs to ask for it
-    is_slow  whether there are signatures in it whose check takes milliseconds, see `prove`
+    scope      what a key needs to ask for it
+    is_slow    whether there are signatures in it whose check takes milliseconds, see `prove`
+    fits_seal  whether it fits into a sealed envelope
     """
 
     scope: ClassVar[Scope] = Scope.TRADE
     is_slow: ClassVar[bool] = False
+    fits_seal: ClassVar[bool] = True
 
     def prove(self, account: bytes, network: bytes) -> None:
         """Check what takes long and depends on no state, before a place is given."""

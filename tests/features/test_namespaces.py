@@ -134,3 +134,16 @@ def test_a_type_of_a_feature_is_found_where_it_was_released():
 
 def test_the_sdk_knows_what_the_error_of_a_feature_means():
     assert meaning(NoPosition.code)[1] == NoPosition.advice
+
+
+def test_each_feature_says_what_its_action_lacks(outcry_node):
+    with synchronous.Trader.connect(outcry_node.url, outcry_node.wallet(USD=100)) as trader:
+        trader.confirm(trader.authorize())
+        order = trader.order("BTC-PERP", "buy", "0.01", 59_000)
+        for sent in (
+            trader.add_margin("USD", 500),
+            trader.isolate(order, 500),
+            trader.shield("USD", 500),
+        ):
+            with pytest.raises(outcry.OrderRejected, match=r"needs 500[.\d]* USD, and 100 USD are"):
+                trader.confirm(sent)

@@ -21,6 +21,8 @@ from outcry.primitives.notes.deeds import Quote, by_slot
 if TYPE_CHECKING:
     from msgspec import Struct
 
+    from outcry.client.moving import Staying
+    from outcry.client.wallet import Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.features.loans.rules.terms import LoanTerms
 
@@ -72,6 +74,11 @@ class LoansViewer(Namespace):
                 self._client._nodes.endpoints[0], "bids that this network cannot have"
             )
         return sorted(bids, key=lambda one: terms.pledged.index(one.token))
+
+    async def _staying(self, wallet: Wallet) -> list[Staying]:
+        from outcry.features.loans.client.moving import staying
+
+        return await staying(self._client, wallet)
 
 
 def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:

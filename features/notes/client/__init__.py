@@ -1,6 +1,6 @@
 """Private payments and loans: notes and positions whose holder and amount nobody sees.
 
-    await trader.confirm(await trader.shield("USD", "100"))
+    await trader.confirm(await trader.notes.shield("USD", "100"))
     shielded = viewer.notes.wallet(wallet)
     await shielded.pay("USD", "12.5", address, memo="invoice 17")
     await shielded.withdraw("USD", "50", account)
@@ -10,7 +10,7 @@ says what that promises. Only a program that uses it loads the prover.
 
 shielded_wallet  what owners do; `features.loans.client` adds lending and borrowing
 spender          what it needs for all that it sends
-viewer           the shielded pool as a part of `Viewer`
+viewer, trader   the shielded pool as a part of `Viewer` and `Trader`
 goals            takes several proofs to one end, once
 spending         sends a transfer once, with `relayers`, `fees` and `pending`
 checks           what anybody can check
@@ -28,6 +28,7 @@ from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
+    from outcry.features.notes.client.trader import NotesTrader as NotesTrader
     from outcry.features.notes.client.viewer import NotesViewer as NotesViewer
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -14,7 +14,13 @@ from outcry.client.envelopes.refusals import order_of
 from outcry.client.markets.known_markets import KnownMarkets
 from outcry.exchange.types.actions import Action, Place, Reduce
 from outcry.exchange.types.faults import InsufficientFunds, MarketHalted, NoLiquidity
-from outcry.features.perpetuals.types.actions import AddMargin, Isolate, RemoveMargin, SetLeverage
+from outcry.features.perpetuals.types.actions import (
+    AddMargin,
+    Backstop,
+    Isolate,
+    RemoveMargin,
+    SetLeverage,
+)
 from outcry.features.perpetuals.types.errors import (
     CollateralRefused,
     MarginBound,
@@ -58,7 +64,7 @@ async def explain_margin(
             told,
             f"close a part, or add margin: outcry margin add {grid.quote.symbol} AMOUNT{whose}",
         )
-    order = order_of(action)
+    order = action.order if isinstance(action, Backstop | Isolate) else order_of(action)
     if order is None or not known[order.market].is_perpetual:
         return None
     grid = trader.grid(known[order.market].symbol)

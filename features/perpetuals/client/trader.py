@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount, Grid
-from outcry.client.envelopes.refusals import subaccount_option
+from outcry.client.envelopes.refusals import FUNDS, subaccount_option
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.genesis import find_token
@@ -39,7 +39,12 @@ from outcry.features.perpetuals.types.actions import (
     RemoveMargin,
     SetLeverage,
 )
-from outcry.features.perpetuals.types.errors import IsolationRefused, LeverageTooHigh, NoPosition
+from outcry.features.perpetuals.types.errors import (
+    IsolationRefused,
+    LeverageTooHigh,
+    NoPosition,
+    PriceUncertain,
+)
 from outcry.features.perpetuals.types.responses import (
     MarginEntryView,
     MarginView,
@@ -228,10 +233,34 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
             reduce_only="true" if isinstance(order, Reduce) else None,
         )
 
-    async def _explain(self, action: Action, code: str, whose: str) -> tuple[str, str] | None:
-        """Why an action about margin was refused, and the next step."""
+    async def _explain(self, action: Action, code: str) -> tuple[str, str] | None:
         client = self._client
-        return await explain_margin(client, client._known, self._preview, action, code, whose)
+        if code == FUNDS and isinstance(action, AddMargin):
+            return await client._shortfall(action.token, action.units)
+        if code == FUNDS and isinstance(action, Isolate):
+            return await client._shortfall(client._known[action.order.market].quote, action.units)
+        whose = subaccount_option(client._number)
+        found = await explain_margin(client, client._known, self._preview, action, code, whose)
+        if found is None and isinstance(action, Backstop | Isolate):
+            return client._general_advice(action.order, code)
+        return found
+
+    async def _trigger_price(self, grid: Grid) -> int | None:
+        if not grid.is_perpetual:
+            return None
+        mark = (await self._client.perpetual(grid.symbol)).mark
+        if mark is None:
+            raise PriceUncertain(f"{grid.symbol} has no mark yet; {PriceUncertain.advice}")
+        return mark
+
+    async def _bond_witnesses(self, account: bytes) -> set[str]:
+        path, _ = queries.MARGINS.request({"address": checksum_address(account)})
+        responses = await self._client._nodes.get_each(path, queries.MARGINS.response)
+        return {
+            endpoint
+            for endpoint, response in responses.items()
+            if any(own.equity > own.maintenance for own in response.margins[:1])
+        }
 
     async def _isolating(self, terms: Terms, leverage: int | None) -> int:
         """The leverage of an isolated order."""

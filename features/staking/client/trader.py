@@ -92,3 +92,9 @@ class StakingTrader(StakingViewer, TraderNamespace):
         if known.scope & Scope.STAKE:
             return None
         return await self._client.authorize(Scope(known.scope) | Scope.STAKE, valid_s)
+
+    async def _explain(self, action: Action, code: str) -> tuple[str, str] | None:
+        staking = self._client.genesis.exchange.staking
+        if code == InsufficientFunds.code and isinstance(action, TopUp) and staking is not None:
+            return await self._client._shortfall(staking.token, action.units)
+        return None

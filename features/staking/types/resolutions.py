@@ -39,6 +39,7 @@ class OpenPool(Motion, tag=62):
     """Let the pool of private notes open on these terms, whose keys a ceremony has made."""
 
     kind = "pool"
+    fits_seal = False
 
     terms: PoolTerms
 

@@ -1,0 +1,42 @@
+"""Moving an account's money into the shielded pool."""
+
+from outcry.client import amounts
+from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
+from outcry.client.genesis import find_token
+from outcry.client.namespace import TraderNamespace
+from outcry.exchange.types.actions import Action
+from outcry.exchange.types.faults import InsufficientFunds
+from outcry.features.notes.client.faults import NoPool, ShieldedForOther
+from outcry.features.notes.client.viewer import NotesViewer
+from outcry.features.notes.types.actions import Shield
+
+
+class NotesTrader(NotesViewer, TraderNamespace):
+    """An account that pays into the shielded pool."""
+
+    async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
+        """Turn free money into a private note of the wallet (`notes.wallet`). The network's fee
+        comes on top. Everybody sees the account and the amount.
+
+        Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
+        another owner's.
+        """
+        from outcry.privacy.wallet.drafts import shield
+        from outcry.privacy.wallet.keys import SpendingKey
+
+        number, parameters = find_token(self._client.genesis, token)
+        units = amounts.units(amount, parameters)
+        if self._client.acts_for_others:
+            raise ShieldedForOther
+        if not (await self._client.pool()).is_open:
+            raise NoPool
+        viewing = SpendingKey.of(self._client.wallet.evm.secret).viewing
+        return await self._client.batch([shield(viewing, number, units, memo)])
+
+    async def _explain(self, action: Action, code: str) -> tuple[str, str] | None:
+        pool = self._client.genesis.exchange.pool
+        if code == InsufficientFunds.code and isinstance(action, Shield) and pool is not None:
+            units = action.units + pool.fee_units[action.token]
+            return await self._client._shortfall(action.token, units)
+        return None
