@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from outcry.answers.queries import Query, Response
     from outcry.client.amounts import Grid
     from outcry.client.moving import Staying
     from outcry.client.trader import Trader
@@ -20,13 +21,17 @@ _OF_FUNCTIONS = ("__name__", "__code__", "__defaults__", "__kwdefaults__", "__an
 
 
 class Namespace:
-    """The methods of one feature that need no wallet.
-
-    The SDK calls the hooks below on all features; a namespace overrides those that concern it.
-    """
+    """The methods of one feature that need no wallet."""
 
     def __init__(self, client: Viewer) -> None:
         self._client = client
+
+    async def _query(self, query: Query[Response], **parameters: object) -> Response:
+        """`Viewer.query`, whose name a released subclass may have for something else."""
+        path, rest = query.request(parameters)
+        return await self._client._nodes.get(path, query.response, **rest)
+
+    # Hooks: the SDK calls them on all features, and each overrides those that concern it.
 
     async def _explain(self, _action: Action, _code: str, /) -> tuple[str, str] | None:
         """Why an action was rejected, and the next step; None if the feature has nothing to add."""

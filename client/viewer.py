@@ -35,6 +35,7 @@ from outcry.client.faults import NodeUnreachable, Unanswered
 from outcry.client.genesis import find_token, verified_genesis
 from outcry.client.markets.known_markets import PERPETUALS_VERSION, KnownMarkets
 from outcry.client.markets.rates import RateView, market_rates
+from outcry.client.namespace import Namespace
 from outcry.client.transport.pages import all_claims, all_offers
 from outcry.features.staking.types.errors import NoStaking
 from outcry.primitives.secp256k1 import checksum_address
@@ -114,8 +115,7 @@ class Viewer(Listener, ViewerFeatures):
 
     async def query(self, query: Query[Response], **parameters: Any) -> Response:
         """The response to a query that a feature declares, as the node gives it."""
-        path, rest = query.request(parameters)
-        return await self._nodes.get(path, query.response, **rest)
+        return await Namespace(self)._query(query, **parameters)
 
     async def status(self) -> views.Status:
         """The state of the node that answers."""

@@ -78,7 +78,7 @@ async def test_a_released_method_can_be_mocked(name):
 
 def test_a_subclass_may_use_the_name_of_a_namespace(outcry_node):
     class Bot(outcry.Trader):
-        notes = "its own"
+        notes = query = "its own"
 
         async def perpetuals(self):
             return await super().perpetuals()

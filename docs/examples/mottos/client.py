@@ -10,7 +10,7 @@ class MottosViewer(Namespace):
 
     async def of(self, address: bytes) -> str:
         """An account's motto; empty if it has none."""
-        return (await self._client.query(MOTTO, address="0x" + address.hex())).text
+        return (await self._query(MOTTO, address="0x" + address.hex())).text
 
 
 class MottosTrader(MottosViewer, TraderNamespace):

@@ -15,5 +15,5 @@ class LeasesViewer(Namespace):
 
     async def of(self, account: bytes) -> LeasesView:
         """An account's files that validators store, where they are, and the price of more."""
-        found = await self._client.query(types.LEASES, account="0x" + account.hex())
+        found = await self._query(types.LEASES, account="0x" + account.hex())
         return LeasesView(*astuple(found))

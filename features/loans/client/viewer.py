@@ -40,7 +40,7 @@ class LoansViewer(Namespace):
         Errors: `NoLoans`.
         """
         terms = terms_or_refusal(self._client.genesis)
-        told = await self._client.query(queries.LOANS)
+        told = await self._query(queries.LOANS)
         if not _makes_sense(told, terms):
             raise NodeMisbehaved(
                 self._client._nodes.endpoints[0], "loans that this network cannot have"
@@ -52,7 +52,7 @@ class LoansViewer(Namespace):
     ) -> list[RoundView]:
         """Liquidation rounds with their sums, newest first; `before` is the number of one."""
         terms = terms_or_refusal(self._client.genesis)
-        told = await self._client.query(queries.ROUNDS, limit=limit, before=before)
+        told = await self._query(queries.ROUNDS, limit=limit, before=before)
         if not all(_is_round(one, terms) for one in told.rounds):
             raise NodeMisbehaved(
                 self._client._nodes.endpoints[0], "rounds that this network cannot have"
@@ -62,11 +62,11 @@ class LoansViewer(Namespace):
     async def bids(self) -> list[BidView]:
         """Everybody's bids for seized pledges, in the order in which they are filled."""
         terms = terms_or_refusal(self._client.genesis)
-        page = await self._client.query(queries.BIDS)
+        page = await self._query(queries.BIDS)
         bids = list(page.bids)
         for _ in range(BID_PAGES_MAX):
             if page.next is not None:
-                page = await self._client.query(queries.BIDS, after=page.next)
+                page = await self._query(queries.BIDS, after=page.next)
                 bids += page.bids
         is_possible = all(one.token in terms.pledged and _has_numbers(one) for one in bids)
         if page.next is not None or not is_possible:

@@ -16,7 +16,7 @@ class NamesViewer(Namespace):
         found: dict[str, str] = {}
         for start in range(0, len(asked), NAMES_ITEMS_MAX):
             some = asked[start : start + NAMES_ITEMS_MAX]
-            told = await self._client.query(types.NAMES, accounts=",".join(some))
+            told = await self._query(types.NAMES, accounts=",".join(some))
             named = zip(some, told.names, strict=False)
             found |= {account: item.name for account, item in named if item.name}
         return found
@@ -29,5 +29,5 @@ class NamesViewer(Namespace):
 
         if who.startswith("0x"):
             return parse_address(who)
-        found = await self._client.query(types.NAME, name=who)
+        found = await self._query(types.NAME, name=who)
         return bytes.fromhex(found.account.removeprefix("0x"))

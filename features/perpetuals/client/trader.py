@@ -221,7 +221,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         return in_words(self._client.grid(terms.market.symbol), found, units or 0, whose)
 
     async def _preview(self, order: Place, leverage: int | None, units: int | None) -> PreviewView:
-        return await self._client.query(
+        return await self._query(
             queries.PREVIEW,
             address=checksum_address(self._client.address),
             market=self._client.symbol_of(order),

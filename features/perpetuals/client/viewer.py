@@ -22,7 +22,7 @@ class PerpetualsViewer(Namespace):
         """All perpetual markets, with their prices and funding. If the network has got them after
         you connected, call it before you trade there.
         """
-        found = (await self._client.query(queries.PERPETUALS)).markets
+        found = (await self._query(queries.PERPETUALS)).markets
         self._client._known.learn_perpetuals({view.symbol: view.id for view in found})
         return [view for view in found if view.symbol in self._client._known.perpetual_symbols()]
 
@@ -36,14 +36,14 @@ class PerpetualsViewer(Namespace):
 
     async def market(self, market: str) -> responses.PerpetualView:
         """One perpetual market."""
-        return await self._client.query(queries.PERPETUAL, symbol=self._symbol(market))
+        return await self._query(queries.PERPETUAL, symbol=self._symbol(market))
 
     async def funding(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[responses.InstalmentView]:
         """The instalments of a market's funding, newest first."""
         return (
-            await self._client.query(
+            await self._query(
                 queries.INSTALMENTS, symbol=self._symbol(market), limit=limit, before=before
             )
         ).instalments
@@ -53,24 +53,22 @@ class PerpetualsViewer(Namespace):
     ) -> list[responses.LiquidationView]:
         """A market's liquidations, newest first."""
         return (
-            await self._client.query(
+            await self._query(
                 queries.LIQUIDATIONS, symbol=self._symbol(market), limit=limit, before=before
             )
         ).liquidations
 
     async def insurance(self) -> responses.InsuranceView:
         """The money that pays for bankrupt accounts, and a count of all margins."""
-        return await self._client.query(queries.INSURANCE)
+        return await self._query(queries.INSURANCE)
 
     async def oracle(self) -> responses.OracleView:
         """The prices that validators have reported, and the sources of the node that answers."""
-        return await self._client.query(queries.ORACLE)
+        return await self._query(queries.ORACLE)
 
     async def account_margins(self, address: bytes) -> list[responses.MarginView]:
         """An account's margin and positions, then those of its isolated subaccounts."""
-        found = (
-            await self._client.query(queries.MARGINS, address=checksum_address(address))
-        ).margins
+        found = (await self._query(queries.MARGINS, address=checksum_address(address))).margins
         if not found:
             raise NodeMisbehaved(self._client._nodes.endpoints[0], "with no margin of the account")
         return found
@@ -85,7 +83,7 @@ class PerpetualsViewer(Namespace):
     ) -> list[responses.MarginEntryView]:
         """All that has changed an account's margin, newest first: trades, funding, liquidations."""
         symbol = None if market is None else self._symbol(market)
-        found = await self._client.query(
+        found = await self._query(
             queries.MARGIN_ENTRIES,
             address=checksum_address(address),
             market=symbol,

@@ -10,4 +10,4 @@ class RoomsViewer(Namespace):
 
     async def __call__(self) -> list[RoomView]:
         """All public chat rooms."""
-        return (await self._client.query(types.ROOMS)).rooms
+        return (await self._query(types.ROOMS)).rooms

@@ -34,24 +34,24 @@ class StakingViewer(Namespace):
 
     async def __call__(self) -> ValidatorsView:
         """All registered validators."""
-        found = await self._client.query(queries.VALIDATORS)
+        found = await self._query(queries.VALIDATORS)
         return ValidatorsView(*astuple(found))
 
     async def get(self, who: str) -> ValidatorView:
         """One validator, by its name or its operator's address."""
-        return await self._client.query(queries.VALIDATOR, who=who)
+        return await self._query(queries.VALIDATOR, who=who)
 
     async def score(self, who: str, epoch: int | None = None) -> ScoreView:
         """A validator's work in an epoch, by default the last complete one."""
-        return await self._client.query(queries.SCORE, who=who, epoch=epoch)
+        return await self._query(queries.SCORE, who=who, epoch=epoch)
 
     async def evidence(self, *, limit: int = ROWS_DEFAULT) -> list[ContradictionView]:
         """Contradictory signatures of validators that blocks prove, newest first."""
-        return (await self._client.query(queries.EVIDENCE, limit=limit)).proofs
+        return (await self._query(queries.EVIDENCE, limit=limit)).proofs
 
     async def resolutions(self) -> ResolutionsView:
         """What operators vote on, and the successor of this network as the node tells it."""
-        return await self._client.query(queries.RESOLUTIONS)
+        return await self._query(queries.RESOLUTIONS)
 
     async def check_joining(self, units: int) -> None:
         """Raise `StakeTooSmall` if a stake of `units` is not enough to join now."""
