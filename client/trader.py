@@ -36,8 +36,8 @@ from outcry.client.genesis import verified_genesis
 from outcry.client.operator import Operator
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.offers import Offers
+from outcry.client.orders.outcomes import Outcomes
 from outcry.client.orders.switch import keep_alive
-from outcry.client.outcomes import Outcomes
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from outcry.client import Chain, Trader, aliases
+from outcry.client.orders.outcomes import EXECUTED_DEADLINE_S, FILLS_ITEMS_MAX, HEARD_DEADLINE_S
 from outcry.client.orders.placing import SLICE_S_DEFAULT
-from outcry.client.outcomes import EXECUTED_DEADLINE_S, FILLS_ITEMS_MAX, HEARD_DEADLINE_S
 from outcry.client.private_chat import Private
 from outcry.client.transport.http import ANSWER_BYTES_MAX
 from outcry.client.viewer import ROWS_DEFAULT

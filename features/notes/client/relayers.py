@@ -11,7 +11,7 @@ import trio
 from outcry.client.envelopes.meanings import meaning
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS
 from outcry.client.faults import NodeUnreachable, RefusedByNode, Unanswered
-from outcry.client.outcomes import EXECUTED_DEADLINE_S
+from outcry.client.orders.outcomes import EXECUTED_DEADLINE_S
 from outcry.client.transport.http import Nodes
 from outcry.client.transport.polling import poll
 from outcry.client.viewer import open_nodes

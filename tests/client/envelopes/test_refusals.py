@@ -4,7 +4,7 @@ import pytest
 import trio
 
 from outcry import client
-from outcry.client import outcomes
+from outcry.client.orders import outcomes
 
 
 @pytest.fixture

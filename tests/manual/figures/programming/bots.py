@@ -2,7 +2,7 @@
 
 from outcry.client.envelopes.nonces import LANES
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
-from outcry.client.outcomes import EXECUTED_DEADLINE_S
+from outcry.client.orders.outcomes import EXECUTED_DEADLINE_S
 from outcry.client.transport.http import PATIENCE_S
 from outcry.client.transport.websocket import HEARTBEAT_S
 
