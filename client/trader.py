@@ -24,19 +24,19 @@ from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
 from outcry.client._beside import beside
-from outcry.client._features import TraderFeatures
 from outcry.client._money import Money
 from outcry.client._owner import Owner
+from outcry.client._renewal import Renewal
 from outcry.client.aliases import TraderAliases
-from outcry.client.envelopes.outcomes import Outcomes
-from outcry.client.envelopes.renewal import Renewal
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client.evm.chain import Chain
 from outcry.client.faults import NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
+from outcry.client.operator import Operator
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.offers import Offers
+from outcry.client.orders.outcomes import Outcomes
 from outcry.client.orders.switch import keep_alive
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
@@ -77,7 +77,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderFeatures, TraderAliases, Offers, Money, Owner, Outcomes):
+class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     """A wallet on a network: all methods of a `Viewer`, and those that sign. Made by `connect`.
 
     It acts for the account at `address`, which is the wallet's main account unless `subaccount` or
@@ -95,7 +95,8 @@ class Trader(TraderFeatures, TraderAliases, Offers, Money, Owner, Outcomes):
     ) -> None:
         super().__init__(nodes, genesis)
         self._chain = chain
-        self._submitter = Submitter(nodes, wallet, genesis, self._seals if sealed else None)
+        seals = self._seals if sealed else None
+        self._submitter = Submitter(nodes, wallet, genesis, seals, self._bond_witnesses)
         self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None
         self.wallet = wallet
         self.address = wallet.account
@@ -246,6 +247,9 @@ class Trader(TraderFeatures, TraderAliases, Offers, Money, Owner, Outcomes):
         if self._is_insisting:
             return await self.insist(actions)
         return await self._renewing(partial(self._submitter.submit, actions, lifetime_blocks))
+
+    async def _bond_witnesses(self, account: bytes) -> set[str]:
+        return {node for one in self._namespaces() for node in await one._bond_witnesses(account)}
 
     async def sign(
         self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS

@@ -10,6 +10,7 @@ strategy, rely on it. A test holds each field to that of the answer.
 
 import msgspec
 
+from outcry.aliases import keep_released_names
 from outcry.answers.accounts import BalanceView, KeyView, RestingNameView, StandingView
 from outcry.answers.files import Files
 from outcry.answers.markets import CollectedView
@@ -24,8 +25,6 @@ from outcry.answers.node import (
     ProtocolView,
 )
 from outcry.answers.orders import EnvelopeStatus, OwnTradeView
-from outcry.features.leases.types import LeasesOfAccount
-from outcry.features.staking.types.responses import ListingView, ValidatorView
 
 SCORE_PARTS = 10**9  # a whole score, quality, share or cost
 
@@ -44,24 +43,6 @@ class FillList(msgspec.Struct, frozen=True):
 
 class FilesView(Files, frozen=True):
     """The files that an account keeps on a node."""
-
-
-class LeasesView(LeasesOfAccount, frozen=True):
-    """The files that validators keep for an account."""
-
-
-class ValidatorsView(ListingView, frozen=True):
-    """All validators: those in force by place, the next set, and all other registrations."""
-
-    @property
-    def validators(self) -> list[ValidatorView]:
-        """Those in force, then all others."""
-        return [*self.in_force, *self.others]
-
-    def find(self, who: str) -> ValidatorView | None:
-        """The validator with this name or operator's address."""
-        wanted = who.lower()
-        return next((i for i in self.validators if wanted in (i.name, i.operator)), None)
 
 
 # ---- described once more ---------------------------------------------------------------------
@@ -263,3 +244,6 @@ class FeesView(msgspec.Struct, frozen=True):
     fund: str | None
     company: str
     collected: list[CollectedView]
+
+
+keep_released_names(__name__)

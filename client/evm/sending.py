@@ -4,7 +4,7 @@
     done = await sending.send(call, wanted)
 
 `primitives.evm.sending` has the rules. Until a transaction's outcome is known it is under way:
-`client.evm.pending` remembers it, and a call for the same waits for that one.
+`client.pending` remembers it, and a call for the same waits for that one.
 """
 
 from collections.abc import Iterator, Sequence
@@ -17,8 +17,8 @@ import trio
 
 from outcry.client import faults
 from outcry.client._logs import get_logger
-from outcry.client.evm.pending import Note
 from outcry.client.evm.rpc import SEND, Rpc, integer
+from outcry.client.pending import Note
 from outcry.client.wallet import Wallet
 from outcry.primitives.evm import sending
 from outcry.primitives.evm.anchors import keccak

@@ -4,11 +4,11 @@ Prices are in ticks, sizes in lots, amounts in units of the token (see `genesis.
 """
 
 from enum import IntEnum
-from typing import TYPE_CHECKING, Annotated, ClassVar
+from typing import Annotated, ClassVar
 
 import msgspec
 
-from outcry import features
+from outcry.aliases import keep_released_names
 from outcry.exchange.types.genesis import MARKETS_ITEMS_MAX, Units
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.subaccounts import AccountNumber
@@ -38,12 +38,14 @@ ClientId = Annotated[str, msgspec.Meta(max_length=CLIENT_ID_CHARS_MAX, pattern=r
 class Action(Record):
     """Something that an envelope can ask for.
 
-    scope    what a key needs to ask for it
-    is_slow  whether there are signatures in it whose check takes milliseconds, see `prove`
+    scope      what a key needs to ask for it
+    is_slow    whether there are signatures in it whose check takes milliseconds, see `prove`
+    fits_seal  whether it fits into a sealed envelope
     """
 
     scope: ClassVar[Scope] = Scope.TRADE
     is_slow: ClassVar[bool] = False
+    fits_seal: ClassVar[bool] = True
 
     def prove(self, account: bytes, network: bytes) -> None:
         """Check what takes long and depends on no state, before a place is given."""
@@ -373,5 +375,4 @@ def needs_wide_markets(action: Action) -> bool:
     )
 
 
-if not TYPE_CHECKING:  # released programs import the features' types from here
-    __getattr__ = features.find_type
+keep_released_names(__name__)

@@ -7,8 +7,7 @@ import trio
 from outcry.client.envelopes.submission import Submission
 from outcry.client.files import measure
 from outcry.client.namespace import TraderNamespace
-from outcry.client.views import LeasesView
-from outcry.features.leases.client.viewer import LeasesViewer
+from outcry.features.leases.client.viewer import LeasesView, LeasesViewer
 from outcry.features.leases.types import LEASE_BYTES_MAX, EndLease, Lease, LeasesFull
 from outcry.primitives.ipfs.cid import from_text
 
@@ -18,7 +17,7 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
 
     async def __call__(self) -> LeasesView:
         """An account's files that validators store, where they are, and the price of more."""
-        return await self.of(self._client.address)
+        return await self._client.leases_of(self._client.address)
 
     async def lease_file(self, path: str | Path, seconds: float) -> Submission:
         """Have validators store a file for at least so many seconds, or for so much longer. Put it

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount, Grid
-from outcry.client.envelopes.refusals import subaccount_option
+from outcry.client.envelopes.refusals import FUNDS, subaccount_option
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.genesis import find_token
@@ -39,7 +39,12 @@ from outcry.features.perpetuals.types.actions import (
     RemoveMargin,
     SetLeverage,
 )
-from outcry.features.perpetuals.types.errors import IsolationRefused, LeverageTooHigh, NoPosition
+from outcry.features.perpetuals.types.errors import (
+    IsolationRefused,
+    LeverageTooHigh,
+    NoPosition,
+    PriceUncertain,
+)
 from outcry.features.perpetuals.types.responses import (
     MarginEntryView,
     MarginView,
@@ -70,25 +75,27 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
     async def margin(self) -> MarginView:
         """The account's margin, without isolated positions."""
-        return (await self.account_margins(self._client.address))[0]
+        return (await self._client.account_margins(self._client.address))[0]
 
     async def margin_history(
         self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[MarginEntryView]:
         """All that has changed an account's margin, newest first: trades, funding, liquidations."""
-        return await self.account_margin_history(
+        return await self._client.account_margin_history(
             self._client.address, market=market, limit=limit, before=before
         )
 
     async def positions(self) -> list[PositionView]:
         """The account's positions, then the isolated ones. A size below 0 is short."""
-        margins = await self.account_margins(self._client.address)
+        margins = await self._client.account_margins(self._client.address)
         return [position for margin in margins for position in margin.positions]
 
     async def position(self, market: str) -> PositionView | None:
         """The account's position in a market; if it has none, the isolated one, or None."""
-        symbol = self.terms(market).market.symbol
-        return next((item for item in await self.positions() if item.market == symbol), None)
+        symbol = self._symbol(market)
+        return next(
+            (item for item in await self._client.positions() if item.market == symbol), None
+        )
 
     async def holder_of(self, market: str) -> Trader:
         """The trader that has the `position`: this one, or that of an isolated subaccount. Errors:
@@ -98,9 +105,20 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
     async def isolated(self, market: str) -> Trader | None:
         """A trader for the account's isolated subaccount in a market, if there is one."""
-        symbol = self.terms(market).market.symbol
-        margins = await self.account_margins(self._client.address)
+        symbol = self._symbol(market)
+        margins = await self._client.account_margins(self._client.address)
         return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)
+
+    async def holder_of_order(self, market: str, identity: bytes) -> Trader | None:
+        """A trader for the subaccount in which an executed `isolate` placed its order, if any."""
+        client = self._client
+        holders = [await self.isolated(market)]
+        if holders == [None]:  # it has not traded, and its subaccount is free again
+            holders = [client.subaccount(it.subaccount) for it in (await client.accounts())[1:]]
+        for holder in filter(None, holders):
+            if await holder.placed_by(identity):
+                return holder
+        return None
 
     async def set_leverage(self, market: str, leverage: int) -> Submission:
         """Let the account's position and orders in a market need at least their value divided by
@@ -165,7 +183,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         `leverage` is by default that of the isolated position in this market, or else of the main
         account. Errors: `LeverageTooHigh`.
         """
-        terms = self.terms(self._client.symbol_of(order))
+        terms = self._client.terms(self._client.symbol_of(order))
         if isinstance(order, Reduce):
             raise InvalidOrder(
                 "an isolated order cannot be reduce-only; close the position instead"
@@ -181,7 +199,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         """Offer to take over up to `size` of what the book leaves of liquidations, at their
         discount, but at no worse than `price`. `margin` lists the offer, and `cancel` ends it.
         """
-        symbol = self.terms(market).market.symbol
+        symbol = self._symbol(market)
         return await self._client.batch(
             [Backstop(self._client.order(symbol, side, size, price, Lifetime.GTC))]
         )
@@ -192,7 +210,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         """The margin and the liquidation price if `order` were filled, with another `leverage`, or
         with `isolated` dollars as by `isolate`. Nothing is sent. Errors: `LeverageTooHigh`.
         """
-        terms = self.terms(self._client.symbol_of(order))
+        terms = self._client.terms(self._client.symbol_of(order))
         units = None
         if isolated is not None:
             units = amounts.units(isolated, self._client.grid(terms.market.symbol).quote)
@@ -203,7 +221,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         return in_words(self._client.grid(terms.market.symbol), found, units or 0, whose)
 
     async def _preview(self, order: Place, leverage: int | None, units: int | None) -> PreviewView:
-        return await self._client.query(
+        return await self._query(
             queries.PREVIEW,
             address=checksum_address(self._client.address),
             market=self._client.symbol_of(order),
@@ -215,23 +233,48 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
             reduce_only="true" if isinstance(order, Reduce) else None,
         )
 
-    async def _explain(self, action: Action, code: str, whose: str) -> tuple[str, str] | None:
-        """Why an action about margin was refused, and the next step."""
+    async def _explain(self, action: Action, code: str) -> tuple[str, str] | None:
         client = self._client
-        return await explain_margin(client, client._known, self._preview, action, code, whose)
+        if code == FUNDS and isinstance(action, AddMargin):
+            return await client._shortfall(action.token, action.units)
+        if code == FUNDS and isinstance(action, Isolate):
+            return await client._shortfall(client._known[action.order.market].quote, action.units)
+        whose = subaccount_option(client._number)
+        found = await explain_margin(client, client._known, self._preview, action, code, whose)
+        if found is None and isinstance(action, Backstop | Isolate):
+            return client._general_advice(action.order, code)
+        return found
+
+    async def _trigger_price(self, grid: Grid) -> int | None:
+        if not grid.is_perpetual:
+            return None
+        mark = (await self._client.perpetual(grid.symbol)).mark
+        if mark is None:
+            raise PriceUncertain(f"{grid.symbol} has no mark yet; {PriceUncertain.advice}")
+        return mark
+
+    async def _bond_witnesses(self, account: bytes) -> set[str]:
+        path, _ = queries.MARGINS.request({"address": checksum_address(account)})
+        responses = await self._client._nodes.get_each(path, queries.MARGINS.response)
+        return {
+            endpoint
+            for endpoint, response in responses.items()
+            if any(own.equity > own.maintenance for own in response.margins[:1])
+        }
 
     async def _isolating(self, terms: Terms, leverage: int | None) -> int:
         """The leverage of an isolated order."""
         if leverage is None:
-            symbol, margins = terms.market.symbol, await self.account_margins(self._client.address)
+            symbol = terms.market.symbol
+            margins = await self._client.account_margins(self._client.address)
             own = next((item for item in margins if item.isolated == symbol), margins[0])
             leverage = own.leverage.get(symbol, terms.leverage_default)
         return _allowed(terms, leverage)
 
     async def _held(self, market: str) -> tuple[Trader, PositionView]:
         """The position that `position` finds, and who has it."""
-        symbol = self.terms(market).market.symbol
-        for margin in await self.account_margins(self._client.address):
+        symbol = self._symbol(market)
+        for margin in await self._client.account_margins(self._client.address):
             for position in margin.positions:
                 if position.market == symbol:
                     return self._of(margin), position

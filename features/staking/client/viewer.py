@@ -4,17 +4,29 @@ from msgspec.structs import astuple
 
 from outcry.client.namespace import Namespace
 from outcry.client.viewer import ROWS_DEFAULT
-from outcry.client.views import (
-    ValidatorsView,
-)
 from outcry.features.staking.types import queries
 from outcry.features.staking.types.errors import StakeTooSmall
 from outcry.features.staking.types.resolution_responses import ResolutionsView
 from outcry.features.staking.types.responses import (
     ContradictionView,
+    ListingView,
     ScoreView,
     ValidatorView,
 )
+
+
+class ValidatorsView(ListingView, frozen=True):
+    """All validators: those in force by place, the next set, and all other registrations."""
+
+    @property
+    def validators(self) -> list[ValidatorView]:
+        """Those in force, then all others."""
+        return [*self.in_force, *self.others]
+
+    def find(self, who: str) -> ValidatorView | None:
+        """The validator with this name or operator's address."""
+        wanted = who.lower()
+        return next((i for i in self.validators if wanted in (i.name, i.operator)), None)
 
 
 class StakingViewer(Namespace):
@@ -22,28 +34,28 @@ class StakingViewer(Namespace):
 
     async def __call__(self) -> ValidatorsView:
         """All registered validators."""
-        found = await self._client.query(queries.VALIDATORS)
+        found = await self._query(queries.VALIDATORS)
         return ValidatorsView(*astuple(found))
 
     async def get(self, who: str) -> ValidatorView:
         """One validator, by its name or its operator's address."""
-        return await self._client.query(queries.VALIDATOR, who=who)
+        return await self._query(queries.VALIDATOR, who=who)
 
     async def score(self, who: str, epoch: int | None = None) -> ScoreView:
         """A validator's work in an epoch, by default the last complete one."""
-        return await self._client.query(queries.SCORE, who=who, epoch=epoch)
+        return await self._query(queries.SCORE, who=who, epoch=epoch)
 
     async def evidence(self, *, limit: int = ROWS_DEFAULT) -> list[ContradictionView]:
         """Contradictory signatures of validators that blocks prove, newest first."""
-        return (await self._client.query(queries.EVIDENCE, limit=limit)).proofs
+        return (await self._query(queries.EVIDENCE, limit=limit)).proofs
 
     async def resolutions(self) -> ResolutionsView:
         """What operators vote on, and the successor of this network as the node tells it."""
-        return await self._client.query(queries.RESOLUTIONS)
+        return await self._query(queries.RESOLUTIONS)
 
     async def check_joining(self, units: int) -> None:
         """Raise `StakeTooSmall` if a stake of `units` is not enough to join now."""
-        wanted = max(self._client.staking.stake_min, (await self()).stake_wanted)
+        wanted = max(self._client.staking.stake_min, (await self._client.validators()).stake_wanted)
         if units < wanted:
             raise StakeTooSmall(
                 f"a stake of {self._client.stake_text(units)} is too small: a validator needs "
