@@ -1,4 +1,4 @@
-"""Accounts: balances, keys, names, proofs, value and risk."""
+"""Responses about accounts: balances, keys, names, proofs, value and risk."""
 
 from typing import Annotated, Final
 
@@ -6,7 +6,7 @@ import msgspec
 
 from outcry.answers.texts import ALWAYS, Hex, Hex20, Hex32, Number
 
-NAMES_ITEMS_MAX: Final = 100  # accounts whose names are told at once; for more: E401
+NAMES_ITEMS_MAX: Final = 100  # accounts whose names are returned at once; for more: E401
 
 
 class BalanceView(msgspec.Struct, frozen=True):

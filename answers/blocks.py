@@ -1,4 +1,4 @@
-"""Committed blocks, and what became of their transactions."""
+"""Responses about committed blocks, and what became of their transactions."""
 
 from typing import Annotated, Literal
 

@@ -1,4 +1,4 @@
-"""Rooms, and what is said in them."""
+"""Responses about chat rooms and their messages."""
 
 import msgspec
 

@@ -1,4 +1,4 @@
-"""Files: what an account keeps on a node, and what validators keep for it."""
+"""Responses about files: what an account keeps on a node, and what validators keep for it."""
 
 import msgspec
 

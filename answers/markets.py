@@ -1,4 +1,4 @@
-"""Markets: what they are, their books, trades and candles, and what they charge."""
+"""Responses about markets: their terms, books, trades, candles and fees."""
 
 from typing import Annotated, Literal
 

@@ -95,8 +95,10 @@ class GasView(msgspec.Struct, frozen=True):
 
 
 class PoolStatus(msgspec.Struct, frozen=True):
-    """The pool of private notes, whose log has so many `entries`. `not_carrying` says why this node
-    does not carry private payments; it is empty if it does."""
+    """The status of the shielded pool; `entries` is the length of its log.
+
+    `not_carrying` says why this node does not carry private payments; it is empty if it does.
+    """
 
     entries: Number
     not_carrying: str

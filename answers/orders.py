@@ -1,4 +1,4 @@
-"""Orders and trades of accounts, and what became of the envelopes that asked for them."""
+"""Responses about accounts' orders and trades, and the status of their envelopes."""
 
 from typing import Annotated, Literal
 
@@ -272,7 +272,7 @@ class Results(msgspec.Struct, frozen=True):
 
 
 class EnvelopeStatus(msgspec.Struct, frozen=True):
-    """How far an envelope has come: accepted, sequenced, executed, committed, final, or rejected.
+    """An envelope's status: accepted, sequenced, executed, committed, final, or rejected.
 
     It stays sequenced while one of its actions waits for a closed book to open. `code` says why the
     whole envelope was refused, and `rejections` which of its actions were, by position and code.

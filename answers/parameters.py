@@ -8,7 +8,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 
 ROWS_MAX: Final = 1_000  # more rows in one answer: E401
 CID_CHARS_MAX: Final = 128  # longer texts of a CID: refused with E401
-TIME_CHARS_MAX: Final = 64  # likewise longer texts of a time
+TIME_CHARS_MAX: Final = 64  # longer texts of a time: refused with E401
 HEX_CHARS_MAX: Final = 65_538  # longer hex in a request is refused with E401
 GivenHex = Annotated[  # `unhexed` checks the digits: that costs a twentieth of the pattern
     str,

@@ -1,4 +1,4 @@
-"""The EVM chain: rollup blocks, withdrawals, and where the money lives."""
+"""Responses about settlement: rollup blocks, withdrawals, and the vault."""
 
 from typing import Annotated, Literal
 

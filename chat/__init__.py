@@ -5,8 +5,8 @@
     wire = sign_message(key, network, "OUT-USD", account, now_ms, heads, Say("hello"))
     [accepted] = chat.accept([chat.admit(wire)], now_ms)   # then gossip `wire` if it is new
 
-    told = ask_peer(chat.overview(before_ms))              # there: chat.answer(request)
-    for room in chat.differing(told):
+    reply = ask_peer(chat.overview(before_ms))              # there: chat.answer(request)
+    for room in chat.differing(reply):
         request = chat.sync_request(room, before_ms)
         while request:                                     # at most SYNC_PAGES_MAX times
             absorbed = chat.absorb(ask_peer(request), before_ms, now_ms)

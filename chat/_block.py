@@ -39,7 +39,7 @@ def unwrap(domain: str, block: bytes) -> bytes:
 
 
 def read_wire(shape: type[R], wire: bytes, bytes_max: int) -> R:
-    """The record in wire bytes; its signature is not looked at.
+    """The record in wire bytes; its signature is not checked.
 
     Errors: `MessageTooLong`, `MalformedMessage`.
     """

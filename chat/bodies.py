@@ -1,4 +1,4 @@
-"""What a message says, as shapes: words, marks on other messages, and what moderators decide.
+"""Chat message bodies: text, marks on other messages, and moderators' decisions.
 
 A body never says who or when: that is in the message around it (`chat.message`, or the encrypted
 one of a private room). What a reader sees of all bodies together is in `chat.timeline`.
@@ -34,14 +34,14 @@ Cid = Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
 
 
 class Say(Record, tag=1):
-    """Words, perhaps as an answer to another message. A thread is what answers its first one."""
+    """A text message, optionally in reply to another. A thread is what answers its first one."""
 
     text: str
     answers: Cid | None = None
 
 
 class Edit(Record, tag=2):
-    """Other words for a message of one's own; the newest edit counts."""
+    """New text for a message of one's own; the newest edit counts."""
 
     target: Cid
     text: str
@@ -117,7 +117,7 @@ B = TypeVar("B", bound=Record)
 
 
 def check_body(body: Body) -> None:
-    """Errors: `MessageTooLong`, `TextRefused`, `MalformedMessage`."""
+    """Validate a message body. Errors: `MessageTooLong`, `TextRefused`, `MalformedMessage`."""
     match body:
         case Say(text) | Edit(_, text):
             _check_text(text, TEXT_BYTES_MAX)

@@ -16,7 +16,7 @@ class Kind(IntEnum):
     EDIT = 1  # other words for `target`: goes when that is taken back
     RETRACT = 2  # takes back `target`
     DECISION = 3  # of a moderator: talk cannot push it out
-    PASSING = 4  # told to whoever listens, and kept nowhere
+    PASSING = 4  # sent to current listeners, and kept nowhere
 
 
 class Entry(Record, gc=False):

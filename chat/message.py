@@ -124,7 +124,7 @@ def message_of(block: bytes) -> Message:
 
 
 def decode_message(wire: bytes) -> Message:
-    """A message whose signature is not looked at.
+    """Decode a message without checking its signature.
 
     Errors: `MessageTooLong`, `MalformedMessage`.
     """

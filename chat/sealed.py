@@ -3,7 +3,7 @@
     wire = sign_sealed(room_key, network, payload, time_ms)     # 0.13 s, for the stamp
     admitted = admit_sealed(wire, network)
 
-A private room is an Ed25519 key. Whoever has its seed can write there: nodes know no members, and
+A private room is an Ed25519 key. Anyone with its seed can write there: nodes know no members, and
 a room needs no registration. Nobody answers for what is written, so each message carries a stamp.
 What payloads hold is the matter of `chat.private`.
 """

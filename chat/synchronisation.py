@@ -154,7 +154,7 @@ def decode_differing(data: bytes, network: bytes) -> Differing:
 
 
 def decode_response(data: bytes, network: bytes) -> SyncResponse:
-    """The response in `data`; its messages are not yet looked at.
+    """The response in `data`; its messages are not yet checked.
 
     Errors: `MalformedSync`.
     """

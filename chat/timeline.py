@@ -30,7 +30,7 @@ class Heard:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """Words as a reader sees them now.
+    """A message as a reader sees it now.
 
     `reactions` has who gave each sign, in the order in which they came. `hidden` is a moderator's
     reason to hide it, None if nobody did. `transaction` is that of an order which it shows.

@@ -1,4 +1,4 @@
-"""From options to an open wallet and a connected client."""
+"""Opens a wallet and connects a client from a command's options."""
 
 import time
 from collections.abc import AsyncIterator, Iterator

@@ -1,4 +1,4 @@
-"""Scores, powers and rates as people read them."""
+"""Formats scores, powers and rates for display."""
 
 SCORE_PARTS = 10**9  # a whole score, quality, share or cost, as in the API
 _PPM_PER_PERCENT = 10_000

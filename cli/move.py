@@ -31,9 +31,9 @@ def move(
     """Move your money to the network that succeeds this one.
 
     This closes your account, waits until the old vault has paid the wallet, and deposits that in
-    the new vault. Close your positions and withdraw your private notes first. Lent and pledged
-    money stays here: the command lists it, and how to free it. If it stops early, repeat it: it
-    continues, and deposits nothing twice.
+    the new vault. Close your positions and withdraw your private notes first. Lent money and
+    collateral stay here: the command lists them, and how to free them. If it stops early, repeat
+    it: it continues, and deposits nothing twice.
     """
     from outcry.cli._run import run
     from outcry.client import moving

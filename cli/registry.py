@@ -108,7 +108,7 @@ class _OnDemand(Mapping[str, Any]):
 
 
 class Commands(TyperGroup):
-    """The group at the root."""
+    """The root group of the `outcry` command."""
 
     def __init__(self, **given: Any) -> None:
         super().__init__(**given)

@@ -1,4 +1,4 @@
-"""Reading what is said in rooms, as a part of `Viewer`.
+"""The part of `Viewer` that reads public chat rooms.
 
 Each method imports what reads and checks messages: most of those who look at a market do without.
 """

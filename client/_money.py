@@ -36,7 +36,7 @@ PAYOUT_S = 15.0  # what validators have not sent by then is claimed by the walle
 
 
 class Money(Withdrawing):
-    """A wallet that deposits and withdraws."""
+    """The methods of `Trader` that deposit and withdraw."""
 
     _is_insisting: bool
     _chain: Chain | None

@@ -14,7 +14,7 @@ from outcry.exchange.types.actions import Action, CloseAccount, Pay, Transfer
 
 
 class Owner(Viewer):
-    """A wallet that acts for the account at `address`: its main one, unless told."""
+    """The methods of `Trader` that act for the account at `address`, by default the main one."""
 
     wallet: Wallet
     address: bytes

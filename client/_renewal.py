@@ -55,7 +55,7 @@ class Renewing(Viewer):
 
     @abstractmethod
     def subaccount(self, number: int) -> "Renewing":
-        """The same for another account of the wallet."""
+        """The same client for another account of the wallet."""
 
     @property
     def key(self) -> KeyView | None:

@@ -1,4 +1,4 @@
-"""People's decimal numbers and the exchange's integers, converted exactly or not at all.
+"""Converts between decimal numbers and the exchange's integers, exactly or not at all.
 
     grid = Grid(genesis, "BTC-USD")
     grid.price("30000.50")       # ticks
@@ -69,7 +69,7 @@ def plain(value: Decimal) -> str:
 
 
 class Grid:
-    """The steps of one market.
+    """The tick and lot size of one market, and conversions of its prices and sizes.
 
     `size_step` is one lot in base tokens; `price_step` one tick in quote tokens per base token.
 
@@ -80,7 +80,7 @@ class Grid:
     def __init__(
         self, genesis: NetworkGenesis, symbol: str, known: KnownMarkets | None = None
     ) -> None:
-        """`known` are markets that were opened after the founding, beside those of the genesis.
+        """`known` are markets that were opened after genesis, beside those of the genesis.
 
         Errors: `UnknownSymbol`.
         """
@@ -148,7 +148,7 @@ class Grid:
         return self.price_text(Decimal(round(hundredths / sum(size for _, size in trades))) / 100)
 
     def mean_text(self, quote_units: int, lots: int) -> str:
-        """The mean price of `lots` for so many quote units, rounded as by `average_text`."""
+        """The mean price of `lots` for the given quote units, rounded as by `average_text`."""
         paid = Decimal(quote_units).scaleb(-self.quote.decimals, _EXACT)
         ticks = _EXACT.divide(_EXACT.divide(paid, self._tick_per_lot), Decimal(lots))
         return self.price_text(round(ticks, 2))

@@ -1,4 +1,4 @@
-"""Files as a trader's program sees them: sent to a node, and checked when they have come.
+"""Uploads files to a node, and verifies downloaded ones.
 
 A file's CID is computed here, before it is sent and after it came. So no node can keep another file
 than was meant, or pass one off as what was asked for.

@@ -72,7 +72,7 @@ def find_token(genesis: NetworkGenesis, symbol: str) -> tuple[int, Token]:
 
 
 def check_receivers(genesis: NetworkGenesis, actions: Iterable[Action]) -> None:
-    """Errors: `PaidToNobody` if one of them sends money where nobody can use it."""
+    """Raise `PaidToNobody` if an action sends money where nobody can use it."""
     for action in actions:
         if isinstance(action, Withdraw):
             check_receiver(genesis, action.recipient)

@@ -1,4 +1,4 @@
-"""A glance at a network: a few questions to one node, without an event loop.
+"""Quick read-only requests to one node, without an event loop.
 
     book = glance("http://127.0.0.1:8001", lambda viewer: viewer.book("BTC-USD"))
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from outcry.client.transport.http import Nodes
 
 GLANCE_TIMEOUT_S = 2.0  # without a byte from the node: takes longer
-GLANCE_BYTES_MAX = 4 << 20  # a larger answer: likewise
+GLANCE_BYTES_MAX = 4 << 20  # a larger answer: takes longer
 _OK = 200
 
 T = TypeVar("T")

@@ -60,7 +60,7 @@ class MoveUnreadable(LocalFault, code="E199"):
 
 @dataclass(frozen=True)
 class Moved:
-    """What the old vault has paid of a token: the successor has `deposited`, and the wallet has
+    """One token's payout from the old vault: the successor has `deposited`, and the wallet has
     `kept` what that does not take."""
 
     token: str

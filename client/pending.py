@@ -24,7 +24,7 @@ from outcry.primitives.runtime.durable import replace_file, replacing
 
 log = get_logger(__name__)
 
-NOTES_ITEMS_MAX = 256  # more in a folder are not looked at
+NOTES_ITEMS_MAX = 256  # more in a folder are not read
 NOTE_BYTES_MAX = 1 << 20  # a larger file is none of ours
 SIGNATURES_KEPT_ITEMS_MAX = 4  # in a locked note: the first, and the newest
 KEPT_MS = 30 * 86_400_000  # what nobody has asked for since is forgotten
@@ -33,7 +33,7 @@ _FOLDER = ".under-way"
 
 
 class Note(msgspec.Struct, eq=False):
-    """One thing that is wanted of the chain, and the transactions that were signed for it.
+    """A pending call to the EVM chain, and the transactions that were signed for it.
 
     All of them have the same nonce, so the chain takes one of them at most. `wanted` tells it from
     everything else that may be wanted.
@@ -46,17 +46,17 @@ class Note(msgspec.Struct, eq=False):
 
     @property
     def name(self) -> str:
-        """Of its file; it stays when another transaction is signed."""
+        """The name of its file; it stays when another transaction is signed."""
         return f"{keccak(self.signed[0]).hex()}.json"
 
     @property
     def hashes(self) -> list[bytes]:
-        """Of its transactions, the newest first."""
+        """The hashes of its transactions, the newest first."""
         return [keccak(raw) for raw in reversed(self.signed)]
 
 
 class Notes:
-    """The notes of one wallet; those of a call that still runs here are `held` by it."""
+    """The pending EVM calls of one wallet; those that still run in this process are `held`."""
 
     def __init__(self, wallet: Path | None = None) -> None:
         self._folder: Path | None = None
@@ -73,7 +73,7 @@ class Notes:
 
     @property
     def held(self) -> list[Note]:
-        """Those of calls that still run in this process."""
+        """The notes of calls that still run in this process."""
         return [note for name, note in self._kept.items() if name in self._held]
 
     def has(self, wanted: str) -> bool:
@@ -170,7 +170,7 @@ class Notes:
 
 
 class LockedNotes(Notes):
-    """Notes that one call at a time holds, among all processes.
+    """Pending EVM calls, each locked by one caller at a time across all processes.
 
     A call locks its note's file until it ends, or until its process does. A note that has a file
     and no call is not kept in memory, because another program may end it.

@@ -218,7 +218,7 @@ async def open_stream(nodes: Nodes, channel: str, key: Mapping[str, str]) -> Asy
 
 
 def read_frame(data: bytes) -> Frame:
-    """Errors: `Lost`."""
+    """Decode a frame of the stream, or raise `Lost`."""
     try:
         return msgspec.json.decode(data, type=Frame)
     except UNDECODABLE as error:
@@ -236,7 +236,7 @@ def read_events(data: dict[str, Any]) -> tuple[EventView, ...]:
 
 
 def refuse(error: dict[str, str]) -> None:
-    """Errors: `Lost` for what will pass, `RefusedByNode` for all else."""
+    """Raise a node's error: `Lost` if it is temporary, otherwise `RefusedByNode`."""
     code, message = error.get("code", ""), error.get("message", "")
     if code in _PASSING:
         raise Lost(message)

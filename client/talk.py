@@ -52,7 +52,7 @@ class ChatView:
 
 
 class Signed(msgspec.Struct, frozen=True):
-    """A message as a node shows it: what else it says of it, the signed bytes say, too."""
+    """A chat message from a node, reduced to the signed bytes that contain all its fields."""
 
     cid: str
     signed: str

@@ -1,4 +1,4 @@
-"""A trader on an Outcry network: orders, money, history and talk through any node.
+"""A trader on an Outcry network: orders, money, history and chat through any node.
 
     async with Trader.connect("http://127.0.0.1:8001", wallet) as trader:
         order = await trader.buy("BTC-USD", "0.25", "30000")
@@ -62,7 +62,7 @@ if TYPE_CHECKING:
     from outcry.chat import Body
     from outcry.client.private_chat import Private
 
-SILENCE_S = 30.0  # after which a program counts as dead unless told
+SILENCE_S = 30.0  # after which a program counts as dead by default
 SEQUENCE_AHEAD_NS_MAX = 86_400 * 10**9  # of the clock; a higher sequence is not believed (E443):
 #                                         before version 6 the highest one locks an account's keys
 

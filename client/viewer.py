@@ -337,7 +337,7 @@ class Viewer(Listener, ViewerFeatures):
         return (await all_claims(self._nodes, address, dust=False)).given
 
     async def envelope(self, identity: bytes) -> views.EnvelopeView:
-        """How far an envelope has come. Errors: E404 if the node does not know it."""
+        """The status of an envelope. Errors: E404 if the node does not know it."""
         return await self._nodes.get(f"/v1/envelopes/0x{identity.hex()}", views.EnvelopeView)
 
     @property

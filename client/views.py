@@ -30,7 +30,7 @@ SCORE_PARTS = 10**9  # a whole score, quality, share or cost
 
 
 class EnvelopeView(EnvelopeStatus, frozen=True):
-    """How far an envelope came: accepted, sequenced, executed, committed, final; or rejected."""
+    """An envelope's status: accepted, sequenced, executed, committed, final; or rejected."""
 
 
 class FillView(OwnTradeView, frozen=True):
@@ -49,7 +49,7 @@ class FilesView(Files, frozen=True):
 
 
 class Status(msgspec.Struct, frozen=True):
-    """A node at one instant; `time_ms` is the newest block's time.
+    """A node's status; `time_ms` is the newest block's time.
 
     `agreement_faults_max` and `fairness_faults_max` are how many validators may fail before
     agreement, or the fairness of the order, is at risk. `signing` is false for a gateway, and for

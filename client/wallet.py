@@ -5,7 +5,7 @@
     wallet = Wallet.load(path, passphrase)
 
 Only the EVM key can move money on chain and authorise trading keys, and it signs withdrawals. The
-Ed25519 trading key signs envelopes; whoever steals it can do only what it was authorised for.
+Ed25519 trading key signs envelopes; a thief can do only what the key was authorised for.
 """
 
 import secrets
@@ -21,7 +21,7 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, SECRET_BYTES, EvmKey, checksum_address
 from outcry.primitives.text.human_text import harmless
 
-AUTHORIZED_S = 30 * 24 * 3_600  # how long a trading key is good for unless told
+AUTHORIZED_S = 30 * 24 * 3_600  # default lifetime of a trading key
 SCOPE_DEFAULT = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW | Scope.CHAT
 
 _EVM, _TRADING = "evm", "trading"

@@ -38,10 +38,10 @@ from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertif
 
 BLOCK_BYTES_MAX = 1 << 20  # larger blocks are refused with E002
 BLOCK_LINKS_ITEMS_MAX = 512  # more report links wait for the next block
-BLOCK_LINKS_BYTES_MAX = 900_000  # likewise
+BLOCK_LINKS_BYTES_MAX = 900_000  # more bytes of links wait, too
 BLOCK_EVIDENCE_ITEMS_MAX = 8  # more proofs wait for the next block
 HANDOVER_BYTES_MAX = 32_768  # larger: refused with E307
-SEED_BYTES_MAX = 4_096  # one sealed to 32 validators fits; likewise
+SEED_BYTES_MAX = 4_096  # one sealed to 32 validators fits; larger: E307
 BLOCK_DOMAIN = "outcry/block/4"
 _CONTENT_DOMAIN = "outcry/proposal-content/1"
 _FIELDS = 19

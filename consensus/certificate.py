@@ -48,7 +48,7 @@ class VoteSignature(Record):
 
 
 class QuorumCertificate(Record):
-    """More than two thirds of the power voted for `block` in `round`.
+    """Proof that more than two thirds of the power voted for `block` in `round`.
 
     The certificate of a genesis has round 0 and no signatures.
     """
@@ -60,7 +60,7 @@ class QuorumCertificate(Record):
 
 
 class TimeoutSignature(Record):
-    """That `voter` gave up a round, and the round of the highest certificate it knew."""
+    """A `voter`'s signed timeout, with the round of the highest certificate it knew."""
 
     voter: Index
     qc_round: Unsigned

@@ -43,7 +43,7 @@ class CheckpointSignature(Record):
 
 
 class CheckpointCertificate(Record):
-    """More than two thirds of the power signed `root` at `height`."""
+    """Proof that more than two thirds of the power signed `root` at `height`."""
 
     epoch: Unsigned
     height: Unsigned
@@ -63,7 +63,10 @@ Committees = Callable[[int], Committee]
 
 
 def check_checkpoint_certificate(certificate: CheckpointCertificate, committee: Committee) -> None:
-    """Errors: `WrongEpoch`, `BadCertificate`, `UnknownValidator`, `BadVoteSignature`."""
+    """Verify a checkpoint certificate against its committee.
+
+    Errors: `WrongEpoch`, `BadCertificate`, `UnknownValidator`, `BadVoteSignature`.
+    """
     if certificate.epoch != committee.epoch:
         raise WrongEpoch(f"the checkpoint is of epoch {certificate.epoch}")
     voters = [item.voter for item in certificate.signatures]

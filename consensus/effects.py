@@ -233,7 +233,7 @@ class Priced:
 class ChainArrived:
     """The answer to `FetchChain`: blocks in ascending order, and a certificate for the last.
 
-    `more` says that whoever answered has further ones.
+    `more` says that the peer has further ones.
     """
 
     blocks: tuple[bytes, ...]

@@ -1,4 +1,4 @@
-"""What may be signed once per slot, and the proof that a validator signed twice.
+"""Equivocation: the statements that are signed once per slot, and the proof of signing twice.
 
 Everything of that kind has one form. Under the domain of its kind a validator signs
 
@@ -67,7 +67,7 @@ Whole = TypeVar("Whole", bound=Record)
 
 
 class Evidence(Record):
-    """`signer` said two things in one slot; `first` has the smaller content."""
+    """Proof that `signer` signed two statements in one slot; `first` has the smaller content."""
 
     slot: Annotated[int, msgspec.Meta(ge=1, le=len(Slot))]
     epoch: Unsigned

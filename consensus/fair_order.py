@@ -1,4 +1,4 @@
-"""One order from many reports: what nearly everybody saw first comes first.
+"""Fair ordering: one order from many reports: what nearly everybody saw first comes first.
 
 Source: docs/fairness.md, The rule for places.
 
@@ -116,8 +116,8 @@ class Standing:
         """Which items must not get their places without some of `others`, and these.
 
         All honest validators may have seen x before a unless more than the bound saw a before x.
-        If both are ready, a waits for x also if more power saw x first: else whoever holds x back
-        gets a past it. An item that waits for one that waits, waits too.
+        If both are ready, a waits for x also if more power saw x first: else an attacker who holds
+        x back gets a past it. An item that waits for one that waits, waits too.
         """
         targets, count = others[self._items], 0
         found = targets | self._delayed(np.flatnonzero(targets))

@@ -1,4 +1,4 @@
-"""Why a message of another validator is rejected, and why this validator stops.
+"""The errors that reject another validator's message, or stop this validator.
 
 All are listed with their codes in docs/errors.md. A message that is rejected changes nothing here:
 the node ignores it and goes on. The operator has something to do only if the same validator sends

@@ -3,10 +3,10 @@
 An epoch ends with the first block whose time has reached its end: the *end block*. What follows
 it in the epoch is empty, names the end block, and serves only to make it final by certificates of
 the old set. A block that names the end block, carries the certificate of its parent in the round
-before, and is certified itself makes the parent final, and with it the end block: whoever voted
-for it has checked that it descends from what it names. That block and its certificate are the
-proof, as long whatever happened between. The next epoch starts on the end block at round 1. Without
-the proof a new set, which holds no lock, could certify a sibling of the end block.
+before, and is certified itself makes the parent final, and with it the end block: each validator
+that voted for it has checked that it descends from what it names. That block and its certificate
+are the proof, as long whatever happened between. The next epoch starts on the end block at round 1.
+Without the proof a new set, which holds no lock, could certify a sibling of the end block.
 """
 
 from outcry.consensus.block import HANDOVER_BYTES_MAX, Block, decode_block

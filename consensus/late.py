@@ -4,7 +4,7 @@ A certificate holds the first votes that make a quorum. Others arrive a little l
 are evidence of participation too: a block carries those for blocks below it that were certified
 within the last `LATE_ROUNDS_MAX` rounds and whose certificates lack them. So nobody loses by
 being far away, and no single leader can hide a vote. A leader's own votes do not count in its
-block: whoever shows its votes to nobody has not voted.
+block: a validator that shows its votes to nobody has not voted.
 """
 
 from collections.abc import Iterable

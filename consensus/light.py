@@ -1,12 +1,12 @@
-"""The final chain as a reader needs it: a few certificates an epoch prove all of its blocks.
+"""A light client's chain: a few certificates an epoch prove all of its blocks.
 
     chain = LightChain(genesis.committee, genesis.cid)
     finalized = chain.take(blocks)     # the next ones, by height; gives what is final by them
 
-A block names its parent by hash, so whoever knows that one is final knows it of all before it; and
-honest validators have checked what is in them before they voted. An epoch's end is proven by the
-handover in the block after it, the newest block by the certificates in the two on top of it. Who
-decides in the next epoch is in blocks that are proven by then.
+A block names its parent by hash, so a reader who knows that one is final knows it of all before it;
+and honest validators have checked what is in them before they voted. An epoch's end is proven by
+the handover in the block after it, the newest block by the certificates in the two on top of it.
+Who decides in the next epoch is in blocks that are proven by then.
 """
 
 from collections.abc import Sequence

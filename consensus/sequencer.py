@@ -236,7 +236,7 @@ class Sequencer:
     def _take_back(self, author: int, item: bytes) -> None:
         """Count an envelope as if the author had not reported it.
 
-        Whoever invents ids, or sends what cannot be opened, keeps out only what is older still.
+        Invented ids, and envelopes that cannot be opened, keep out only what is older still.
         """
         reports, mark = self._pending[item], 1 << author
         del self._waiting[author][item]

@@ -66,7 +66,7 @@ class UpgradesRecord(Record):
     notice   epochs between certain and in force
     starts   of versions 2, 3 and so on, as far as they are certain
     voters   in ascending order of place
-    is_whole whether all blocks since the genesis were looked at, or somebody who knows was believed
+    is_whole whether all blocks since the genesis were processed, or somebody who knows was believed
     """
 
     epoch: Unsigned
@@ -107,7 +107,7 @@ def notice_epochs(epoch_ms: int, chain_id: int) -> int:
 def first_record(
     committee: Committee, notice: int, rules: Sequence[bytes] = (), *, is_whole: bool = True
 ) -> UpgradesRecord:
-    """Before anything was looked at. Not `is_whole` is one that begins later than the network.
+    """The record before any block. Not `is_whole` is one that begins later than the network.
 
     `rules` are those of versions 2, 3 and so on that the genesis puts in force. They start with
     epoch 0: so they are new in no epoch, and nobody is unaware of them.

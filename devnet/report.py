@@ -73,7 +73,7 @@ class ChatReport(msgspec.Struct, frozen=True):
 
 
 class DemoReport(msgspec.Struct, frozen=True):
-    """The whole report. `archive` is a CAR file with all blocks and batches, beside the state."""
+    """The demo's report. `archive` is a CAR file with all blocks and batches, beside the state."""
 
     network: str
     directory: str

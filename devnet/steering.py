@@ -71,7 +71,7 @@ def steer_file(path: Path, prices: Mapping[str, str | Fraction | None]) -> None:
 
 
 def shock(layout: Layout, assets: Iterable[str], factor: Fraction, seconds: float) -> None:
-    """From now on these prices move evenly, within so many `seconds`, to `factor` times what they
+    """From now on these prices move evenly, within `seconds`, to `factor` times what they
     would be, and stay so.
 
     Errors: `NoCluster`, `SteeringRefused`.

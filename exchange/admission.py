@@ -73,7 +73,7 @@ ACTIONS: Final[Any] = Annotated[
 @dataclass(frozen=True, slots=True)
 class Unproved:
     """A transaction whose signature is right, and which registers keys: their proofs cost as much
-    as forty signatures, so whoever asks for that should be known first."""
+    as forty signatures, so the sender should be known first."""
 
     admitted: Admitted
 
@@ -105,7 +105,7 @@ def admit(wire: bytes, domain: Domain) -> Admitted:
 
 
 def claimed(wire: bytes, domain: Domain) -> Admitted:
-    """What a transaction asks for, whoever has signed it: enough to see whether it has a chance.
+    """What a transaction asks for, regardless of its signer: enough to see whether it has a chance.
 
     Errors: `OversizedEnvelope`, `MalformedEnvelope`, `WrongNetwork`.
     """
@@ -172,7 +172,7 @@ def unsigned(
 def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
     """The verdict on a sealed envelope that was opened; `plain` is None for a void one.
 
-    Registrations are refused in there: their proofs are looked at before a place is given.
+    Registrations are refused in there: their proofs are checked before a place is given.
     """
     try:
         actions = _decode_actions(plain or b"")

@@ -25,7 +25,7 @@ Where there are stakes, an account's leaf holds its own, and the counters the ep
 all registrations. A block that begins an epoch is encoded together with its `EpochInput`. Which
 files are leased follows from `Leased` and `LeaseEnded`.
 
-What an owner is called stands in the leaf of his main account. Which names rest follows from
+An owner's name is in the leaf of its main account. Which names rest follows from
 `Named`, and which rooms there are from `RoomSet` and `RoomClosed`.
 
 Where there is an oracle, a block is encoded with its price reports. Marks follow from these, and
@@ -287,8 +287,8 @@ class Exchange(Queries):
     def check(self, admitted: Admitted, height: int, under_way: int = 0) -> None:
         """Whether a transaction would be executed in a block at `height` now; changes nothing.
 
-        Key expiry is judged by the time of the last block. So many sealed envelopes of the account
-        are `under_way`: each may cost a bond.
+        Key expiry is judged by the time of the last block. `under_way` counts the account's pending
+        sealed envelopes: each may cost a bond.
         Errors: the `EnvelopeFault` with which the block would reject it; `VoidBondMissing`.
         """
         account, _ = self._check(admitted, height)

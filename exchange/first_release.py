@@ -1,4 +1,4 @@
-"""What the first release stored of an exchange, as the records of today.
+"""Reads the exchange state that the first release stored into today's records.
 
     sections = read_first_release(first_release.read(data).exchange)
 

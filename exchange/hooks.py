@@ -25,7 +25,7 @@ _COUNTED_FIRST: Final = (Inbox, Rollups, Fees)  # in the counters; the others fo
 
 
 class Hooks:
-    """By hook, the methods of the features that have one: most have few."""
+    """The features' methods for each hook; most features implement only a few."""
 
     def __init__(self, features: Sequence[Feature], pauses: Pauses) -> None:
         paused = pauses.features

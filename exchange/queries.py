@@ -142,7 +142,7 @@ class Queries:
         return "" if account is None else account.owner.name
 
     def owner_called(self, name: str) -> bytes | None:
-        """The main account of whoever is called so, None for nobody."""
+        """The main account of the owner with this name; None if there is none."""
         owner = self.context.the(Names).owner(name)
         return None if owner is None else owner.address
 

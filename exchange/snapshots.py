@@ -1,4 +1,4 @@
-"""An exchange as bytes, and back: who restores it goes on as if it had executed every block.
+"""Snapshots: an exchange as bytes, from which it resumes as if it had executed every block.
 
     data = take(exchange)                            # between two blocks
     exchange = restore(data, genesis, network, validators, vault)

@@ -116,7 +116,7 @@ class OfferView:
 class KeyView:
     """A trading key. Unused nonces from `nonce_min` to `nonce_max` are taken; `next_nonce` and
     those above it are unused. It is for all accounts of its owner, or for `subaccount` alone; one
-    that is not his own is that of `broker`."""
+    that is not the owner's own is that of `broker`."""
 
     key: bytes
     scope: int
@@ -148,7 +148,7 @@ class AccountView:
     its validator. `waiting_orders` wait for a price or for their entry, `parent_orders` are
     traded by others; the oldest first. `owner` is the address of the main account, and `number`
     that among the owner's accounts, 0 for the main one; `keys` are those that may act for this one,
-    with the main account all of them. The owner is called `name`, or nothing if that is empty; he
+    with the main account all of them. The owner is called `name`, or nothing if that is empty; it
     can go back to the `resting` names, each until a block time.
     """
 
@@ -189,11 +189,11 @@ class RoomView:
 
 @dataclass(frozen=True, slots=True)
 class PoolView:
-    """All that is public of the pool of private notes; it is open if it has `terms`.
+    """The public state of the shielded pool; it is open if it has `terms`.
 
-    Its log has `entries` with the hash `running`, of which rollup blocks have `published` so many.
+    Its log has `entries` with the hash `running`, and `published` counts those in rollup blocks.
     They made `leaves` under this `root`. By token, `hidden` units are in notes, and `may_leave` of
-    them today. So many `wrong_proofs` have cost a bond.
+    them today. `wrong_proofs` counts the invalid proofs that have cost a bond.
     """
 
     terms: PoolTerms | None

@@ -113,13 +113,14 @@ class ApiSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The chain that holds the money.
+    """The section [evm]: the chain that holds the money.
 
     Validators take turns at bringing it a rollup block. `turn_ms` is how long each has before the
     next one does it, too: some blocks of the chain, or several pay for the same. What somebody does
-    there counts when so many `confirmations` follow, or "finalized" as soon as the chain says that
-    it stays. `poll_ms` is how often to look at it; "auto" asks few questions while nothing happens,
-    as endpoints of others want it, unless a chain without confirmations shows that it is one's own.
+    there counts when the given number of `confirmations` follow, or "finalized" as soon as the
+    chain says that it stays. `poll_ms` is how often to look at it; "auto" asks few questions while
+    nothing happens, as endpoints of others want it, unless a chain without confirmations shows that
+    it is one's own.
 
     If a Web3Signer has the key that pays for it, `signer` is where, and `address` whose key it is.
     """

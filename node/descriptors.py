@@ -1,4 +1,4 @@
-"""How many files and connections this process may have open at once.
+"""The limit on this process's open files and connections.
 
     raise_open_files()      # at the start
     open_files_max()        # what to derive bounds on connections from

@@ -1,4 +1,4 @@
-"""The addresses that a node tells everybody: `directory.toml`, beside node.toml.
+"""The addresses that a node publishes: `directory.toml`, beside node.toml.
 
 nodes = ["https://a.example.org", "https://b.example.org"]
 faucet = "https://faucet.example.org"       # only on a network with test tokens
@@ -26,7 +26,7 @@ from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_t
 DIRECTORY_NAME: Final = "directory.toml"
 DIRECTORY_BYTES_MAX: Final = 65_536  # a larger file is refused
 ADDRESSES_MAX: Final = 64  # a file with a longer list is refused
-ADDRESS_CHARS_MAX: Final = 200  # likewise one with a longer address
+ADDRESS_CHARS_MAX: Final = 200  # so is one with a longer address
 NAME_CHARS_MAX: Final = 64  # or with a longer name of a chain or a coin
 SYMBOL_CHARS_MAX: Final = 12  # or with a longer symbol
 DECIMALS_MAX: Final = 36  # or with a coin that has more

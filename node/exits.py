@@ -1,4 +1,4 @@
-"""How a node's process ends, for whoever decides whether to start it again.
+"""The exit codes of a node, by which a supervisor decides whether to restart it.
 
     sys.exit(run_to_end(lambda: run_node(path), tell))
 

@@ -64,7 +64,7 @@ class NodeKeys:
         return self.signer or SigningKey(self.consensus)
 
     def evm_key(self) -> EvmKey:
-        """Errors: `KeysMismatch` if it is elsewhere."""
+        """Return the EVM key, or raise `KeysMismatch` if it is kept elsewhere."""
         if not self.evm:
             raise KeysMismatch(_EVM_MISSING)
         return EvmKey(self.evm)
@@ -204,7 +204,10 @@ def _unused_note(path: Path) -> Path:
 
 
 def load_keys(path: Path, passphrase: str) -> NodeKeys:
-    """Errors: `KeystoreUnreadable`, `WrongPassphrase`, `KeysMismatch`."""
+    """Decrypt a node's keystore.
+
+    Errors: `KeystoreUnreadable`, `WrongPassphrase`, `KeysMismatch`.
+    """
     named = keystore.read(path, passphrase)
     public = named.pop(_CONSENSUS_PUBLIC, None)
     wanted = set(_NAMES) - ({"consensus"} if public else set())
@@ -224,7 +227,7 @@ def split_keys(
     they were.
 
     The note that they were never used moves along. With `evm` that secret is taken out, too, and
-    whoever calls has to have it elsewhere by then. The node must not run, and after a crash the
+    the caller has to have it elsewhere by then. The node must not run, and after a crash the
     secret may be in both places. Errors: as `load_keys`; `KeysMismatch` if it was moved before.
     """
     keys = load_keys(path, passphrase)

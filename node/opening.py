@@ -1,6 +1,6 @@
 """Opens a node's resources: genesis, index, journal and network.
 
-finish_rotation(rotation_files(config))      # before keystore and journal are looked at
+finish_rotation(rotation_files(config))      # before keystore and journal are opened
 async with open_node(load_config(path), keys) as (node, journal):
     await node.run(journal)
 """
@@ -152,7 +152,7 @@ def keep_genesis(index: Index, cid: bytes, data: bytes) -> None:
 
 
 def _open_journal(data: Path, keys: NodeKeys, network_id: bytes, *, watch: bool) -> Journal:
-    """The vote journal; where there is none it is begun, and says `watch` as it is told here.
+    """The vote journal; where there is none it is begun, with the given `watch`.
 
     Errors: `JournalExported`, `JournalMismatch`, and others of storage.
     """

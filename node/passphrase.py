@@ -38,7 +38,7 @@ class SecretUnreadable(LocalFault, code="E421"):
 def given_passphrase(variable: str, warn: Callable[[str], None]) -> str | None:
     """The passphrase that `variable`, a file or a credential gives; None where none does.
 
-    `warn` is told if everybody on this machine can read the file. Errors: `SecretUnreadable`.
+    `warn` is called if everybody on this machine can read the file. Errors: `SecretUnreadable`.
     """
     given = os.environ.get(variable)
     if given is not None:

@@ -40,7 +40,7 @@ from outcry.primitives.runtime.collector import collect_rarely
 log = structlog.get_logger(__name__)
 
 STOP_MS_MAX = 10_000  # after this the process ends even if something does not stop
-CHANGE_OVER_MS_MAX = 60_000  # likewise when it is to go on with other keys
+CHANGE_OVER_MS_MAX = 60_000  # the deadline when it is to go on with other keys
 SETTLE_MS_MAX = 2_000  # before a change of keys the epoch that is over is executed, if that lasts
 SETTLE_POLL_MS = 50  # no longer; then the old key's last checkpoints are left to the others
 RECURSION_FRAMES_MAX = 1_000  # libraries raise it at import beyond what a stack holds

@@ -2,7 +2,7 @@
 
     row = await read(index.block, height)
 
-Where a request would be refused, and asked again by whoever wants to know, these tasks ask again.
+Where a request would be refused, and retried by its client, these tasks ask again.
 """
 
 from collections.abc import Callable

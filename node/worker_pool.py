@@ -4,7 +4,7 @@
     nursery.start_soon(workers.keep_one, setup)       # once for each process
     found = await workers.ask(items)
 
-Items that come while all workers are busy leave together, whoever sent them. Workers only save
+Items that come while all workers are busy leave together, from any caller. Workers only save
 time: the node does by itself whatever they leave unanswered, and everything while none runs. A
 worker that ends or hangs is replaced. `primitives.runtime.worker` is their side.
 """
@@ -27,7 +27,7 @@ from outcry.primitives.runtime.worker import LENGTH, Findings, framed
 log = structlog.get_logger(__name__)
 
 START_S_MAX = 60.0  # a worker that takes longer to start is replaced
-ANSWER_S_MAX = 2.0  # likewise one that takes longer for its turn, unless its job allows more
+ANSWER_S_MAX = 2.0  # so is one that takes longer for its turn, unless its job allows more
 RESTART_PAUSE_S = 5.0  # before a worker is replaced
 _FAILURES = (OSError, EOFError, trio.BrokenResourceError, trio.TooSlowError, msgspec.DecodeError)
 

@@ -31,7 +31,7 @@ class Want:
     """One entry of a wantlist.
 
     only_whether: a presence will do, the block itself is not asked for
-    say_if_not: the absence of the block is to be told, too
+    say_if_not: the absence of the block is to be reported, too
     """
 
     cid: bytes
@@ -42,7 +42,7 @@ class Want:
 
 @dataclass(slots=True)
 class Message:
-    """What one frame says. `blocks` are pairs: the CID without its digest, the data.
+    """One Bitswap message. `blocks` are pairs: the CID without its digest, the data.
 
     fields: how many it had to be read for, 0 if it was not
     """

@@ -1,11 +1,11 @@
 """Blocks by their CID, exchanged with any peer that speaks Bitswap, Kubo among them.
 
-Wants travel on a stream of whoever wants; blocks, and the word that one is absent, on a stream that
+Wants travel on a stream of the requester; blocks, and the word that one is absent, on a stream that
 the other end opens, as Bitswap has it. Between Outcry nodes the same messages go under a name of
 the network's own, and blocks may be larger than other software takes.
 
 This is not py-libp2p's client: that one keeps every block that any peer sends, and answers on the
-stream of whoever asks, where Kubo and Helia expect nothing. Nodes do not use its DHT either:
+stream of the requester, where Kubo and Helia expect nothing. Nodes do not use its DHT either:
 strangers could fill its store, and make the node dial any address.
 
 Nothing that was not asked for is kept, and what a peer wants waits in a bounded list: while that is
@@ -54,7 +54,7 @@ STREAMS_MAX: Final = 32  # for blocks, of one peer, at once; more: refused
 PACKED_BYTES: Final = 65_536  # small blocks go together until a frame has so many
 WHETHER_BYTES_MAX: Final = 1_024  # who asks whether such a small block is here gets it at once
 ANSWER_COST_BYTES: Final = 16_384  # what an answer counts against the rates, however short
-READ_SHARE: Final = 16  # and if no more is told than that a block is here, this part of it: it was
+READ_SHARE: Final = 16  # and if no more is sent than that a block is here, this part of it: it was
 #                         read and hashed for that
 LATE_MS_MAX: Final = 30_000  # after a request its blocks may still come; then they are unwanted
 FRAME_MS_MAX: Final = 30_000  # a frame that takes longer: refused

@@ -1,12 +1,12 @@
-"""Processor time and memory that strangers may cost a node, all together.
+"""The total processor time and memory that untrusted peers may cost a node.
 
     await budget.spend(peer, STREAM_MS)        # waits if strangers want more than there is
     with budget.hold(peer, scope.cancel, size):    # cancelled if others have more need of it
         ...
 
-Those who want more than their part share what there is equally, by address; whoever wants little
-never waits. Validators have no part in this, and neither have messages that were of use: a gateway
-may bring as many orders as it likes.
+Those who want more than their part share what there is equally, by address; a peer that wants
+little never waits. Validators have no part in this, and neither have messages that were of use: a
+gateway may bring as many orders as it likes.
 """
 
 from collections.abc import Callable
@@ -25,7 +25,7 @@ DEBT_S_MAX: Final = 2.0  # an address that would have to wait longer opens no st
 # What things cost on a machine of 2025; half or twice as much changes little.
 STREAM_MS: Final = 2.7  # opened, asked on, answered and closed
 MESSAGE_MS: Final = 0.65  # of gossip: its signature, and a look at it
-MESSAGE_BYTES_PER_MS: Final = 20_000  # of a message whose parts are looked at
+MESSAGE_BYTES_PER_MS: Final = 20_000  # of a message whose parts are checked
 ANSWER_BYTES_PER_MS: Final = 200_000  # of an answer that is found, encrypted and sent
 READ_MS: Final = 0.01  # from a connection; a frame takes two
 

@@ -39,7 +39,7 @@ from outcry.primitives.seen import SeenKeys
 
 GOSSIP_BYTES_MAX: Final = 524_288  # larger payloads: announce a hash, let peers request
 RPC_ITEMS_MAX: Final = 1_024  # messages, subscriptions, control entries of one RPC (E521)
-NAMES_MAX: Final = 512  # of messages that a peer has, looked at in one RPC; more: ignored
+NAMES_MAX: Final = 512  # of messages that a peer has, checked in one RPC; more: ignored
 TOPICS_MAX: Final = 64  # that one peer may subscribe to; more: ignored
 TOPIC_BYTES_MAX: Final = 128  # longer names: ignored
 DUPLICATES_USE: Final = 0.9  # a mesh brings each message more than once; that costs a tenth

@@ -1,7 +1,7 @@
 """The guard over everything that peers start in this process.
 
 libp2p runs stream handlers in the nursery that holds the host: one exception from one of them,
-whoever caused it, ends the process. Here they end, are logged and counted.
+whichever peer caused it, ends the process. Here they end, are logged and counted.
 """
 
 from typing import Any, Final

@@ -20,4 +20,4 @@ class Limits:
     outbox_messages_max: int = 16_384  # more waiting: the stream is dropped (E511)
     outbox_bytes_max: int = 33_554_432  # more waiting: the stream is dropped (E511)
     block_bytes_per_peer: float = 16_777_216.0  # of blocks served a second; more wait
-    block_bytes: float = 33_554_432.0  # likewise, to all peers together
+    block_bytes: float = 33_554_432.0  # served a second to all peers together

@@ -224,10 +224,10 @@ class Network:
         node published, and one at a time of each peer.
 
         `await take(message)` returns 1 if all of the payload is right and some of it new: then it
-        is forwarded. It returns less if only that part of it was of use: whoever takes it passes
+        is forwarded. It returns less if only that part of it was of use: the subscriber passes
         that on itself, and the peer waits for the rest before it is heard again. A `RemoteFault`
-        says that the payload is wrong, whoever looks at it: that is held against the peer, which
-        should not have forwarded it. So nothing may pass that was not looked at.
+        says that the payload is wrong for every node: that is held against the peer, which
+        should not have forwarded it. So nothing may pass that was not checked.
 
         A `linked` topic is one of which validators tell each other by `broadcast`: what one of them
         publishes reaches all but validators.

@@ -27,7 +27,7 @@ class OutboxStatistics:
 class Outbox:
     """A queue whose writer takes everything that waits, as one frame's worth.
 
-    It has one writer. At a bound `put` says so and keeps nothing new: whoever owns the outbox
+    It has one writer. At a bound `put` says so and keeps nothing new: the outbox's owner
     drops the stream and clears it.
     """
 

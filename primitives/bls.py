@@ -48,7 +48,7 @@ class AnchorKey:
         return bytes(point.to_compressed_bytes())
 
     def prove_possession(self) -> bytes:
-        """The 96-byte proof that whoever published `public` holds its secret."""
+        """The 96-byte proof that the publisher of `public` holds its secret."""
         point = G2Point.hash_to_curve(self.public, _POSSESSION) * self._secret
         return bytes(point.to_compressed_bytes())
 

@@ -37,7 +37,7 @@ T = TypeVar("T")
 class Record(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):
     """Base of everything that is signed, hashed or sent.
 
-    So many of its last fields came `later` than the first release; see `primitives.later_fields`.
+    `later` counts its last fields that came after the first release; see `primitives.later_fields`.
     """
 
     later: ClassVar[int] = 0

@@ -149,7 +149,7 @@ class _Reader:
                 item = Thing(self._names[told[0]].name)
                 self._fill(item, told[0], list(told[1:]))
                 return item
-        return None  # a function or a method: it is found anew by whoever needs it
+        return None  # a function or a method: it is found anew where it is needed
 
 
 def _empty(name: str) -> Any:

@@ -1,4 +1,4 @@
-"""Fields that a record got after the first release: where nobody uses them, nothing shows of them.
+"""Record fields added after the first release, which leave no trace where they are unused.
 
     class MarketRules(Record):
         later = 1                            # its last field came later
@@ -37,7 +37,7 @@ def shown(record: Record) -> tuple[str, ...]:
 
 
 def default(field: msgspec.structs.FieldInfo) -> Any:
-    """What a field says unless told."""
+    """The default value of a field."""
     made = field.default_factory
     return field.default if made is msgspec.NODEFAULT else made()
 

@@ -14,13 +14,15 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Oversized, Record, Unsigned
 
 PRICES_ITEMS_MAX: Final = 64  # in one report; with more it says nothing
-REPORT_BYTES_MAX: Final = 4_096  # likewise
+REPORT_BYTES_MAX: Final = 4_096  # a larger report says nothing
 _TAG: Final = "outcry/prices/1"
 
 
 class Price(Record):
-    """The median of so many `sources` for a market, in its ticks. Half of them are no further from
-    it than `spread_ppm`."""
+    """The median of a number of `sources` for a market, in its ticks.
+
+    Half of them are no further from it than `spread_ppm`.
+    """
 
     market: Unsigned
     ticks: Unsigned

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from outcry.primitives.evm.anchors import keccak
 
-if TYPE_CHECKING:  # whoever only shows addresses does without
+if TYPE_CHECKING:  # a program that only shows addresses does without
     import coincurve
 
 SECRET_BYTES = 32

@@ -25,7 +25,7 @@ class Signer(Protocol):
     def sign_as(self, domain: str, network: bytes, body: bytes, whole: bytes = b"") -> bytes:
         """The signature, 64 bytes, of `hashing.digest(domain, network, body)`.
 
-        `whole` are the bytes that `body` only names, if whoever asks could not make them again.
+        `whole` are the bytes that `body` only names, if the caller could not make them again.
         Errors: a key in this process has none. Another one: `SignerAway`, `SlotClosed`.
         """
 

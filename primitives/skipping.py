@@ -23,7 +23,7 @@ from outcry.primitives.validator_set import (
     ValidatorSet,
 )
 
-STEPS_MAX = 1_024  # certificates looked at for one proof; more: E313
+STEPS_MAX = 1_024  # certificates checked for one proof; more: E313
 
 Ask = Callable[[int], Awaitable[SetCertificate | None]]
 """The certificate of the set that decides in an epoch, from a node that need not be trusted; None

@@ -25,7 +25,7 @@ SET_BYTES_MAX = 32_768  # a whole set; larger: E002
 SIGNATURES_BYTES_MAX = 4_096  # those of 32 validators fit
 SET_CERTIFICATE_BYTES_MAX = SET_BYTES_MAX + SIGNATURES_BYTES_MAX  # larger: refused with E002
 SET_DOMAIN = "outcry/set/1"  # under which validators sign the next set
-CHECKPOINT_DOMAIN = "outcry/checkpoint/1"  # likewise a state root
+CHECKPOINT_DOMAIN = "outcry/checkpoint/1"  # under which they sign a state root
 _DIGEST = "outcry/validator-set/1"
 
 Place = Annotated[int, msgspec.Meta(ge=0, lt=VALIDATORS_ITEMS_MAX)]
@@ -107,7 +107,7 @@ def decode_validator_set(wire: bytes) -> ValidatorSet:
 
 
 def check_validator_set(found: ValidatorSet) -> None:
-    """Errors: `BadValidatorSet`."""
+    """Raise `BadValidatorSet` unless the set is well-formed."""
     members = found.members
     if any(a.place >= b.place for a, b in itertools.pairwise(members)):
         raise BadValidatorSet("the members of the set do not ascend by place")
@@ -122,7 +122,7 @@ class SetSignature(Record):
 
 
 class SetCertificate(Record):
-    """More than two thirds of the power of `epoch` computed `members` for the next one."""
+    """Proof that over two thirds of the power of `epoch` computed `members` for the next one."""
 
     epoch: Unsigned
     members: Annotated[bytes, msgspec.Meta(max_length=SET_BYTES_MAX)]

@@ -3,7 +3,7 @@
     wallet = Wallet(key.viewing)
     wallet.read(entries)                                       # the pool's log
     step = plan(wallet.notes(), Payment(token, units, payee), fee).step
-    made = draft(wallet, key, step, Carriage(network, carrier, last_valid))
+    made = draft(wallet, key, step, Carriage(network, relayer, last_valid))
     spend = made.spend(ProvingKeys.load(path).prove(TRANSACTION, made.claim, made.secrets))
 
 Each part has its own public API; import it by name. `primitives.notes` has the formulas that the

@@ -1,4 +1,4 @@
-"""Where a user's programs keep what they can fetch or derive again."""
+"""The user's cache directory, for data that can be fetched or derived again."""
 
 import os
 from pathlib import Path

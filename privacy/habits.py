@@ -92,7 +92,7 @@ def assess(
 
 
 def assess_on(trail: Trail, own: Sequence[Movement], withdrawal: Withdrawal) -> Assessment:
-    """`assess`, for whoever has read the log already."""
+    """`assess`, for a caller that has read the log already."""
     accounts = {each.account for each in own if each.kind is Kind.SHIELDED}
     clues, able = trail.clues(withdrawal), trail.able(withdrawal)
     true = [clue for clue in clues if not clue.accounts.isdisjoint(accounts)]

@@ -62,7 +62,10 @@ class ProvingKeys:
 
     @classmethod
     def load(cls, path: Path, expected: VerifyingKeys | None = None) -> Self:
-        """Errors: `KeysUnusable`; `KeysDiffer` if they do not belong to the `expected` ones."""
+        """Read proving keys from a file.
+
+        Errors: `KeysUnusable`; `KeysDiffer` if they do not belong to the `expected` ones.
+        """
         try:
             with path.open("rb") as file:
                 content = file.read(FILE_BYTES_MAX + 1)

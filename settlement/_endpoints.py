@@ -72,7 +72,7 @@ class EndpointFailed(Exception):
 
 
 class EndpointBusy(EndpointFailed):
-    """It wants to be asked again in `pause_s`; zero when it names no time."""
+    """An endpoint wants to be asked again in `pause_s`; zero when it names no time."""
 
     def __init__(self, reason: str, pause_s: float) -> None:
         super().__init__(reason)

@@ -30,7 +30,7 @@ from outcry.settlement.rollups import LAST_ROLLUP
 log = structlog.get_logger(__name__)
 
 SPANS_PER_CALL_MAX = 64  # a longer history takes several calls: ChainBehind
-SCAN_S_MAX = 10.0  # likewise
+SCAN_S_MAX = 10.0  # so does a slower scan
 ENTRIES_CACHED_MAX = 16_384  # older ones are read from the chain again
 ENTRIES_VIEW_MAX = 1_000  # per answer; the rest waits for the next call
 MARK_EVERY_ENTRIES = 64

@@ -5,18 +5,18 @@
         pace.looked(now, lag_s, entries, rollup)
     time.sleep(pace.pause_s(now))
 
-One cheap question, every `POLL_S`, tells whether the vault was told anything. What it was told
-counts some blocks later. How long that takes is known from the blocks that were seen: nobody needs
-to look before, and then one look comes after the other.
+One cheap question, every `POLL_S`, tells whether the vault has received anything. What it has
+received counts some blocks later. How long that takes is known from the blocks that were seen:
+nobody needs to look before, and then one look comes after the other.
 """
 
 from collections import deque
 
 POLL_S = 4.0  # so late is known that something happened, while nothing was under way
-POLL_S_MIN = 1.0  # likewise, when something is about to count
+POLL_S_MIN = 1.0  # the interval when something is about to count
 QUIET_LOOK_S = 120.0  # looks at blocks are that rare while nothing happens
 EARLY_LOOK_S = 30.0  # what is not expected yet is looked for so often: a chain may have stood still
-LATE_LOOK_S = 12.0  # likewise what is later than expected
+LATE_LOOK_S = 12.0  # the interval for what is later than expected
 PATIENCE_S = 30.0  # something is late then
 UNDER_WAY_ITEMS_MAX = 1_024  # more, and the oldest ones are looked for with the others
 

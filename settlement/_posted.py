@@ -42,5 +42,5 @@ class PostedRollup(msgspec.Struct, frozen=True):
 
 
 def read_posted(log: Log) -> PostedRollup:
-    """Errors: `ChainContradiction`."""
+    """Decode a rollup block from the vault's log. Errors: `ChainContradiction`."""
     return PostedRollup(*COMMITTED.read(log))

@@ -121,7 +121,7 @@ def _result(steps: Coroutine[Any, Any, T]) -> T:
 
 
 class Sender:
-    """The owner of one account's nonces on one chain."""
+    """Sends one account's transactions on one chain, and manages its nonces."""
 
     def __init__(self, endpoints: Endpoints, key: bytes | TransactionKey, chain_id: int) -> None:
         self._endpoints = endpoints

@@ -15,7 +15,7 @@ _V_BASE = 27
 
 
 class TransactionKey(Protocol):
-    """What signs transactions of one address."""
+    """The interface of a transaction signer for one address."""
 
     address: bytes
 
@@ -27,7 +27,7 @@ class TransactionKey(Protocol):
 
 
 class LocalKey:
-    """A secret in this process."""
+    """A transaction key whose secret is in this process."""
 
     def __init__(self, secret: bytes) -> None:
         self._key = EvmKey(secret)

@@ -55,10 +55,10 @@ class Payment(msgspec.Struct, frozen=True):
 
     A "claim" is paid at any time, an "exit" and a "refund" after the vault was stopped. `source`
     names the withdrawal, the account or the deposit that it comes from. `fee` of the `units` go to
-    whoever sends it, if that is not the owner. "notes" are paid after the end by the vault's pool,
-    which is `to`; its one call "open" comes before them, and pays nothing. It also pays a
-    pledge by "unlock", and a lender's part by "collect"; "settle" adds to what lenders have. A call
-    that is read from an offer names its `payee`, if that may be a lender.
+    its sender, if that is not the owner. "notes" are paid after the end by the vault's pool,
+    which is `to`; its one call "open" comes before them, and pays nothing. It also pays
+    collateral by "unlock", and a lender's part by "collect"; "settle" adds to what lenders have. A
+    call that is read from an offer names its `payee`, if that may be a lender.
     """
 
     way: Way
@@ -167,10 +167,10 @@ class Exits(Closing):
     def payments(self, offering: tuple[EvmKey, int] | None = None) -> Iterator[Payment]:
         """What the owner has not been paid yet, by what `follow` has read.
 
-        Withdrawals come last, the largest of each token first: anybody can make him some that are
-        worth less than the gas.
-        `offering` are his key and the part of each exit, in parts per million, that he wants to
-        give to whoever sends it; refunds and claims have no fee that he could choose now.
+        Withdrawals come last, the largest of each token first: anybody can send the owner some that
+        are worth less than the gas. `offering` are the owner's key and the part of each exit, in
+        parts per million, that goes to its sender; refunds and claims have no fee that the owner
+        could choose now.
         Errors: `ChainContradiction`, `ChainUnreachable`.
         """
         yield from self._exits(offering)
@@ -238,7 +238,7 @@ class Exits(Closing):
 
 
 def read_payment(data: bytes) -> Payment:
-    """The payment that a call makes, whoever wrote the call.
+    """The payment that a call makes, regardless of its author.
 
     Errors: `PaymentUnknown` for any other call: it might do something else with the sender's money.
     """

@@ -1,4 +1,4 @@
-"""Why the EVM chain, its contracts or a program that stands for it cannot be used.
+"""The errors of the EVM chain, its contracts, and the programs that run a local one.
 
 All are listed with their codes in docs/errors.md.
 
@@ -199,7 +199,7 @@ class DebtUncovered(ChainFault, code="E713"):
     """The wallet has too few tokens on the chain to pay the debt of a position."""
 
     advice = (
-        "send the rest to that address, and repeat the command. Or pay with pledges, once debts "
+        "send the rest to that address, and repeat the command. Or pay with collateral, once debts "
         "can be settled: outcry exit-settle --own"
     )
 

@@ -31,7 +31,7 @@ A_POSITION: Final = "a position"
 class Locked:
     """The collateral that is `left` in a position, by slot.
 
-    Its owner gets it for the units that are `due`; at the last prices it is `worth` so many.
+    Its owner gets it for the units that are `due`; at the last prices its value is `worth`.
     """
 
     due: int
@@ -78,7 +78,7 @@ class LoanExit:
         return Locked(due, left, cover.worth(left, self.terms.prices) // cover.ONE)
 
     def seizure(self, pledges: Sequence[int], debt: int) -> list[int]:
-        """What lenders get of these pledges, by slot, if the debt is settled."""
+        """What lenders get of this collateral, by slot, if the debt is settled."""
         worth, need = cover.worth(pledges, self.terms.prices), debt * self.terms.index
         part = cover.ONE if worth <= need else cover.up(need * cover.ONE, worth)
         return [cover.up(units * part, cover.ONE) for units in pledges]
@@ -86,8 +86,10 @@ class LoanExit:
     def unlockings(
         self, source: str, locked: Locked, proved: Proved | None, recipient: bytes
     ) -> list[Payment]:
-        """What pays each pledge that is left; the sender of the first pays what is due. Without a
-        proof there is nothing to send yet. Errors: `PoolLogDiffers`."""
+        """The payments of the collateral that is left; the sender of the first pays what is due.
+
+        Without a proof there is nothing to send yet. Errors: `PoolLogDiffers`.
+        """
         payments = []
         for slot, (token, units) in enumerate(zip(self.terms.pledged, locked.left, strict=True)):
             data = b""
@@ -98,7 +100,7 @@ class LoanExit:
         return [payment for payment in payments if payment.units]
 
     def settlement(self, proved: Proved) -> Payment:
-        """What gives the lenders pledges for a debt. Errors: `PoolLogDiffers`."""
+        """The payment that gives the lenders collateral for a debt. Errors: `PoolLogDiffers`."""
         gap = self.way.gap(proved.claim.nullifier)
         data = settle_call(proved.keys, proved.claim, proved.proof, gap)
         return Payment("settle", A_POSITION, self.terms.token, 0, data, to=self._pool.address)
@@ -132,7 +134,7 @@ class LoanExit:
     # ---- calls of others ----------------------------------------------------------------------
 
     def read_offered(self, data: bytes) -> Payment:
-        """The payment that a call makes now, whoever wrote it.
+        """The payment that a call makes now, regardless of its author.
 
         Errors: `PaymentUnknown` for any other call, and for one whose sender would pay a debt.
         """

@@ -110,7 +110,7 @@ class Pool:
 
 
 def open_call(annex: Annex, accounts_root: bytes) -> bytes:
-    """What opens the pool, given the last rollup block's annex and the root over its accounts."""
+    """The call that opens the pool, from the last rollup block's `annex` and accounts root."""
     return calldata(OPEN, _annex(annex), accounts_root, structs.astuple(annex.loans or _NO_LOANS))
 
 
@@ -124,8 +124,8 @@ def notes_call(
 ) -> bytes:
     """What pays `claim.out` to `recipient`, but for the `fee`, which its sender gets.
 
-    The claim has the annex's root and the `exit_context`; what it leaves in new notes is lost.
-    `gaps` are those of its two notes' nullifiers. Errors: ValueError for what is no proof.
+    The claim has the pool commitment's root and the `exit_context`; what it leaves in new notes is
+    lost. `gaps` are those of its two notes' nullifiers. Errors: ValueError for what is no proof.
     """
     made = claim.note_0, claim.note_1, claim.position, claim.blank, claim.told
     nullifiers = claim.nullifier_0, claim.nullifier_1
@@ -137,7 +137,7 @@ def notes_call(
 def unlock_call(
     keys: VerifyingKeys, claim: OpeningClaim, proof: bytes, recipient: bytes, slot: int, gap: Gap
 ) -> bytes:
-    """What pays the pledge in `slot` to `recipient`; its sender pays the debt, if there is one.
+    """The call that pays the collateral in `slot` to `recipient`; its sender pays any debt.
 
     The claim is the owner's, with the `exit_context` of no fee. Errors: as `notes_call`.
     """
@@ -145,7 +145,7 @@ def unlock_call(
 
 
 def settle_call(keys: VerifyingKeys, claim: OpeningClaim, proof: bytes, gap: Gap) -> bytes:
-    """What gives the lenders pledges for a debt that was not paid in time.
+    """The call that gives the lenders collateral for a debt that was not paid in time.
 
     The claim is not the owner's, and has the `SETTLING_CONTEXT`. Errors: as `notes_call`.
     """

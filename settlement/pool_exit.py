@@ -1,7 +1,7 @@
 """The emergency exit for private notes, as far as it needs no secret.
 
     way = PoolExit(exits, LastPool.of(exits.balances))
-    way.opening()                                        # once, by whoever comes first
+    way.opening()                                        # once, by the first to exit
     claim = ...way.context(recipient, fee)...            # see `privacy.wallet.drafts.draft_exit`
     way.payment(keys, claim, proof, recipient, fee)      # send its `data` to its `to`
 

@@ -40,7 +40,7 @@ class Payment(Protocol):
 
     @property
     def fee(self) -> int:
-        """How much of it goes to whoever has the vault pay it."""
+        """How much of it goes to the sender of the claim."""
 
 
 class PublishedWithdrawal(msgspec.Struct, frozen=True):

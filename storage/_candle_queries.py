@@ -69,7 +69,7 @@ class CandleQueries(Reading):
         return joined(day_start(now_ms), found) if found else None
 
     def daily_closes(self, market: int, from_ms: int, days: int) -> list[tuple[int, int]]:
-        """(beginning in ms, last price) of each with trades of so many days, the one at `from_ms`
+        """(beginning in ms, last price) of each day with trades in a span, the one at `from_ms`
         first. Cheaper by far than their candles.
         """
         self._queries += 1

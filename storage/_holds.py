@@ -1,8 +1,8 @@
 """The SQL for references that keep a block: pins hold blocks, heights and chat name them.
 
 Every block is kept by somebody, or some pin without a name holds it and `storage.pins` will remove
-it. So whoever writes a block says in the same transaction who wants it, and whoever lets go of one
-removes it then and there if nobody else does.
+it. So code that writes a block says in the same transaction who wants it, and code that releases
+one removes it then and there if nobody else does.
 """
 
 from collections.abc import Iterable
@@ -16,7 +16,7 @@ LOOSE: Final = 0  # the pin that holds what was put without one
 PINNED_BYTES_MAX: Final = 68_719_476_736  # default; more in all pins together: PinsFull
 
 WRITTEN: Final = 0  # put for this pin
-FOUND: Final = 1  # linked from a block below its root, and to be looked at
+FOUND: Final = 1  # linked from a block below its root, and to be visited
 REACHED: Final = 2  # below its root, and so is all that it links to
 
 # A pin's number is never used again: a collection may still be at the one that had it.

@@ -14,7 +14,7 @@ from outcry.storage.blockstore import release_block
 from outcry.storage.candles import DAY_MS
 
 ACCOUNT_DAYS_KEPT: Final = 400  # of balances and flows before that: risk measures take a year
-_PAGE_ROWS: Final = 256  # looked at between two reads
+_PAGE_ROWS: Final = 256  # scanned between two reads
 
 
 def prune(connection: apsw.Connection, below: int) -> Iterator[Freed]:

@@ -123,7 +123,7 @@ def _write_private_trades(connection: apsw.Connection, rows: Sequence[PrivateTra
 def _write_transactions(connection: apsw.Connection, rows: Sequence[TransactionRow]) -> None:
     """Insert transactions. One that has a row from long ago keeps it, and its new place is noted.
 
-    Whoever restarts has to remember the same places as those that did not.
+    A node that restarts has to remember the same places as those that did not.
     """
     before = connection.total_changes()
     connection.executemany("INSERT OR IGNORE INTO transactions VALUES(?, ?, ?, ?, ?, ?)", rows)

@@ -10,7 +10,7 @@ import apsw
 from outcry.storage._database import Writer
 
 STEP_MS_MAX: Final = 20  # of work in one transaction; its flush comes on top
-STEP_PAUSE_MS: Final = 2  # between two: whoever waits for the writer gets it
+STEP_PAUSE_MS: Final = 2  # between two: a task that waits for the writer gets it
 
 
 @dataclass(frozen=True, slots=True)

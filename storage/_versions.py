@@ -1,4 +1,4 @@
-"""How stored files change from one release to the next.
+"""Migrations of stored files from one release to the next.
 
     TABLES = "CREATE TABLE ..." + RELEASE_TABLE
     LAYOUT = Layout(APPLICATION, TABLES, first=11, migrations=(Migration("0.2.0", name_release),))

@@ -74,7 +74,7 @@ class Blockstore(Protocol):
         """Whether `get` would find it."""
 
     def delete(self, cids: Iterable[bytes]) -> None:
-        """Forget these, whoever wants them; unknown ones are passed over."""
+        """Forget these, even if they are still referenced; unknown ones are passed over."""
 
     def iterate(self) -> Iterator[bytes]:
         """The CIDs of all blocks in ascending order; those put meanwhile may be missing."""

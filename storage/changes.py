@@ -4,9 +4,9 @@
     for change in index.changes.first(count): ...  # look what the store holds now; tell the keeper
     index.changes.done(positions)
 
-The database notes changes by itself, in the transaction that makes them: whoever writes blocks,
+The database notes changes by itself, in the transaction that makes them: the writer of blocks,
 a node or a command while it is stopped, neither knows of a copy nor waits for it. A change says
-only that a block has to be looked at, so carrying one out twice is as good as once, and after any
+only that a block has to be checked, so carrying one out twice is as good as once, and after any
 crash nothing is missing. An index that nobody follows has none of this.
 """
 

@@ -1,4 +1,4 @@
-"""The vote journal: what this validator must not forget before it speaks.
+"""The vote journal: what this validator must make durable before it sends a message.
 
     journal = Journal.open(path, key.public, network, once=("vote", "timeout", "proposal"))
     journal.write([("vote", slot, vote), ("safety", b"", state)])  # durable when it returns

@@ -1,7 +1,7 @@
 """The file system under the databases: the machine's own, or anything that behaves like one.
 
 Journal and index reach their files through a `Medium` only, so that the same code runs on a
-disk that fails on purpose. Whoever gives none gets `FILES`, the real one.
+disk that fails on purpose. The default is `FILES`, the real one.
 """
 
 from collections.abc import Callable

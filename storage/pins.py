@@ -35,7 +35,7 @@ from outcry.storage.ipfs.dag import links
 
 PIN_NAME_CHARACTERS_MAX: Final = 200  # a longer name, or none: QueryInvalid
 PINS_ITEMS_MAX: Final = 100_000  # more names: QueryInvalid
-_PAGE_ROWS: Final = 256  # looked at between two reads
+_PAGE_ROWS: Final = 256  # scanned between two reads
 _LAST_CHARACTER: Final = chr(0x10FFFF)  # not printable: no name holds it
 
 
@@ -170,7 +170,10 @@ class Pins(KnownPins):
 
 
 class Draft(Closing, SqliteBlockstore):
-    """Blocks on their way to a name. Without `keep` they are nobody's once this is closed."""
+    """A pin under construction: blocks that have no name yet.
+
+    Without `keep` they are nobody's once this is closed.
+    """
 
     def __init__(
         self, writer: Writer, readers: Reading, bytes_max: int, pin: int, drafts: set[int]
@@ -192,7 +195,7 @@ class Draft(Closing, SqliteBlockstore):
         return found is not None
 
     def keep(self, name: str, root: bytes) -> Pin:
-        """Name `root`, and keep all that it leads to, whoever put it here. The draft is closed.
+        """Name `root`, and keep all that it leads to, however it got here. The draft is closed.
 
         A name that has another root lets go of it in the same instant.
         Errors: those of `Pins.pin`; then nothing has that name which had it not before.
@@ -226,7 +229,7 @@ class Draft(Closing, SqliteBlockstore):
     def _reach(self, connection: apsw.Connection, root: bytes) -> Iterator[Freed]:
         """Hold all that `root` leads to, then let go of all else.
 
-        What is still to be looked at is in the table: graphs of any size and shape fit.
+        What is still to be visited is in the table: graphs of any size and shape fit.
         """
         _find(connection, self._pin, root)
         while page := _found(connection, self._pin):
@@ -266,7 +269,7 @@ def _forget(connection: apsw.Connection, name: str) -> None:
 
 
 def _find(connection: apsw.Connection, pin: int, cid: bytes) -> None:
-    """Hold a block that is still to be looked at, unless it was before."""
+    """Hold a block that is still to be visited, unless it was before."""
     connection.execute(
         """INSERT INTO holds VALUES(?, ?, NULL, ?)
         ON CONFLICT DO UPDATE SET state = excluded.state WHERE state = ?""",
@@ -275,7 +278,7 @@ def _find(connection: apsw.Connection, pin: int, cid: bytes) -> None:
 
 
 def _found(connection: apsw.Connection, pin: int) -> list[bytes]:
-    """Some that are still to be looked at."""
+    """Some blocks that are still to be visited."""
     rows: list[Any] = connection.execute(
         f"SELECT cid FROM holds WHERE pin = ? AND state = {FOUND} LIMIT ?", (pin, _PAGE_ROWS)
     ).fetchall()

@@ -146,11 +146,11 @@ class Queries(CandleQueries, MarginQueries):
         )
 
     def opening_balances(self, account: bytes, from_ms: int, days: int) -> list[OpeningBalanceRow]:
-        """What an account held as so many days began, the one at `from_ms` first."""
+        """An account's balances at the start of each day in a span, the one at `from_ms` first."""
         return self._daily(OpeningBalanceRow, "opening_balances", account, from_ms, days)
 
     def flows(self, account: bytes, from_ms: int, days: int) -> list[FlowRow]:
-        """What came and left on so many days, the one at `from_ms` first."""
+        """An account's inflows and outflows for each day in a span, the one at `from_ms` first."""
         return self._daily(FlowRow, "flows", account, from_ms, days)
 
     def _daily(

@@ -225,7 +225,7 @@ class RollupRow(NamedTuple):
 class WithdrawalRow(NamedTuple):
     """Leaf number `leaf` (from 0) of a rollup block's withdrawal tree.
 
-    `fee` of its `units` go to whoever has the vault pay it.
+    `fee` of its `units` go to the sender of the claim.
     """
 
     rollup: int

@@ -1,4 +1,4 @@
-"""Reading everything that an index holds, and telling what is not as it must be.
+"""Verifies everything that an index holds, and reports the defects.
 
 Every block is read against its CID, and every height's block and batch against those before them.
 Whatever a height, a chat message or a pin names has to be there. All reads are short: a node may go
@@ -15,7 +15,7 @@ from outcry.storage.faults import DagInvalid
 from outcry.storage.ipfs.dag import links
 
 _PAGE_BLOCKS: Final = 32  # read at once
-_PAGE_ROWS: Final = 1_000  # likewise
+_PAGE_ROWS: Final = 1_000  # read at once
 
 _CHAIN: Final = """
 SELECT now.height, now.block, now.batch, before.block, before.batch
@@ -32,7 +32,7 @@ Wrong = Literal["damaged", "missing", "unlinked"]
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """A block that is not as it must be.
+    """A block that has failed verification.
 
     It is "damaged" when its bytes are not what its CID names, "missing" when it is not there, and
     "unlinked" when it does not follow on the height before. `height` is None for a block that is

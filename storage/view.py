@@ -65,7 +65,7 @@ class IndexView(Closing, Queries):
 
     @classmethod
     def open(cls, path: Path, network: bytes, *, pinned_bytes_max: int = PINNED_BYTES_MAX) -> Self:
-        """The index of `network` at `path`, whoever has it open.
+        """The index of `network` at `path`, even if another process has it open.
 
         Errors: `IndexMissing`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
             `SchemaOutdated`, `SchemaUnreleased`, `StorageUnusable`.

@@ -17,7 +17,7 @@ _NONCE_BYTES: Final = 24
 
 
 def encrypt(key: bytes, plain: bytes) -> bytes:
-    """`plain` for whoever has `key`."""
+    """Encrypt `plain` under `key`."""
     nonce = token_bytes(_NONCE_BYTES)
     return nonce + crypto_aead_xchacha20poly1305_ietf_encrypt(plain, None, nonce, key)
 

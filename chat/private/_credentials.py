@@ -41,7 +41,7 @@ _DOMAINS: Final = {
 
 
 def owner_of(group: bytes) -> bytes:
-    """The account that founded a group."""
+    """The account that created a group."""
     return group[:_ACCOUNT_BYTES]
 
 
@@ -60,7 +60,7 @@ class Credentials:
         return Ticket(count, self.key.public, signature)
 
     def check_ticket(self, group: bytes, account: bytes, ticket: Ticket, time_ms: int) -> None:
-        """Errors: `KeyNotAuthorized`, `BadSignature`."""
+        """Verify the owner's signature on a ticket. Errors: `KeyNotAuthorized`, `BadSignature`."""
         self.check_key(owner_of(group), ticket.key, time_ms)
         signed = self._ticket(group, account, ticket.count)
         if not ed25519.verify(ticket.key, signed, ticket.signature):
@@ -107,7 +107,7 @@ class Credentials:
         return letter
 
     def check_key(self, account: bytes, key: bytes, time_ms: int) -> None:
-        """Errors: `KeyNotAuthorized`."""
+        """Raise `KeyNotAuthorized` unless the key could chat for the account at that time."""
         if not self.authorize(account, key, time_ms):
             raise KeyNotAuthorized(
                 "the account's owner had not allowed this key to chat at that time"

@@ -28,13 +28,16 @@ from outcry.chat.private.shapes import (
 )
 
 ROOMS_ITEMS_MAX: Final = 16  # more: the oldest is forgotten, and what still stands there
-CALLS_ITEMS_MAX: Final = 3  # who has not come after so many invitations is called no more
+CALLS_ITEMS_MAX: Final = 3  # a device absent after this many invitations is called no more
 CALL_MS_MIN: Final = 3_600_000  # so long a device has time to come; 24 times as long each time
 RECENT_ITEMS_MAX: Final = 64  # more messages: the oldest is not asked whether somebody follows it
 
 
 class Room(msgspec.Struct):
-    """A room of a group. Who was called there was told the standing of all accounts then."""
+    """A room of a group.
+
+    A device that was invited there received the standing of all accounts then.
+    """
 
     id: bytes
     seed: bytes
@@ -49,7 +52,7 @@ class Room(msgspec.Struct):
 
 
 class Call(msgspec.Struct):
-    """A device that shall come to the group's room; it was invited so many `times`.
+    """A device that shall come to the group's room; `times` counts its invitations.
 
     Its account belongs since `since_ms`.
     """
@@ -73,7 +76,7 @@ class Recent(msgspec.Struct):
 
 
 class Group(msgspec.Struct):
-    """A group. Of what was said before `since_ms` this device expects no keys.
+    """A private group. Of what was said before `since_ms` this device expects no keys.
 
     `answers` are sessions of its own that others asked for, with the device that did. `greeted` is
     the room where it last said hello. Since `alarm_ms`, if it is not 0, somebody knows the present
@@ -96,7 +99,7 @@ class Group(msgspec.Struct):
 
     @property
     def owner(self) -> bytes:
-        """The account that founded it."""
+        """The account that created the group."""
         return owner_of(self.id)
 
     @property

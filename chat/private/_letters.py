@@ -135,7 +135,7 @@ class Correspondence(msgspec.Struct):
         return Opened(note, sessions[:_SESSIONS_PER_DEVICE_MAX], is_first)
 
     def renew(self, now_ms: int) -> bool:
-        """Replace keys if that is due; whether others have to be told."""
+        """Replace keys if that is due; whether others have to be notified."""
         if self.has_missed and now_ms - self.begun_ms >= ANEW_MS_MIN:
             self.begin_anew(now_ms)
             return True

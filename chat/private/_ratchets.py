@@ -1,8 +1,8 @@
 """Olm and Megolm on plain data: the only module that knows vodozemac.
 
-What a ratchet remembers is a string, which a function takes and returns anew: so whoever refuses a
-message has changed nothing, and a device is nothing but data. These strings hold secrets in the
-clear; `chat.private.device` encrypts all that it remembers.
+What a ratchet remembers is a string, which a function takes and returns anew: so a caller that
+refuses a message has changed nothing, and a device is nothing but data. These strings hold secrets
+in the clear; `chat.private.device` encrypts all that it remembers.
 """
 
 from base64 import b64decode, b64encode

@@ -1,4 +1,4 @@
-"""What is said to a whole group, over Megolm: each device speaks in sessions of its own.
+"""Group messages over Megolm: each device sends in sessions of its own.
 
 A session is for the accounts that belong to the group when it begins, from its first word on. It
 ends when somebody comes or goes, or a device that has its keys may no longer have them; and anyway

@@ -1,4 +1,4 @@
-"""What happens in private groups, for whoever shows it. Groups and messages are named by ids."""
+"""The events of private groups, for user interfaces. Groups and messages are named by ids."""
 
 from dataclasses import dataclass
 
@@ -48,11 +48,11 @@ class Removed:
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """Somebody said something. The same message may be told again: then all of this is the same.
+    """A group message. The same message may be delivered again: then all of this is the same.
 
-    `heads` are the messages that the author had seen. Who lacks one of them for long is not told
-    everything by its node. Delete what it says at `until_ms`, unless that is 0, and `read_ms` after
-    somebody read it, unless that is 0.
+    `heads` are the messages that the author had seen. A device that lacks one of them for long does
+    not get everything from its node. Delete what it says at `until_ms`, unless that is 0, and
+    `read_ms` after somebody read it, unless that is 0.
     """
 
     group: bytes

@@ -1,4 +1,4 @@
-"""Files that only those can read who have the key.
+"""Encrypted files, which only holders of the key can read.
 
     key, sealed = seal_file(parts)          # put `sealed` on a node; share its CID and the key
     parts = open_file(key, sealed)          # as `Attach`, in a private group

@@ -85,7 +85,7 @@ class Speech(Record, tag=2):
 
 
 class Payload(Record):
-    """What the room's key uncovers."""
+    """The plaintext under a room's key."""
 
     content: Letter | Speech
 
@@ -97,7 +97,7 @@ class Keys(Record, tag=1):
 
 
 class Words(Record, tag=2):
-    """What somebody says. Whoever reads it deletes it at `until_ms`, or `read_ms` after reading.
+    """What somebody says. A reader deletes it at `until_ms`, or `read_ms` after reading.
 
     `author` is the chat key: without it, a member could claim the session of another one.
     """
@@ -111,7 +111,7 @@ class Words(Record, tag=2):
 
 
 class Note(Record):
-    """What a letter says."""
+    """The plaintext of a letter."""
 
     content: Keys | Words
 
@@ -160,13 +160,13 @@ class Advance(Record):
 def id_of(ciphertext: bytes) -> bytes:
     """The id of what somebody said: only its author can make another one with the same meaning.
 
-    A node's CID would not do: whoever knows the room can wrap the same words again.
+    A node's CID would not do: anyone who knows the room can wrap the same words again.
     """
     return cid_of(encode_block(ciphertext))
 
 
 def check_private_body(body: PrivateBody) -> None:
-    """Errors: `MessageTooLong`, `TextRefused`, `MalformedMessage`."""
+    """Validate a private body. Errors: `MessageTooLong`, `TextRefused`, `MalformedMessage`."""
     if not isinstance(body, Attach):
         check_body(body)
         return

@@ -29,7 +29,7 @@ LoansOption = Annotated[
     typer.Option(
         min=0,
         max=BORROWERS_MAX,
-        help="So many people first borrow against private positions, with real proofs.",
+        help="This many people first borrow against private positions, with real proofs.",
     ),
 ]
 KillOption = Annotated[
@@ -67,7 +67,7 @@ def crash(
         typer.Option(
             min=0,
             max=CROWD_TRADERS_MAX,
-            help="So many traders first open positions that will lose; 0 for none. Default: a "
+            help="This many traders first open positions that will lose; 0 for none. Default: a "
             "few, if nobody holds a position and there are no --loans.",
         ),
     ] = None,

@@ -54,7 +54,7 @@ def live(
     minutes: Annotated[
         float | None,
         typer.Option(
-            min=0, max=MINUTES_MAX, help="Stop after so many minutes. Default: run until Ctrl-C."
+            min=0, max=MINUTES_MAX, help="Stop after this many minutes. Default: run until Ctrl-C."
         ),
     ] = None,
     seed: Annotated[

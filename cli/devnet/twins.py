@@ -45,7 +45,7 @@ def twins(
         int | None,
         typer.Option(min=0, help="Play them in a random order with this seed, not by number."),
     ] = None,
-    start: Annotated[int, typer.Option(min=0, help="Skip so many scenarios first.")] = 0,
+    start: Annotated[int, typer.Option(min=0, help="Skip this many scenarios first.")] = 0,
     rounds: Annotated[
         int, typer.Option(min=0, max=ROUNDS_MAX, help="Scripted rounds; 0: as suits --n.")
     ] = 0,

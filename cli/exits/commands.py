@@ -78,8 +78,8 @@ def take_out(
         typer.Option(
             "--repay",
             metavar="POSITION|all",
-            help="Pay this position's debt from the wallet, without asking, to get its pledges; "
-            "all: each debt whose pledges are worth it. Can be repeated.",
+            help="Pay this position's debt from the wallet, without asking, to get its collateral; "
+            "all: each debt whose collateral is worth it. Can be repeated.",
         ),
     ] = None,
     keys: KeysOption = None,
@@ -95,8 +95,8 @@ def take_out(
 ) -> None:
     """Withdraw everything that the wallet owns from the vault, without any node.
 
-    Withdrawals that are ready are paid at any time; balances, private notes, pledges and lent money
-    only after the exchange was stopped. If validators were silent for too long, or ignored a
+    Withdrawals that are ready are paid at any time; balances, private notes, collateral and lent
+    money only after the exchange was stopped. If validators were silent for too long, or ignored a
     request, this command stops the exchange permanently, for all users. Otherwise it shows when
     that will be possible. It pays a debt only if you agree.
     """

@@ -29,7 +29,7 @@ from outcry.primitives.evm.refusals import TOO_MANY_REQUESTS, is_busy
 ANSWER_TIMEOUT_S = 60
 PAUSE_S_MAX = 60  # before an endpoint that failed is asked again; the first pause is a second
 PATIENCE_S = 1_800  # without an answer; then the program gives up, until it is started again
-PATIENCE_S_FIRST = 15  # likewise, before the first answer: the URL may be wrong
+PATIENCE_S_FIRST = 15  # the limit before the first answer: the URL may be wrong
 SPAN_BLOCKS_NEAR = 64  # searched first for a part that came just before; then twice as many
 LOOKS_MAX = 32  # questions about old states, enough to find one block among all
 TRIES_MAX = 5  # if endpoints refuse the logs of a single block, or leave some out

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 OFFER_BYTES_MAX = 1 << 20  # a longer file is no offer
 PAYMENT_GAS_MAX = 400_000  # a payment to a contract that needs more is left to its owner
-NOTES_GAS_MAX = 1_200_000  # the same for private notes and pledges, whose proof is checked
+NOTES_GAS_MAX = 1_200_000  # the same for private notes and collateral, whose proof is checked
 PERCENT_MAX = 50.0  # the vault allows no more
 
 app = App()
@@ -115,8 +115,8 @@ def send_offer(
     """Send another owner's exit payments, and earn the part that the offer promises.
 
     Only payments are sent, each with at most 400,000 gas, or 1,200,000 for private notes and
-    pledges, and never one that pays a debt. You pay for the gas, and earn tokens of the exchange or
-    lenders' shares: check first that they are worth it.
+    collateral, and never one that pays a debt. You pay for the gas, and earn tokens of the exchange
+    or lenders' shares: check first that they are worth it.
     """
     opened = open_wallet(wallet)
     calls = _read(file)

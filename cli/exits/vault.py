@@ -47,7 +47,7 @@ NotesToOption = Annotated[
     typer.Option(
         "--notes-to",
         metavar="ADDRESS",
-        help="Address that gets private notes, pledges and lent money; default: the wallet's.",
+        help="Address that gets private notes, collateral and lent money; default: the wallet's.",
     ),
 ]
 KIT_DEFAULT = Path("outcry-exit")
@@ -155,7 +155,7 @@ async def pay(
     chain: "Chain", payments: "Sequence[Payment]", gas_max: int | None = None, wei: int = 0
 ) -> "dict[Payment, dict[str, Any]]":
     """Send all payments. One that a token's contract refuses, or that needs more than `gas_max`,
-    does not stop the others. Each brings so many `wei`."""
+    does not stop the others. Each brings the given `wei`."""
     from outcry.settlement import TransactionReverted
 
     done = {}

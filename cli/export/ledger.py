@@ -24,7 +24,10 @@ _WORD = re.compile("(?<=[a-z])(?=[A-Z])")  # where the next one begins
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One line. The fee is a part of the amount that a trade brought, or that a withdrawal sent."""
+    """One line of the export.
+
+    The fee is a part of the amount that a trade brought, or that a withdrawal sent.
+    """
 
     time_ms: int
     kind: str

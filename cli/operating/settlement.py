@@ -77,7 +77,7 @@ def rebuild(
     print_table(title, columns, [list(row.values()) for row in rows])
     if hidden:
         sums = ", ".join(f"{amount} {symbol}" for symbol, amount in hidden.items())
-        where = "notes, pledges and lent money" if has_loans else "notes"
+        where = "notes, collateral and lent money" if has_loans else "notes"
         typer.echo(f"in everybody's private {where}: {sums}")
     typer.echo(f"root {told['root']}: the same as in the vault")
     typer.echo(

@@ -1,4 +1,4 @@
-"""A question before an order whose price is far worse than the market's."""
+"""Asks for confirmation before an order whose price is far worse than the market's."""
 
 import sys
 from typing import TYPE_CHECKING, Annotated

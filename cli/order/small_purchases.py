@@ -19,7 +19,7 @@ FEE_PART = 10  # a fee above a tenth of a purchase, and above twice the rate: re
 
 
 async def check_purchase(trader: "Trader", market: str, order: Place) -> None:
-    """Errors: BadParameter, exit code 2."""
+    """Raise BadParameter (exit code 2) if the fee would take too much of a small purchase."""
     grid, rate = trader.grid(market), trader.rates(market)[0]
     ppm = max(rate.maker_ppm, rate.taker_ppm)
     bought = units(grid.size_text(order.size), grid.base)

@@ -8,7 +8,7 @@ _NEWER = "install the newest release of Outcry, or look the code up in docs/erro
 
 
 def meaning(code: str) -> tuple[str, str]:
-    """What a code stands for in a few words, or that it is unknown; and what to do next."""
+    """The meaning of an error code in a few words, or that it is unknown; and what to do next."""
     kind = fault_with(code)
     if kind is None:
         return "this release does not know the reason", _NEWER

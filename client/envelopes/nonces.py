@@ -20,15 +20,15 @@ harmless.
 import secrets
 
 BRIEF_ITEMS_MAX = 4  # a program's first envelopes; later ones count on
-BRIEF_EVERY = 16  # of so many numbers the last one is brief
-BRIEF_CHOICES = 4  # one of so many next brief numbers, by chance; twice as many per collision
+BRIEF_EVERY = 16  # the last of every N numbers is brief
+BRIEF_CHOICES = 4  # one of the next N brief numbers, by chance; twice as many per collision
 DOUBLINGS_ITEMS_MAX = 3  # so the exchange's window has room for what others have under way
 LANES = 4  # programs that can count on side by side; more sign again now and then
 FENCE_NONCES = 10_000  # a fence stands so far ahead: a program that is gone may have signed as many
 
 
 class Nonces:
-    """The counter of one trading key in this process."""
+    """The nonce counter of one trading key in this process."""
 
     def __init__(self) -> None:
         self._next: int | None = None

@@ -1,7 +1,7 @@
 """Explains a refused action: what it needed, what there was, and the command that helps.
 
-A refusal at execution reaches traders as a place in an envelope and a code. Whoever sent the
-envelope here knows the action at that place, and so how much of which token it took.
+A refusal at execution reaches traders as a place in an envelope and a code. The program that sent
+the envelope knows the action at that place, and so how much of which token it took.
 """
 
 from collections.abc import Sequence
@@ -50,7 +50,7 @@ class Need(NamedTuple):
 
 
 def need_of(action: Action, known: KnownMarkets) -> Need | None:
-    """What an action takes; None where that depends on the market, or it takes nothing."""
+    """The balance that an action needs; None where that depends on the market, or it needs none."""
     if isinstance(action, Transfer | Pay | Withdraw):
         return Need(action.token, action.units)
     order = order_of(action)
@@ -105,7 +105,7 @@ def authorizing(actions: Sequence[Action], key: KeyView | None) -> str:
 
 
 def subaccount_option(number: int) -> str:
-    """What a command needs at its end to act for a subaccount; nothing for the main account."""
+    """The option with which a command acts for a subaccount; empty for the main account."""
     return f" --subaccount {number}" if number else ""
 
 

@@ -30,7 +30,7 @@ _UNPROVEN = (ValueError, codec.Malformed, codec.Oversized)
 
 
 class Seals:
-    """The group of the present validators, asked for and proven once an epoch."""
+    """The current validators' sealing keys, fetched and verified once per epoch."""
 
     def __init__(self, nodes: Nodes, first: ValidatorSet, network: bytes, epoch_ms: int) -> None:
         """`first` are the validators of the genesis."""
@@ -45,8 +45,11 @@ class Seals:
         self._asking = trio.Lock()
 
     async def group(self) -> Group:
-        """Errors: `KeysUnproven` when no node proves them, `RefusedByNode`, `NodeUnreachable`,
-        `NodeMisbehaved`."""
+        """The current validators' sealing keys, fetched again when they are due.
+
+        Errors: `KeysUnproven` when no node proves them, `RefusedByNode`, `NodeUnreachable`,
+        `NodeMisbehaved`.
+        """
         async with self._asking:
             if self._group is None or trio.current_time() >= self._until:
                 left_ms = min(await self._renew(), self._epoch_ms)

@@ -37,7 +37,7 @@ class Sent:
 
 
 class SentLately:
-    """The envelopes of one wallet in this process, by id."""
+    """The recently sent envelopes of one wallet in this process, by id."""
 
     def __init__(self) -> None:
         self._items: dict[bytes, Sent] = {}

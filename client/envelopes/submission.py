@@ -37,13 +37,13 @@ from outcry.primitives.text import document
 
 log = get_logger(__name__)
 
-LIFETIME_BLOCKS = 1_000  # how far ahead an envelope's last valid height lies unless told
+LIFETIME_BLOCKS = 1_000  # how far ahead an envelope's last valid height lies by default
 SIGN_ATTEMPTS_MAX = 4  # certain refusals that a new nonce or height may cure, per envelope
 FIND_ATTEMPTS_MAX = 6  # questions about an envelope that nobody answered for
 FIND_PAUSE_S = 0.25
 FIND_DEADLINE_S = 10.0  # for all of them: nodes may hang
 HEIGHT_AGE_S_MAX = 2.0  # an older height is asked for again
-COUNT_AGE_S_MAX = 2.0  # likewise the count of nonces, where another program uses them, too
+COUNT_AGE_S_MAX = 2.0  # an older nonce count is fetched again, if programs share nonces
 WIRES_PER_REQUEST_ITEMS_MAX = 256  # more are sent in several requests
 
 EXECUTED = frozenset({"executed", "committed", "final"})  # an envelope's states after its turn
@@ -57,7 +57,7 @@ _PLACING = (Place, PlaceUntil, Replace)
 
 @dataclass(frozen=True, slots=True)
 class Submission:
-    """An envelope on its way. `receipt` is None when it was found at a node instead of answered.
+    """A submitted envelope. `receipt` is None when it was found at a node instead of answered.
 
     Its turn comes at height `last_valid` at the latest, or never; what went through the vault has 0
     there, and always has its turn. Actions for a market that waits
@@ -171,7 +171,7 @@ class Submitter:
                 self._height_at = float("-inf")
 
     def _needs_seal(self, action: Action) -> bool:
-        """Whether it places an order, unless that is the way out of a position."""
+        """Whether it places an order, unless that order exits a position."""
         order = action.order if isinstance(action, PlaceUntil) else action
         is_closing = isinstance(order, Reduce) and self.is_perpetual(order.market)
         return isinstance(action, _PLACING) and not is_closing

@@ -1,4 +1,4 @@
-"""Money that came into an exchange's vault for its accounts, and left it, as the EVM chain tells.
+"""Deposits into the vault and payouts from it, as read from the EVM chain.
 
 async with chain_moves(["http://127.0.0.1:8545"], viewer.genesis, [account]) as moves:
     async for move in moves: ...        # the newest first
@@ -37,8 +37,8 @@ _REFUNDED = _topic("Refunded(uint256,address,uint256,uint256)")  # likewise, wha
 
 @dataclass(frozen=True, slots=True)
 class ChainMove:
-    """`units` of a token that were deposited for `account`, or paid to it. The sender of the
-    payment got `fee` of them.
+    """A deposit or payout: `units` of a token that were deposited for `account`, or paid to it. The
+    sender of the payment got `fee` of them.
     """
 
     kind: Kind
@@ -58,7 +58,7 @@ async def chain_moves(
     given: Iterable[Place] = (),
 ) -> AsyncIterator[AsyncIterator[ChainMove]]:
     """Deposits for these accounts and payments to them, the newest first; and the withdrawals in
-    `given`, whoever got them.
+    `given`, to any recipient.
 
     Errors while iterating: `ChainRefused` where endpoints give no logs, `ChainUnreachable`,
     `WrongChain`.

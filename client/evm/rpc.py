@@ -1,4 +1,4 @@
-"""EVM JSON-RPC over httpx: several endpoints of one chain as if they were one that answers.
+"""EVM JSON-RPC over httpx, with failover between several endpoints of one chain.
 
     rpc = Rpc(["https://one.example.org/KEY", "https://two.example.org/KEY"], chain_id=1)
     await rpc.call("eth_blockNumber")                      # the first that can answer does
@@ -36,7 +36,7 @@ log = get_logger(__name__)
 
 ANSWER_BYTES_MAX = 4 << 20  # a larger answer counts as none
 ATTEMPT_S_MAX = 10.0  # the whole of one attempt; then the next endpoint is asked
-EACH_S_MAX = 3.0  # likewise, where all are asked at a time
+EACH_S_MAX = 3.0  # one attempt, if all endpoints are asked at once
 CALL_S_MAX = 30.0  # all attempts and pauses of a call; then `ChainUnreachable`
 ENDPOINTS_ITEMS_MAX = 16  # more are not accepted
 ROUNDS_MAX = 2  # how often endpoints are tried that are away; busy ones are waited for

@@ -29,7 +29,7 @@ log = get_logger(__name__)
 OFFER_AGAIN_S = 10.0  # without a receipt for so long: sent once more, it may have been lost
 REPLACED_S = 30.0  # a nonce is used for so long, and nobody has the receipt: it was another's
 SIGNED_ITEMS_MAX = 8  # for one purpose, each with a higher fee; then they are waited for
-FEES_RISEN = 2  # so many times what was signed: sent again with a higher fee
+FEES_RISEN = 2  # this many times what was signed: sent again with a higher fee
 
 _FIELDS = ("type", "chainId", "nonce", "to", "data", "value", "gas", TIP, FEE)
 
@@ -50,7 +50,7 @@ class Done:
 
 
 class Sending(sending.SendingAccount):
-    """The owner of one wallet's nonces on the chain `chain_id`."""
+    """Sends one wallet's transactions on the chain `chain_id`, and manages its nonces."""
 
     def __init__(self, rpc: Rpc, wallet: Wallet, chain_id: int) -> None:
         super().__init__(wallet.address)

@@ -17,7 +17,7 @@ CHECKSUM_LEVELS = 25
 
 
 class LocalBook:
-    """The best levels of one market, as a stream tells them."""
+    """A local copy of one market's best levels, updated from a stream."""
 
     def __init__(self, market: str) -> None:
         self._market = market

@@ -41,14 +41,14 @@ class KnownMarkets:
         return any(market.symbol == symbol for market in self._markets.values())
 
     def symbols(self) -> list[str]:
-        """Those of spot markets."""
+        """The symbols of spot markets."""
         return [market.symbol for market in self._markets.values() if not market.is_perpetual]
 
     def perpetual_symbols(self) -> list[str]:
         return [terms.market.symbol for terms in self._terms.values()]
 
     def terms(self, number: int) -> Terms | None:
-        """Those of a perpetual market; None for a spot market."""
+        """The terms of a perpetual market; None for a spot market."""
         return self._terms.get(number)
 
     def learn_perpetuals(self, numbers: Mapping[str, int]) -> None:

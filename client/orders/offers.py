@@ -9,7 +9,7 @@ from outcry.exchange.types.actions import Accept, Offer, Side
 
 
 class Offers(Orders):
-    """A wallet that trades with those whom it knows, too."""
+    """The methods of `Trader` for private offers."""
 
     async def offer(
         self,

@@ -1,6 +1,6 @@
 """The outcome of envelopes that a trader has sent.
 
-An outcome is told as it is. If a node fails while it is asked something about the outcome, the
+An outcome is reported as it is. If a node fails while it is asked something about the outcome, the
 outcome still stands: no fault of that question takes its place.
 """
 
@@ -30,7 +30,7 @@ from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.types.actions import Action, Place
 
 EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
-HEARD_DEADLINE_S = 600.0  # likewise, for what has to become old on the EVM chain first
+HEARD_DEADLINE_S = 600.0  # the deadline for what has to become old on the EVM chain first
 SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
 EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
 FILLS_ITEMS_MAX = 1_000  # of a market, searched for those of an order; older ones are left out

@@ -46,7 +46,7 @@ from outcry.exchange.types.faults import InvalidOrder
 from outcry.exchange.types.genesis import PPM
 from outcry.primitives.secp256k1 import checksum_address
 
-SLICE_S_DEFAULT = 10  # so far apart are slices unless told, or as far as the most that may be
+SLICE_S_DEFAULT = 10  # default time between slices; longer if they would be too many
 
 
 class Orders(Viewer):
@@ -126,13 +126,13 @@ class Orders(Viewer):
         return self._known[order.market].symbol
 
     async def timed(self, order: Place, good_for_s: float | None) -> Place | PlaceUntil:
-        """The action that places `order` and ends it after so many seconds; None means never."""
+        """The action that places `order` and ends it after the given seconds; None means never."""
         if good_for_s is None:
             return order
         return PlaceUntil(order, await self.after(good_for_s))
 
     async def after(self, seconds: float) -> int:
-        """The block time so many seconds from now, in milliseconds."""
+        """The block time the given seconds from now, in milliseconds."""
         return (await self.status()).time_ms + int(seconds * 1_000)
 
     def bracket(
@@ -364,7 +364,7 @@ class Orders(Viewer):
         return await self.batch([Fence()])
 
     async def cancel_after(self, seconds: float) -> Submission:
-        """Cancel all orders in so many seconds, from 5 seconds to a day, unless you call this
+        """Cancel all orders after the given seconds, from 5 seconds to a day, unless you call this
         again. 0 switches it off.
         """
         return await self.batch([CancelAfter(int(seconds * 1_000))])

@@ -71,7 +71,7 @@ class Happened(NamedTuple):
 
 
 class Identity(NamedTuple):
-    """The owner of a device; `seed` makes its chat key."""
+    """The identity of a device's owner; `seed` makes its chat key."""
 
     network: bytes
     account: bytes
@@ -79,7 +79,7 @@ class Identity(NamedTuple):
 
 
 class Keeper:
-    """A device, the file at `path`, and its traffic."""
+    """Runs a private chat device, stores its state at `path`, and handles its traffic."""
 
     def __init__(self, path: Path, me: Identity, ask: Ask, traffic: Traffic) -> None:
         """`ask` is as of `Keys`. Errors: `DeviceDamaged`, OSError."""
@@ -100,7 +100,7 @@ class Keeper:
         self._seen = SeenKeys(SEEN_ITEMS_MAX)
         self._whole: set[bytes] = set()  # rooms that were read from their beginning
         self._said: dict[bytes, dict[bytes, Said]] = {}
-        self._doubled: set[bytes] = set()  # groups of which that was told
+        self._doubled: set[bytes] = set()  # groups for which that was reported
         self._listeners: set[Listener[Happened]] = set()
         self._listened = trio.Event()
         self._fault: ClientFault | None = None
@@ -146,7 +146,7 @@ class Keeper:
 
     @contextmanager
     def listening(self) -> Iterator[Listener[Happened]]:
-        """All that happens from now on."""
+        """Listen to all events from now on."""
         listener: Listener[Happened] = Listener()
         if self._fault is not None:
             listener.end(self._fault)

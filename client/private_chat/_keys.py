@@ -31,7 +31,7 @@ class Known(msgspec.Struct):
 
 
 class Keys:
-    """The `Authorize` of a device."""
+    """A cache of accounts' chat keys, which serves as the `Authorize` of a device."""
 
     def __init__(self, known: dict[bytes, Known], ask: Ask) -> None:
         self.known = known

@@ -12,7 +12,7 @@ T = TypeVar("T")
 
 
 class Listener(Generic[T]):
-    """An asynchronous iterator of what it is told."""
+    """An asynchronous iterator over the events of private rooms."""
 
     def __init__(self) -> None:
         self._sender, self._receiver = trio.open_memory_channel[T](WAITING_ITEMS_MAX)
@@ -28,7 +28,7 @@ class Listener(Generic[T]):
             self.end(StreamBroken("private", 1, f"{WAITING_ITEMS_MAX} messages were left unread"))
 
     def end(self, fault: ClientFault) -> None:
-        """After what it was told, `fault` is raised."""
+        """Raise `fault` after the events that are already queued."""
         self._fault = self._fault or fault
         self._sender.close()
 

@@ -1,4 +1,4 @@
-"""The sealed messages of some rooms: what nodes keep of them, what comes in, what goes out."""
+"""Fetches, receives and sends the sealed messages of private rooms."""
 
 import time
 from collections.abc import Awaitable, Callable, Iterable

@@ -1,4 +1,4 @@
-"""Private rooms as people use them: by names of groups and of each other."""
+"""The SDK's private rooms, addressed by the name of a group or an account."""
 
 from collections.abc import AsyncIterator
 from contextlib import AbstractContextManager, asynccontextmanager
@@ -44,7 +44,7 @@ class GroupView:
 
 @dataclass(frozen=True, slots=True)
 class InvitationView:
-    """`account` would like to talk in `room`."""
+    """An invitation: `account` would like to talk in `room`."""
 
     room: str
     account: str

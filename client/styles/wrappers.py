@@ -4,8 +4,9 @@
     Trader = wrapper_of(client.Trader, Awaited)        # `client.aio`
 
 A wrapper has every public method of the class behind it, because it is made from that class.
-Results are shown likewise: a coroutine is awaited in the SDK's own thread (`client.styles.portal`),
-context managers and iterators become those of the program's style, and values are what they are.
+Results are converted in the same way: a coroutine is awaited in the SDK's own thread
+(`client.styles.portal`), context managers and iterators become those of the program's style, and
+values are what they are.
 """
 
 import asyncio
@@ -34,7 +35,7 @@ Work = Callable[[], Awaitable[Any]]
 
 
 class Style(ABC):
-    """How a program waits for what happens in the SDK's thread."""
+    """A calling style: how a program waits for what happens in the SDK's thread."""
 
     home: ClassVar[str]  # the module where people find these classes
     steps: ClassVar[Mapping[str, Any]]  # what makes a class one of this style's iterators
@@ -73,7 +74,7 @@ class Style(ABC):
 
 
 class Blocking(Style):
-    """Every method returns when it is done. Ctrl-C ends what it waits for, too."""
+    """The synchronous style: every method blocks. Ctrl-C ends what it waits for, too."""
 
     home = "outcry.client.synchronous"
 
@@ -106,7 +107,7 @@ class Blocking(Style):
 
 
 class Awaited(Style):
-    """Every method is awaited in asyncio. If asyncio cancels a call, it ends here as well."""
+    """The asyncio style: methods are awaited. If asyncio cancels a call, it ends here as well."""
 
     home = "outcry.client.aio"
 

@@ -37,7 +37,7 @@ ENDPOINTS_ITEMS_MAX = 32  # more are not accepted
 PAUSE_S_MIN = 0.1  # between two rounds, doubled each time
 RETRY_AFTER_S_MAX = 5.0  # a node that asks for a longer pause counts as refusing
 CONNECTIONS_MAX = 64
-BUSY_S = 10.0  # for so long a busy network is sent the same again, unless told
+BUSY_S = 10.0  # default time for which a request to a busy network is retried
 BUSY_PAUSE_S = 1.0  # between two attempts, if the node does not say how long
 BUSY_JITTER = 0.5  # a part of the pause that is added at random: others wait, too
 
@@ -118,7 +118,7 @@ class _Lost(Exception):
 
 
 class Nodes:
-    """The endpoints of one network. The one that answered last is asked first.
+    """The HTTP client for the nodes of one network. The one that answered last is asked first.
 
     A busy network is sent the same again for `busy_s` seconds, and `on_busy` hears why each time.
     """

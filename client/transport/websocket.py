@@ -18,7 +18,7 @@ FRAME_BYTES_MAX = 4 << 20  # a longer frame ends the connection
 FRAMES_WAITING_MAX = 512
 CONNECT_TIMEOUT_S = 5.0
 HEARTBEAT_S = 2.5  # so often a node is asked whether it lives, and has as long to say so
-HEARTBEAT_ALONE_S = 15.0  # likewise, where no other node can be asked
+HEARTBEAT_ALONE_S = 15.0  # the heartbeat if no other node can be asked
 
 _BROKEN = (httpx.HTTPError, httpx.InvalidURL, HTTPXWSException, OSError)
 
@@ -28,7 +28,7 @@ class SocketEnded(Exception):
 
 
 class Socket:
-    """Sends and receives JSON. Errors of both: `SocketEnded`."""
+    """A WebSocket that sends and receives JSON. Errors of both: `SocketEnded`."""
 
     def __init__(self, connection: AsyncWebSocketSession) -> None:
         self._connection = connection

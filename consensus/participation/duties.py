@@ -380,7 +380,7 @@ class OracleDuty(Duty[PricesRecord | None]):
 
     @property
     def is_measured(self) -> bool:
-        """An epoch without prices is told as releases without an oracle tell it."""
+        """An epoch without prices is reported as releases without an oracle report it."""
         return self._due > 0
 
     def record(self) -> PricesRecord | None:

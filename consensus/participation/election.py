@@ -37,7 +37,7 @@ _SHARES = {3: "half", 4: "two thirds", 5: "five sixths"}  # as `RAMP_SIXTHS` goe
 
 @dataclass(frozen=True, slots=True)
 class Election:
-    """A set, and how it came about.
+    """The result of an election: a validator set, and how it came about.
 
     `standings` are those to remember, ascending by operator. `released` are no longer jailed,
     whether they got in or not. `reasons` says of every candidate, in plain words, why it is not

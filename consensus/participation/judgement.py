@@ -1,4 +1,4 @@
-"""What an epoch does to its members: scores, jail, slashes and rewards.
+"""The judgement of an epoch's validators: scores, jail, slashes and rewards.
 
     judgement = judge(rules, measured, measured_set, standings)
 
@@ -66,12 +66,13 @@ def judge(
     """Judge the members of `measured_set` by what was `measured` in its epoch.
 
     Scores move for members only, and not in an epoch that gave a member no chance at anything.
-    A conviction slashes and jails at once, whoever has left too; two for one operator and epoch
-    are one, for several epochs their slashes add up. A member without a single vote, where votes
-    were due, is idle; `idle_epochs_max` epochs of it in a row jail it, with a small slash. Who has
-    just entered begins one short of that: entrants that never vote must not add up to a third of
-    the power before the first of them is judged. Nobody is idle in jail. Idleness costs no stake
-    if the operator is `excused`: its program may not know the version of the protocol in force.
+    A conviction slashes and jails at once, even a validator that has left; two for one operator and
+    epoch are one, for several epochs their slashes add up. A member without a single vote, where
+    votes were due, is idle; `idle_epochs_max` epochs of it in a row jail it, with a small slash.
+    Who has just entered begins one short of that: entrants that never vote must not add up to a
+    third of the power before the first of them is judged. Nobody is idle in jail. Idleness costs no
+    stake if the operator is `excused`: its program may not know the version of the protocol in
+    force.
     Errors: ValueError if measurement and set are not of one epoch.
     """
     if measured.epoch != measured_set.epoch:

@@ -2,8 +2,8 @@
 
     keepers(key, members, copies=3)
 
-Weighted rendezvous hashing (Thaler and Ravishankar, 1998): everybody draws a number from the key
-and his name, and the best ones win. When a member goes, only what it had finds another keeper; and
+Weighted rendezvous hashing (Thaler and Ravishankar, 1998): each member draws a number from the key
+and its name, and the best ones win. When a member goes, only what it had finds another keeper; and
 nobody has to remember who has what.
 """
 

@@ -24,8 +24,8 @@ FOUNDERS_SINCE = 0  # members from the beginning: there was nobody to ramp up be
 def median_stake(stakes: Sequence[int]) -> int:
     """The lower median: of an even number the smaller of the two in the middle.
 
-    So whoever wants to raise it, to push others out, needs more than half of the places. Errors:
-    ValueError for none.
+    So an attacker who wants to raise it, to push others out, needs more than half of the places.
+    Errors: ValueError for none.
     """
     if not stakes:
         raise ValueError("the median of no stakes")
@@ -56,7 +56,7 @@ def raw_power(stake: int, median: int, score: int, sixths: int) -> int:
 
 
 def cap_of(members: int) -> int:
-    """The most power that one of so many members may have, rounded down.
+    """The most power that one of this many members may have, rounded down.
 
     min(1.5 / n, 0.24) of the total from five members on, 0.30 with four; fewer are a development
     network, and have no cap. Always n times the cap is enough for the total.

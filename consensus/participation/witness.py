@@ -1,4 +1,4 @@
-"""Watching committed blocks for who did his duty, and for who decides next.
+"""Reads validators' performed duties, and the next set, from committed blocks.
 
     witness = Witness(committee)                    # of the genesis, or of a kept `Opening`
     for block in committed_blocks:

@@ -227,7 +227,7 @@ class TimeoutCollector:
 
 
 def check_distance(round_: int, current: int) -> None:
-    """Errors: `RoundTooFar`."""
+    """Raise `RoundTooFar` for a round more than `ROUNDS_AHEAD_MAX` ahead."""
     if round_ > current + ROUNDS_AHEAD_MAX:
         raise RoundTooFar(f"the message is of round {round_}, and this node is in round {current}")
 

@@ -83,7 +83,7 @@ class Epochs:
         return [item.set for item in committees if item is not None and item.set is not None]
 
     def committee(self, epoch: int) -> Committee:
-        """Errors: `WrongEpoch` for one to come, or one that is long over."""
+        """An epoch's committee. Errors: `WrongEpoch` for one to come, or one that is long over."""
         committee = self._committees.get(epoch)
         if committee is None:
             raise WrongEpoch(

@@ -66,7 +66,7 @@ class Marking:
         return Marks(committee.epoch, [] if place is None else list(self._marks(place)))
 
     def _read_blocks(self) -> None:
-        """Note what stands in blocks; those that are committed are read once, whoever asks."""
+        """Note what stands in blocks; those that are committed are read once, for all requests."""
         for block in self._state.blocks_above(self._read_height):
             if block.epoch == self._state.committee.epoch:
                 self.proposed(block)

@@ -660,7 +660,7 @@ class Replica:
     def _on_proposal(self, payload: bytes, sender: int, now_ms: int) -> list[Effect]:
         """Consider a leader's block.
 
-        From: any validator; a block is signed by its author, whoever passes it on.
+        From: any validator; a block is signed by its author, whichever peer passes it on.
         Checks: shape, author, signature, certificates, report links, time (`Validity`).
         Effects: adopts its certificates; votes, or fetches what is missing first.
         Errors: `BadBlock`, `NotTheLeader`, `BadCertificate`, `BadReport`, `BadVoteSignature`.

@@ -1,4 +1,4 @@
-"""All that a replica knows, and how it is brought back after a restart."""
+"""A replica's state, and its recovery after a restart."""
 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping

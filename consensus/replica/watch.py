@@ -8,9 +8,9 @@ fresh and no lock is held. Meanwhile a signature by this key on something younge
 gives the other one away.
 
 If this machine's clock is behind the validators' median, the process is as much younger than it
-thinks: nothing is concluded before their links have told the time. It is assumed that no earlier
-process with this key runs on elsewhere for longer than the silence lasts without a single vote of
-its own being certified.
+thinks: nothing is concluded before their links have reported the time. It is assumed that no
+earlier process with this key runs on elsewhere for longer than the silence lasts without a single
+vote of its own being certified.
 """
 
 from math import inf

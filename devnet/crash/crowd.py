@@ -50,7 +50,7 @@ T = TypeVar("T")
 
 
 class Holder(NamedTuple):
-    """A member that wants a position of so many `lots`, short below 0."""
+    """A member that wants a position of `lots`, short below 0."""
 
     name: str
     lots: int

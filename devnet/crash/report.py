@@ -17,10 +17,10 @@ class Moved(msgspec.Struct, frozen=True):
 
 
 class Liquidated(msgspec.Struct, frozen=True):
-    """`size` of a position was closed for lack of margin, so many `seconds` after the beginning.
+    """`size` of a position was closed for lack of margin, `seconds` after the beginning.
 
-    `name` is that of the account, or its address. `price` is the mean of so many `trades` in one
-    block. If nobody wanted the lots, they were `deleveraged`: closed against the other side.
+    `name` is that of the account, or its address. `price` is the mean of a number of `trades` in
+    one block. If nobody wanted the lots, they were `deleveraged`: closed against the other side.
     """
 
     seconds: float

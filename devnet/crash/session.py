@@ -45,7 +45,8 @@ class CrashPlan:
 
     `crowd` is how many traders of its own lose by that; with None a few, unless somebody holds a
     position or it has `loans`. It waits `wait_s` for good prices before the move, and as long after
-    it. So many people take private `loans`; if it `kills`, their first finder dies at its work.
+    it. `loans` is the number of private borrowers; if it `kills`, their first liquidator dies at
+    its work.
     """
 
     factor: Fraction
@@ -120,7 +121,7 @@ class _Crash:
         self._markets = self._before = {view.symbol: view for view in markets}
         self._height = self._time_ms = 0  # of the newest block that was seen
         self._began_height = self._began_ms = self._busy_ms = 0
-        self._numbers = dict.fromkeys(self._markets, 0)  # of the last liquidation that was told
+        self._numbers = dict.fromkeys(self._markets, 0)  # of the last liquidation that was reported
         self._liquidations: list[Liquidated] = []
         self._troubles: dict[str, tuple[str, str]] = {}  # by market: its state, and that in words
         self._waited: list[str] = []
@@ -247,7 +248,7 @@ class _Crash:
         return _STANDSTILL
 
     async def _look(self, waiting: str) -> bool:
-        """Read the markets and their new liquidations; whether a node has told anything new."""
+        """Read the markets and their new liquidations; whether a node has reported anything new."""
         try:
             status = await self._viewer.status()
             if status.stalled_s:
@@ -311,7 +312,7 @@ class _Crash:
             self._tell(found)
 
     async def _new_liquidations(self, market: str) -> list[LiquidationView]:
-        """Those since the beginning that were not told yet, newest first."""
+        """Those since the beginning that were not reported yet, newest first."""
         found: list[LiquidationView] = []
         for _ in range(LIQUIDATION_PAGES_MAX):
             before = found[-1].number if found else None

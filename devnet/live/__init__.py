@@ -1,4 +1,4 @@
-"""A market that lives: a market maker and a taker around a price that moves.
+"""A simulated market: a market maker and a taker around a price that moves.
 
 moment = await trade_live(cluster, LivePlan(seed=1), ended=partial(trio.sleep, 60), ...)
 """

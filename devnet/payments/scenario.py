@@ -35,7 +35,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.wallet.records import Kind
 
 PEOPLE_ITEMS_MAX: Final = 20  # who pay at the same time
-TOLD_TIMES: Final = 10  # that the progress is told
+TOLD_TIMES: Final = 10  # that the progress is reported
 _DOLLAR: Final = TOKENS[DOLLAR_TOKEN]
 _DOLLAR_UNITS: Final[int] = 10**_DOLLAR.decimals  # shielded for each payment, with its fee
 _CENT_UNITS: Final = _DOLLAR_UNITS // 100
@@ -73,7 +73,7 @@ class ScenarioReport(msgspec.Struct, frozen=True):
 
 @dataclass
 class _Person:
-    """The notes `should_hold` so many units; `awaited` are the units received, by entry."""
+    """The notes `should_hold` this many units; `awaited` are the units received, by entry."""
 
     purse: ShieldedWallet
     should_hold: int = 0

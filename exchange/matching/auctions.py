@@ -1,4 +1,4 @@
-"""The one price at which many orders meet: in auctions, or wherever a book has crossed.
+"""The clearing price of an auction, or of any crossed book.
 
     clear([(105, 9), (99, 4)], [(95, 6), (101, 3)])    # Clearing(price=103, lots=9, imbalance=0)
 

@@ -280,7 +280,7 @@ class Book:
     by the tier of who pays them. While the book `is_calling` they wait for one; `passing` are those
     open ones, by number, that it closes. `may_halt` says whether an order that would trade beyond
     the band lets the book call, see `exchange.matching.halts`; that call ends at block time
-    `reopens_ms`, 0 without one. The book is `watched` by so many orders that wait outside it for
+    `reopens_ms`, 0 without one. `watched` counts the orders that wait outside the book for
     what happens there; `places` says how many each owner has, see `exchange.orders.places`.
 
     The orders of a perpetual market go to its `desk`, and reserve nothing.

@@ -367,7 +367,7 @@ class Engine(Tape):
         """Trade the lots of an auction: better prices first, then older orders."""
         bids, asks, left = book.bids, book.asks, found.lots
         if book.watched and not self.stirred:
-            self.stirred = len(self._events)  # never 0: whoever reopens a market has said so
+            self.stirred = len(self._events)  # never 0: a reopening has emitted its event
         while left:
             bid, ask = bids.levels[bids.keys[-1]].head, asks.levels[asks.keys[-1]].head
             lots = min(bid.remaining, ask.remaining)

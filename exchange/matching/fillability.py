@@ -1,4 +1,4 @@
-"""Whether an order can do at once what its lifetime asks for, without touching anything."""
+"""Checks whether an order can meet its time in force at once, without changing the book."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
 
 FOK_MAKERS_MAX = 100  # others that a fill-or-kill order may meet; needing more: refused with E206
-SHOWN_ORDERS_MAX = 1_000  # at one price, behind which it reaches what icebergs hide; more: likewise
+SHOWN_ORDERS_MAX = 1_000  # at one price, behind which it reaches what icebergs hide; more: E206
 RESTING = (Lifetime.GTC, Lifetime.POST_ONLY)  # what does not match at once stays
 
 
@@ -124,8 +124,8 @@ def cost_to_fill(
 
 
 def _meets_own(level: Level, lots: int, account: Account, main: Account | None) -> bool:
-    """Whether who takes so many lots of a level meets an order of his own there: he does before he
-    reaches what others hide, which stands behind all that is shown."""
+    """Whether a taker of this many lots of a level meets an order of its own there: it does before
+    it reaches what others hide, which stands behind all that is shown."""
     for place, order in enumerate(level.orders()):
         if place == SHOWN_ORDERS_MAX or order.account is account or order.account.owner is main:
             return True

@@ -116,7 +116,7 @@ class _Guarded:
 
 
 class Halts(Feature):
-    """The calls and the bands of all markets that trade continuously."""
+    """The call auctions and price bands of all markets that trade continuously."""
 
     is_shared = True
     form = Form("halts", 1, HaltsRecord)

@@ -5,8 +5,8 @@ and is cancelled, replaced and ended as others are. What it hides stands behind 
 shown at its price, and before every worse price:
 
 - When its part is used up it shows the next one, at the back of the queue.
-- Who has used it up and goes on takes what he needs of all the rest, in one trade, when its turn
-  comes again. Part by part one order could make thousands of trades with a few others.
+- A taker that has used it up and goes on takes what it needs of all the rest, in one trade, when
+  its turn comes again. Part by part one order could make thousands of trades with a few others.
 - An auction counts all of it: nobody gains anything there by coming in parts.
 
 A level's `quantity` is what it shows, `hidden` what it does not.

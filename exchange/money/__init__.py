@@ -1,1 +1,1 @@
-"""Who owns what, and every way in which money moves: deposits, fees, transfers, withdrawals."""
+"""Balances, and every way in which money moves: deposits, fees, transfers, withdrawals."""

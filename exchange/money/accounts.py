@@ -8,9 +8,9 @@ An account is owned by an EVM address and gets the next index on its first depos
 account has index 0 from the start. Indexes are dense and never reused, so an account's leaf
 keeps its place in the state tree.
 
-Keys. An owner may have subaccounts (`exchange.types.subaccounts`). The keys of all his accounts are
-kept with his main one, each once: so a nonce is used up for all of them, and nothing that was
-signed for one can be executed for another.
+Keys. An owner may have subaccounts (`exchange.types.subaccounts`). The keys of all an owner's
+accounts are kept with the main one, each once: so a nonce is used up for all of them, and nothing
+that was signed for one can be executed for another.
 """
 
 from __future__ import annotations
@@ -50,13 +50,13 @@ _NO_BROKER = int(~BROKER_SCOPES)
 
 
 class TradingKey:
-    """What one Ed25519 key may do for an owner, and which of its nonces were used.
+    """A trading key: what one Ed25519 key may do for an owner, and its used nonces.
 
-    It is for all his accounts, or for the one with the number `subaccount` alone; if it is not his
-    own, it is that of `broker`. `scope` is 0 once the key was revoked. `last_valid` is the highest
-    such height of the envelopes it signed: up to that height its nonces must be remembered.
-    `acts_ms` is the last block time at which nodes take envelopes that it signs, or took them; 0 if
-    they never did.
+    It is for all the owner's accounts, or for the one with the number `subaccount` alone; if it is
+    not the owner's own, it is that of `broker`. `scope` is 0 once the key was revoked. `last_valid`
+    is the highest such height of the envelopes it signed: up to that height its nonces must be
+    remembered. `acts_ms` is the last block time at which nodes take envelopes that it signs, or
+    took them; 0 if they never did.
     """
 
     __slots__ = (
@@ -130,7 +130,7 @@ class TradingKey:
         """Whether its account pays for void envelopes that the key signed.
 
         Also for those under way when the key expired or was revoked, or who revokes a key in time
-        could send them for nothing. Not for later ones: whoever has a stolen key then can cost
+        could send them for nothing. Not for later ones: the thief of a key then can cost
         nobody anything.
         """
         return bool(self.acts_ms) and time_ms <= self.acts_ms + UNDER_WAY_MS_MAX
@@ -142,7 +142,7 @@ class TradingKey:
 
 
 class Wallet:
-    """What an account holds of one token, in units, never negative.
+    """An account's balance of one token, in units, never negative.
 
     `reserved` is what its open orders may have to pay, and the bonds of its commitments. `counted`
     is the sum of both when conservation was last checked, and `day` the last one of block time on
@@ -166,7 +166,7 @@ class Account:
     by (market, id). `withdrawals` counts those that wait for a rollup block. `bonded` and
     `unbonding` are its units of the stake token in a registration, `staked` the sum of both when
     conservation was last checked. `published` is what the last rollup block said of it, see
-    `exchange.money.rollups`. `owner` is the main account of whoever owns this one: itself, with
+    `exchange.money.rollups`. `owner` is the main account of this one's owner: itself, with
     `number` 0, for a main account, which also has the `keys` of all and knows the other
     `subaccounts` by number, the `name` of the owner, empty for none, and the `tier` of their fees,
     0 for none; see `features.names.rules` and `exchange.money.volumes`.
@@ -246,8 +246,11 @@ class Account:
         return key
 
     def check_authorization(self, request: Authorization, height: int, time_ms: int) -> None:
-        """Errors: `StaleAuthorization`, `KeyRestricted`, `KeyNotAuthorized` when there are too many
-        keys."""
+        """Check that the account can accept this authorization.
+
+        Errors: `StaleAuthorization`, `KeyRestricted`, `KeyNotAuthorized` when there are too many
+        keys.
+        """
         if request.sequence <= self.sequence:
             raise StaleAuthorization(
                 f"an authorization with sequence {self.sequence} was executed before this one, "

@@ -32,7 +32,7 @@ class Custodian(Feature, ABC):
 
     @abstractmethod
     def give_back(self, account: Account, token: int, units: int, source: bytes) -> None:
-        """Free so many units, or all with 0, as far as it is possible: the vault asks for them."""
+        """Free this many units, or all with 0, as far as possible: the vault asks for them."""
 
     @abstractmethod
     def forfeitable(self, account: Account, token: int) -> int:
@@ -40,7 +40,7 @@ class Custodian(Feature, ABC):
 
     @abstractmethod
     def surrender(self, account: Account, token: int, units: int, source: bytes) -> None:
-        """Free so many of those that are `forfeitable`."""
+        """Free this many of those that are `forfeitable`."""
 
 
 def custodians(context: ExchangeContext) -> list[Custodian]:

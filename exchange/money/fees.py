@@ -1,4 +1,4 @@
-"""Where fees go: a part back to traders, the rest to those who run the network.
+"""Fee distribution: a part back to traders, the rest to those who run the network.
 
     fees.refer(ActionContext(account, Refer(address), source, position))
     fees.end_block()                            # after the last trade
@@ -6,11 +6,11 @@
 All fees of a block are collected by an account that belongs to nobody, the *fee collector*, and
 leave it at the end of the block:
 
-1. To traders. Whoever makes a market may get a part of what takers of its orders paid, and who
-   brought others a part of what they pay, who get a part back themselves. Each sum is the floor of
-   all that was earned, less what was paid: so many small fees bring what one large one brings. What
-   they have earned beyond whole units stays in the fee collector. Together these parts are half of
-   a fee at most: an owner who trades between two accounts loses the other half.
+1. To traders. A maker may get a part of what takers of its orders paid, and a
+   referrer a part of what referred accounts pay, who get a part back themselves. Each sum is the
+   floor of all that was earned, less what was paid: so many small fees bring what one large one
+   brings. What they have earned beyond whole units stays in the fee collector. Together these parts
+   are half of a fee at most: an owner who trades between two accounts loses the other half.
 2. Of what is left so far, the floor of their share goes to the validators; it waits in a pool until
    an epoch ends. The development fund gets its share in the same way, as a part of what the
    validators leave, so that both can be paid from any single unit.
@@ -70,7 +70,7 @@ class FeeStatistics:
 
 
 class Fees(Feature):
-    """Referrals, and all sums that fees were split into."""
+    """The feature that distributes fees, with its referrals and running totals."""
 
     actions = (Refer,)
     form = Form("fees", 1, FeesRecord)
@@ -117,7 +117,7 @@ class Fees(Feature):
         )
 
     def act(self, request: ActionContext) -> None:
-        """Note who brought an owner, for as long as he has accounts.
+        """Record an owner's referrer, for as long as the owner has accounts.
 
         From: an envelope of a main account with the scopes TRANSFER and WITHDRAW.
         Checks: the network has referrals, it is said once, before the block of the first trade

@@ -5,7 +5,7 @@
 
 Every validator reports from its own EVM node. A report is taken only when it continues the
 running hash after the entry consumed last, or after what the same validator reported before: so
-whoever reports the same hash saw the same history. Entries are consumed in order, each once.
+validators that report the same hash saw the same history. Entries are consumed in order, each once.
 
 A validator reports from `next_index` on, and again until that has moved: repeating costs nothing.
 Where the chain took back what it reported, its newest report counts.
@@ -67,7 +67,7 @@ class InboxRecord(Record):
 
 
 class Inbox(Feature):
-    """What each validator reported beyond the entries consumed so far.
+    """The vault's inbox: what each validator reported beyond the entries consumed so far.
 
     `next_index` is the number of the entry to be consumed next, `accumulator` the running
     hash before it.

@@ -37,7 +37,7 @@ class Money:
             raise StateCorrupt(f"{min(amounts)} units were to be moved")
 
     def check_free(self, account: Account, token: int, units: int, purpose: str = "this") -> None:
-        """Whether an account has so many free units.
+        """Whether an account has this many free units.
 
         Errors: `InsufficientFunds`, which names the `purpose`.
         """
@@ -49,7 +49,7 @@ class Money:
             )
 
     def change(self, account: Account, token: int, free: int, reserved: int) -> None:
-        """Let an account have so many units more of both kinds, or fewer."""
+        """Add to an account's free and reserved units, or subtract from them."""
         wallet = account.wallets[token]
         wallet.free += free
         wallet.reserved += reserved

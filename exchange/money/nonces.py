@@ -1,4 +1,4 @@
-"""Which nonces of a trading key were used: a window instead of a counter.
+"""Tracks a trading key's used nonces in a window instead of a counter.
 
     window = NonceWindow()
     window.use(7)

@@ -50,7 +50,7 @@ class Owners(Feature):
         self.revoked: set[TradingKey] = set()
 
     def act(self, request: ActionContext) -> None:
-        """Errors: see `_close`."""
+        """Close an account. Errors: see `_close`."""
         self._close(request)
 
     def _close(self, request: ActionContext) -> None:

@@ -4,9 +4,9 @@
     if rollups.is_due(): rollup = rollups.cut()
 
 Each one brings withdrawals to the chain, and the balances of all accounts: the root of their tree,
-and the bytes that say what has changed since the one before. Whoever has read all of them can prove
-what is his, and take it out of the vault when the validators are gone; `primitives.evm.balances`
-says how.
+and the bytes that say what has changed since the one before. An owner who has read all of them can
+prove its balance, and take it out of the vault when the validators are gone;
+`primitives.evm.balances` says how.
 
 One is cut where an epoch begins, because it names those who sign the next one. Else when somebody
 waits for money or many accounts have changed, but not too often, as each costs gas and accounts
@@ -18,8 +18,8 @@ A leaf counts what an account has free, reserved, staked and with custodians, an
 with a later rollup block. So all of them add up to what the vault owes besides. The money of a
 subaccount is its owner's to take, that of accounts that belong to nobody the company's.
 
-What is in private notes is no account's. From the first of them on, each rollup block has an annex
-(`primitives.evm.annex`), whose `hidden` counts among what the vault owes.
+What is in private notes is no account's. From the first of them on, each rollup block has a pool
+commitment (`primitives.evm.annex`), whose `hidden` counts among what the vault owes.
 
 The tree of balances is brought up to date only here: most changes between two rollup blocks are
 overwritten before anybody asks. It is not the tree of the state root, whose proofs would cost the
@@ -70,7 +70,10 @@ class RollupsRecord(Record):
 
 
 class AnnexKeeper(Protocol):
-    """The feature whose money is no account's. `annex` is that of the last rollup block."""
+    """The interface of a feature whose money belongs to no account.
+
+    `annex` is that of the last rollup block.
+    """
 
     annex: Annex | None
 
@@ -109,7 +112,7 @@ class Rollups(Feature):
         self.context.touched.add(own)
 
     def attach(self, keeper: AnnexKeeper) -> None:
-        """From now on publish the annex of this feature, if it has one."""
+        """From now on publish the pool commitment of this feature, if it has one."""
         self._keeper = keeper
 
     @property
@@ -187,7 +190,7 @@ class Rollups(Feature):
         return encode_changes(changed)
 
     def _publish_annex(self) -> bytes:
-        """Bring the annex up to date; the bytes that tell it, none before there is one."""
+        """Update the pool commitment; return its encoding, which is empty before there is one."""
         entries = [] if self._keeper is None else self._keeper.publish()
         return b"" if self._annex is None else encode_annex(self._annex, entries)
 

@@ -4,9 +4,10 @@ A token without decimals has no smaller unit than a whole one. Rounded up, the f
 the ticket. Rounded down, an order pays its rate on all that it receives, less a part of one unit.
 (A fee in the other token would have to be reserved with every order.)
 
-Whoever splits an order saves such a part with each piece of it. So that this is little, the fee on
-one lot has to be a whole unit at least in a new market: `genesis.least_lot_units`. Where an older
-market has smaller lots, small purchases cost nothing; its sellers pay in the quote token as ever.
+A trader who splits an order saves such a part with each piece of it. So that this is little, the
+fee on one lot has to be a whole unit at least in a new market: `genesis.least_lot_units`. Where an
+older market has smaller lots, small purchases cost nothing; its sellers pay in the quote token as
+ever.
 """
 
 from outcry.exchange.context import ExchangeContext

@@ -54,7 +54,7 @@ class BoundedSequences(Feature):
                 self.context.touched.add(account)
 
     def check(self, account: Account, request: Authorization) -> None:
-        """Errors: `CounterTooHigh`."""
+        """Raise `CounterTooHigh` if an authorization's sequence jumps too far."""
         highest = account.sequence + 1
         if account.index not in self._lowered:
             highest = max(highest, counter_max(self.context.time_ms))

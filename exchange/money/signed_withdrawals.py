@@ -28,7 +28,7 @@ from outcry.exchange.types.genesis import Token
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 
-NONCES_PER_OWNER_ITEMS_MAX = 64  # the highest are kept; a nonce below all of so many: E114
+NONCES_PER_OWNER_ITEMS_MAX = 64  # the highest are kept; a nonce below all of them: E114
 
 
 class SignedWithdrawalsRecord(Record):

@@ -1,4 +1,4 @@
-"""Money that goes from one account to another.
+"""Transfers between accounts.
 
     transfers.act(ActionContext(account, Transfer(token, units, 2), source, position))
     transfers.act(ActionContext(account, Pay(token, units, address), source, position))

@@ -6,7 +6,7 @@ one token, whichever the sender has. Nothing is reserved beforehand: a node take
 envelopes of an account at a time as it has bonds free, and who spends them in between loses what is
 left. Behind the free balance stands what a `Custodian` can spare, such as margin.
 
-Whoever signed it pays, even if it could not have been executed anyway: its nonce was used, or its
+Its signer pays, even if it could not have been executed anyway: its nonce was used, or its
 last valid height has passed. It costs once: for as long as it may live it has one place only.
 
 A relayer that submits an invalid proof forfeits the same bond (`features.notes.rules`).
@@ -32,7 +32,7 @@ class VoidBonds(Feature):
         self._units = {token: bond for token, bond in units if bond}
 
     def check(self, account: Account, under_way: int) -> None:
-        """Whether an account may send one more, with so many `under_way`.
+        """Whether an account may send one more, with this many `under_way`.
 
         Errors: `VoidBondMissing` when it has fewer bonds free than that.
         """

@@ -1,4 +1,4 @@
-"""How much owners have traded in the last 30 days, and the tier of fees that follows.
+"""Owners' trading volumes of the last 30 days, and the fee tiers that follow.
 
     volumes.count(engine.fills(), time_ms)      # after the last trade of a block
 
@@ -39,7 +39,7 @@ class VolumesRecord(Record):
 class Volumes(Feature):
     """The volumes of all who ever traded, in units of the genesis' volume token.
 
-    What an owner's accounts trade adds up: his main account stands for all of them. What they trade
+    What an owner's accounts trade adds up: the main account stands for all of them. What they trade
     with each other counts for nothing.
     """
 

@@ -3,10 +3,10 @@
     queue.ask(ActionContext(account, Withdraw(token, units, recipient), source, position))
     chosen = queue.take()                                   # for the next rollup block
 
-What was asked for has left the free balance of its account. Owners take turns: whoever withdraws
-single units again and again holds up nobody but himself. Every other place is for what was asked
-for through the vault: whoever writes there may be kept from writing elsewhere, and however many do,
-they do not keep out the others.
+What was asked for has left the free balance of its account. Owners take turns: one that withdraws
+single units again and again holds up only itself. Every other place is for what was asked
+for through the vault: an owner who writes there may be kept from writing elsewhere, and however
+many do, they do not keep out the others.
 """
 
 from collections import Counter, deque

@@ -1,6 +1,6 @@
 """Triggered orders without a price, where their market's band stops them.
 
-Whoever has a stop-loss wants to be out, and the worst moment for it is the one in which nobody
+A trader with a stop-loss wants to be out, and the worst moment for it is the one in which nobody
 offers a price near the last trades. So such an order does not end there as one does that was just
 sent: its owner may be away. It goes on, as a parent order, until all of it is traded, and takes
 after each block what is offered within the band by then, the oldest first. It never halts the

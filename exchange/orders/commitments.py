@@ -8,12 +8,12 @@ A commitment counts for the next auction of its market. When that is due, the bo
 comes for the market from the next block on waits, all but the reveals. Once every order is
 revealed, or the time to do it is over, those that are enter the book in the order of their
 commitments and the auction is held. Then what waited is carried out in its order, and counts for
-the auction after that. So whoever sees a revealed order can do one thing about it: reveal his own
-or not.
+the auction after that. So a trader who sees a revealed order can do one thing about it: reveal
+their own or not.
 
-The bonds. Whoever may withhold an order after having seen others has a free option, and the bonds
-are its price. One in quote tokens covers a bid, one in base tokens a sale, and no price on the
-market matters, which somebody could move. They come back when the order enters the book, whole.
+The bonds. A trader who may withhold an order after having seen others has a free option, and the
+bonds are its price. One in quote tokens covers a bid, one in base tokens a sale, and no price on
+the market matters, which somebody could move. They come back when the order enters the book, whole.
 Everything else would be a way to withdraw it, and costs them: no reveal in time, funds that are
 gone, a client id that is taken. For the same reason no revealed order takes another one of its
 account out of the book: where the two could meet, it is the revealed one that ends. Lost bonds go

@@ -1,4 +1,4 @@
-"""Whether an order can wait outside the book: for a price, for its entry, or to be traded in parts.
+"""Checks for orders that wait outside the book: for a price, for an entry, or to trade in parts.
 
 check_waits(book, Conditional(...), best_key)      # nobody's price is there already
 check_order(book, order)                           # it could be placed later

@@ -4,9 +4,9 @@
     offers.act(ActionContext(taker, Accept(market, offer, size), source, position))
 
 An offer never enters the book. What it may have to pay is reserved, as for an order that rests, so
-whoever accepts it finds the money there. He names it by its number, and takes all of it or a part;
-nobody else can. Its owner cancels it like any order; it is never changed, so that nobody accepts
-something else than he has seen.
+the counterparty finds the money there. The counterparty names it by its number, and takes all of it
+or a part; nobody else can. Its owner cancels it like any order; it is never changed, so that nobody
+accepts other terms than they have seen.
 
 Both pay the fees of the market, the owner the maker's. But two friends can agree on any price, as
 often as they like. So such a trade is none of the market's: it triggers nothing, and counts neither
@@ -123,7 +123,7 @@ class Offers(Feature):
         return list(self._received.get(address, {}).values())
 
     def needed(self, action: Offer, lots: int) -> tuple[int, int]:
-        """(token, units) that so many lots of an offer may have to pay."""
+        """(token, units) that this many lots of an offer may have to pay."""
         book = self.context.engine.books[action.order.market]
         if book.desk is not None:
             return book.quote, 0

@@ -30,8 +30,10 @@ from outcry.exchange.types.faults import InvalidOrder
 
 
 class OpenOrders(Feature):
-    """The orders of all books, as their owners look after them. All that there is to remember of
-    them is in the books."""
+    """The feature with which owners manage their open orders in all books.
+
+    All that there is to remember of them is in the books.
+    """
 
     actions = (
         Place,

@@ -174,7 +174,7 @@ class Parent:
         return best is not None and best.key >= self.limit_key and against.has_in_band(best.key)
 
     def place(self, lots: int) -> None:
-        """Place a child of so many lots. If it is refused, the parent ends."""
+        """Place a child of this many lots. If it is refused, the parent ends."""
         self.parents.place(self, lots)
 
     def end(self, reason: str) -> None:

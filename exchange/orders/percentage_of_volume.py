@@ -1,10 +1,10 @@
-"""A part of what others trade (POV, percentage of volume: near the volume-weighted average price).
+"""Percentage-of-volume (POV) orders, which trade near the volume-weighted average price.
 
 After each block an order may trade `rate_ppm` of the lots that its market has traded since it came,
 rounded down, less what it was allowed before. What the book does not offer within the limit at that
 moment is not caught up: it would be more than the order's part of what is traded later.
 
-The volume is that of all trades but those that such orders make themselves, whoever has them. So
+The volume is that of all trades but those that such orders make themselves, of any owner. So
 two of them never feed each other, and one never feeds itself. With `ignores_owners`, trades of its
 owner's accounts do not count for an order either: it follows others only.
 
@@ -36,7 +36,7 @@ CHILD_ORDERS_PER_BLOCK_MAX = 500  # markets in which any are due share them; the
 class Share:
     """The progress of one percentage-of-volume order.
 
-    It came when its market had traded `begin` lots, and was `allowed` so many since.
+    It came when its market had traded `begin` lots, and `allowed` counts the lots allowed since.
     """
 
     rate_ppm: int

@@ -4,10 +4,10 @@
     take_place(book, waiting)
     leave_place(book, waiting)
 
-To wait costs nothing, so the places of a market have to be shared out. An owner, with all his
+To wait costs nothing, so the places of a market have to be shared out. An owner, with all its
 accounts, may have a 400th of those that others have left, and one as long as there is any. Where
-nobody else waits that is 50. Whoever wants to take the last one from all others needs
-more than two thousand owners, each with a deposit of his own on the chain.
+nobody else waits that is 50. An attacker who wants to take the last one from all others needs
+more than two thousand owners, each with a deposit of its own on the chain.
 
 A place that was given stays until its order ends: a refusal reaches somebody who is there, and an
 order that had to go would be missed by somebody who is away. What takes over from an order that
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.actions import Action, Place
 
 PLACES_PER_ACCOUNT_MAX = 50  # in all markets; an order that needs one more: E246
-PLACES_PER_MARKET_MAX = 20_000  # likewise, whoever has them
+PLACES_PER_MARKET_MAX = 20_000  # in one market, of all owners; one more: E246
 OWNER_PARTS = 400  # an owner may have one part of what is left of them, see above
 
 
@@ -53,7 +53,7 @@ class OffBookOrder(Protocol):
 
 
 def check_room(account: Account, book: Book, orders: int = 1) -> None:
-    """Whether so many more orders of an account may wait outside `book`.
+    """Whether this many more orders of an account may wait outside `book`.
 
     Errors: `TooManyConditionals`.
     """

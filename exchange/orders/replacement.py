@@ -1,8 +1,9 @@
-"""Another price and size for an open order, in one step that happens whole or not at all.
+"""Replaces the price and size of an open order atomically.
 
 The order keeps its client id, and ends when it would have. `size` counts what was filled
 before, under earlier numbers too: so a fill that overtakes the request makes nobody trade more than
-he asked for, however many replacements are under way. An order that is filled to its new size ends.
+they asked for, however many replacements are under way. An order that is filled to its new size
+ends.
 
 Where only the size shrinks, the order keeps its number and its place in the queue. Otherwise a new
 one takes its turn now, at the back. It is judged before the old one leaves, by the funds that this

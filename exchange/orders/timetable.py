@@ -3,7 +3,7 @@
     timetable.put(number, account, due_ms)
     for account, number in timetable.take(time_ms, items_max): ...
 
-Whoever looks after the orders need not say when one has lost its meaning: `is_wanted` tells. Those
+The caller need not say when one has lost its meaning: `is_wanted` tells. Those
 are stepped over when they are due, and forgotten before, when they outnumber the others.
 """
 
@@ -40,8 +40,8 @@ def waits(account: Account, number: int) -> bool:
 
 
 class Timetable:
-    """Numbers with their accounts, and a heap of (time, number) that may hold more than they
-    are."""
+    """A schedule: numbers with accounts, and a heap of (time, number) with stale
+    entries."""
 
     def __init__(self, is_wanted: Callable[[Account, int], bool]) -> None:
         self._is_wanted = is_wanted

@@ -1,4 +1,4 @@
-"""All actions of an envelope, or none of them.
+"""Atomic envelopes: all their actions are executed, or none.
 
 A `Together` among the actions of an envelope asks for it. Whether they can all be carried out is
 decided before anything changes, so only those may be there of which that can be said beforehand,

@@ -3,7 +3,7 @@
     triggers.act(ActionContext(account, Conditional(...), source, position))
     triggers.follow()                                # after each envelope
 
-What triggers. After an envelope its trades are looked at one by one. Each triggers the orders whose
+What triggers. After an envelope its trades are checked one by one. Each triggers the orders whose
 price it has reached: the price reached first comes first, then age. One after the other they are
 placed as if their owners had just sent them, before the next envelope; what they trade may trigger
 others, which queue up behind them. If they are too many for one block, the rest comes
@@ -24,7 +24,7 @@ what is left of it. Who replaces one of them keeps the pair; who cancels one, or
 time, keeps the other.
 
 One instead of the other. An order may take the place of one that waits. It is judged before that
-ends: nobody is without his stop-loss because the new price came too late.
+ends: nobody is without a stop-loss because the new price came too late.
 
 Where auctions are held all the time no order waits for a price: what one of them triggered would
 only take part in the next. Where a market has halted they go on waiting, and so do those that were
@@ -436,7 +436,7 @@ def _told(items: Iterable[_Due]) -> list[tuple[int, int]]:
 def _named(account: Account, action: Conditional, old: Waiting | None) -> tuple[int, int]:
     """The number of the order that `action` names as its other, and how much of it is unfilled.
 
-    It cannot be the `old` one, whose place it takes; unless told, it is that one's other.
+    It cannot be the `old` one, whose place it takes; by default it is that one's other.
     Errors: `UnknownOrder`.
     """
     if not action.other:

@@ -1,4 +1,4 @@
-"""Even slices over a span of time (TWAP: near the time-weighted average price).
+"""TWAP orders: even slices over a span of time, near the time-weighted average price.
 
 Of n slices the first is due at once, the last when the span is over, and the others evenly between
 them. Once k of them are due, floor(size * k / n) lots should be traded: so the slices come to
@@ -7,7 +7,7 @@ limit, the next ones catch up, with three times an even slice at most: who keeps
 most of the time must not be able to sell all of it at once afterwards. What is missing after the
 last slice is not traded.
 
-Whoever names a span means time in which he can trade. So a market has a clock of its own that
+A span means time in which the order can trade. So a market has a clock of its own that
 stands while the market has halted, or has not opened yet: the slices go on after it as they would
 have, and the order ends so much later.
 """

@@ -1,4 +1,4 @@
-"""Orders that wait for a price of one market, the next one at hand.
+"""The queues of one market's conditional orders, with the next to trigger first.
 
     queue = Queue(Trigger.FALLS)
     queue.add(waiting)

@@ -1,4 +1,4 @@
-"""The versions of the rules by which a network lives, one file for each.
+"""The protocol versions, one file for each.
 
     NEWEST                       # the highest that this program knows
     VERSIONS[1].digest           # 32 bytes that name the rules of version 2

@@ -1,4 +1,4 @@
-"""What a version of the protocol is."""
+"""The type that describes a protocol version."""
 
 from dataclasses import dataclass
 from functools import cached_property

@@ -36,7 +36,7 @@ ClientId = Annotated[str, msgspec.Meta(max_length=CLIENT_ID_CHARS_MAX, pattern=r
 
 
 class Action(Record):
-    """Something that an envelope can ask for.
+    """The base of all actions that an envelope can carry.
 
     scope      what a key needs to ask for it
     is_slow    whether there are signatures in it whose check takes milliseconds, see `prove`
@@ -62,7 +62,7 @@ class Side(IntEnum):
 
 
 class Lifetime(IntEnum):
-    """How long an order that did not match at once stays.
+    """Time in force: how long an order that did not match at once stays.
 
     In a market that holds auctions "at once" means the next one, FOK is refused, and POST_ONLY is
     the same as GTC: nobody takes there.
@@ -75,7 +75,7 @@ class Lifetime(IntEnum):
 
 
 class SelfTrade(IntEnum):
-    """What happens when an order would match another of the same account.
+    """Self-trade prevention: what happens when an order would match another of the same account.
 
     Two accounts of one owner trade with each other, unless the order that comes later says
     otherwise: no account can take away another one's orders.
@@ -133,7 +133,8 @@ class CancelAll(Action, tag=4):
 class Withdraw(Action, tag=5):
     """Take `units` of `token` out of the exchange, claimable on chain by `recipient`.
 
-    `fee` of them, half at most, go to whoever has the vault pay the rest: so it needs no coins.
+    `fee` of them, half at most, go to the sender of the claim that pays the rest: so the recipient
+    needs no coins.
     """
 
     scope = Scope.WITHDRAW
@@ -157,7 +158,7 @@ class Commit(Action, tag=11):
 
 
 class Reveal(Action, tag=12):
-    """Tell the order behind a commitment, and the salt that was hashed with it."""
+    """Reveal the order behind a commitment, and the salt that was hashed with it."""
 
     order: Place
     salt: Bytes32
@@ -212,7 +213,7 @@ class Together(Action, tag=17):
 
 
 class Refer(Action, tag=28):
-    """Say, once and before the first trade, that the owner of `account` has brought this one."""
+    """Name the owner of `account` as the referrer, once and before the first trade."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
 
@@ -220,7 +221,7 @@ class Refer(Action, tag=28):
 
 
 class Trigger(IntEnum):
-    """What an order can wait for."""
+    """The kinds of trigger that a conditional order can wait for."""
 
     RISES = 1  # a trade at its trigger price or above
     FALLS = 2  # a trade at its trigger price or below

@@ -1,4 +1,4 @@
-"""What goes into the exchange for one block, and what comes out of it."""
+"""The exchange's input and output for one block."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -76,7 +76,7 @@ class Observation(Record):
 
 
 class VerdictInput(Record):
-    """What an epoch's judgement costs one operator: parts of its stake, and jail or not."""
+    """One operator's penalty for an epoch: parts of its stake, and jail or not."""
 
     operator: Bytes20
     slash_ppm: SharePpm
@@ -94,7 +94,7 @@ Holder = Annotated[bytes, msgspec.Meta(max_length=OPERATOR_BYTES_MAX)]
 
 
 class EpochInput(Record):
-    """What the beginning of an epoch brings, in the first block that is executed in it.
+    """The input that starts an epoch, in the first block that is executed in it.
 
     epoch     the one that begins
     verdicts  on the epoch before, as are
@@ -169,7 +169,7 @@ class BlockInput:
 class Withdrawal(Record):
     """One leaf of a rollup block's withdrawal tree; its index is its position.
 
-    `fee` of its `units` go to whoever has the vault pay it.
+    `fee` of its `units` go to the sender of the claim.
     """
 
     account: Bytes20
@@ -179,7 +179,7 @@ class Withdrawal(Record):
 
 
 class Rollup(Record):
-    """What the chain learns at once: withdrawals, and who has what without them.
+    """A rollup block: withdrawals, and the balances that remain without them.
 
     `entries` counts those of the inbox that are consumed so far, `accumulator` is their running
     hash. `balance_root` and `changes` are as in `primitives.evm.balances`. The state root is that
@@ -206,7 +206,7 @@ class OpeningBalance(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class BlockResult:
-    """What a block did: its events in order, the state root after it, a rollup if one was cut.
+    """A block's result: its events in order, the state root after it, a rollup if one was cut.
 
     `waiting` are the transactions of which an action waits until an auction is held, `resumed`
     those that waited before this block, and of which nothing does any more. `opening_balances` are

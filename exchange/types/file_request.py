@@ -6,7 +6,7 @@
 Files are no part of the exchange's state; but whose key may speak for an account is decided here,
 and what an account says is signed in one way. Whether the key may is not decided by the bytes.
 
-A request names no node, because a client knows nodes by their address only. So whoever sees one
+A request names no node, because a client knows nodes by their address only. So anyone who sees one
 can repeat it at any node within its minute, where it stores or removes the same file. HTTPS
 prevents it.
 """

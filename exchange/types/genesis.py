@@ -1,4 +1,4 @@
-"""What a network starts with: its tokens, markets, fee account, validators' power and stakes.
+"""The exchange's genesis: its tokens, markets, fee account, validators' power and stakes.
 
 The genesis of the exchange is part of the network's genesis; two networks with different
 parameters have different ids, so nothing signed for one is valid on the other.
@@ -24,9 +24,9 @@ REVEAL_MS_MIN = 2_000  # less time to reveal committed orders: the genesis is re
 REVEAL_MS_MAX = 5_000  # likewise when it is more,
 AUCTION_RATIO = 2  # or when auctions are not so many times as far apart
 BAND_PPM_MAX = 900_000  # a wider band: the genesis is refused
-HALT_MS_MAX = 3_600_000  # likewise a longer halt
+HALT_MS_MAX = 3_600_000  # a longer halt: the genesis is refused
 TIERS_ITEMS_MAX = 10  # more tiers: the genesis is refused
-HANDED_BACK_MAX_PPM = 500_000  # likewise when traders could get back more than half of the fees
+HANDED_BACK_MAX_PPM = 500_000  # refused if traders could get back more than half of the fees
 UNBONDING_EPOCHS_MAX = 10_000  # a longer wait for a stake: the genesis is refused
 INFLATION_DEFAULT_PPM = 20_000  # of the stake tokens in the exchange, a year
 FEE_SHARE_DEFAULT_PPM = 700_000  # of the fees, for those who validate
@@ -62,7 +62,7 @@ class Token(Record):
 
 
 class MarketRules(Record):
-    """How a market treats what the sequence brings.
+    """The rules by which a market executes sequenced actions.
 
     auction_ms     0: continuous trading, every order meets the book when its turn comes; else the
                    orders of so much block time meet all at once, at one price
@@ -129,7 +129,7 @@ class Market(Record):
 
 
 class FeeTier(Record):
-    """What is different for an account that traded `volume` units or more in 30 days.
+    """The fee tier of an account that traded `volume` units or more in 30 days.
 
     It pays less than a market's fees by these parts of them. `rebate_ppm` is its part of what
     others pay for taking its orders.
@@ -142,12 +142,12 @@ class FeeTier(Record):
 
 
 class FeeRules(Record):
-    """Who pays less than a market's fees, and who gets them. See `exchange.money.fees`.
+    """The rules of fee discounts and fee distribution. See `exchange.money.fees`.
 
     volume_token  volumes are counted in units of it
     tiers         by ascending volume; below the first one nothing is different
-    referral_ppm  the part of an account's fees that goes to whoever brought it
-    referred_ppm  the part that it gets back itself, if it was brought by somebody
+    referral_ppm  the part of an account's fees that goes to its referrer
+    referred_ppm  the part that it gets back itself, if it was referred
     fund          the account of the development fund
     fund_ppm      the fund's part of what is left then; the validators' is in the rules of stakes,
                   and the rest belongs to the fee account
@@ -177,7 +177,7 @@ def least_lot_units(*fees_ppm: int) -> int:
 
 
 class StorageRules(Record):
-    """What validators keep of people's files; see `features.leases.rules`. Only where there are
+    """The terms on which validators store files; see `features.leases.rules`. Only where there are
     stakes.
 
     copies         so many validators keep each file
@@ -193,7 +193,7 @@ class StorageRules(Record):
 
 
 class OperatorGenesis(Record):
-    """Who runs a validator of the genesis: deposits to `account` are staked up to `stake` units."""
+    """The operator of a genesis validator: deposits to `account` are staked up to `stake` units."""
 
     account: Bytes20
     stake: Units

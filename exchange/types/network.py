@@ -19,7 +19,7 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
 from outcry.primitives.validator_set import Member, ValidatorSet
 
-if TYPE_CHECKING:  # whoever only reads a genesis neither seals nor signs
+if TYPE_CHECKING:  # a program that only reads a genesis neither seals nor signs
     from outcry.primitives.evm.eip712 import Domain
     from outcry.primitives.sealing import Group
 
@@ -46,7 +46,7 @@ AnchorProof = Annotated[bytes, msgspec.Meta(min_length=96, max_length=96)]
 
 
 class NodeRecord(Record):
-    """What the others need to know of a validator besides its consensus key and power.
+    """A validator's public details besides its consensus key and power.
 
     `address` is a multiaddr that others can dial, or empty. The rest is as in `ValidatorGenesis`.
     """
@@ -90,7 +90,7 @@ def decode_node_record(wire: bytes) -> NodeRecord:
 
 
 def check_founders(validators: Sequence[ValidatorGenesis], operators: int) -> None:
-    """Whether so many operators can run the first validators. Errors: `InvalidGenesis`."""
+    """Whether this many operators can run the first validators. Errors: `InvalidGenesis`."""
     if len(validators) != operators:
         raise InvalidGenesis(
             f"the genesis has {len(validators)} validators and {operators} operators; it needs one "
@@ -121,7 +121,7 @@ class TokenContract(Record):
 
 
 class NetworkGenesis(Record):
-    """The whole document.
+    """The genesis document of a network.
 
     `epoch_ms` is how long an epoch lasts in block time: the validators' set may change only
     between epochs. `vault_block` is the EVM block that holds the vault's creation: no deposit is

@@ -1,4 +1,4 @@
-"""What can be paused after a block has failed, and how a pause shows. See `exchange.pauses`."""
+"""The pauses that can follow a failed block, and their events. See `exchange.pauses`."""
 
 from typing import Final, Literal
 

@@ -1,6 +1,6 @@
 """Receipts: a node's signed word that it took an envelope at a time (docs/fairness.md).
 
-Whoever holds a receipt for an envelope that was never sequenced can show that the node kept
+The holder of a receipt for an envelope that was never sequenced can show that the node kept
 it back. The node signs with its consensus key.
 """
 
@@ -13,7 +13,7 @@ RECEIPT_DOMAIN = "outcry/receipt/1"
 
 
 class Receipt(Record):
-    """Node `node` took envelope `envelope` at its local time, when it stood at `height`."""
+    """A receipt: `node` took `envelope` at its local time, when it stood at `height`."""
 
     envelope: Bytes32
     height: Unsigned

@@ -4,7 +4,7 @@
     check_keys(keys, account, network)
 
 The consensus key and the libp2p key sign all the rest together with the account. So nobody
-registers one that he does not hold, which would keep its owner out, and nobody can copy the
+registers one without holding it, which would keep its owner out, and nobody can copy the
 registration of another.
 """
 

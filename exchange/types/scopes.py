@@ -1,11 +1,11 @@
-"""What a key may do for an account."""
+"""Key scopes: what a key may do for an account."""
 
 from enum import IntFlag
 from typing import Final
 
 
 class Scope(IntFlag):
-    """The parts of what a key may do; an action names those that it needs."""
+    """The permissions of a key; an action names those that it needs."""
 
     TRADE = 1
     TRANSFER = 2

@@ -1,4 +1,4 @@
-"""Where the subaccounts of an owner are.
+"""Derives the addresses of an owner's subaccounts.
 
     address = subaccount_address(network, owner, 2)
 
@@ -22,7 +22,7 @@ _SUBACCOUNT = "outcry/subaccount/1"
 
 
 def subaccount_address(network: bytes, owner: bytes, number: int) -> bytes:
-    """The 20 bytes of an owner's account with this number; 0 is his main account."""
+    """The 20 bytes of an owner's account with this number; 0 is the main account."""
     if not number:
         return owner
     return digest(_SUBACCOUNT, network, owner, bytes([number]))[:20]

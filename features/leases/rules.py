@@ -8,7 +8,7 @@
 The exchange never sees a file. It knows its name, its size and the root of the tree over its pieces
 (`primitives.ipfs.pieces`), so that anybody can check who still has it. Which validators keep a file
 follows from the `key` of its lease. That is made of the beacon, which nobody knew when the lease
-was asked for, so nobody chooses his keepers.
+was asked for, so no owner chooses a file's keepers.
 
 An owner's first `free_bytes` cost nothing. Whatever is beyond is paid in advance, to the pool of
 the validators' rewards.
@@ -37,7 +37,7 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.sections import Form
 
 LEASES_ITEMS_MAX: Final = 20_000  # of all, half of them for nothing: LeasesFull
-LEASES_PER_OWNER_ITEMS_MAX: Final = 500  # likewise
+LEASES_PER_OWNER_ITEMS_MAX: Final = 500  # more: LeasesFull
 OWNER_PARTS: Final = 40  # an owner may have one part of the places that cost nothing and are left
 LEASE_EPOCHS_MAX: Final = 1_000_000  # to come, of one lease: LeasesFull
 GIB: Final = 1 << 30
@@ -186,13 +186,13 @@ class Leases(StakedFeature):
         self.context.engine.emit(Leased(request.source, account.address, *told))
 
     def price(self, size: int, epochs: int) -> int:
-        """Units for so many bytes and epochs beyond what is free, rounded up once."""
+        """Units for the given bytes and epochs beyond what is free, rounded up once."""
         return -(-size * epochs * self.rules.units_per_gib // GIB)
 
     def _has_room(self, account: Account, size: int) -> bool:
         """Whether there is room for `size` bytes more, and whether they cost nothing.
 
-        Of all room half is for what costs nothing: whoever pays finds the rest.
+        Free leases may use half of the capacity, so the rest remains for paid ones.
         Errors: `LeasesFull`.
         """
         rules, mine = self.rules, self._by_owner.get(account.owner.address, {})
@@ -280,7 +280,8 @@ class Leases(StakedFeature):
     def give_keys(self, beacon: bytes) -> None:
         """Say who keeps what was leased since the last time.
 
-        Between two blocks: whoever asked for a lease in the one before did not know `beacon` yet.
+        Between two blocks: an account that asked for a lease in the one before did not know
+        `beacon` yet.
         """
         for lease in self._without_key.values():
             lease.key = digest(_KEY, self.context.network, beacon, lease.number.to_bytes(8, "big"))

@@ -64,8 +64,8 @@ LEASE_BYTES_MAX = 2**30  # a larger file to be kept by validators: refused with 
 
 
 class Lease(Action, tag=42):
-    """Have validators keep the file `cid` of `size` bytes for so many epochs more, after the one
-    that runs. `pieces` is the root of the tree over its pieces. See `features.leases.rules`."""
+    """Have validators keep the file `cid` of `size` bytes for `epochs` more epochs, after the
+    current one. `pieces` is the root of the tree over its pieces. See `features.leases.rules`."""
 
     scope = Scope.TRANSFER | Scope.CHAT
 

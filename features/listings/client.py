@@ -14,7 +14,7 @@ from outcry.features.listings.types import CloseMarket, MarketRefused, OpenMarke
 
 
 class ListingsTrader(TraderNamespace):
-    """A wallet that lets others trade what nobody could trade for each other."""
+    """`trader.listings`: opening and closing spot markets."""
 
     async def open_market(
         self,

@@ -1,4 +1,4 @@
-"""Markets that people open while the network lives.
+"""The rules of spot markets that accounts open after genesis.
 
     opening = OpenMarket("XOM-USD2", 0, 1, 100, 1, 500, 1_000)
     listings.act(ActionContext(account, opening, source, position))
@@ -9,10 +9,10 @@ market without regular auctions, its fees are no lower and no higher than those 
 neither a lot nor a tick is more than a whole token. Its name says what is traded, and nothing else.
 
 Every node keeps a market's books for ever, so a network can have a limited number of them, and
-whoever opens one has as many stake tokens reserved as a validator needs. They are free again when
-the market is closed. Anybody may close one in which nobody has traded for as many epochs as a stake
-takes to come free. What is still open there is cancelled. Its name is never given again. Where
-there are no stakes, markets are those of the genesis.
+an account that opens one has as many stake tokens reserved as a validator needs. They are free
+again when the market is closed. Anybody may close one in which nobody has traded for as many epochs
+as a stake takes to come free. What is still open there is cancelled. Its name is never given again.
+Where there are no stakes, markets are those of the genesis.
 """
 
 from collections import Counter

@@ -4,12 +4,12 @@
     names.owner("alice")                    # whose it is now
     names.resting(account)                  # what else is kept for them, and until when
 
-A name belongs to one owner at a time, and is that of all his accounts. Whoever asks first has it.
+A name belongs to one owner at a time, and is that of all its accounts. The first to ask gets it.
 
-One that he gives up, or exchanges for another, *rests*: for a while nobody but him can have it, so
-that nobody steps into his shoes. He has two names at most, with those that rest, or he could keep
-any number from others. So he can always go back to the one before, and always have none; for a
-third one he waits.
+A name that its owner gives up or replaces *rests*: for a while nobody else can take it, which
+prevents impersonation. An owner has at most two names, including resting ones, or it could keep
+any number from others. So it can always go back to the previous name, or have none; for a
+third one it waits.
 """
 
 from typing import Final
@@ -24,7 +24,7 @@ from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
 REST_MS: Final = 30 * 24 * 3_600_000  # block time for which a name is kept for who has left it
-NAMES_PER_OWNER_ITEMS_MAX: Final = 2  # one more, while others rest for him: NamesResting
+NAMES_PER_OWNER_ITEMS_MAX: Final = 2  # one more, while former names rest: NamesResting
 
 
 class LeftRecord(Record):
@@ -51,24 +51,24 @@ class Names(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self._owners: dict[str, Account] = {}  # who has a name, or had it last
-        self._left: dict[Account, dict[str, int]] = {}  # those he had, and until when they rest
+        self._left: dict[Account, dict[str, int]] = {}  # former names, and until when they rest
 
     def owner(self, name: str) -> Account | None:
-        """The main account of whoever is called so."""
+        """The main account of the owner with this name."""
         found = self._owners.get(name)
         return found if found is not None and found.name == name else None
 
     def resting(self, owner: Account) -> dict[str, int]:
-        """The names that nobody else can have yet, because he had them, and until when."""
+        """An owner's former names that nobody else can take yet, and until when."""
         left, time_ms = self._left.get(owner, {}), self.context.time_ms
         return {name: until_ms for name, until_ms in left.items() if until_ms > time_ms}
 
     def act(self, request: ActionContext) -> None:
         """Call an owner by another name, or by none.
 
-        From: an envelope of his main account with the scopes TRANSFER and CHAT.
-        Checks: nobody else has the name, or had it lately; he does not keep two others.
-        Effects: `Named`, unless he is called so already.
+        From: an envelope of the owner's main account with the scopes TRANSFER and CHAT.
+        Checks: nobody else has the name, or had it lately; the owner does not keep two others.
+        Effects: `Named`, unless the owner has that name already.
         Errors: `NotMainAccount`, `NameTaken`, `NamesResting`; then nothing changed.
         """
         owner, action = request.account, request.action

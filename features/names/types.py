@@ -34,8 +34,8 @@ class NotMainAccount(ActionFault, code="E284"):
 class Named(Event, tag=75, gc=False):
     """An owner is called `name` from now on, or nothing if that is empty.
 
-    Nobody else can have the name that he `left` before block time `until_ms`; empty and 0 where he
-    had none.
+    Nobody else can have the name that the owner `left` before block time `until_ms`; empty and 0 if
+    it had none.
     """
 
     source: Bytes32
@@ -69,7 +69,7 @@ class NameQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class AccountsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Addresses with a comma between them."""
+    """A comma-separated list of addresses."""
 
     accounts: GivenAccounts
 

@@ -4,7 +4,7 @@
     rooms.leave(account, source)                              # when an account is closed
 
 What is said there never comes here. But every validator keeps it, so there is a limited number of
-rooms, and the owner puts down a bond in the stake token. It is reserved while his room is open, and
+rooms, and the owner puts down a bond in the stake token. It is reserved while the room is open, and
 comes back whole. Where there are no stakes there are no community rooms.
 
 In the chat `lounge` is called `#lounge`: the rooms of markets have their symbols for names.
@@ -44,7 +44,7 @@ def chat_name(room: str) -> str:
 
 
 def bond_units(stake_min: int) -> int:
-    """What a room takes where a validator needs so many units, rounded up."""
+    """What a room takes where a validator needs this many units, rounded up."""
     return -(-stake_min // BOND_RATIO)
 
 

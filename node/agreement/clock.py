@@ -10,7 +10,7 @@ from collections.abc import Callable
 import trio
 
 _NS_PER_MS = 1_000_000
-_SLOWER = 10  # while ahead of the machine's clock, one part in so many is left out
+_SLOWER = 10  # while ahead of the machine's clock, 1/N is left out
 
 
 class Clock:
@@ -20,7 +20,7 @@ class Clock:
     """
 
     is_virtual = False
-    """Whether it moves only when it is told to; then no pause between blocks would ever end."""
+    """Whether it moves only when it is advanced; then no pause between blocks would ever end."""
 
     def __init__(
         self,

@@ -168,7 +168,7 @@ class Connection(ByteStream):
         await self._stream.aclose()
 
     def abort(self) -> None:
-        """Close the socket now; whoever reads or writes gets an error."""
+        """Close the socket now; readers and writers get an error."""
         self._stream.socket.close()
 
     def end_soon(self) -> None:

@@ -1,4 +1,4 @@
-"""Spreads what the node publishes to everybody who subscribed: each change is made once.
+"""Fans the node's updates out to all subscribers, building each change only once.
 
 A subscription joins its topic first and asks for a snapshot then. What is published meanwhile
 waits in it; once the snapshot is there, whatever the snapshot covers is dropped, and the rest
@@ -49,7 +49,7 @@ class Snapshot:
 
 @dataclass(frozen=True)
 class Change:
-    """What happened to one topic. With a `name`, not the height but the name says whether a
+    """An update of one topic. With a `name`, not the height but the name says whether a
     snapshot has it. `listed` names the list in `data` that may be split; without one, its channel
     bounds the size."""
 
@@ -64,7 +64,10 @@ Publish = Callable[[Change], None]
 
 
 class Channel(Protocol):
-    """One kind of topics. A change's data is encoded once for all subscriptions."""
+    """The interface of a channel, which serves one kind of topic.
+
+    A change's data is encoded once for all subscriptions.
+    """
 
     async def snapshot(self, topic: Topic, publish: Publish, /) -> Snapshot:
         """The state now. May first publish what others have not heard yet."""

@@ -56,7 +56,7 @@ def _quoted_if_unsafe(found: re.Match[bytes]) -> bytes:
 
 
 def form_named(word: str) -> Integers:
-    """Errors: `BadRequest`."""
+    """Return the form of integers with this name, or raise `BadRequest`."""
     if word not in FORMS:
         raise BadRequest(f"parameter {PARAMETER!r} has no such value; use {', '.join(FORMS)}")
     return word

@@ -1,10 +1,10 @@
-"""Taking connections from a TCP port, all that wait at a time.
+"""Accepts the waiting connections of a TCP port in batches.
 
     listeners = await open_listeners("127.0.0.1", 0)
     for sock, host, port in await listeners[0].arrivals(): ...
 
 A listener of trio's takes one connection in each round of the loop. While strangers dial a thousand
-times a second, whoever has something to ask would wait behind them.
+times a second, a real client would wait behind them.
 """
 
 import errno

@@ -32,7 +32,7 @@ from outcry.node.api.route import Media, Route
 from outcry.node.api.shares import Shares
 
 BODY_BYTES_MAX: Final = 262_144  # a longer body goes the general way
-PATIENCE_S: Final = 0.25  # likewise one that is not there after this
+PATIENCE_S: Final = 0.25  # so does one that is not there after this
 _LENGTH_CHARS_MAX: Final = 6
 _HEAD_END: Final = b"\r\n\r\n"
 _FIELD: Final = re.compile(rb"([A-Za-z0-9-]+): *([!-~](?:[ -~]*[!-~])?)")

@@ -18,7 +18,7 @@ from starlette.types import Scope
 
 Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 
-HOPS_ITEMS_MAX: Final = 16  # of a longer list the rest is not looked at
+HOPS_ITEMS_MAX: Final = 16  # of a longer list the rest is ignored
 _BRACKETS: Final = re.compile(r"\[([^\]]*)\](?::[0-9]{1,5})?")
 _WITH_PORT: Final = re.compile(r"([0-9.]+):[0-9]{1,5}")
 

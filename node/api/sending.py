@@ -23,9 +23,9 @@ from outcry.node.files.uploads import deadline_s
 from outcry.primitives.faults import RemoteFault
 
 LONG_ANSWERS_MAX: Final = 64  # files at once; one more: E494
-LONG_ANSWERS_PER_CLIENT_MAX: Final = 8  # likewise, and fewer if many want some; one more: E429
+LONG_ANSWERS_PER_CLIENT_MAX: Final = 8  # files at once, and fewer if many want some; one more: E429
 EXPORTS_MAX: Final = 2  # archives at once, each of which lies on the disk; one more: E494
-EXPORTS_PER_CLIENT_MAX: Final = 1  # likewise; one more: E429
+EXPORTS_PER_CLIENT_MAX: Final = 1  # archives at once; one more: E429
 
 
 class Places:
@@ -37,7 +37,7 @@ class Places:
 
     @contextmanager
     def take(self, client: str) -> Iterator[None]:
-        """Errors: `TooManyRequests`, `NotReady`."""
+        """Hold a place for one response to a client. Errors: `TooManyRequests`, `NotReady`."""
         with self._shares.hold(client) as held:
             if not held.more():
                 mine = self._shares.of(client)

@@ -109,7 +109,7 @@ class _ServerLog(Logger):
         self.log_told.exception(message, told=message % args if args else message)
 
     async def info(self, message: str, *args: Any, **options: Any) -> None:
-        """Not told: it is what clients do wrong, and they hear of it."""
+        """Not logged: it is what clients do wrong, and they hear of it."""
 
 
 def _configuration() -> Config:
@@ -333,7 +333,7 @@ def _refusal(fault: RequestFault) -> bytes:
 
 
 class Port:
-    """The API's TCP port, whoever answers there at present."""
+    """The API's TCP port, whichever application answers there at present."""
 
     def __init__(self, listeners: list[Listener], url: str, directory: Directory) -> None:
         self._directory = directory

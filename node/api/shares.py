@@ -6,7 +6,7 @@
             raise streams.refusal(client)
 
 A client may hold as much as would still be free: one alone up to half of the room, five together up
-to five sixths, and whoever comes next finds some. So no limit for each client has to be guessed,
+to five sixths, and the next client finds some. So no limit for each client has to be guessed,
 and a busy one is not held back while nobody else needs the room. Switches share their buffers by
 this rule: Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches",
 1998.

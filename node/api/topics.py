@@ -76,7 +76,7 @@ class _Named(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag_field=
 
 
 class Subscribe(_Named, frozen=True, forbid_unknown_fields=True, tag_field="op", tag="subscribe"):
-    """Begin with a snapshot, go on with numbered updates."""
+    """A request to subscribe: a snapshot follows, then numbered updates."""
 
 
 class Unsubscribe(
@@ -184,8 +184,10 @@ class SnapshotMessage(_About, frozen=True, kw_only=True, tag_field="type", tag="
 
 
 class UpdateMessage(_About, frozen=True, kw_only=True, tag_field="type", tag="update"):
-    """What changed; `sequence` is one more than that of the message before. With `more`, the next
-    update of this subscription has more of the same change."""
+    """An update of a topic; `sequence` is one more than that of the message before.
+
+    With `more`, the next update of this subscription has more of the same change.
+    """
 
     sequence: Number
     height: Number

@@ -5,7 +5,7 @@
 
 Everything in a node shares one loop, which runs all tasks that can go on before it looks for news:
 if a thousand connections have sent something, all else waits for a thousand answers. So in each
-round of the loop one piece of what clients sent is looked at, of one client after the other,
+round of the loop one piece of what clients sent is processed, of one client after the other,
 however many connections each has.
 """
 

@@ -194,7 +194,7 @@ class Talk:
 
         From: anybody.
         Checks: shape, room, time; the signature of each message that may be new.
-        Effects: those are taken; where some were not looked at, the others are gossiped anew.
+        Effects: those are taken; where some were not checked, the others are gossiped anew.
         Errors: `Malformed`, `Oversized`, those of `ChatService.admit`.
         """
         began_s = time.perf_counter()
@@ -217,7 +217,7 @@ class Talk:
         return 1
 
     def _is_fresh(self, wire: bytes) -> bool | None:
-        """Whether a message is to be looked at; None for one that nobody may bring now.
+        """Whether a message is to be checked; None for one that nobody may bring now.
 
         Errors: `MessageTooLong`, `MalformedMessage`.
         """

@@ -82,7 +82,7 @@ class NotABatch(RemoteFault, code="E406"):
 
 
 def decode_batch(data: bytes, network: bytes) -> Batch:
-    """Errors: `NotDagCbor`, `Oversized`, `NotABatch`."""
+    """Decode a batch of this network. Errors: `NotDagCbor`, `Oversized`, `NotABatch`."""
     value = dagcbor.decode(data, bytes_max=BATCH_BYTES_MAX)
     if not isinstance(value, list) or len(value) < _FIELDS or value[:2] != [_DOMAIN, network]:
         raise NotABatch("it is not a batch of this network")

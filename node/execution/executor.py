@@ -8,7 +8,7 @@
 
 A node takes `execute` in two steps, `arrange` and `complete`, and has proofs checked in between.
 
-Whoever calls this brings the envelopes, and the openings of sealed ones; `missing` tells which
+The caller supplies the envelopes, and the openings of sealed ones; `missing` tells which
 envelopes to fetch first.
 
 If a block raises `BlockFailed`, the exchange is half changed. The caller makes a new execution from
@@ -55,7 +55,7 @@ from outcry.storage import BlockRow, ChainRecord, Index
 
 log = structlog.get_logger(__name__)
 
-CHECKPOINT_HEIGHTS = 10  # every so many heights, and where a rollup block is cut, roots are signed
+CHECKPOINT_HEIGHTS = 10  # every N heights, and where a rollup block is cut, roots are signed
 OBSERVATION_BYTES_MAX = 16_384
 REPLAY_BLOCKS_PER_READ = 256
 
@@ -277,7 +277,7 @@ class Execution:
     def begin(self, block: Block) -> EpochInput | None:
         """Look at the next block, once: from then on `groups` knows who opens its envelopes.
 
-        What the exchange is told if an epoch begins with it.
+        Returns the exchange's input if an epoch begins with it.
         Errors: `VersionUnknown` before the first block by rules that this program does not know.
         """
         if self._begun[0] == block.height:

@@ -7,8 +7,9 @@ costs, and what somebody gets back of fees makes it cheaper.
 Margin is no part of the balances either, so what goes there and comes back is a flow. So is what
 the insurance pays for others, and both sides of its purchases of collateral.
 
-Likewise what goes into private notes and comes out of them, and what a relayer or a liquidator
-earns there, and both sides of a purchase of seized collateral. Each event says so in `postings`.
+The same holds for what goes into private notes and comes out of them, and what a relayer or a
+liquidator earns there, and both sides of a purchase of seized collateral. Each event says so in
+`postings`.
 """
 
 from collections.abc import Iterable

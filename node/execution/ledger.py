@@ -1,11 +1,10 @@
 """Executes what was agreed: committed blocks in order, through the exchange, into storage.
 
-A block's envelopes are taken from the mempool, or fetched from whoever executed them before; those
-that are sealed are opened meanwhile, while earlier blocks are still executed. The proofs of
-private payments in them are checked away from the event loop.
-After execution the block, its batch and all that it did are recorded in one transaction, together
-with others if several are there; then subscribers hear of it and the replica gets the state root to
-sign. What a block does is in
+A block's envelopes are taken from the mempool, or fetched from a peer that executed them before;
+those that are sealed are opened meanwhile, while earlier blocks are still executed. The proofs of
+private payments in them are checked away from the event loop. After execution the block, its batch
+and all that it did are recorded in one transaction, together with others if several are there; then
+subscribers hear of it and the replica gets the state root to sign. What a block does is in
 `node.execution.executor`; here is the waiting.
 """
 
@@ -93,7 +92,7 @@ class LedgerStatistics:
 
 
 class Ledger:
-    """The exchange of one node and what it has executed."""
+    """Runs committed blocks through one node's exchange, and stores the results."""
 
     def __init__(
         self,
@@ -223,7 +222,7 @@ class Ledger:
         return _Told(commit, done, self._fee_shares(done.result.events))
 
     def _fee_shares(self, events: tuple[Event, ...]) -> tuple[FeeShare, ...]:
-        """What nobody is told by the events of a block; without any, nothing was paid."""
+        """The fee shares that no event of a block reports; without events, nothing was paid."""
         if not events:
             return ()
         before, self._fee_totals = self._fee_totals, fee_totals(self.exchange)

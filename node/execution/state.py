@@ -56,7 +56,7 @@ class State:
 def first_upgrades(
     genesis: NetworkGenesis, committee: Committee, *, is_whole: bool = True
 ) -> Upgrades:
-    """Before any was announced; not `is_whole` if earlier blocks were not looked at for that."""
+    """Before any was announced; not `is_whole` if earlier blocks were not scanned for that."""
     notice = notice_epochs(genesis.epoch_ms, genesis.exchange.chain_id)
     rules = KNOWN[: genesis.version - FIRST_VERSION]
     return Upgrades(first_record(committee, notice, rules, is_whole=is_whole))

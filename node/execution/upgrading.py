@@ -3,8 +3,8 @@
     check_known(upgrades, KNOWN)                    # raises before a block of an unknown version
     epoch = unknown_from(index, upgrades, KNOWN)    # at the start: from then on nothing is signed
 
-`consensus.upgrades` says which version is in force. Programs differ in what they know, so a node is
-told it, and tests can run an older program beside a newer one.
+`consensus.upgrades` says which version is in force. Programs differ in what they know, so a node
+takes that as an argument, and tests can run an older program beside a newer one.
 """
 
 from collections.abc import Sequence

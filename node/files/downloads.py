@@ -96,7 +96,7 @@ class Downloads:
 
 
 class Download:
-    """One file on its way. Made by `Downloads.open`."""
+    """One file download in progress. Made by `Downloads.open`."""
 
     size = 0
 
@@ -109,7 +109,7 @@ class Download:
         self._waited_s = 0.0
 
     async def begin(self) -> None:
-        """Errors: those of `Downloads.open`."""
+        """Read the first part of the file, and its size. Errors: those of `Downloads.open`."""
         self._first = await self._next()
         self.size = self._reader.size or 0
 

@@ -4,8 +4,8 @@
     if mirror is not None:
         nursery.start_soon(mirror.run)
 
-This node's own store is the truth, and never waits: the daemon is told afterwards, in the order in
-which things happened, and an outage is made up for. `storage.changes` remembers how far it is.
+This node's own store is the truth, and never waits: the daemon is updated afterwards, in the order
+in which things happened, and an outage is made up for. `storage.changes` remembers how far it is.
 """
 
 from contextlib import suppress
@@ -74,7 +74,7 @@ def mirror_of(
 
 
 class Mirror:
-    """The copy in one daemon."""
+    """Mirrors the node's blocks to one IPFS daemon."""
 
     def __init__(self, url: str, index: Index, snapshots: SnapshotFolder, network: bytes) -> None:
         """Use `mirror_of`."""

@@ -1,4 +1,4 @@
-"""Files that people keep on this node, each account so many bytes.
+"""Files that accounts store on this node, within a quota of bytes for each.
 
     kept = await files.keep(wire, pieces)            # a signed `KeepFile`, and the file's bytes
     await files.remove(wire, cid)                    # a signed `RemoveFile`
@@ -34,11 +34,11 @@ from outcry.storage.pins import PINS_ITEMS_MAX
 CLOCK_SKEW_MS_MAX: Final = 60_000  # a request further from this node's clock: RequestStale
 FILES_PER_ACCOUNT_MAX: Final = 1_000  # more: QuotaExceeded
 COMING_FILES_MAX: Final = 32  # at once; more: NotReady
-COMING_PER_ACCOUNT_FILES_MAX: Final = 4  # likewise; more: TooManyRequests
+COMING_PER_ACCOUNT_FILES_MAX: Final = 4  # at once; more: TooManyRequests
 START_S: Final = 30  # a file must have come after this,
 BYTES_PER_SECOND_MIN: Final = 100_000  # and as long as it takes at this speed: BodyLate
-WRITTEN_BYTES: Final = 1_048_576  # put in one transaction; whoever votes waits for no more
-READING_THREADS_MAX: Final = 2  # requests looked at at once; further ones wait for their turn
+WRITTEN_BYTES: Final = 1_048_576  # put in one transaction; a vote waits for no more
+READING_THREADS_MAX: Final = 2  # requests checked at once; further ones wait for their turn
 WRITING_THREADS_MAX: Final = 1  # however many files come, votes and blocks wait for one of them
 DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
 FILE_PINS: Final = "file/0x"  # then the account's hex, a slash, and the file's name
@@ -103,7 +103,7 @@ class Files:
     async def keep(self, wire: bytes, pieces: AsyncIterator[bytes]) -> KeptFile:
         """Take a file.
 
-        From: whoever holds a key with the scope to chat.
+        From: any holder of a key with the scope to chat.
         Checks: form, signature, clock and key of the request; room for the account, and on this
             node; and that the bytes are those that it names.
         Effects: the file is kept. One that the account gave the same name is let go of.
@@ -123,7 +123,7 @@ class Files:
     async def remove(self, wire: bytes, cid: bytes) -> None:
         """Let go of the file `cid`.
 
-        From: whoever holds a key with the scope to chat.
+        From: any holder of a key with the scope to chat.
         Checks: form, signature, clock and key of the request; that the account keeps the file.
         Effects: this account keeps it no more. Others that keep it are not concerned.
         Errors: those of a request, as for `keep`; `BadRequest`, `NotFound`.

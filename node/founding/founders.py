@@ -29,7 +29,7 @@ from outcry.settlement import Deployment, Signer
 
 @dataclass(frozen=True)
 class Founder:
-    """One of the first validators, and the account that stakes so many units for it."""
+    """One of the first validators, and the account that stakes for it, with the amount."""
 
     keys: ValidatorGenesis
     operator: bytes

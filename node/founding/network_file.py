@@ -54,7 +54,7 @@ R = TypeVar("R", bound=Record)
 class TokenSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A token: `contract` is its address, "coin" for the chain's own, or "test" to have one made.
 
-    The exchange counts it with so many `decimals`. Each operator is given `gift` of a test token.
+    The exchange counts it with the given `decimals`. Each operator is given `gift` of a test token.
     `void_bond` is what an envelope costs that hides no actions. Validators have the vault pay
     withdrawals that offer them `payout_fee`; without it, account owners claim their own.
     """

@@ -3,9 +3,9 @@
     if backlog.arrived(name, owner, sender, now_ms):    # then it is reported now
     for name in backlog.executed(batch, now_ms).due:    # these are reported now
 
-A validator reports only so many envelopes of one owner that came through one node. The others keep
-their order, and each is reported when an earlier one was executed. So an owner's excess delays that
-owner alone, and a node that accepts everything fills nobody else's queue.
+A validator reports only a limited number of envelopes of one owner that came through one node. The
+others keep their order, and each is reported when an earlier one was executed. So an owner's excess
+delays that owner alone, and a node that accepts everything fills nobody else's queue.
 
 There is a share for each node because all validators get what one node has taken in one order:
 their reports name the same envelopes, and these get their places. With a single share, the reports
@@ -44,7 +44,7 @@ class _Reported(NamedTuple):
 
 
 class Passed(NamedTuple):
-    """What a block changed: so many envelopes were executed, the newest of them after `waited_ms`,
+    """What a block changed: how many envelopes were executed, the newest of them after `waited_ms`,
     and those that are `due` can be reported now."""
 
     executed: int
@@ -65,7 +65,7 @@ class Backlog:
 
     @property
     def reported(self) -> int:
-        """Envelopes ahead of a new one, whoever sends it."""
+        """Envelopes ahead of a new one, from any sender."""
         return len(self._reported)
 
     @property

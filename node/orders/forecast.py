@@ -65,7 +65,7 @@ class Forecast:
         self._since_ms, self._count, self._waited_ms = now_ms, 0, 0
 
     def wait_ms(self, ahead: int, now_ms: int) -> int:
-        """For how long an envelope would wait that has so many ahead of it.
+        """For how long an envelope would wait that has this many ahead of it.
 
         If no block comes, nobody knows; it is at least as long as others have waited for one.
         """

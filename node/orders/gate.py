@@ -6,7 +6,7 @@
     due, shut = gate.executed(batch, dropped)     # those that are to be reported now
 
 It looks at senders and at how much waits, never at the content, which is sealed. Signatures are
-checked afterwards, so a refusal costs next to nothing; whoever uses an owner's name fails there.
+checked afterwards, so a refusal costs next to nothing; an impostor fails there.
 
 An owner may have as many envelopes waiting as would still be free: one alone up to half of the
 room, five together up to five sixths, and the next one always finds some. `node.api.shares` shares

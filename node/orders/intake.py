@@ -65,8 +65,8 @@ log = structlog.get_logger(__name__)
 
 PUSH_PAUSE_MS = 4  # envelopes that come within this time leave in one message
 VERIFY_THREADS_MAX = 2  # batches of signatures checked at once; further ones wait
-SHUT_AT_ONCE_ITEMS_MAX = 20  # whose boxes are looked at without a thread: most are open already
-GOSSIP_THREADS_MAX = 1  # likewise, of what anybody may gossip
+SHUT_AT_ONCE_ITEMS_MAX = 20  # whose boxes are checked without a thread: most are open already
+GOSSIP_THREADS_MAX = 1  # threads that check what anybody may gossip
 REPEATED_ITEMS_MAX = 4_096  # waiting envelopes pushed again to a validator that comes back
 PUSH_WAITING_ITEMS_MAX = 20_000  # more: clients are refused with E494
 SEAL_LEFT_MS_MIN = 2_000  # what is sealed to the set of the epoch before, and comes when less is
@@ -277,7 +277,7 @@ class Intake:
     async def on_gossip(self, message: GossipMessage) -> float:
         """Take envelopes that a gateway hands on, before they go any further.
 
-        Anybody may gossip, so what costs least is looked at first: whether the exchange would take
+        Anybody may gossip, so what costs least is checked first: whether the exchange would take
         an envelope if its signature were right. Those that it would not take cost a lookup; of the
         others a wrong one ends the matter. All this has a thread of its own.
 
@@ -346,7 +346,7 @@ class Intake:
         return {item.id for item, is_open in zip(sealed, helps, strict=True) if is_open is not True}
 
     def _without_part(self, verdicts: Iterable[Admitted | RemoteFault]) -> set[bytes]:
-        """`_shut` of what `_welcome` let pass: this node's box was looked at there."""
+        """`_shut` of what `_welcome` let pass: this node's box was checked there."""
         admitted = (item for item in verdicts if isinstance(item, Admitted))
         epoch = self._unsealing.groups.newest
         return {item.id for item in admitted if not self._unsealing.has_part(item, epoch)}

@@ -13,7 +13,7 @@ from itertools import islice
 from outcry.exchange import Admitted, Refused, SealedEnvelope
 
 ENVELOPES_ITEMS_MAX = 100_000  # more: refused with E494 until some are executed
-ENVELOPES_BYTES_MAX = 128 << 20  # likewise
+ENVELOPES_BYTES_MAX = 128 << 20  # more: refused with E494, too
 EXECUTED_HEIGHTS_MAX = 400  # an executed envelope is handed out this long, then its batch is
 EXECUTED_ITEMS_MAX = 20_000  # more executed ones: the oldest go earlier, so that they fill no room
 PUSHED_ITEMS_MAX = ENVELOPES_ITEMS_MAX // 8  # that one validator pushed and that wait; more: E429

@@ -7,8 +7,8 @@ The others' reports together decide how the duty "open" counts (docs/internals/p
     punctuality.opened(height, now_ms)                    # it was opened, with whosesoever shares
     for counted in punctuality.judged(now_ms): ...        # once nobody can be in time any more
 
-One thing that was sealed in the batch, chosen by chance, stands for all: whoever wanted to withhold
-only the others would have to know it. Only validators that said they can help owe shares.
+One thing that was sealed in the batch, chosen by chance, stands for all: a validator that wanted to
+withhold only the others would have to know it. Only validators that said they can help owe shares.
 """
 
 import secrets

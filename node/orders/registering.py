@@ -1,8 +1,8 @@
 """Rate limits on validator registrations, whose proofs cost as much as forty signatures.
 
-They are looked at last, if the account could have a validator: one of each account now and then,
-whatever others do, and so many a second of all that come more often, and of each validator that
-pushes them.
+They are checked last, if the account could have a validator: one of each account now and then,
+whatever others do, and a limited number a second of all that come more often, and of each validator
+that pushes them.
 """
 
 import trio
@@ -34,5 +34,5 @@ class Registering:
             )
 
     def admits_pushed(self, sender: int) -> bool:
-        """Count one that validator `sender` pushes; whether it is looked at."""
+        """Count one that validator `sender` pushes; whether it is checked."""
         return self._pushing.take(sender, trio.current_time())

@@ -1,4 +1,4 @@
-"""The arithmetic of admission: the signature of each envelope, and this node's box in it."""
+"""The cryptography of admission: the signature of each envelope, and this node's box in it."""
 
 from collections.abc import Callable, Collection
 from contextlib import suppress
@@ -61,6 +61,6 @@ class Screening:
         self._unsealing.vouch(admitted, self._unsealing.groups.newest, secret)
 
     def _try_box(self, admitted: Admitted, secret: bytes) -> None:
-        """Whoever asks later whether this node can help finds the box open."""
+        """Open this node's box now, so that later checks of whether it can help find it open."""
         with suppress(BadSeal, BadBox):
             self._vouch(admitted, secret)

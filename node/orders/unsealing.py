@@ -6,8 +6,8 @@
 
 Shares that do not come are asked for again, and so is what others have opened already: an envelope
 is never void because somebody is silent. Who is in no set only asks. All that are known in a batch
-are given to whoever asks: those who left the set with it, or have new keys since, are not heard
-by themselves any more.
+are given to any peer that asks: those who left the set with it, or have new keys since, are not
+heard by themselves any more.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -188,7 +188,7 @@ class Unsealing:
         self._released = _Kept()
         self._known = _Kept()
         self._own_shares: dict[bytes, bytes] = {}
-        self._keeping = Lock()  # envelopes are looked at in threads
+        self._keeping = Lock()  # envelopes are checked in threads
         self._newest = 0
         self._arrived = trio.Event()
         self._counts = dict.fromkeys(("opened", "fetched", "void", "wrong"), 0)
@@ -316,7 +316,7 @@ class Unsealing:
             wire = codec.encode(Shares(height, own))
             self._released.keep(height, wire)
             self._network.broadcast(NodeKind.SHARES, wire)
-            # Who left with the epoch before still has his part in what was sealed in it.
+            # A validator that left last epoch still has its part in what was sealed in it.
             part = self._part(batch.epoch, groups) or self._part(batch.epoch - 1, groups)
             if part is not None:
                 self._take(height, batch, part[0], own)

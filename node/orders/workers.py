@@ -1,4 +1,4 @@
-"""Processes that do the arithmetic of admission on other cores: `api_workers` in node.toml.
+"""Processes that run the cryptography of admission on other cores: `api_workers` in node.toml.
 
     async with open_workers(2, domain, sealing_key) as workers:
         secrets = await workers.check(wires)       # those that are right, each with its secret
@@ -42,7 +42,7 @@ class Workers(WorkerPool):
 
 @asynccontextmanager
 async def open_workers(count: int, domain: Domain, private: bytes) -> AsyncIterator[Workers]:
-    """So many workers until the block ends; nobody waits for their start.
+    """Run the workers until the block ends; nobody waits for their start.
 
     `private` is the node's X25519 sealing key, `b""` if it opens no boxes.
     """

@@ -42,7 +42,7 @@ class Holding(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Assessment:
-    """All values are in units of the reference token.
+    """An account's risk assessment, with all values in units of the reference token.
 
     `in_orders` is the part of the `value` that is reserved, `exposure` what is not in the reference
     token. `value_at_risk` is a part of the value. `days` are those with a balance, the oldest

@@ -1,4 +1,4 @@
-"""What tokens were worth in one of them, day by day: by the last trades of the markets between.
+"""Daily prices of tokens in a reference token, from the last trades of the markets between them.
 
 A token's price follows from the fewest markets that lead to the reference, the first in the genesis
 where there are several, and only from such as have traded. A token without one has no price.

@@ -1,1 +1,1 @@
-"""Between this node and the vault: reports, rollup blocks, withdrawals."""
+"""The bridge between this node and the vault: reports, rollup blocks, withdrawals."""

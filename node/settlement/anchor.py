@@ -1,10 +1,10 @@
-"""Bringing rollup blocks to the vault.
+"""Submits rollup blocks to the vault.
 
     anchor = Anchor(open_chain(evm, genesis, key), rollups, index, members)
     await anchor.run()
 
 Validators take turns at sending what has enough signatures; when one does not, the next takes over.
-Whoever sends a rollup block has the vault pay its withdrawals, too, and gets their fees.
+The sender of a rollup block has the vault pay its withdrawals, too, and gets their fees.
 A node that is no validator only watches what the vault has.
 """
 
@@ -32,7 +32,7 @@ from outcry.storage import QUERY_ROWS_MAX, Index
 log = structlog.get_logger(__name__)
 
 POLL_MS = 1_000  # how often to look whether there is something to do
-LOOK_S_MAX = 120.0  # the vault is looked at so often where nothing tells of news and calls count
+LOOK_S_MAX = 120.0  # the vault is polled this often where nothing tells of news and calls count
 PAYOUTS_LATE_MAX = 64  # older withdrawals are not looked for after an absence
 
 

@@ -49,7 +49,7 @@ class Page:
 
 
 def dust_units(token: Token) -> int:
-    """Up to so many units, a withdrawal that somebody else asked for is not worth its gas."""
+    """Up to this many units, a withdrawal that somebody else asked for is not worth its gas."""
     worth = max(token.payout_fee_units or 0, DUST_VOID_BONDS * token.void_bond_units)
     return worth or max(1, int(10**token.decimals) // DUST_TOKEN_PARTS)
 

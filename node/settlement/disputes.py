@@ -89,7 +89,7 @@ class Disputes:
         self.payable = low
 
     async def _compare_history(self, number: int, last: VaultRollup) -> None:
-        """What is final must be what was executed here: whoever has followed a forged past,
+        """What is final must be what was executed here: a node that has followed a forged past,
         signed by validators of long ago, finds out at the latest now.
 
         Errors: `OtherHistory`.

@@ -33,7 +33,7 @@ WEI = 10**18
 def rollups_paid(balance_wei: int, price_wei: int) -> int:
     """How many rollup blocks a balance pays for, at a price for each gas.
 
-    Whoever sends one has to hold more than it will cost, see `RESERVED_FACTOR`.
+    The sender of one has to hold more than it will cost, see `RESERVED_FACTOR`.
     """
     cost = max(1, price_wei) * ROLLUP_GAS
     return max(0, 1 + int((balance_wei - RESERVED_FACTOR * cost) // cost))
@@ -61,7 +61,7 @@ class GasAccount:
 
     @property
     def seen(self) -> GasView | None:
-        """The balance when it was looked at last; None before the chain has answered."""
+        """The balance at the last poll; None before the chain has answered."""
         return self._seen
 
     async def run(self) -> None:
@@ -76,7 +76,7 @@ class GasAccount:
             await trio.sleep(pause_ms / 1_000)
 
     async def look(self) -> None:
-        """Errors: those of `settlement.Chain`."""
+        """Read the balance, and warn if it is low. Errors: those of `settlement.Chain`."""
         balance = await self._chain.gas_balance(self._account)
         rollups = rollups_paid(balance, await self._chain.gas_price())
         self._seen = GasView("0x" + self._account.hex(), balance / WEI, rollups)

@@ -34,7 +34,7 @@ log = structlog.get_logger(__name__)
 
 ENTRIES_PER_LOOK_ITEMS_MAX = 512  # entries of one look at the chain; the next look brings more
 ENTRIES_PER_VIEW_ITEMS_MAX = 32  # entries of one report; more wait for the next one
-ENTRIES_PER_VIEW_BYTES_MAX = 15_000  # likewise: a link has room for 16 KiB
+ENTRIES_PER_VIEW_BYTES_MAX = 15_000  # more wait, too: a link has room for 16 KiB
 ENTRIES_AHEAD_ITEMS_MAX = 128  # reported and not consumed yet; more wait for the exchange
 REPORT_PAUSE_MS = 500  # between two reports of a backlog
 ENTRY_BYTES = 112  # at most, without its actions

@@ -8,9 +8,10 @@
     await rollups.settle(item.row.number)        # the chain has it
 
 Each is signed by the set of validators that the one before it names, with the anchor key that each
-had in that set: whoever has left since, or has other keys now, still signs. Validators push their
-signatures to those who are in the set; what did not arrive is asked for, of anybody. Each signature
-is checked by itself: any validator can send a wrong one, which would spoil a check of all together.
+had in that set: a validator that has left since, or has other keys now, still signs. Validators
+push their signatures to those who are in the set; what did not arrive is asked for, of anybody.
+Each signature is checked by itself: any validator can send a wrong one, which would spoil a check
+of all together.
 """
 
 import random
@@ -47,7 +48,7 @@ from outcry.storage import Index, Journal, RollupRow
 
 log = structlog.get_logger(__name__)
 
-STEP_MS = 1_000  # a checkpoint that came before its height was executed is looked at again
+STEP_MS = 1_000  # a checkpoint that came before its height was executed is checked again
 CHECKPOINTS_WAITING_MAX = 64  # more are left out: others follow every few heights
 EARLY_NUMBERS_MAX = 64  # signatures of rollup blocks further ahead of ours are dropped
 SETTLED_ITEMS_MAX = 64  # that can be sent again, should the chain take them back
@@ -312,7 +313,7 @@ class Rollups:
     async def _compare_roots(self) -> None:
         """Look at the checkpoints of executed heights.
 
-        Whoever computed another root signs nothing here; that it stops is the replica's business.
+        A node with another root signs nothing here; that it stops is the replica's business.
         """
         if not self._checkpoints:
             return
@@ -357,7 +358,7 @@ class Rollups:
         return False
 
     async def _count(self, item: PendingRollup, signed: RollupSignature) -> bool:
-        """Whether a signature is right; one that is of no use any more is not looked at."""
+        """Whether a signature is right; one that is of no use any more is not checked."""
         is_same, place = signed.content == item.content, signed.signer
         is_known = item.complete_s is not None or place in item.signatures
         if is_same and is_known and place not in item.others:

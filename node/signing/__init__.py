@@ -1,6 +1,6 @@
-"""A consensus key on a machine of its own, and a node that asks it to sign.
+"""Remote signing: a consensus key on a machine of its own, and the node's client for it.
 
-The signer (`outcry signer run`) holds the key and a journal. It is told what is to be signed, not
+The signer (`outcry signer run`) holds the key and a journal. It receives what is to be signed, not
 a digest of it, and signs one thing for each slot, whatever the node says.
 
     guard      the key, its journal, and what it signs

@@ -1,4 +1,4 @@
-"""Frames between two that have the same secret, over a TCP connection that others may reach.
+"""An encrypted channel between two parties with a shared secret, over untrusted TCP.
 
     channel = Channel.dial(("10.0.0.2", 9100), secret, timeout_s=2.0)
     channel.send(b"question")
@@ -50,7 +50,7 @@ class ChannelBroken(Exception):
 
 
 class Channel:
-    """One connection; one thread at a time. `ChannelBroken` ends it."""
+    """One encrypted connection, for one thread at a time. `ChannelBroken` ends it."""
 
     def __init__(self, connection: socket.socket, secret: bytes, *, is_signer: bool) -> None:
         """Exchange greetings. The connection's timeout holds for each message as a whole.
@@ -96,13 +96,13 @@ class Channel:
         self._wait_s = timeout_s
 
     def send(self, message: bytes) -> None:
-        """Errors: `ChannelBroken`."""
+        """Encrypt and send one message. Errors: `ChannelBroken`."""
         box = crypto_secretbox(message, _nonce(self._sent), self._sealing)
         self._sent += 1
         self._write(len(box).to_bytes(_LENGTH_BYTES, "big") + box)
 
     def receive(self) -> bytes:
-        """Errors: `ChannelBroken`."""
+        """Receive and decrypt one message. Errors: `ChannelBroken`."""
         until_s = self._deadline()
         size = int.from_bytes(self._read(_LENGTH_BYTES, until_s), "big")
         if size > _FRAME_BYTES_MAX:

@@ -1,4 +1,4 @@
-"""A consensus key that signs one thing for each slot, whoever asks.
+"""Double-signing protection: a consensus key signs one statement per slot, for any caller.
 
     guard = Guard(key, network, journal)                 # of the signer's own
     guard.recall(epoch, heard)                           # what others heard this key sign
@@ -10,10 +10,10 @@ stay closed. A round that was given up gets no vote any more: the node may not h
 yet, and it claims that nothing higher was known. Receipts, signatures under snapshots,
 registrations and joint restarts may be signed again; nothing else is signed at all.
 
-A journal that was restored from a copy does not know what was signed since. Whoever was heard to
-say it can prove it, by this key's own signature: then all slots up to that epoch are closed. The
-same holds for a journal that was begun for a used key, up to the epoch that `recall` names; before,
-no slot is open.
+A journal that was restored from a copy does not know what was signed since. What the key was heard
+to sign is proved by this key's own signature: then all slots up to that epoch are closed. The same
+holds for a journal that was begun for a used key, up to the epoch that `recall` names; before, no
+slot is open.
 """
 
 import threading
@@ -159,7 +159,7 @@ class Guard:
         for item in heard:
             message = digest(item.domain, self._network, item.body)
             if item.domain not in KINDS or not ed25519.verify(self.public, message, item.signature):
-                continue  # whoever said so made it up
+                continue  # the peer made it up
             said = statement_in(item.domain, item.body)
             held = self._journal.read(KINDS[item.domain])
             is_pruned = said.slot not in held and held and said.slot < min(held)

@@ -56,7 +56,7 @@ def paid_by(config: Config, keys: NodeKeys) -> NodeKeys:
 
 @contextmanager
 def signed_by(config: Config, keys: NodeKeys) -> Iterator[NodeKeys]:
-    """`keys` with whoever signs, connected until the end; it may come later.
+    """`keys` with their signer, connected until the end; it may come later.
 
     Errors: `SignerUnusable`, `GenesisInvalid`.
     """

@@ -1,4 +1,4 @@
-"""The node's end: a consensus key that somebody else keeps.
+"""The node's client for a consensus key that a remote signer holds.
 
     with RemoteSigner(public, network, ("10.0.0.2", 9100), secret) as signer:
         signature = signer.sign_as("outcry/vote/1", network, body)       # waits for the answer
@@ -137,7 +137,7 @@ class RemoteSigner(KeptElsewhere):
         except ChannelBroken as error:
             raise SignerAway(self.address, str(error)) from None
         channel.wait_at_most(ANSWER_S_MAX)
-        with self._lock:  # what is heard meanwhile is told afterwards
+        with self._lock:  # what is heard meanwhile is sent afterwards
             try:
                 self._check(_ask(channel, self._recollection()))
             except ChannelBroken as error:
@@ -239,7 +239,7 @@ class RemoteSigner(KeptElsewhere):
 
     def recall(self, epoch: int, heard: Iterable[Marks]) -> None:
         """Tell the signer what others heard its key sign, and which epoch runs; 0 if that is not
-        sure. If it is away, it is told as soon as it is back. May block."""
+        sure. If it is away, it is informed as soon as it is back. May block."""
         said = [_heard(marks.epoch, mark) for marks in heard for mark in marks.marks]
         with self._lock, suppress(SignerAway):
             self._epoch = max(self._epoch, epoch)

@@ -56,7 +56,7 @@ class _ServerV6(_Server):
 
 
 class Service:
-    """One signer; it listens as soon as it is made."""
+    """A remote signer's server; it listens as soon as it is made."""
 
     def __init__(self, guard: Guard, secret: bytes, listen: tuple[str, int]) -> None:
         """Errors: OSError if the port cannot be had."""
@@ -159,7 +159,7 @@ class Conversation:
         self._is_told = False
 
     def answer(self, wire: bytes) -> messages.Answer:
-        """Errors: `Malformed`, `Oversized`, those of `Journal.write`."""
+        """Answer one request. Errors: `Malformed`, `Oversized`, those of `Journal.write`."""
         question = messages.decode_question(wire)
         match question:
             case messages.Look():

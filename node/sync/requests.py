@@ -58,10 +58,10 @@ CHAIN_MISSES_MAX = 3  # answers in a row that brought no block forward; then a n
 RETRY_PAUSE_MS = 250  # after a request that brought nothing
 REQUESTS_PER_SECOND = 200.0  # of one peer and protocol; more are refused
 SERVING_THREADS_MAX = 2  # validators' requests that read from the disk at once; more wait
-STRANGERS_THREADS_MAX = 1  # likewise, those of other nodes
+STRANGERS_THREADS_MAX = 1  # the same limit for other nodes
 BATCHES_AHEAD_ITEMS_MAX = 64  # batches fetched with the one that is wanted, for the next blocks
 PROOFS_PEERS_MAX = 2  # asked one after the other how sealed envelopes were opened
-SHARES_PEERS_MAX = 8  # asked at once for shares; each also knows what others have told it
+SHARES_PEERS_MAX = 8  # asked at once for shares; each also knows what others have sent it
 FETCHES_MAX = 16  # fetches of envelopes under way; further ones are asked for by the next block
 
 AWAY_TOO_LONG = (
@@ -304,7 +304,7 @@ class Sync:
     # Batches
 
     async def fetch_batch(self, height: int, missing: set[bytes]) -> dict[bytes, bytes]:
-        """The missing envelopes of an ordered batch by id, from whoever has executed it.
+        """The missing envelopes of an ordered batch by id, from a peer that has executed it.
 
         Does not return before they are all there: without them execution cannot go on. Batches
         of the next heights come along, so that a node that was away catches up at more than one
@@ -431,8 +431,8 @@ class Sync:
     def _targets(self, first: list[int]) -> list[str]:
         """Peer ids: the validators `first`, other connected validators in turn, others in turn.
 
-        Whoever was away for long knows none of the present validators, and what it asks for
-        proves itself, whoever answers.
+        A node that was away for long knows none of the present validators, and what it asks for
+        proves itself, whichever peer answers.
         """
         self._turn += 1
         preferred = [self._members.peer_id(place) for place in first]

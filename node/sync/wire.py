@@ -31,7 +31,7 @@ SIGNED_BYTES_MAX = MARKS_BYTES_MAX + SIGNED_ROLLUPS_ITEMS_MAX * ROLLUP_SIGNATURE
 REQUEST_BYTES_MAX = 16_384
 RESPONSE_BYTES_MAX = 9 << 20  # a batch of the largest size fits
 CHAIN_BLOCKS_ITEMS_MAX = 128  # blocks in one answer; the rest is asked for again
-CHAIN_BYTES_MAX = 2 * BLOCK_BYTES_MAX  # likewise
+CHAIN_BYTES_MAX = 2 * BLOCK_BYTES_MAX  # bytes in one answer
 
 PROTOCOL_ENVELOPES = "envelopes/1"
 PROTOCOL_CHAIN = "chain/1"

@@ -3,9 +3,9 @@
     refusals = Repeated("refused")
     refusals.tell("E304", validator=2, reason="...")
 
-The first of a kind is told at once. Those that follow within `SUMMARY_S_MIN` are only counted; the
-first one after that is told with `more`, how many were left out. Who calls `tell_due` now and then
-has also told what was counted of a kind that has stopped; `tell_rest` is for the end.
+The first of a kind is logged at once. Those that follow within `SUMMARY_S_MIN` are only counted;
+the first one after that is logged with `more`, how many were left out. Calling `tell_due` now and
+then also logs what was counted of a kind that has stopped; `tell_rest` is for the end.
 """
 
 import time
@@ -40,7 +40,7 @@ class _Kind:
 
 
 class Repeated:
-    """One event of the log, told as a warning; `kind` is what tells its lines apart."""
+    """One repeated log event, written as a warning; `kind` distinguishes its lines."""
 
     def __init__(
         self,
@@ -87,7 +87,7 @@ class Repeated:
             self._tell_counts(now - SUMMARY_S_MIN, now)
 
     def tell_rest(self) -> None:
-        """Say how many were counted and not told yet."""
+        """Log how many were counted and not logged yet."""
         now = self._clock()
         self._tell_counts(now, now)
 

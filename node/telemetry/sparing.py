@@ -1,4 +1,4 @@
-"""A log that nobody can flood.
+"""A log handler that rate-limits each kind of line.
 
     handler = SparingHandler(sys.stdout)
     logging.getLogger().addHandler(handler)
@@ -6,7 +6,7 @@
 What others can cause comes again and again, from our own modules or from a library: a refused
 message, an endpoint that is away. The first line of a kind is written; those that follow within
 `SUMMARY_S_MIN` are only counted, and the next one says in `more` how many they were. Lines of kinds
-that have stopped are told with whatever is written next, or at the end.
+that have stopped are reported with whatever is written next, or at the end.
 
 What a node says of its own life (an epoch has begun, a rollup block is on the chain) is always
 written, and so is what `Repeated` tells: that is counted already.

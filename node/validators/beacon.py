@@ -6,9 +6,9 @@
 
 Every validator seals a fresh key to all, and who votes for the block that brings it can help to
 open it. What blocks bring for half an epoch counts; the keys are released when that is final.
-So whoever can still deal knows no other's key, and nobody can take a key back: one honest validator
-suffices. The keys of one epoch are part of the set that is computed at its end, and so choose who
-leads first in the epoch after the next.
+So a validator that can still deal knows no other's key, and nobody can take a key back: one honest
+validator suffices. The keys of one epoch are part of the set that is computed at its end, and so
+choose who leads first in the epoch after the next.
 
 See docs/internals/consensus.md.
 """

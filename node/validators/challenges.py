@@ -9,9 +9,9 @@
 All of it follows from committed blocks. Everybody who keeps a file is asked for another piece of
 it, so that nobody can repeat what others answer.
 
-Who leased a file has told the root over its pieces, and could have told another file's: then nobody
-who keeps it can answer. So what was not shown counts only where more than half of those who were
-asked for the same file have shown theirs.
+A file's lessee has stated the root over its pieces, and could have stated another file's: then
+nobody who keeps it can answer. So what was not shown counts only where more than half of those who
+were asked for the same file have shown theirs.
 """
 
 from collections import Counter
@@ -34,8 +34,8 @@ _PICK: Final = "outcry/storage-challenge/1"
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """The validator at `place` has to show piece `index` of a file: it was leased as number
-    `lease`, and has `size` bytes and the root `pieces` over its pieces."""
+    """A storage challenge: the validator at `place` has to show piece `index` of a file that was
+    leased as number `lease`, and has `size` bytes and the root `pieces` over its pieces."""
 
     place: int
     lease: int

@@ -166,7 +166,7 @@ def _counted(duty: Thing) -> CountedRecord:
 
 def _shares(duty: Thing) -> SharesRecord:
     """`_seen` has what was added up already: (withheld, chances). `_said` has the rest: how often
-    an author told who `gave` shares and who `kept` them, both as bit masks."""
+    an author reported who `gave` shares and who `kept` them, both as bit masks."""
     chances, withheld = [], []
     for author in duty._members:
         said = [(item, times) for item, times in duty._said.items() if item[0] == author]

@@ -1,4 +1,4 @@
-"""What validators did, what it costs and earns them, and the next set.
+"""Tracks validators' participation, their penalties and rewards, and the next set.
 
     participation = Participation(genesis)
     epoch = participation.before(block, excused)          # verdicts, with an epoch's first block
@@ -137,7 +137,7 @@ class EpochReport:
 
 
 class Participation:
-    """One node's account of everybody's participation, as far as it has executed."""
+    """One node's record of all validators' participation, as far as it has executed."""
 
     def __init__(self, genesis: NetworkGenesis, committee: Committee) -> None:
         staking = genesis.exchange.staking
@@ -145,7 +145,7 @@ class Participation:
             raise ValueError("without stakes nothing changes the set")
         self.rules = Rules(stake_min=staking.stake_min)
         self._network = committee.network
-        # Of its own: it is looked at in another thread than the agreement's.
+        # Of its own: it is read in another thread than the agreement's.
         first = Committee.of(committee.network, committee.set) if committee.set else committee
         self._witness = Witness.first(first)
         self._standings: Mapping[bytes, Standing] = {}
@@ -241,7 +241,7 @@ class Participation:
         return self._standings
 
     def before(self, block: Block, excused: Collection[bytes] = ()) -> EpochInput | None:
-        """What the exchange has to be told with this block; None within an epoch.
+        """The exchange's epoch input for this block; None within an epoch.
 
         `excused` are the operators whose programs may not have known the rules of the epoch before.
         """

@@ -4,8 +4,8 @@
     participation = Participation.restored(genesis, committee, PARTICIPATION.unpack(sections))
 
 It says what happened, not how the classes beside it are cut, and all nodes that executed the same
-blocks write the same. An epoch is told as it was judged: later rules may judge otherwise. Lists "by
-member" go in the order of the epoch's set, and `asked` and `answered` are bit masks by place.
+blocks write the same. An epoch is reported as it was judged: later rules may judge otherwise. Lists
+"by member" go in the order of the epoch's set, and `asked` and `answered` are bit masks by place.
 """
 
 from typing import Final

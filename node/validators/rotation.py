@@ -1,4 +1,4 @@
-"""Changing over to the keys that a validator's operator has registered, while it runs.
+"""Key rotation: a running validator switches to the keys that its operator has registered.
 
     rotation = Rotation(files, keys.signing().public, passphrase)
     rotation.epoch_began(validator_set, height)    # whenever one does, and after a restart
@@ -6,7 +6,7 @@
     rotate(files, old_public, keys.signing().public, network)       # and open it again with `keys`
 
     rotation.retired_keys(sets)                    # what was sealed to them is still to be opened
-    finish_rotation(files)                         # before keystore and journal are looked at
+    finish_rotation(files)                         # before keystore and journal are opened
 
 `keys.next.json` beside the keystore holds the next keys. They are used from the first epoch in
 whose set they stand, and until the end of the one before the present ones are. The vote journal
@@ -150,7 +150,7 @@ class Rotation:
     async def due(self) -> NodeKeys:
         """Wait until the next keys are in force, and the present ones are not; the next ones.
 
-        Keys that cannot be used are told of in the log, and looked at again when an epoch begins.
+        Keys that cannot be used are logged, and checked again when an epoch begins.
         """
         while True:
             await self._began.wait()

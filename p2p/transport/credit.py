@@ -9,7 +9,7 @@ from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 def bound_windows() -> None:
     """Have windows grow only where `CreditReader` says so.
 
-    libp2p doubles that of any stream with every read, up to 16 MiB for whoever asks.
+    libp2p doubles that of any stream with every read, up to 16 MiB for any peer.
     """
     yamux.MAX_WINDOW_SIZE = DEFAULT_WINDOW_SIZE
 

@@ -4,7 +4,7 @@
         ...
     limiter.check_keys(host)                   # before what is expensive in it
 
-Whoever says nothing keeps a place here until the handshake's deadline. If all are taken, a newcomer
+A silent peer keeps a place here until the handshake's deadline. If all are taken, a newcomer
 gets that of the oldest at the address which holds most. An honest handshake is over in some round
 trips: so whatever one address does, others find their way in, and so do its neighbours there.
 """
@@ -36,7 +36,7 @@ class Shares:
         self._all = RateTable(all_per_second, 1)
 
     def take(self, host: str) -> None:
-        """Errors: `HandshakesExceeded`."""
+        """Count one handshake of a host, or raise `HandshakesExceeded`."""
         now_s = trio.current_time()
         if not (self._own.take(host, now_s) or self._all.take("all", now_s)):
             raise HandshakesExceeded(self._all.per_second, "per second")

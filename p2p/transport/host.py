@@ -3,10 +3,10 @@
 What a stock host of libp2p 0.8.1 does, and this one does not:
 - accept plaintext and other handshakes, in the first of which a peer id is a mere claim;
 - keep the slot of an inbound connection after its end, until none is left;
-- dial whomever it heard of until half of `high_watermark` peers are connected;
+- dial any peer it heard of until half of `high_watermark` peers are connected;
 - believe what peers push about themselves (identify/push), and ask each of them (identify);
 - refuse all connections for a minute after five that were refused;
-- let whoever says nothing take the places of newcomers;
+- let silent peers take the places of newcomers;
 - store what a peer sends beyond the credit that it was given.
 """
 

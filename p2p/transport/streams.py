@@ -99,7 +99,7 @@ class CreditReader:
         return True
 
     async def _give_credit(self, owed: int) -> None:
-        """Write a window update; whoever cancels the reader must not cut its packet in two."""
+        """Write a window update; cancelling the reader must not cut its packet in two."""
         self._muxed.recv_window += owed
         with trio.move_on_after(WRITE_MS_MAX / 1_000) as scope:
             scope.shield = True
@@ -208,7 +208,7 @@ async def _send_at_once(stream: INetStream, data: bytes) -> bool:
 
 
 def can_write(stream: INetStream, size: int) -> bool:
-    """Whether `write_now` may be called with so many bytes."""
+    """Whether `write_now` may be called with this many bytes."""
     muxed: Any = stream.muxed_stream  # type: ignore[attr-defined]
     return _has_credit(muxed, size) and not muxed.conn._write_lock.locked()
 

@@ -33,7 +33,7 @@ class ReadAheadStream(TrioTCPStream):
         self._rest = b""  # of `write_now`
 
     def cut(self) -> None:
-        """Close the connection at once; whoever reads finds it at its end."""
+        """Close the connection at once; a reader finds it at its end."""
         self.stream.socket.close()
 
     async def read(self, n: int | None = None) -> bytes:

@@ -58,7 +58,7 @@ class Group:
         return self.multiply(point, -1)
 
     def multiply(self, point: bytes, scalar: int) -> bytes:
-        """The point, so many times."""
+        """Multiply a point by a scalar."""
         return self.multiply_each(point, [scalar])
 
     def multiply_each(self, points: bytes, scalars: Sequence[int]) -> bytes:

@@ -27,7 +27,7 @@ Matrix = tuple[tuple[int, ...], ...]
 
 
 class Parameters(NamedTuple):
-    """A round adds its row of `constants`, takes fifth powers, and multiplies by the `matrix`.
+    """Poseidon's parameters: a round adds `constants`, takes fifth powers, applies `matrix`.
 
     The `partial_rounds` in the middle take the power of the first element only. The state begins as
     0 and the inputs; its first element at the end is the hash.

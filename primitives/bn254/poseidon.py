@@ -23,7 +23,10 @@ _NO_SCALAR = "Poseidon takes numbers from 0 to below the order"
 
 
 def poseidon(*scalars: int) -> int:
-    """Errors: ValueError for what is no scalar, and for none or too many; `KernelMissing`."""
+    """The Poseidon hash of the scalars.
+
+    Errors: ValueError for what is no scalar, and for none or too many; `KernelMissing`.
+    """
     try:
         words = b"".join(map(to_word, scalars))
     except OverflowError:

@@ -78,7 +78,7 @@ def withdrawal_leaf(
 ) -> bytes:
     """The leaf of withdrawal `index` in the keccak tree of rollup block `number`.
 
-    `fee` are those of its `units` that go to whoever has the vault pay it. A leaf begins with 0x00
+    `fee` are those of its `units` that go to the sender of the claim. A leaf begins with 0x00
     and an inner node with 0x01, so neither can pass for the other.
     """
     place, paid = word(number) + word(index), word(account) + word(token) + word(units)
@@ -136,6 +136,6 @@ def rollup_content(
 def rollup_digest(chain_id: int, vault: bytes, number: int, content: bytes) -> bytes:
     """What validators sign for rollup block `number` of a vault.
 
-    Two contents under one number are proof enough against whoever signed both.
+    Two contents under one number are proof enough against the signer of both.
     """
     return keccak(keccak(_ROLLUP_DOMAIN) + word(chain_id) + word(vault) + word(number) + content)

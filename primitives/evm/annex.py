@@ -1,11 +1,11 @@
-"""The annex of a rollup block: what it tells the second vault beside the balances of accounts.
+"""A rollup block's commitment to the shielded pool and later tokens, for the second vault.
 
     changes = encode_changes(accounts) + encode_annex(annex, entries)
     balance_root = keccak_tree.root([accounts_root, annex.leaf()])
 
-The annex is the right half of the balance tree. So validators sign, send and dispute a rollup block
-with an annex like one without, and the vault reads it only when somebody needs it. A network has
-none until somebody shields money.
+This pool commitment is the right half of the balance tree. So validators sign, send and dispute a
+rollup block with a pool commitment like one without, and the vault reads it only when somebody
+needs it. A network has none until somebody shields money.
 
 In what is published it follows the last account, as two zero bytes (no account's entry begins so,
 because it would change nothing), the 32 bytes of its leaf, and an `Annexed` to the end.
@@ -56,19 +56,19 @@ class Loans(Record):
     seized: BySlot
 
     def hash(self) -> bytes:
-        """The 32 bytes that stand for it in the annex's leaf."""
+        """The 32 bytes that stand for it in the pool commitment's leaf."""
         numbers = self.token, self.shares, self.supply, self.index, self.cash
         return keccak(b"".join(map(word, (*numbers, *self.pledged, *self.prices, *self.seized))))
 
 
 class Annex(Record):
-    """The state of all that is no account's.
+    """A rollup block's commitment to all state outside accounts.
 
     notes       the root of the tree of notes and positions
     nullifiers  the root of the tree of gaps between nullifiers
     keys        `primitives.notes.claims.vault_keys_hash`
     hidden      by token, the units in notes and positions together, and those that lenders own
-    tokens      the `tokens_hash` of those that were registered after the founding
+    tokens      the `tokens_hash` of those that were registered after genesis
     loans       None while nothing can be lent
     """
 
@@ -80,7 +80,7 @@ class Annex(Record):
     loans: Loans | None = None
 
     def hashes(self) -> list[bytes]:
-        """All that the vault is told of it but `hidden`, as five words."""
+        """All that the vault receives of it but `hidden`, as five words."""
         loans = NOTHING if self.loans is None else self.loans.hash()
         return [self.notes, self.nullifiers, self.keys, self.tokens, loans]
 
@@ -90,7 +90,7 @@ class Annex(Record):
 
 
 class Annexed(Record):
-    """An annex, and the entries that the pool's log has gained since the rollup block before."""
+    """A pool commitment, and the log's new entries since the previous rollup block."""
 
     annex: Annex
     entries: list[bytes]
@@ -115,7 +115,7 @@ def decode_annex(data: bytes) -> Annexed:
     try:
         found = codec.decode(Annexed, data[head:], bytes_max=len(data))
     except codec.Malformed as fault:
-        raise ValueError(f"the annex is malformed: {fault.sentence}") from None
+        raise ValueError(f"the pool commitment is malformed: {fault.sentence}") from None
     if data[:head] != MARK + found.annex.leaf():
-        raise ValueError("the annex is not that of its leaf")
+        raise ValueError("the pool commitment is not that of its leaf")
     return found

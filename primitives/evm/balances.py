@@ -17,7 +17,7 @@ before, by ascending index:
     varint    the units, for each token whose units changed
 
 An account that is not there yet has no owner and no units, and gets the next index. There is one
-encoding of all that changed. Only an annex can follow (`primitives.evm.annex`).
+encoding of all that changed. Only a pool commitment can follow (`primitives.evm.annex`).
 
 RemoteFault
   ChangesInvalid  E005  the published changes do not continue these balances
@@ -97,7 +97,7 @@ class Balances:
 
     @property
     def accounts_root(self) -> bytes:
-        """The root over the accounts alone, which proves the annex."""
+        """The root over the accounts alone, which proves the pool commitment."""
         return self._tree.root
 
     def apply(self, changes: bytes) -> bytes:

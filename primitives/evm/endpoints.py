@@ -39,7 +39,7 @@ def without_secrets(text: str, urls: Iterable[str]) -> str:
 
 
 class Discreet(logging.Filter):
-    """Keeps the secrets of some endpoints out of the lines of a logger that has this filter.
+    """A logging filter that redacts the secrets in endpoints' addresses.
 
     httpx writes the address of every request into its log.
     """

@@ -7,7 +7,7 @@
     tree.root, tree.proof(1)
 
 A tree is padded with zero words to the next power of two; an inner node is
-keccak(0x01 || left || right). Leaves are 32-byte words; whoever makes them tags them 0x00.
+keccak(0x01 || left || right). Leaves are 32-byte words; the caller tags them 0x00.
 """
 
 from collections.abc import Mapping, Sequence

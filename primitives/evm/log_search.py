@@ -36,11 +36,11 @@ class LogSearch:
         self.told = told
         self.is_short = False
         """Whether there were fewer logs somewhere than the counters say: then it has ended."""
-        self._stretches = [(first, last, total)]  # the first one to be looked at stands last
+        self._stretches = [(first, last, total)]  # the first one to be searched stands last
         self._knows_past = True
 
     def next(self, blocks: int) -> Part | None:
-        """What to ask an endpoint now that gives the logs of so many blocks; None at the end."""
+        """What to ask an endpoint now that gives the logs of this many blocks; None at the end."""
         while self._stretches and not self.is_short:
             first, last, total = self._stretches[-1]
             # Some counters also fall, as that of rollup blocks does when one is disputed.

@@ -16,7 +16,7 @@ SPAN_BLOCKS_FIRST = 2_000
 SPAN_BLOCKS_MAX = 1_048_576  # never more, however willing the endpoint is
 ANSWERS_BEFORE_TRIAL_MIN = 16  # at a limit; then it is tried once, whether it still holds
 ANSWERS_BEFORE_TRIAL_MAX = 4_096
-GAP_PART = 8  # no closer to the limit than a part of so many: each step costs a refusal
+GAP_PART = 8  # no closer to the limit than 1/N: each step costs a refusal
 
 
 class LogSpans:

@@ -1,4 +1,4 @@
-"""What an EVM endpoint means by an error object: every client and provider has words of its own.
+"""Classifies the errors of EVM endpoints, which every client and provider words differently.
 
 An error object is no last word. It may say that too much was asked for now (`is_busy`), or that the
 endpoint has had this very transaction before (`is_known`).
@@ -24,7 +24,7 @@ _BUSY = re.compile(
     r"|overload|busy|unavailable|no (healthy )?backend|not (currently )?healthy|syncing"
     r"|internal (server )?error|pool is full"
 )
-# Somebody else has told of a newer block than this endpoint has.
+# Somebody else has reported a newer block than this endpoint has.
 _BEHIND = re.compile(
     r"header not found|unknown block|beyond (the )?(current )?head|blocks? .{0,80}(not|be) found"
 )

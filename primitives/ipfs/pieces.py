@@ -1,4 +1,4 @@
-"""A file's pieces as a tree, so that who has the file can show any piece of it.
+"""A Merkle tree over a file's pieces, with which its holder can prove any piece.
 
     tree = PieceTree()
     for data in parts: tree.add(data)              # of any length

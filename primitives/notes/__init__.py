@@ -1,4 +1,4 @@
-"""What exchange, wallets and vault must compute alike about private notes.
+"""The formulas for private notes that exchange, wallets and vault must compute alike.
 
 formulas     how keys, notes, positions and nullifiers follow from their secrets
 claims       the public inputs of the statements, and what a proof is bound to

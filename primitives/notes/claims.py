@@ -115,7 +115,7 @@ def payment_context(
 
 
 def deed_context(payment: int, deed: Deed) -> int:
-    """The context of a transaction that does a deed, from that which it had as a `payment`."""
+    """The context of a transaction that has a loan operation, from its context as a `payment`."""
     return _scalar(digest(_DEED, to_word(payment), codec.encode(deed)))
 
 

@@ -2,8 +2,8 @@
 
 Prices and the index are in 2^-32.
 
-    worth(pledges, prices) >= debt * borrowing_limit(index)      # after a loan, or a pledge left
-    worth(pledges, prices) <  debt * liquidation_limit(index)    # the position is weak
+    worth(collateral, prices) >= debt * borrowing_limit(index)      # after a loan, or a removal
+    worth(collateral, prices) <  debt * liquidation_limit(index)    # the position is weak
 
 A debt is counted in shares. The index says how many units of the lent token one of them is.
 """
@@ -14,7 +14,7 @@ from typing import Final
 from outcry.primitives.notes.deeds import Quote
 
 ONE: Final = 1 << 32
-BORROWING_PERCENT: Final = 70  # of its pledges, that a debt may be after a loan
+BORROWING_PERCENT: Final = 70  # of its collateral, that a debt may be after a loan
 LIQUIDATION_PERCENT: Final = 80  # with more, it is liquidated
 PENALTY_PERCENT: Final = 5  # of the debt, that a liquidation takes on top
 STANDARD_DIGITS: Final = (5, 2, 1)
@@ -31,12 +31,12 @@ def worth(pledges: Sequence[int], prices: Sequence[int]) -> int:
 
 
 def debt_units(debt: int, index: int) -> int:
-    """What so many shares are, rounded down: a loan is never more, a repayment never less."""
+    """Convert shares to units, rounded down: a loan is never more, a repayment never less."""
     return debt * index // ONE
 
 
 def borrowing_limit(index: int) -> int:
-    """What pledges must be worth for each share after a loan; rounded up."""
+    """What collateral must be worth for each share after a loan; rounded up."""
     return up(index * 100, BORROWING_PERCENT)
 
 
@@ -62,7 +62,7 @@ def takes_all(taken: Sequence[int], debt: int, quote: Quote) -> bool:
 
 
 def largest_standard(debt: int, dollar: int) -> int:
-    """The most of so many shares that is 1, 2 or 5 times a power of ten dollars; 0 if none is.
+    """The most of the given shares that is 1, 2 or 5 times a power of ten dollars; 0 if none is.
 
     Debts change only by such numbers: an unusual one would connect a loan with its repayment.
     """

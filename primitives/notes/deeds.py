@@ -22,7 +22,7 @@ SHARES_SYMBOL: Final = "SHARES"  # of the token that lenders get
 _OPENING: Final = "outcry/loans/opening/1"
 
 BySlot: TypeAlias = tuple[Unsigned, Unsigned, Unsigned, Unsigned]
-"""One number for each pledge of a position."""
+"""One number for each collateral token of a position."""
 Sealed = Annotated[bytes, msgspec.Meta(min_length=SEALED_BYTES, max_length=SEALED_BYTES)]
 Signed = Annotated[int, msgspec.Meta(ge=-AMOUNT_MAX, le=AMOUNT_MAX)]
 _Salt = Annotated[
@@ -33,7 +33,7 @@ NO_PLEDGES: Final[BySlot] = (0, 0, 0, 0)
 
 
 class Quote(Record):
-    """The price of a unit of each pledge, and of a share of debt, in 2^-32 of the lent token's."""
+    """The unit price of each collateral token and of a debt share, in 2^-32 of the lent token's."""
 
     prices: BySlot
     index: Unsigned
@@ -58,9 +58,9 @@ class Opening(Record, tag=1):
 class Change(Record, tag=2):
     """The loan operation that changes some position's collateral in `slot`, or else its debt.
 
-    gains   no pledge has left it
+    gains   no collateral has left it
     lent    the units that lenders gave for `debt` more shares; both below 0 for a repayment
-    limit   what its pledges are worth at least for each share afterwards, at these `prices`
+    limit   what its collateral is worth at least for each share afterwards, at these `prices`
     """
 
     slot: Annotated[int, msgspec.Meta(ge=0, lt=PLEDGES)] | None

@@ -1,6 +1,6 @@
 """The verifying keys of development networks. Their secrets are public: anybody can forge.
 
-`scripts/development_keys.py` writes them into the file beside this one, so that founding such a
+`scripts/development_keys.py` writes them into the file beside this one, so that creating such a
 network derives nothing. `privacy.keys.ProvingKeys.development` has the proving keys.
 """
 

@@ -93,7 +93,7 @@ class Round(Record, tag=5):
     positions       the nullifier of each, and the leaf of what is left of it
     taken           the units that they lost together of the `tokens` in the first slots, for so
                     many shares of `debt`
-    health_percent  their mean health, 100 at the limit; the finder's word, which nothing proves
+    health_percent  their mean health, 100 at the limit; the liquidator's word, which nothing proves
     """
 
     time_ms: Unsigned

@@ -38,7 +38,7 @@ def gap_leaf(low: bytes, high: bytes) -> bytes:
 
 
 class Nullifiers:
-    """A set of words that only grows. The word 0 is in it from the start."""
+    """The set of used nullifiers, which only grows. The word 0 is in it from the start."""
 
     def __init__(self, used: Iterable[bytes] = ()) -> None:
         self._places = SortedDict({_LOWEST: 0})
@@ -54,7 +54,7 @@ class Nullifiers:
         return nullifier in self._places
 
     def add(self, nullifier: bytes) -> None:
-        """Errors: ValueError if it was used."""
+        """Mark a nullifier as used, or raise ValueError if it already is."""
         if nullifier in self._places:
             raise ValueError(f"the nullifier {nullifier.hex()} was used before")
         self._outdated |= {self._below(nullifier), nullifier}

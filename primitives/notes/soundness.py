@@ -1,4 +1,4 @@
-"""Whether a network may rest on some verifying keys.
+"""Checks whether verifying keys are safe for a network to rely on.
 
 Nothing in a key shows that its secrets are forgotten: that takes the transcript of its ceremony.
 What is found here are keys that check nothing, and those whose secrets everybody knows.

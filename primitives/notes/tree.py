@@ -110,7 +110,7 @@ class _GrowingTree:
 
 
 class Frontier(_GrowingTree):
-    """As much of the tree as its root needs, whatever is appended."""
+    """The note tree's frontier: just enough nodes to append leaves and compute the root."""
 
     def __init__(self, size: int = 0, nodes: Sequence[int] = ()) -> None:
         """Errors: ValueError if a frontier of this `size` cannot have these `nodes`."""
@@ -138,7 +138,7 @@ class NoteTree(_GrowingTree):
         super().__init__(0, _cut(b"", _finished(0, depth)))
 
     def leaf(self, place: int) -> int:
-        """Errors: IndexError if there is none at this place."""
+        """Return the leaf at this place, or raise IndexError."""
         if not 0 <= place < self._size:
             raise IndexError(f"leaf {place} of {self._size}")
         return from_word(bytes(self._levels[0][place * SCALAR_BYTES : (place + 1) * SCALAR_BYTES]))

@@ -1,4 +1,4 @@
-"""Python's garbage collector, while many objects come into being and little is garbage."""
+"""Tunes Python's garbage collector for phases that create many objects and little garbage."""
 
 import gc
 from collections.abc import Iterator

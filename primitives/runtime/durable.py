@@ -1,4 +1,4 @@
-"""Files that are either the old ones or the new ones, also after a power cut."""
+"""Atomic file replacement: a file is the old or the new one, even after a power cut."""
 
 import os
 import threading

@@ -16,7 +16,7 @@ _HOLDER_BYTES_MAX = 20  # of the lock file are read: a process id
 
 
 class Lock(Protocol):
-    """What keeps others out of a file until it is released."""
+    """The interface of an exclusive lock on a file, held until it is released."""
 
     def release(self) -> None:
         """Let others have it."""

@@ -59,5 +59,5 @@ def _threshold(powers: Sequence[int], shares: Sequence[int]) -> int:
             least = list(map(min, least, [total] * held + [other + power for other in least]))
     below_third = max(held for held, power in enumerate(least) if 3 * power < total)
     rest = max(held for held, power in enumerate(least) if 12 * power < 7 * total)
-    threshold = issued - rest  # whoever is above 5/12 faces a rest below 7/12
+    threshold = issued - rest  # a group above 5/12 faces a rest below 7/12
     return threshold if threshold > below_third else 0

@@ -1,4 +1,4 @@
-"""What became of a sealed envelope once its place in the sequence was fixed.
+"""Opens a sealed envelope once its place in the sequence is fixed, and proves the outcome.
 
 The verdict does not depend on whose shares were used. A commitment fits one string of shares, or
 SHA-256 has a collision. If some key re-derives all commitments, then all checked shares lie on

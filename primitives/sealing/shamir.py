@@ -3,9 +3,9 @@
     shares = deal(key, context, allocation)          # by place, 16 bytes a share
     combine({0: shares[0], 3: shares[3]}, allocation) == key
 
-The polynomial is derived from the key, so whoever has the key has every share: that is how an
+The polynomial is derived from the key, so a holder of the key has every share: that is how an
 opened envelope is shown to have been sealed rightly. Fewer shares than the threshold say nothing
-about the key to whoever cannot try 2**128 keys.
+about the key to anyone who cannot try 2**128 keys.
 
 Source: Shamir, How to share a secret, 1979.
 """

@@ -44,7 +44,7 @@ class Mismatch(NamedTuple):
     sentence: str
 
     def at(self, toml: str) -> str:
-        """`line 7: ` where that can be told of a TOML text, else nothing."""
+        """`line 7: ` where that can be determined for a TOML text, else nothing."""
         line = _line_of(self.place, toml)
         return f"line {line}: " if line else ""
 

@@ -1,4 +1,4 @@
-"""The set-up of the keys, by many in turn: nobody can forge if one in each round was honest.
+"""The multi-party trusted set-up: nobody can forge if one contributor per round was honest.
 
     ceremony = Ceremony.begin(circuits)
     ceremony = ceremony.joined(circuits, key)        # each contributor: tau, alpha and beta

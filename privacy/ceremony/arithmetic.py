@@ -18,7 +18,7 @@ PIECE_POINTS_MAX: Final = 1_024  # of one call of the kernel; an interruption wa
 WEIGHT_BITS: Final = 128  # wrong points pass a check of their weighted sum once in 2^128
 
 Meter = Callable[[str, int], AbstractContextManager[Callable[[int], None]]]
-"""Is told what begins and how many steps it has; gives a function that is told the steps done."""
+"""A progress callback: takes a task and its step count, returns a callback for the steps done."""
 
 
 def unmetered(_what: str, _steps: int) -> AbstractContextManager[Callable[[int], None]]:
@@ -37,7 +37,7 @@ def series(first: int, ratio: int, count: int) -> list[int]:
 
 
 def random_weights(count: int) -> list[int]:
-    """Factors that whoever made the points could not foresee."""
+    """Factors that the maker of the points could not foresee."""
     return [randbits(WEIGHT_BITS) for _ in range(count)]
 
 
@@ -117,7 +117,7 @@ def lagrange_steps(domain: Domain) -> int:
 
 @contextmanager
 def multiplying(meter: Meter, what: str, steps: int) -> Iterator[Multiplier]:
-    """A `Multiplier` for work of so many `steps`."""
+    """A `Multiplier` for work of this many `steps`."""
     pool = ThreadPoolExecutor(len(os.sched_getaffinity(0)), "ceremony")
     try:
         with meter(what, steps) as on_progress:

@@ -94,7 +94,7 @@ class Ceremony(Record):
 
     @classmethod
     def begin(cls, circuits: Circuits) -> Self:
-        """One without secrets: whoever begins it has no power over it."""
+        """Start a ceremony without secrets, so that its initiator has no power over it."""
         plan = Plan(token_bytes(DIGEST_BYTES), _hashes(circuits))
         return cls(plan, (), Powers.of_one(_size(circuits)))
 
@@ -142,7 +142,7 @@ class Ceremony(Record):
         return joined
 
     def advanced(self, circuits: Circuits, meter: Meter = unmetered) -> Self:
-        """In its second round. Whoever does this gets the same."""
+        """In its second round. The result is the same for every caller."""
         if self.keys:
             raise OutOfTurn("the second round has begun already")
         if not self.first:

@@ -47,7 +47,7 @@ def fresh_secret() -> int:
 
 
 class Chain(NamedTuple):
-    """A round so far.
+    """The contributions to one round so far.
 
     running   the hash of the whole ceremony up to here
     marks     for each secret, the generator of G1 times all its factors

@@ -1,4 +1,4 @@
-"""What can be wrong with a ceremony.
+"""The errors of a set-up ceremony.
 
 LocalFault
   CeremonyUnusable    E145  its file cannot be read or written, or is something else

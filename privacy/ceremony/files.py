@@ -34,7 +34,7 @@ _FORMAT_BYTES_MAX: Final = 64  # of the first line are read
 
 
 def create(path: Path, ceremony: Ceremony) -> None:
-    """Errors: `CeremonyExists`, `CeremonyInUse`, `CeremonyUnusable`."""
+    """Write a new ceremony file. Errors: `CeremonyExists`, `CeremonyInUse`, `CeremonyUnusable`."""
     if path.exists():
         raise CeremonyExists(path)
     with _locked(path):
@@ -70,7 +70,10 @@ def change(path: Path, step: Callable[[Ceremony], Ceremony]) -> Ceremony:
 
 
 def write_keys(path: Path, keys: ProvingKeys) -> None:
-    """Errors: `CeremonyExists` if the file holds something else; `CeremonyUnusable`."""
+    """Write proving keys to a file.
+
+    Errors: `CeremonyExists` if the file holds something else; `CeremonyUnusable`.
+    """
     content = keys.to_bytes()
     with _explained(path, "written"):
         if not path.exists():

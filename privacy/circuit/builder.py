@@ -27,7 +27,7 @@ _ONE: Final = 0  # the wire
 
 
 class Value:
-    """A sum of multiples of wires. Arithmetic with values and integers is modulo the order."""
+    """A linear combination of wires. Arithmetic with values and integers is modulo the order."""
 
     __slots__ = ("circuit", "terms")
 
@@ -62,7 +62,7 @@ class _Row(NamedTuple):
 
 
 class Circuit:
-    """A description that grows. Errors: ValueError for a name that is used twice."""
+    """A circuit under construction. Errors: ValueError for a name that is used twice."""
 
     def __init__(self, inputs: int) -> None:
         self._wires = 1

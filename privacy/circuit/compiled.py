@@ -32,7 +32,7 @@ class Step(IntEnum):
 
 
 class Matrix(Record):
-    """Sparse rows. Each field is an array of 32-bit numbers.
+    """A sparse matrix, stored by rows. Each field is an array of 32-bit numbers.
 
     starts        where each row's entries begin, and where those of the last one end
     wires         the wire of each entry
@@ -53,7 +53,7 @@ class Guard(Record):
 
 
 class Compiled(Record):
-    """Rows whose indices are all within bounds. Errors: ValueError.
+    """A compiled circuit: rows whose indices are all within bounds. Errors: ValueError.
 
     coefficients  the distinct factors, 32 bytes each; the first two are 1 and -1
     steps         a `Step` for each row, and in `targets` its wire as a 32-bit number

@@ -1,4 +1,4 @@
-"""Why a statement cannot be proved.
+"""The errors of proving a statement.
 
 Fault
   Untrue   E155  the secrets do not make the claim true

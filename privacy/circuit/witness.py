@@ -1,4 +1,4 @@
-"""All wires of a circuit from a claim and secrets: the kernel goes through the rows once."""
+"""Computes a witness: all wires from a claim and secrets, in one pass of the kernel."""
 
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

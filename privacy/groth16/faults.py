@@ -1,4 +1,4 @@
-"""What can be wrong with proving keys.
+"""The errors of proving keys.
 
 LocalFault
   KeysUnusable  E140  the file is not there, or is no file of proving keys

@@ -1,4 +1,4 @@
-"""Proofs of one statement.
+"""The Groth16 prover for one statement.
 
     proof = Prover(key).prove(TRANSACTION, claim, secrets)
 
@@ -28,7 +28,7 @@ from outcry.privacy.groth16.proving_key import ProvingKey
 THREADS_MAX: Final = 5  # a sum has some ten places to share out: more threads would mostly wait
 
 OnProgress = Callable[[int, int], None]
-"""Is told how many steps are done, and of how many, in the thread that asked for the work."""
+"""A callback with the steps done and their total, in the thread that asked for the work."""
 
 
 class _Points(NamedTuple):
@@ -40,7 +40,7 @@ class _Points(NamedTuple):
 
 
 class Prover:
-    """A key, made ready once. Several threads may prove with it. Errors: `KeyUnfit`."""
+    """A prover for one key. Several threads may prove with it. Errors: `KeyUnfit`."""
 
     def __init__(self, key: ProvingKey) -> None:
         self._verifying = key.verifying

@@ -1,4 +1,4 @@
-"""All that is needed to prove one statement."""
+"""The Groth16 proving key of one statement."""
 
 from typing import Final, NamedTuple
 

@@ -2,7 +2,7 @@
 
     actions = keeper.duties(loans.watch)               # after each block
     watcher.read(next_entries)
-    made = propose(watcher.with_paths(weak), quote, network, finder)
+    made = propose(watcher.with_paths(weak), quote, network, liquidator)
     action = made.liquidate([keys.prove(LIQUIDATION, *task) for task in made.tasks])
 
 positions   follows positions through the pool's log, by their secrets

@@ -4,8 +4,8 @@
     nullifiers = discovery.batch(rank)
 
 The first in the sequence has the reward, so a validator may race. By default they take turns, which
-spares proofs: `rank` 0 has the first batch, rank 1 the second, and whoever has none waits before it
-takes over the first. A position's time counts only while prices let anybody liquidate it.
+spares proofs: `rank` 0 has the first batch, rank 1 the second, and a validator that has none waits
+before it takes over the first. A position's time counts only while prices let anybody liquidate it.
 
 A round is all or none, so an owner who saves a position just in time spoils it. Lest that shield
 the others, the longest weak then make up the first batch, which takes no more until it is done.
@@ -49,7 +49,10 @@ class Discovery:
     def look(
         self, quote: Quote | None, time_ms: int, rounds: int, unpriced: Sequence[int] = ()
     ) -> None:
-        """After so many `rounds`. Only a new quote makes a position weak, and no change does."""
+        """Search for weak positions, after the given number of `rounds`.
+
+        Only a new quote makes a position weak, and no change does.
+        """
         if quote is not None and self.quote is not None:
             self._clock_ms += min(time_ms - self._looked_ms, STEP_MS_MAX)
         self.quote, self._looked_ms, known = quote, time_ms, self._positions.by_nullifier

@@ -73,13 +73,13 @@ class Positions:
 
 
 def health_percent(position: Position, quote: Quote) -> int | None:
-    """The pledges' part of those that the debt needs: below 100 it is weak. None without debt."""
+    """The collateral in percent of what the debt needs: below 100 it is weak. None without debt."""
     needed = position.debt * cover.liquidation_limit(quote.index)
     return cover.worth(position.pledges, quote.prices) * 100 // needed if needed else None
 
 
 def _may_share_round(position: Position, quote: Quote, unpriced: Sequence[int]) -> bool:
-    """Whether a weak position loses only little of the pledges without a good price."""
+    """Whether a weak position loses only little of the collateral without a good price."""
     if not any(position.pledges[slot] for slot in unpriced):
         return True
     taken = seizure(position, quote.prices, cover.seizure_factor(quote.index)).taken
@@ -87,7 +87,7 @@ def _may_share_round(position: Position, quote: Quote, unpriced: Sequence[int]) 
 
 
 def _changed(before: Position, used: int, entry: Dealing, change: Change, place: int) -> Position:
-    """What was pledged may be below 0, so it is added modulo the order, as in the proof."""
+    """The change of collateral may be below 0, so it is added modulo the order, as in the proof."""
     pledged = from_word(entry.told) - poseidon(before.secret, used)
     slots = zip(before.pledges, change.slots, strict=True)
     pledges = tuple((units + slot * pledged) % ORDER for units, slot in slots)

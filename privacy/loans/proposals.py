@@ -1,6 +1,6 @@
 """A liquidation round, but for its proofs.
 
-    made = propose(positions, quote, network, finder)
+    made = propose(positions, quote, network, liquidator)
     action = made.liquidate([keys.prove(LIQUIDATION, *task) for task in made.tasks])
 
 All running sums are known beforehand, so the proofs can be made at the same time.

@@ -22,7 +22,7 @@ SecretOf = Callable[[Opening], int | None]
 
 
 class Watcher:
-    """The `positions` after the first `entries` of the log. So many others are `unread`;
+    """The `positions` after the first `entries` of the log. `unread` counts the others;
     `exposed` are the public secrets."""
 
     def __init__(self, secret_of: SecretOf) -> None:

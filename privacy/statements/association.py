@@ -2,7 +2,7 @@
 
 Nobody learns by which.
 
-The leaves of the set's tree are the origins themselves. Whoever checks a proof answers for the
+The leaves of the set's tree are the origins themselves. The verifier must check the
 claim: the root is that of the set, and the blank that of the transaction.
 """
 

@@ -6,7 +6,7 @@
 
 What is taken goes into running sums, of which a round opens only the last.
 
-Whoever checks a proof answers for the claim: the root is one of the tree, the nullifier is new,
+The verifier must check the claim: the root is one of the tree, the nullifier is new,
 the sums begin at 0 and follow each other; prices, limit and factor have `PRICE_BITS`.
 """
 
@@ -29,7 +29,7 @@ WHOLE: Final = 1 << PART_BITS
 
 @dataclass(frozen=True, slots=True)
 class LiquidationSecrets:
-    """The position; and what the round has taken before it: of each pledge, then of debts."""
+    """The position, and what the round took before it: of each collateral token, then of debts."""
 
     position: Position
     sums: Sequence[int]

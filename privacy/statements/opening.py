@@ -2,7 +2,7 @@
 
 If the claim says so, it also shows that the position is the prover's.
 
-Whoever checks a proof answers for the claim: the root is the last one of the tree, and the
+The verifier must check the claim: the root is the last one of the tree, and the
 nullifier was not used.
 """
 

@@ -10,7 +10,7 @@ from outcry.primitives.notes.tree import Siblings, root_above
 from outcry.privacy.circuit import Circuit, Value, numbered
 from outcry.privacy.statements._formulas import position_of
 
-PRICE_BITS: Final = 64  # of prices, limits and factors, in 2^-32; whoever checks a proof holds them
+PRICE_BITS: Final = 64  # of prices, limits and factors, in 2^-32; the verifier enforces it
 WORTH_BITS: Final = UNITS_BITS + PRICE_BITS + (PLEDGES - 1).bit_length()
 
 
@@ -59,7 +59,7 @@ class Holdings(NamedTuple):
         return position_of(self.pledges, self.debt, secret, self.since)
 
     def worth(self, prices: Sequence[Value]) -> Value:
-        """Of all pledges; below 2^`WORTH_BITS`."""
+        """The value of all collateral; below 2^`WORTH_BITS`."""
         first, *others = (units * price for units, price in zip(self.pledges, prices, strict=True))
         return sum(others, first)
 

@@ -7,7 +7,7 @@ It covers all that an owner does.
 Two leaves are spent: two notes, or a note and a position. What is not needed holds nothing, and
 nobody can tell. A third path would take the rows beyond 2^14, and so double the prover's domain.
 
-Whoever checks a proof answers for the claim: the root is one of the tree, the nullifiers are new,
+The verifier must check the claim: the root is one of the tree, the nullifiers are new,
 `out`, `lent` and `debt` are amounts, and `lent` is no more than `debt` is worth; no slot but that
 of the token is 1, the others are 0; prices and limit have `PRICE_BITS`, and with a slot or a
 `debt` they are no better than the true ones.
@@ -94,7 +94,7 @@ class PositionChange:
 
 @dataclass(frozen=True, slots=True)
 class TransactionSecrets:
-    """All that a transaction does not show."""
+    """The private inputs of a transaction."""
 
     spending: int = field(repr=False)
     reading: int = field(repr=False)
@@ -108,10 +108,10 @@ class TransactionSecrets:
 class Loan:
     """What a transaction says in public about a position; as it stands, that there is none.
 
-    gains  1 if no pledge leaves it
+    gains  1 if no collateral leaves it
     lent   the units that lenders give, for `debt` more shares; both below 0 for a repayment
-    limit  what the pledges must be worth afterwards for each share, in 2^-32 as the `prices`
-    slots  1 for the pledge that is of the transaction's token
+    limit  what the collateral must be worth afterwards for each share, in 2^-32 as the `prices`
+    slots  1 for the collateral that is of the transaction's token
     """
 
     gains: int = 1

@@ -1,10 +1,10 @@
-"""What an owner of private notes does, without I/O: the caller brings the log, and sends actions.
+"""The logic of a shielded wallet, without I/O: the caller supplies the log, and sends actions.
 
     key = SpendingKey.of(evm_secret)
     wallet = Wallet(key.viewing)
     wallet.read(entries)
     step = plan(wallet.notes(), Payment(token, units, payee), fee).step
-    made = draft(wallet, key, step, Carriage(network, carrier, last_valid))
+    made = draft(wallet, key, step, Carriage(network, relayer, last_valid))
     action = made.spend(proving_keys.prove(TRANSACTION, made.claim, made.secrets))
 
 keys         what spends, what reads, and the address that is paid

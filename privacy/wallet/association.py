@@ -5,7 +5,7 @@
     proof = proving_keys.prove(ASSOCIATION, claim, secrets)
     Association(index, to_word(accounts.root), proof).check(network, entry, accounts, keys)
 
-It is shown to whoever asks; the exchange does not know of it. Only money that has kept its origin
+It is shown on request; the exchange does not know of it. Only money that has kept its origin
 has one: not what was received as a payment, or merged with money of another origin.
 """
 
@@ -93,11 +93,11 @@ class Association(Record):
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Errors: `Mistyped`."""
+        """Parse an association proof, or raise `Mistyped`."""
         return texts.ASSOCIATION.read(cls, text)
 
     def text(self) -> str:
-        """What is given to whoever asks where the money came from."""
+        """The proof as text, for anyone who asks where the money came from."""
         return texts.ASSOCIATION.write(self)
 
     def check(

@@ -33,7 +33,7 @@ from outcry.privacy.wallet.keys import (
 )
 
 MEMO_BYTES_MAX: Final = 60  # longer: refused with E171
-SHIELD_MEMO_BYTES_MAX: Final = 32  # likewise
+SHIELD_MEMO_BYTES_MAX: Final = 32  # longer: refused with E171
 SALT_BYTES: Final = 16
 SEED_BYTES: Final = 32
 

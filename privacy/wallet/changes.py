@@ -6,7 +6,8 @@
 
 A proof takes a moment to arrive. So it counts on prices a little below the quote, and on the index
 of two minutes later. All wallets use the same margins, which therefore tell nothing. Both
-are then rounded: a deed is public, and a node could mark it by the low digits of its quote.
+are then rounded: a loan operation is public, and a node could mark it by the low digits of its
+quote.
 """
 
 from collections.abc import Iterator, Sequence
@@ -19,7 +20,7 @@ from outcry.primitives.notes.deeds import BySlot, Change, Quote, by_slot, masked
 from outcry.privacy.statements import Position
 from outcry.privacy.wallet.planning import Intent
 
-PRICE_MARGIN_PARTS: Final = 200  # a price may fall by one of so many until the proof arrives
+PRICE_MARGIN_PARTS: Final = 200  # a price may fall by 1/N until the proof arrives
 INDEX_MARGIN_MINUTES: Final = 2  # of the highest interest
 PRICE_DIGITS: Final = 4  # that a price is rounded down to
 INDEX_STEP: Final = cover.ONE >> 14  # with the margin, within the exchange's slack of 1/10,000
@@ -49,7 +50,7 @@ class Basis:
         return cls(quote.index, cover.up(later, INDEX_STEP) * INDEX_STEP, prices, is_good, backing)
 
     def pledge(self, position: Position, token: int, slot: int, units: int) -> Intent:
-        """So many units enter the pledge in a slot, or leave it if below 0."""
+        """The intent to add units to the collateral in a slot, or to remove them if below 0."""
         change = Change(slot, units > 0, 0, 0, *self._cover(is_relief=units > 0))
         return Intent(token, units, change, token, position.place)
 
@@ -70,7 +71,7 @@ class Basis:
         return max(0, self.spare(position)) // cover.borrowing_limit(self.later)
 
     def removable(self, position: Position, slot: int) -> int:
-        """How many units can leave the pledge in a slot."""
+        """How many units can leave the collateral in a slot."""
         spare, (_, prices) = self.spare(position), self._cover(is_relief=False)
         if spare < 0:
             return 0
@@ -107,7 +108,7 @@ def largest_loan(shares: int, index: int, dollar: int) -> int:
 
 
 def standard_parts(shares: int, dollar: int) -> Iterator[int]:
-    """The standard numbers that make up so many whole dollars of shares, the largest first."""
+    """The standard numbers that make up this many whole dollars of shares, the largest first."""
     while part := cover.largest_standard(shares, dollar):
         yield part
         shares -= part

@@ -5,7 +5,7 @@
     shown = disclosure.check(log[disclosure.entry])
 
 It opens one letter. It does not tell who paid, what the payer kept, or when the payee spends the
-note. Whoever has the text can pass it on, so it does not prove who shows it.
+note. Anyone with the text can pass it on, so it does not prove who shows it.
 """
 
 from typing import NamedTuple, Self
@@ -45,11 +45,11 @@ class Disclosure(Record):
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Errors: `Mistyped`."""
+        """Parse a disclosure, or raise `Mistyped`."""
         return texts.DISCLOSURE.read(cls, text)
 
     def text(self) -> str:
-        """What is given to whoever shall see the payment."""
+        """The disclosure as text, for anyone who should see the payment."""
         return texts.DISCLOSURE.write(self)
 
     def check(self, entry: PoolEntry) -> Shown:

@@ -1,13 +1,13 @@
 """The actions of a wallet, and what their proofs are made from.
 
     action = shield(viewing, token, units)
-    made = draft(wallet, key, step, Carriage(network, carrier, last_valid))
+    made = draft(wallet, key, step, Carriage(network, relayer, last_valid))
     action = made.spend(proving_keys.prove(TRANSACTION, made.claim, made.secrets))
 
 Every spending looks alike: two notes and a position become two notes and a position, and what is
 not needed is empty. All randomness of one attempt follows from a new seed, so two attempts at one
-step have only the nullifiers of their real notes in common. `entropy` gives so many secret bytes;
-only a test or a simulation replaces it.
+step have only the nullifiers of their real notes in common. `entropy` gives the requested number of
+secret bytes; only a test or a simulation replaces it.
 """
 
 import os

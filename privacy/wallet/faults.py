@@ -1,4 +1,4 @@
-"""What a wallet of private notes refuses.
+"""The errors of a shielded wallet.
 
 RemoteFault
   WalletFault

@@ -2,8 +2,8 @@
 
     the account's EVM secret  ->  SpendingKey  ->  ViewingKey  ->  PrivateAddress
 
-So whoever can recover the account can recover its notes, on every network, and neither the viewing
-key nor the address shows which account that is.
+So anyone who can recover the account can recover its notes, on every network, and neither the
+viewing key nor the address shows which account that is.
 """
 
 import hmac
@@ -57,7 +57,7 @@ class PrivateAddress(Record):
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Errors: `Mistyped`."""
+        """Parse a private address, or raise `Mistyped`."""
         address = texts.ADDRESS.read(cls, text)
         anybody = bytes(SECRET_BYTES)
         if not is_scalar(address.owner) or agree(anybody, address.box_key) is None:
@@ -86,7 +86,7 @@ class ViewingKey:
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Errors: `Mistyped`."""
+        """Parse a viewing key, or raise `Mistyped`."""
         found = texts.VIEWING_KEY.read(_Viewing, text)
         if not (is_scalar(found.authority) and is_scalar(found.reading)):
             raise Mistyped("no wallet has this viewing key; ask its owner for it again")

@@ -19,7 +19,7 @@ class SavedTree(codec.Record):
 
 
 class LateTree:
-    """Takes the entries of the log in their order."""
+    """A lazily hashed note tree, which takes the log's entries in order."""
 
     def __init__(self) -> None:
         self._tree = NoteTree()
@@ -42,7 +42,10 @@ class LateTree:
         return self._tree.size + len(self._waiting)
 
     def add(self, entry: PoolEntry) -> None:
-        """Errors: `Malformed` for an entry that no exchange makes; then nothing changed."""
+        """Queue the leaves of a log entry.
+
+        Errors: `Malformed` for an entry that no exchange makes; then nothing changed.
+        """
         if isinstance(entry, Shielding):
             _check_scalars([entry.address])
             self._waiting.append(entry)

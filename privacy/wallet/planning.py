@@ -1,11 +1,11 @@
-"""Which notes a transfer spends, and in how many steps.
+"""Note selection: which notes a transfer spends, and in how many steps.
 
     found = plan(wallet.notes(), Payment(token, units, payee), fee)
     found.proofs, found.fees       # for all of it
     found.step                     # the next one; a merge, unless it is the last
 
 One proof spends two notes and costs one fee. If more notes are needed, the two largest are merged
-first; whoever has seen that in the log plans again.
+first; the caller plans again once the log shows that.
 
 A withdrawal takes notes of one origin if it can, even for more fees: only then can it be shown to
 come from an association set. Its change keeps that origin. A payment takes the fewest proofs; among
@@ -68,7 +68,7 @@ class Step(Record):
     """One proof: the notes at `places` pay the `fee` and the `transfer`; without one they merge.
 
     Of all attempts at one step the exchange executes at most one, because they spend the same
-    notes. So whoever stores the step before sending can repeat it, and never pays twice.
+    notes. So a caller that stores the step before sending can repeat it, and never pays twice.
     """
 
     token: int
@@ -94,7 +94,7 @@ class Step(Record):
 
 
 class Plan(NamedTuple):
-    """The next `step` of a transfer that takes so many `proofs`, for these `fees` in all."""
+    """The next `step` of a transfer, with its total number of `proofs` and its total `fees`."""
 
     step: Step
     proofs: int
@@ -148,7 +148,7 @@ def _plan_redemption(held: list[Note], intent: Intent, fee: int) -> Plan:
 
 
 def notes_to_redeem(notes: Sequence[Note], shares: int, tried: Sequence[int]) -> list[Note]:
-    """Those that one proof spends towards so many shares, of notes that are all shares.
+    """The notes that one proof spends towards the given shares, of notes that are all shares.
 
     An attempt with the places `tried` may still be executed. If the first of them is among the
     notes, it is the first again, so that the two exclude each other.
@@ -191,7 +191,7 @@ def exit_steps(notes: Iterable[Note]) -> list[Step]:
 
 
 def check_transfer(transfer: Transfer) -> None:
-    """Errors: `NoTransfer`, `MemoTooLong`."""
+    """Validate a transfer's amount, memo and recipient. Errors: `NoTransfer`, `MemoTooLong`."""
     if isinstance(transfer, Intent):
         return
     if transfer.units <= 0:

@@ -36,7 +36,7 @@ class OwnPosition:
     is_exposed: bool = False
 
     def began_as(self, opening: Opening) -> bool:
-        """Whether this deed has opened it."""
+        """Whether this loan operation has opened it."""
         return first_leaf(self.now.secret) == opening.leaf
 
 
@@ -98,7 +98,7 @@ class OwnPositions:
 
 
 def new_opening(viewing: ViewingKey, watch_key: bytes, salt: bytes) -> Opening:
-    """The deed that opens a position of this key; the salt is random."""
+    """The loan operation that opens a position of this key; the salt is random."""
     _, secret = _secrets(viewing, watch_key, salt)
     return Opening(first_leaf(secret), watch_key, seal(to_word(secret), watch_key), salt)
 

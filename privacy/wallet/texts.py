@@ -1,4 +1,4 @@
-"""How addresses, keys and proofs are written for people who pass them on.
+"""The text encodings in which users share addresses, keys and proofs.
 
     text = ADDRESS.write(record)                # outcry_5Hq...
     record = ADDRESS.read(PrivateAddress, text)
@@ -23,7 +23,10 @@ _ADDED: Final = re.compile(r"\W")  # by editors, mails and chats; the checksum g
 
 
 class Form(NamedTuple):
-    """One kind of text. Its `name` is what a person calls it, with the article."""
+    """The text encoding of one kind of address, key or proof.
+
+    Its `name` is what a person calls it, with the article.
+    """
 
     number: int
     prefix: str

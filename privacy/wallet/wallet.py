@@ -5,8 +5,8 @@
     wallet.balances()
     wallet = Wallet.from_bytes(viewing, wallet.to_bytes())
 
-It tries every entry, so whoever hands them out does not learn which ones are its own. It believes
-what it is given: the caller compares `running` with what validators have signed.
+It tries every entry, so the node that serves them does not learn which ones are its own. It
+believes what it is given: the caller compares `running` with what validators have signed.
 """
 
 from collections import Counter
@@ -54,7 +54,10 @@ class _Saved(codec.Record):
 
 
 class Wallet:
-    """What the first `entries` of the log hold for one key. They have the hash `running`."""
+    """A shielded wallet's state: what the first `entries` of the log hold for one key.
+
+    They have the hash `running`.
+    """
 
     def __init__(self, viewing: ViewingKey) -> None:
         self.viewing = viewing
@@ -220,7 +223,7 @@ class Wallet:
         moved: Movement,
         changes: Sequence[tuple[Position, OwnPosition]],
     ) -> Movement:
-        """What a deed was, whose notes have `moved` so; keeps what the lenders gave for it."""
+        """Classify a loan operation by what its notes `moved`; keep what lenders gave for it."""
         deed = entry.deed
         if isinstance(deed, Conversion):
             return self._conversion(entry, deed, place, moved)

@@ -110,7 +110,7 @@ class Deployer(Closing):
     def existing(self, symbol: str, address: bytes, decimals: int) -> TokenDeployment:
         """A token that is there already, the chain's own coin at the zero address.
 
-        The exchange will count it with so many `decimals`. A transfer is tried, and not sent; the
+        The exchange will count it with the given `decimals`. A transfer is tried, and not sent; the
         next `quote` says which tokens could not be tried.
         Errors: `TokenUnfit` when it has fewer, `TokenUnsound` for one that takes fees of transfers,
         or whose balances change by themselves, `ChainContradiction` where it is no token,

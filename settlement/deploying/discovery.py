@@ -71,7 +71,7 @@ def _parented(web3: Web3, name: str) -> "_Parented":
 
 def token_at(web3: Web3, symbol: str, address: bytes, decimals: int) -> TokenDeployment:
     """The token at `address`, the chain's own coin at zero, for an exchange that counts it with
-    so many `decimals`.
+    the given `decimals`.
 
     Errors: `TokenUnfit`, `ChainContradiction` where it is no token, `ChainUnreachable`.
     """

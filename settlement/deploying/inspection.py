@@ -3,10 +3,10 @@
     found = inspect(["http://127.0.0.1:8545"], vault, first_signers)
     found.is_genuine, found.deployment.tokens, found.signers_hash
 
-The right code alone would prove nothing: whoever chooses the first signers can let the vault owe
-them all that others will deposit. So the transaction that made the vault is compared with the one
-that this version of Outcry would send for the founders. No deployer has to be trusted, and no hash
-of the code has to be published.
+The right code alone would prove nothing: a deployer who chooses the first signers can let the vault
+owe them all that others will deposit. So the transaction that made the vault is compared with the
+one that this version of Outcry would send for the founders. No deployer has to be trusted, and no
+hash of the code has to be published.
 
 Synchronous: run it in a thread.
 """
@@ -127,8 +127,8 @@ def _placed(web3: Web3, deployment: Deployment) -> Deployment:
 def _is_made_by(web3: Web3, deployment: Deployment, creation: bytes) -> bool:
     """Look for the transaction that made it, and compare that with the one that would make it now.
 
-    The code alone proves nothing: whoever signed first could have let the vault owe him everything
-    before the others came, and a constructor of his own could have left anything in its storage.
+    The code alone proves nothing: the first signer could have let the vault owe it everything
+    before the others came, and a custom constructor could have left anything in its storage.
     """
     data = "0x" + creation.hex()
     block = _read(web3, deployment.block)

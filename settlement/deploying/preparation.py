@@ -80,7 +80,7 @@ class Prepared(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The signed transactions of an order, of which the one numbered `creation` makes the vault.
 
     `deployment` is what there will be; its `block` is known only afterwards. There is no secret
-    in it, but whoever has it can send it, and then the signer pays.
+    in it, but anyone who has it can send it, and then the signer pays.
     """
 
     order: bytes
@@ -108,7 +108,7 @@ class Quote(msgspec.Struct, frozen=True):
     untried: dict[str, str] = {}
 
     def check(self) -> None:
-        """Errors: `ChainUnfit`, `GasMoneyMissing`."""
+        """Raise `ChainUnfit` without BLS precompiles, `GasMoneyMissing` without enough funds."""
         if not self.has_bls:
             raise ChainUnfit
         if self.owned_wei < self.cost_wei_max:

@@ -38,7 +38,7 @@ _SHARES = (
 
 
 def try_token(web3: Web3, token: TokenDeployment, owners: Sequence[bytes] = ()) -> str:
-    """Move some of a token on paper, from one of the `owners`, or from whoever got some lately.
+    """Simulate a transfer of a token, from one of the `owners`, or from a recent recipient.
 
     Says why, if that is not possible: nobody was found who has some, or the endpoint cannot do it.
     Errors: `TokenUnsound`, `ChainUnreachable`.
@@ -94,7 +94,7 @@ def _check_counted(web3: Web3, token: TokenDeployment) -> None:
 
 
 def _owners(web3: Web3, token: TokenDeployment, known: Sequence[bytes]) -> Iterator[str]:
-    """Whoever may have some of a token."""
+    """The addresses that may hold some of a token."""
     yield from map(checksum_address, known)
     logs, last = LogReader(web3, token.address), read_block(web3).number
     for blocks in SPANS_BLOCKS:
@@ -116,7 +116,7 @@ def _owners(web3: Web3, token: TokenDeployment, known: Sequence[bytes]) -> Itera
 
 
 def _moved(web3: Web3, token: TokenDeployment, owner: str, amount: int) -> tuple[int, int]:
-    """What a receiver would get, and `owner` lose, of a transfer by contract code at his address.
+    """What a receiver would get, and `owner` lose, of a transfer by contract code at its address.
 
     Errors: `RpcRefused`, `ChainContradiction`.
     """

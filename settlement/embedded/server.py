@@ -36,7 +36,7 @@ class _Wish(msgspec.Struct, forbid_unknown_fields=True):
 
 
 class EvmServer(ThreadingHTTPServer):
-    """One thread a connection; `serve_forever` until `shutdown`."""
+    """The chain's HTTP server: one thread a connection; `serve_forever` until `shutdown`."""
 
     daemon_threads = True
     request_queue_size = CONNECTIONS_MAX

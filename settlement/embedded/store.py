@@ -67,7 +67,7 @@ class StoredBlock(msgspec.Struct, frozen=True):
 
 
 class LogQuery(msgspec.Struct, frozen=True):
-    """`addresses` empty: any. `topics[i]` empty: anything at that place."""
+    """A log filter; empty `addresses` match any. `topics[i]` empty: anything at that place."""
 
     first: int
     last: int

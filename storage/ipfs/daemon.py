@@ -31,7 +31,7 @@ PINS_ITEMS_MAX: Final = 64  # in one request: they travel in its first line, whi
 CONNECT_MS_MAX: Final = 3_000
 PIN_S_MAX: Final = 30  # for all pins of a request: then the daemon refuses it
 ANSWER_MS_MAX: Final = 60_000  # for a whole answer: a slower daemon is unusable
-ANSWER_BYTES_MAX: Final = 1_048_576  # likewise with a longer one
+ANSWER_BYTES_MAX: Final = 1_048_576  # a daemon with a longer answer is unusable
 NAME_CHARACTERS_MAX: Final = 256  # of its id and version: longer ones are none
 # Kubo would announce each block to the world at once, instead of all of them when it is time.
 _QUIETLY: Final = {"fast-provide-root": "false"}
@@ -42,7 +42,7 @@ _Name = Annotated[str, msgspec.Meta(max_length=NAME_CHARACTERS_MAX)]
 
 
 class Identity(msgspec.Struct, frozen=True, rename="pascal"):
-    """Who answers: `id` stays the same as long as its repository does."""
+    """An IPFS daemon's identity: `id` stays the same as long as its repository does."""
 
     id: _Name = msgspec.field(name="ID")
     agent_version: _Name = ""
@@ -60,7 +60,7 @@ Answer = TypeVar("Answer")
 
 
 class IpfsDaemon:
-    """One daemon. Use it in an `async with`."""
+    """The RPC client of one IPFS daemon. Use it in an `async with`."""
 
     def __init__(self, url: str, pin_name: str) -> None:
         """`pin_name` is what its operator sees beside our pins, if the daemon has names."""

@@ -1,4 +1,4 @@
-"""Blocks from several peers at once, whatever some of them do.
+"""Fetches blocks from several peers at once, tolerating faulty ones.
 
     async with retrieve(cids, ask, peers) as blocks:
         async for cid, data in blocks:

@@ -23,9 +23,9 @@ from outcry.storage.ipfs.dag import WALK_BLOCKS_MAX, put_all
 FILE_BYTES_MAX: Final = 1 << 37  # a larger file: FileInvalid; as chunks, `dag.walk` follows it
 FILE_BLOCKS_MAX: Final = WALK_BLOCKS_MAX  # more to read for one file: FileInvalid
 FILE_DEPTH_MAX: Final = 16  # more levels of links: FileInvalid
-LEAF_BYTES_MAX: Final = 1 << 21  # a larger part in one block, which Bitswap cannot carry: likewise
-PART_BYTES_MIN: Final = 1_024  # on average, in a node with many parts; smaller ones: likewise
-MANY_PARTS: Final = 64  # so many, for that
+LEAF_BYTES_MAX: Final = 1 << 21  # a larger block, which Bitswap cannot carry: FileInvalid
+PART_BYTES_MIN: Final = 1_024  # on average, in a node with many parts; smaller: FileInvalid
+MANY_PARTS: Final = 64  # what counts as many parts
 
 OTHER_FIELDS_MAX: Final = 16  # of a node, beside the sizes of its parts: further ones are not read
 

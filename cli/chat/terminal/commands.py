@@ -82,19 +82,19 @@ class Commands:
 
     @property
     def trader(self) -> "Trader":
-        """Errors: BadParameter without a wallet."""
+        """The user's trader. Errors: BadParameter without a wallet."""
         return speaker(self.session.room)
 
     @property
     def group(self) -> PrivateRoom:
-        """Errors: `Misused` in a public room."""
+        """The session's private room. Errors: `Misused` in a public room."""
         if not isinstance(self.session.room, PrivateRoom):
             raise Misused("this works only in private rooms, such as +friends or @alice")
         return self.session.room
 
     @property
     def desk(self) -> "Desk":
-        """Errors: `Misused` in a room without a market."""
+        """The trading desk of the room's market. Errors: `Misused` in a room without a market."""
         if self.session.desk is None:
             raise Misused("this room has no market; leave, and join it again with --market XOM-USD")
         return self.session.desk

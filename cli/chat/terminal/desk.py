@@ -43,7 +43,7 @@ class Desk:
         last = None if self._now is None else self._now.last
         rises = last is None or ticks > last
         self._alerts = [*self._alerts, (ticks, rises)][-ALERTS_ITEMS_MAX:]
-        return f"you will be told when {self.market} {'rises' if rises else 'falls'} to {price}"
+        return f"you will be notified when {self.market} {'rises' if rises else 'falls'} to {price}"
 
     def price_line(self) -> str:
         """The market in a line."""

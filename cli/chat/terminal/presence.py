@@ -1,4 +1,4 @@
-"""Signs that others are writing, or have read a message. Nodes do not store them.
+"""Typing indicators and read receipts. Nodes do not store them.
 
 presence = Presence(own_account)
 presence.hear(message, now_s)
@@ -25,7 +25,7 @@ NAMES_ITEMS_MAX: Final = 3  # more: "and 5 others"
 
 
 class Presence:
-    """The signs of the other accounts in one room, and those of the user.
+    """The typing indicators and read receipts of the other accounts in one room, and the user's.
 
     With `marks`, others see what the user has read. That is only for small groups: nodes cannot
     tell such a mark from a message, and limit the messages of a private room.

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from outcry.client.private_chat import Private
 
 MESSAGES_DEFAULT = 50
-_SOON_S = 604_800  # before a key expires, the user is told
+_SOON_S = 604_800  # before a key expires, the user is warned
 _DIGITS = 8  # of the network's id and of the trading key, in a file's name
 
 

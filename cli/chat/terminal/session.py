@@ -29,7 +29,7 @@ SHOWN_ITEMS_MAX: Final = 50  # remembered for /more, because the oldest may be d
 HEARD_ITEMS_MAX: Final = 2_048  # remembered, more than a node sends again
 AGAIN_S: Final = 3.0  # between two attempts to reach a node
 LOOK_S: Final = 1.0  # between two checks whether the user is typing
-MARKED_MEMBERS_MAX: Final = 5  # larger groups are not told who has read a message
+MARKED_MEMBERS_MAX: Final = 5  # larger groups get no read receipts
 
 
 class Session:

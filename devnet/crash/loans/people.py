@@ -1,7 +1,7 @@
 """A lender, bidders, and borrowers who are careful: nothing public tells one from another.
 
-All shield the same amounts before anybody borrows. Each pledges a part of that, borrows one
-standard amount, and does so in random order through a random carrier.
+All shield the same amounts before anybody borrows. Each posts a part of that as collateral, borrows
+one standard amount, and does so in random order through a random relayer.
 """
 
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
@@ -19,11 +19,11 @@ from outcry.features.loans.types.responses import LoansView
 from outcry.primitives.notes.cover import ONE
 
 LOANS_DOLLARS: Final = (1_000, 2_000, 5_000)
-DEBT_PERCENTS: Final = (35, 68)  # of its pledges that a loan is: at least, and at most
-SHIELDED_DOLLARS: Final = 20_000  # of each pledge, by every borrower
+DEBT_PERCENTS: Final = (35, 68)  # of its collateral that a loan is: at least, and at most
+SHIELDED_DOLLARS: Final = 20_000  # of each collateral token, by every borrower
 DISCOUNTS_PERCENT: Final = (1, 3, 6)  # of the bidders; the last one would buy everything
 AT_ONCE_ITEMS_MAX: Final = 20  # borrowers who act at the same time
-TOLD_TIMES: Final = 4  # that the progress is told
+TOLD_TIMES: Final = 4  # that the progress is reported
 
 T = TypeVar("T")
 
@@ -53,7 +53,7 @@ class People:
     async def borrow(self, loans: LoansView, progress: Progress) -> None:
         """Lend enough, bid for all, and take one loan for each borrower."""
         debts = [_dice.choice(LOANS_DOLLARS) for _ in self.borrowers]
-        progress(f"a lender lends {2 * sum(debts)} {loans.symbol}, and borrowers shield pledges")
+        progress(f"a lender lends {2 * sum(debts)} {loans.symbol}, and borrowers shield collateral")
         async with trio.open_nursery() as nursery:
             nursery.start_soon(_lend, self.lender, loans.symbol, 2 * sum(debts))
             for bidder, discount in zip(self.bidders, DISCOUNTS_PERCENT, strict=True):
@@ -132,7 +132,7 @@ async def _take_loan(person: Person, dollars: int) -> None:
 
 
 def _amount(person: Person, loans: LoansView, symbol: str, dollars: float) -> str:
-    """As much of a pledge as is worth so many dollars."""
+    """The amount of a collateral token that is worth the given dollars."""
     tokens = person.trader.genesis.exchange.tokens
     pledge = next(one for one in loans.pledges if one.symbol == symbol)
     units = int(dollars * 10 ** tokens[loans.token].decimals) * ONE // pledge.price

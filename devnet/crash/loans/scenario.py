@@ -34,7 +34,10 @@ ROUNDS_PAGE_ITEMS: Final = 200
 async def lending(
     cluster: Cluster, viewer: Viewer, borrowers: int, progress: Progress
 ) -> AsyncIterator["LoanScenario"]:
-    """So many have borrowed. Errors: `NoLoans`, `NotReadyInTime`, and those of `client`."""
+    """Open loans for the given number of borrowers.
+
+    Errors: `NoLoans`, `NotReadyInTime`, and those of `client`.
+    """
     async with gather(cluster, await viewer.loans(), borrowers, progress) as people:
         first = await count(viewer, people)
         await people.borrow(first.loans, progress)
@@ -104,7 +107,7 @@ class LoanScenario:
 
         if not await poll(is_settled, wait_s):
             raise PriceNotGood(
-                f"private positions are still weak, or their pledges on sale, after {wait_s:g} s; "
+                f"private positions are still weak, or collateral on sale, after {wait_s:g} s; "
                 "see outcry lend status"
             )
 

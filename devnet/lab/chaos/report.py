@@ -28,7 +28,7 @@ class Window(msgspec.Struct, frozen=True):
 
 
 class ChaosReport(msgspec.Struct, frozen=True):
-    """The whole report. `lost`: orders with a receipt that some node did not execute."""
+    """The report of a chaos run. `lost`: orders with a receipt that some node did not execute."""
 
     network: str
     directory: str

@@ -141,7 +141,7 @@ class _Run:
             try:
                 await fund(http, self._cluster.state, self._genesis, accounts, self._progress)
             except trio.TooSlowError:
-                pass  # told below
+                pass  # reported below
             else:
                 return
         raise ChaosFailed(

@@ -1,11 +1,12 @@
 """Whom an observer names for the positions of liquidation rounds, from the pool's log alone.
 
     guesses = name_owners(entries)
-    verdict = judge(guesses, owners, borrowers)      # only for whoever knows the truth
+    verdict = judge(guesses, owners, borrowers)      # only for a caller with the truth
 
-The observer takes every account that has shielded pledges for a borrower who has pledged all of
-them, and the loans that follow for theirs, in the same order. That gives each a position, and a
-round's sums and mean health say which of those fit it best. It is right about people who act so.
+The observer takes every account that has shielded collateral tokens for a borrower who has posted
+all of them, and the loans that follow for theirs, in the same order. That gives each a position,
+and a round's sums and mean health say which of those fit it best. It is right about people who act
+so.
 """
 
 from collections import Counter, defaultdict, deque
@@ -26,7 +27,7 @@ SHUFFLES: Final = 20_000  # from which it is estimated what blind guesses achiev
 
 @dataclass(frozen=True)
 class Verdict:
-    """Of so many `positions` the observer has `linked` some to their owners; blind guesses would
+    """Of all `positions` the observer has `linked` some to their owners; blind guesses would
     link `expected`, and at least as many with the probability `by_chance`."""
 
     positions: int
@@ -36,7 +37,7 @@ class Verdict:
 
 
 class _Suspects:
-    """What each account is thought to have pledged, by token, and to owe."""
+    """What each account is thought to have as collateral, by token, and to owe."""
 
     def __init__(self, pledged: Set[int]) -> None:
         self._pledged = pledged

@@ -120,7 +120,7 @@ class MemberTrace:
 
 @dataclass(frozen=True)
 class History:
-    """A whole run.
+    """The results of a whole participation simulation.
 
     `profiles` are the names of the operators by profile, in the order of the cast. `sybils_held`
     is how many of the sybils were registered at the same time, at most. `virtual_ms` is the time

@@ -298,7 +298,7 @@ class Member:
     # Execution
 
     def _execute(self, commit: consensus.Finalized) -> list[consensus.Event]:
-        """Record and execute a committed block; what the replica is told of it."""
+        """Record and execute a committed block; return the replica's events for it."""
         disk, block = self._disk, commit.block
         missing = [name for name in commit.batch if name not in self._held]
         if missing:

@@ -22,7 +22,7 @@ EVENTS_PER_FLUSH_MAX = 512  # more wait for the next flush, as in `node.agreemen
 CHAIN_BLOCKS_ITEMS_MAX = (
     128  # blocks in one answer, as in `node.sync.wire`; the rest is asked again
 )
-CHECKPOINT_HEIGHTS = 4  # roots of every so many heights are signed: nodes take ten
+CHECKPOINT_HEIGHTS = 4  # roots of every N heights are signed: nodes take ten
 FETCH_PAUSE_MS = 250  # execution asks again for missing envelopes after this
 PRUNE_FLUSHES = 100  # old journal entries are removed this often
 FLUSH_MS = 2  # what a write takes on a healthy disk

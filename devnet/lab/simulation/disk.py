@@ -26,7 +26,7 @@ from outcry.devnet.lab.simulation._platter import PlatterFile, State, Write, app
 from outcry.storage.medium import InUse
 
 SECTOR_BYTES: Final = 512  # the disk writes these one by one; a torn one is cut anywhere
-SYNC_MS: Final = (1, 4)  # how long a sync takes unless told otherwise, virtual milliseconds
+SYNC_MS: Final = (1, 4)  # how long a sync takes by default, virtual milliseconds
 _VFS_NAME: Final = "outcry-simulated-disk"
 _PATH_BYTES_MAX: Final = 256
 _CREATE: Final = apsw.SQLITE_OPEN_CREATE

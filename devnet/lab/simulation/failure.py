@@ -27,7 +27,7 @@ FILE_BYTES_MAX = 1 << 30  # a larger file is refused with E911
 
 
 class Failure(msgspec.Struct, frozen=True, kw_only=True):
-    """The content of the file. `lines` is the whole trace."""
+    """The content of a failure file. `lines` is the whole trace."""
 
     format: str
     check: str

@@ -115,7 +115,7 @@ class Faulting:
         return between(item.nodes, self._count)
 
     def _heal(self) -> None:
-        """Every link works, every disk is well, whoever is not dead runs."""
+        """Every link works, every disk is well, every node that is not dead runs."""
         world = self._world
         delay_ms = self._scenario.weather.delay_ms
         world.links.weather = Weather(delay_ms=delay_ms, ordered=CALM.ordered)

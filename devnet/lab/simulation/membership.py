@@ -52,7 +52,7 @@ class Membership:
             self._world.later(POLL_MS, lambda: self._poll(process, number))
 
     def epoch_began(self, process: Process) -> None:
-        """Another set is in force for a node: streams that came up are told of at both ends."""
+        """Another set is in force for a node: streams that came up are reported at both ends."""
         for other in self._streams.risen(process.index):
             self._world.break_link(process.index, other)
 

@@ -72,7 +72,7 @@ class DiskFault:
 class ProcessEnded(Exception):
     """The process ended in the middle of a step: power failed, or the disk refused a write.
 
-    Nothing of that step leaves the node. It is no violation: whoever scheduled it meant it.
+    Nothing of that step leaves the node. It is no violation: the schedule intended it.
     """
 
 

@@ -58,7 +58,7 @@ class _Chain(Quiet):
         self.network = network
         self.verify = verify
         self.sets: dict[int, ValidatorSet] = {}
-        self.epoch = 0  # of the newest block that was looked at
+        self.epoch = 0  # of the newest block that was checked
         self._height = 0
 
     def audit(self, facts: Facts, histories: Mapping[int, History]) -> Iterator[str]:
@@ -69,7 +69,7 @@ class _Chain(Quiet):
             for wire in history.wires[self._height :]:
                 block = decode_block(wire, self.network)
                 if block.epoch not in self.sets:
-                    break  # nobody who began this epoch was looked at yet
+                    break  # nobody who began this epoch was checked yet
                 self._height += 1
                 self.epoch = block.epoch
                 yield from self.block(block)
@@ -125,7 +125,7 @@ class CertifiedSet(_Chain):
         for epoch, found in sorted(self.sets.items()):
             before = self.sets.get(epoch - 1)
             if before is None or epoch in self._judged or epoch > self.epoch:
-                continue  # or not all blocks of the epoch before were looked at
+                continue  # or not all blocks of the epoch before were checked
             self._judged.add(epoch)
             wanted = self._changes.get(epoch - 1, before.succeeded(epoch))
             if found != wanted:

@@ -31,7 +31,7 @@ from outcry.devnet.lab.simulation.scenario import Scenario
 from outcry.devnet.lab.simulation.trace import Trace
 from outcry.primitives.faults import Fault
 
-AUDIT_MS = 250  # everything is looked at this often
+AUDIT_MS = 250  # everything is checked this often
 PUSH_PAUSE_MS = 4  # envelopes that come within this time leave in one message
 RECONNECT_MS_MIN, RECONNECT_MS_MAX = 50, 400  # a link that lost something comes up again after
 IDLE_MS_MAX = 1_000  # a node is stepped again after this, whatever it says
@@ -289,7 +289,7 @@ class World:
         pair = (one, other)
         self._broken.discard(pair)
         if not all(self.processes[index].is_up for index in pair):
-            return  # whoever starts connects
+            return  # a node that starts connects
         if any(self.links.is_cut(*way) for way in (pair, pair[::-1])):
             self.break_link(one, other)
             return

@@ -1,4 +1,4 @@
-"""What happens between accounts, and to them."""
+"""The events of transfers and closed accounts."""
 
 from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned

@@ -1,4 +1,4 @@
-"""What changes in an account's fees, and who gets a part of them."""
+"""The events of fee tiers, fee shares and referrals."""
 
 from outcry.exchange.types.events.base import Event
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
@@ -26,7 +26,7 @@ class FeeShared(Event, tag=51, gc=False):
 
 
 class Referred(Event, tag=52, gc=False):
-    """An account said who brought it."""
+    """An account named its referrer."""
 
     source: Bytes32
     account: Bytes20

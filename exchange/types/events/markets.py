@@ -1,4 +1,4 @@
-"""What happens to a market as a whole."""
+"""The events of a market as a whole: halts and reopenings."""
 
 from outcry.exchange.types.events.base import Event
 from outcry.primitives.codec import Unsigned

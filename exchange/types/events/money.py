@@ -1,4 +1,4 @@
-"""Money that came, went, or was lost."""
+"""The events of deposits, withdrawals, rollup blocks and forfeited bonds."""
 
 from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned

@@ -1,4 +1,4 @@
-"""What happens to private offers. None of it is of the market: no price, no volume."""
+"""The events of private offers. None of it is of the market: no price, no volume."""
 
 from outcry.exchange.types.actions import Offer, Side
 from outcry.exchange.types.events.base import Event

@@ -1,4 +1,4 @@
-"""What happens to orders, from their first event to their last."""
+"""The events of an order's life cycle."""
 
 from outcry.exchange.types.actions import (
     AtMarket,
@@ -117,7 +117,7 @@ class SwitchSet(Event, tag=27, gc=False):
 
 
 class SwitchWorked(Event, tag=28, gc=False):
-    """An account was silent for as long as it said: its orders are cancelled."""
+    """An account's dead man's switch has expired: its orders are cancelled."""
 
     account: Bytes20
 

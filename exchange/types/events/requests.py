@@ -1,4 +1,4 @@
-"""What became of transactions, and of the keys that sign them."""
+"""The events of transactions, and of the keys that sign them."""
 
 from outcry.exchange.types.events.base import Event
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
@@ -24,8 +24,8 @@ class ActionRejected(Event, tag=2, gc=False):
 class Authorized(Event, tag=3, gc=False):
     """A key of an owner got, changed or (scope 0) lost its powers.
 
-    `account` is his main one. The key is for that and all others, or for `subaccount` alone; and it
-    is his own, or that of `broker`.
+    `account` is the owner's main account. The key is for that and all others, or for `subaccount`
+    alone; and it is the owner's own, or that of `broker`.
     """
 
     source: Bytes32

@@ -1,4 +1,4 @@
-"""Why an envelope or one of its actions is refused, and why an exchange stops.
+"""The errors that refuse an envelope or one of its actions, or stop an exchange.
 
 RemoteFault
   EnvelopeFault   the envelope as a whole is refused; see `exchange.types.faults.envelopes`

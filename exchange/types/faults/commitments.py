@@ -1,4 +1,4 @@
-"""Why a hidden order is refused, or a commitment to one.
+"""The errors that refuse a hidden order, or a commitment to one.
 
 ActionFault
   NoCommitments           E233

@@ -1,4 +1,4 @@
-"""Why an envelope is refused as a whole.
+"""The errors that refuse an envelope as a whole.
 
 RemoteFault
   EnvelopeFault           E100

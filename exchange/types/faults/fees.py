@@ -1,4 +1,4 @@
-"""Why an account cannot name its referrer.
+"""The errors of naming a referrer.
 
 ActionFault
   NoReferrals          E260

@@ -1,4 +1,4 @@
-"""Why an order is refused in a market that has halted, or would have to.
+"""The errors that refuse an order in a market that has halted, or would have to.
 
 ActionFault
   MarketHalted      E280

@@ -1,4 +1,4 @@
-"""What must never happen in a healthy exchange: the node stops before it signs anything.
+"""Errors that a healthy exchange never raises: the node stops before it signs anything.
 
 LocalFault
   EpochInvalid            E239

@@ -1,4 +1,4 @@
-"""Why a withdrawal or a transfer is refused, or a report of deposits.
+"""The errors that refuse a withdrawal, a transfer, or a report of deposits.
 
 ActionFault
   UnknownToken            E202

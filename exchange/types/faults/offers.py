@@ -1,4 +1,4 @@
-"""Why a private offer is not accepted.
+"""The errors of accepting a private offer.
 
 ActionFault
   UnknownOffer       E275

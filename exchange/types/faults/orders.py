@@ -1,4 +1,4 @@
-"""Why an order is refused, or an action that is about one.
+"""The errors that refuse an order, or an action on one.
 
 RemoteFault
   ActionFault              E200

@@ -13,14 +13,14 @@ from outcry.primitives.ipfs.cid import from_text
 
 
 class LeasesTrader(LeasesViewer, TraderNamespace):
-    """A wallet that leases room for its files."""
+    """`trader.leases`: storage leases for a wallet's files."""
 
     async def __call__(self) -> LeasesView:
         """An account's files that validators store, where they are, and the price of more."""
         return await self._client.leases_of(self._client.address)
 
     async def lease_file(self, path: str | Path, seconds: float) -> Submission:
-        """Have validators store a file for at least so many seconds, or for so much longer. Put it
+        """Have validators store a file for at least this many seconds, or that much longer. Put it
         on a node first: they fetch it from there.
 
         Errors: OSError; `LeasesFull` for an empty file or above 1 GiB.

@@ -1,4 +1,4 @@
-"""What an account's stream says of leases."""
+"""The lease events of an account's stream."""
 
 from outcry.answers.account_events import LeasedView, LeaseEndedView
 from outcry.features.leases.types import Leased, LeaseEnded

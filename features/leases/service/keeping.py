@@ -7,8 +7,9 @@ Who keeps what follows from the sets of the epoch before, the one that runs and 
 (`consensus.participation.keepers`): so a validator that comes to a file has time to get it while
 those before it still have it, and one that leaves is replaced.
 
-A file comes from whoever has it, each block checked. It is a pin, so it counts for this node's
-quota like everything else that is kept here. One that turns out to be damaged is fetched again.
+A file comes from any peer that has it, each block checked. It is a pin, so it counts for this
+node's quota like everything else that is kept here. One that turns out to be damaged is fetched
+again.
 """
 
 import math
@@ -156,8 +157,8 @@ class Keeping:
                 await trio.sleep(LOOK_MS / 1_000)
 
     async def _wait_for_slow(self) -> None:
-        """Get what comes slowly, one file after the other: whoever brings one a block at a time, to
-        hold up the others, holds up nothing but slow ones."""
+        """Get what comes slowly, one file after the other: a peer that sends one a block at a time,
+        to hold up the others, holds up nothing but slow ones."""
         while True:
             if self._slow:
                 if (lease := self._due.get(self._slow[0])) is not None:
@@ -175,7 +176,7 @@ class Keeping:
     def _find_due(self) -> dict[int, LeasedFile]:
         """What is to be kept here, by number. Runs in a thread.
 
-        Of each set only those leases are looked at that came since the last time.
+        Of each set only those leases are checked that came since the last time.
         """
         newest = self._leases.keyed
         leases = {item.number: item for item in self._leases.all() if item.number <= newest}

@@ -40,7 +40,7 @@ async def list_leases(call: Call[AccountQuery, Nothing]) -> LeasesOfAccount:
 
 
 async def read_leases(call: Call[FileQuery, Nothing]) -> LeasesOfFile:
-    """Who has leased a file, whoever it is. Errors: `BadRequest`, `NoStaking`."""
+    """Return the leases of a file, of all accounts. Errors: `BadRequest`, `NoStaking`."""
     cid, leases = cid_bytes(call.parameters.cid), _leases(call.node)
     after = b"" if call.parameters.after is None else unhexed(call.parameters.after)
     found = [item for item in leases.all() if item.cid == cid and item.account > after]

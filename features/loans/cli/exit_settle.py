@@ -41,7 +41,7 @@ def settle(
     ] = None,
     own: Annotated[
         bool,
-        typer.Option("--own", help="Also settle the wallet's own debts, out of their pledges."),
+        typer.Option("--own", help="Also settle the wallet's own debts, out of their collateral."),
     ] = False,
     wallet: WalletOption = WALLET_DEFAULT,
     dry_run: Annotated[
@@ -56,7 +56,7 @@ def settle(
     ] = None,
     as_json: JsonOption = False,
 ) -> None:
-    """Give the lenders of a stopped exchange the pledges for debts that were not paid in 180 days.
+    """Give the lenders of a stopped exchange the collateral for debts unpaid after 180 days.
 
     This needs the secrets of the positions. A former validator has them with --config; without it
     the command uses those that validators have published. The wallet pays for the gas and earns

@@ -40,7 +40,7 @@ class Pledged:
 
     @property
     def is_owing(self) -> bool:
-        """Whether a debt still keeps its pledges in."""
+        """Whether a debt still keeps its collateral locked."""
         return self.locked.due > 0 and not self.is_repaid
 
 
@@ -108,7 +108,7 @@ class LoanHoldings(Holdings):
         free = [one for one in self.positions if not one.is_owing][:PROOFS_MAX]
         unpaid = [*self._collections(), *(item for one in free for item in self._proven(one))]
         if unpaid:
-            say("pledges and a lender's later parts earn nothing: their sender needs --unpaid")
+            say("collateral and a lender's later parts earn nothing: their sender needs --unpaid")
         for one in self.positions:
             if one.is_owing:
                 say(f"{one.name} has a debt, and is not offered: see outcry exit --dry-run")

@@ -75,7 +75,7 @@ def redeem(options: SpendOptions, amount: LentArgument) -> None:
 
 @app.command(epilog="Example: outcry lend status")
 def status(options: OwnerOptions, viewing_key: shielded_wallet.ViewingKeyOption = "") -> None:
-    """Show what lenders own and earn, the prices of pledges, and your part if you have a wallet."""
+    """Show what lenders own and earn, collateral prices, and your part if you have a wallet."""
 
     async def public(viewer: "Viewer") -> dict[str, Any]:
         return _status(viewer, await viewer.loans())
@@ -159,7 +159,7 @@ def _print_status(told: dict[str, Any]) -> None:
     columns = {"token": "pledge", "price": "price>", "state": "state", "on_sale": "on sale>"}
     columns |= {"discount_percent": "down to, % off>", "bids": "bids>"}
     rows = [one | {"state": "good" if one["is_good"] else "waits"} for one in told["pledges"]]
-    print_rows(f"pledges, in {told['token']}", columns, rows)
+    print_rows(f"collateral, in {told['token']}", columns, rows)
     for one in told["pledges"]:
         for verb, name in ("add", "add_surcharge"), ("take out", "take_out_surcharge"):
             if one[name] != "0":

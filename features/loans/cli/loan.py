@@ -5,7 +5,7 @@ from outcry.features.loans.cli.positions import add, borrow, list_, open_, repay
 from outcry.features.loans.cli.rounds import bid, bids, liquidate, rounds, unbid
 
 app = App(
-    help="Borrow against pledges that the public does not see.",
+    help="Borrow against collateral that the public does not see.",
     no_args_is_help=True,
     epilog="To begin: outcry private shield ETH 2, outcry loan open, outcry loan add ETH 1",
 )

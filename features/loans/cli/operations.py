@@ -1,5 +1,5 @@
-"""What `outcry lend` and `outcry loan` share: a shielded wallet that sends, and what it has
-done."""
+"""Helpers of `outcry lend` and `outcry loan`: the sending wallet, and its
+results."""
 
 from typing import TYPE_CHECKING, Any
 

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 WARNING_HEALTH_PERCENT = 110  # a position with less gets a warning
 
-PledgeArgument = Annotated[str, typer.Argument(help="Token that is pledged: ETH or BTC.")]
+PledgeArgument = Annotated[str, typer.Argument(help="Collateral token: ETH or BTC.")]
 SomeArgument = Annotated[str, typer.Argument(help="Amount in tokens, such as 1.5, or all.")]
 PositionOption = Annotated[
     int | None,
@@ -42,7 +42,7 @@ def open_(
     options: SpendOptions,
     fee_token: Annotated[
         str | None,
-        typer.Option(metavar="TOKEN", help="Token for the fee; default: a pledge that you hold."),
+        typer.Option(metavar="TOKEN", help="Token for the fee; default: collateral you hold."),
     ] = None,
 ) -> None:
     """Open an empty position; a note pays the fee. Validators can read it, but not whose it is."""
@@ -58,7 +58,7 @@ def open_(
         print_json(told)
     else:
         typer.echo(f"position {told['position']} is open")
-        say("to pledge notes to it: outcry loan add TOKEN AMOUNT")
+        say("to add collateral to it: outcry loan add TOKEN AMOUNT")
 
 
 def add(
@@ -67,10 +67,10 @@ def add(
     amount: SomeArgument,
     position: PositionOption = None,
 ) -> None:
-    """Pledge notes to a position. The fee comes on top.
+    """Add notes to a position as collateral. The fee comes on top.
 
     Validators see the amount. If it is the one that you shielded, they know whose position it is:
-    so pledge a smaller, round one.
+    so add a smaller, round one.
     """
 
     def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
@@ -84,7 +84,7 @@ def borrow(
     amount: Annotated[str, typer.Argument(help="Amount of the lent token, such as 1000.")],
     position: PositionOption = None,
 ) -> None:
-    """Borrow notes, until the debt is 70% of the pledges. At 80% the position is liquidated.
+    """Borrow notes, until the debt is 70% of the collateral. At 80% the position is liquidated.
 
     The amount is rounded to three digits, and sent in parts of 1, 2 or 5 times a power of ten, each
     with a fee. Everybody sees these, so a single one hides best. If the command stops early, repeat
@@ -116,7 +116,7 @@ def take_out(
     amount: SomeArgument,
     position: PositionOption = None,
 ) -> None:
-    """Turn a pledge into a note again, as far as the debt allows. The fee comes out of it."""
+    """Turn collateral into a note again, as far as the debt allows. The fee comes out of it."""
 
     def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
         return purse.take_out(token, amount, position=position, fee_max=options.fee_max)
@@ -154,7 +154,7 @@ def _print_positions(rows: list[dict[str, Any]]) -> None:
     for row in rows:
         name, health = f"position {row['position']}", row["health_percent"]
         if health is not None and health < WARNING_HEALTH_PERCENT:
-            say(f"warning: {name} is liquidated below 100%; add a pledge, or repay")
+            say(f"warning: {name} is liquidated below 100%; add collateral, or repay")
         if row["is_exposed"]:
             say(f"warning: everybody can read {name}; for a private one: outcry loan open")
 

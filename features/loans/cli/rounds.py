@@ -24,7 +24,7 @@ _SALE_AMOUNTS = ("claim", "proceeds", "rewards", "surplus", "reserve_loss", "len
 def rounds(
     options: QueryOptions,
     limit: Annotated[
-        int, typer.Option("--limit", min=1, max=ROUNDS_MAX, help="Show so many at most.")
+        int, typer.Option("--limit", min=1, max=ROUNDS_MAX, help="Show this many at most.")
     ] = ROUNDS_DEFAULT,
     before: Annotated[
         int | None, typer.Option("--before", min=1, help="Show rounds below this number.")
@@ -107,7 +107,7 @@ def bid(
         str, typer.Option(metavar="PERCENT", help="How far below the index you buy: 0 to 99.")
     ],
 ) -> None:
-    """Set money of your account aside to buy seized pledges. It replaces your bid for that token.
+    """Set your account's money aside to buy seized collateral. It replaces your bid for that token.
 
     The smallest discounts are filled first, and all in an auction pay the lowest price among them.
     A sale begins at 10% off, and goes lower until all is sold.
@@ -122,13 +122,13 @@ def bid(
 
 
 def unbid(options: SendOptions, token: PledgeArgument) -> None:
-    """End your bid for seized pledges of a token, and free its money."""
+    """End your bid for seized collateral in a token, and free its money."""
     done = f"no bid for {token.upper()}"
     send(lambda t: t.end_bid(token), done, options)
 
 
 def bids(options: QueryOptions) -> None:
-    """Show everybody's bids for seized pledges, in the order in which they are filled."""
+    """Show everybody's bids for seized collateral, in the order in which they are filled."""
 
     async def work(viewer: "Viewer") -> tuple[str, list[dict[str, Any]]]:
         loans = await viewer.loans()
@@ -147,7 +147,7 @@ def bids(options: QueryOptions) -> None:
         print_json({"token": symbol, "bids": rows})
     elif rows:
         columns = {"token": "for", "discount_percent": "% off>", "amount": f"{symbol}>"}
-        print_rows("bids for seized pledges", columns | {"account": "account"}, rows)
+        print_rows("bids for seized collateral", columns | {"account": "account"}, rows)
     else:
         typer.echo("no bids; to make one: outcry loan bid ETH 5000 --discount 3")
 

@@ -20,7 +20,7 @@ from outcry.settlement.pool import SETTLING_CONTEXT
 
 class Settling:
     """The unpaid debts, largest first, of all positions that are exposed, that a `keeper` reads, or
-    that are the `owner`'s. So many others are `unread`."""
+    that are the `owner`'s. `unread` counts the others."""
 
     def __init__(
         self, exits: Exits, loans: LoanExit, keeper: Keeper | None, owner: Wallet | None

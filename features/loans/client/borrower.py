@@ -55,7 +55,7 @@ class LoanPosition:
 
 
 class Borrower(Pursuer):
-    """A shielded wallet's positions. If you leave out `position`, it must have only one.
+    """A shielded wallet's borrowing methods. If you leave out `position`, it must have only one.
 
     All changes are safe to repeat. They raise the errors of `pay`, and `NoLoans`, `NoSuchPosition`,
     `AmountUnfit`, `NotCovered` and `Overtaken`. If the tree of notes is full, the fee for `pledge`
@@ -72,7 +72,7 @@ class Borrower(Pursuer):
         self, *, fee_token: str | None = None, fee_max: Amount | None = None
     ) -> LoanPosition:
         """Open an empty position. Validators can read it, and do not learn whose it is. Notes pay
-        the fee: of `fee_token`, or else of a pledge or of the lent token.
+        the fee: of `fee_token`, or else of a collateral token or of the lent token.
 
         Errors: those of `pay`; `NoLoans`, `NotOpened`.
         """
@@ -173,7 +173,7 @@ class Borrower(Pursuer):
                 f"{self._text(token, held)}; add some with: outcry private shield {symbol} AMOUNT"
             )
 
-    # Pledges
+    # Collateral
 
     async def _move(
         self, symbol: str, amount: Amount, sign: int, number: int | None, fee_max: Amount | None
@@ -254,7 +254,7 @@ class Borrower(Pursuer):
         terms = terms_or_refusal(self._viewer.genesis)
         (before, basis), wallet, fee = _standing(sight, number), sight.wallet, sight.fee
         if not before.debt:
-            raise AmountUnfit("the position owes nothing; for its pledges: outcry loan take-out")
+            raise AmountUnfit("the position owes nothing; for its collateral: outcry loan take-out")
         owed = -cover.debt_units(-before.debt, basis.later)
         shares = min(before.debt, rounded_shares(units or 0, basis.index, terms.dollar))
         if units is None or owed <= units < owed + terms.dollar:
@@ -273,7 +273,7 @@ class Borrower(Pursuer):
     def _check_debt(self, before: Position, basis: Basis, shares: int) -> None:
         """Errors: `NotCovered`."""
         if shares > 0 and not any(before.pledges):
-            raise NotCovered("the position is empty; pledge notes first: outcry loan add")
+            raise NotCovered("the position is empty; add collateral first: outcry loan add")
         if basis.spare(replace(before, debt=before.debt + shares), is_relief=shares < 0) < 0:
             token = terms_or_refusal(self._viewer.genesis).token
             free = self._text(token, self._borrowable(before, basis))
@@ -339,7 +339,8 @@ def _not_covered(basis: Basis, *, is_relief: bool, most: str) -> NotCovered:
     if not basis.is_good:
         wait = "wait until outcry lend status shows one"
         step = f"{most}, or {wait}" if any(basis.backing) else wait
-        return NotCovered(f"a pledge has no good price now; {step}")
+        return NotCovered(f"some collateral has no good price now; {step}")
     return NotCovered(
-        f"the debt would be above {cover.BORROWING_PERCENT}% of the pledges; {most}, or pledge more"
+        f"the debt would be above {cover.BORROWING_PERCENT}% of the collateral; "
+        f"{most}, or add collateral"
     )

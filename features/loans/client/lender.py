@@ -17,14 +17,14 @@ from outcry.privacy.wallet.records import Kind, Note
 
 @dataclass(frozen=True)
 class LentBalance:
-    """A wallet has so many of the lenders' `shares`, which are worth so many `units` at present."""
+    """A wallet's `shares` of the lending pool, and their current value in `units`."""
 
     shares: int
     units: int
 
 
 class Lender(Pursuer):
-    """What a `ShieldedWallet` does with the lenders."""
+    """A shielded wallet's lending methods."""
 
     async def lent(self) -> LentBalance:
         """The wallet's shares, and what they are worth with their interest. Errors: `NoLoans`."""
@@ -90,11 +90,11 @@ class Lender(Pursuer):
         """Errors: `LendersWait`, before notes are merged for nothing."""
         loans = await self._viewer.loans()
         if loans.is_selling:
-            raise LendersWait(f"seized pledges are on sale; {LendersWait.advice}")
+            raise LendersWait(f"seized collateral is on sale; {LendersWait.advice}")
         if not loans.are_lenders_waiting:
             return loans
         if loans.lenders.owed and not all(pledge.is_good for pledge in loans.pledges):
-            raise LendersWait(f"pledges have no good price now; {LendersWait.advice}")
+            raise LendersWait(f"collateral has no good price now; {LendersWait.advice}")
         raise LendersWait(f"another round may follow in seconds; {LendersWait.advice}")
 
     def _check_redemption(self, sight: Sight, shares: int, held: int) -> None:
@@ -106,7 +106,7 @@ class Lender(Pursuer):
         if not held:
             raise AmountUnfit(
                 f"the fee is {self._text(token, fee)}, and no note of your shares is worth more; "
-                "leave them, or try a cheaper carrier"
+                "leave them, or try a cheaper relayer"
             )
         if shares > held or units <= fee:
             raise AmountUnfit(

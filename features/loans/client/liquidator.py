@@ -22,7 +22,10 @@ if TYPE_CHECKING:
 async def liquidate_exposed(
     trader: "Trader", nodes: Nodes, keys: Path | None, progress: Stages
 ) -> int:
-    """How many it has liquidated. Each round is made for the prices of its own moment."""
+    """Liquidate the exposed positions that are weak, and return their number.
+
+    Each round is made for the prices of its own moment.
+    """
     await trader.loans()
     pool = ProvenLog(trader, nodes, progress)
     await pool.catch_up()

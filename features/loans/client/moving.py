@@ -11,7 +11,7 @@ from outcry.primitives.faults import Fault
 
 
 async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
-    """What a wallet has lent or pledged. Errors: those of `Viewer.loans` and of a
+    """What a wallet has lent or posted as collateral. Errors: those of `Viewer.loans` and of a
     `ShieldedWallet`."""
     terms, tokens = loan_terms(viewer.genesis.exchange), viewer.genesis.exchange.tokens
     if terms is None:

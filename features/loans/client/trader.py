@@ -18,11 +18,12 @@ _ZERO = re.compile(r"0+(\.0*)?")
 
 
 class LoansTrader(LoansViewer, TraderNamespace):
-    """An account that takes part in the liquidation of private positions."""
+    """`trader.loans`: an account's part in the liquidation of private positions."""
 
     async def bid(self, token: str, amount: Amount, discount: Amount) -> Submission:
-        """Set an amount of the lent token aside to buy seized pledges, at `discount` percent below
-        the index or cheaper. It replaces your bid for that token, and stands until it is filled.
+        """Set an amount of the lent token aside to buy seized collateral, at `discount` percent
+        below the index or cheaper. It replaces your bid for that token, and stands until it is
+        filled.
 
         Errors: `NoLoans`, `UnknownSymbol`, `AmountOffGrid`.
         """
@@ -32,7 +33,7 @@ class LoansTrader(LoansViewer, TraderNamespace):
         return await self._client.batch([bid])
 
     async def end_bid(self, token: str) -> Submission:
-        """Free what is left of your bid for seized pledges of a token."""
+        """Free what is left of your bid for seized collateral in a token."""
         return await self._client.batch([Bid(find_pledge(self._client.genesis, token), 0, 0)])
 
     async def liquidate_exposed(
@@ -50,7 +51,7 @@ class LoansTrader(LoansViewer, TraderNamespace):
 
 
 def find_pledge(genesis: NetworkGenesis, symbol: str) -> int:
-    """The number of a token that can be pledged. Errors: `NoLoans`, `UnknownSymbol`."""
+    """The number of a collateral token. Errors: `NoLoans`, `UnknownSymbol`."""
     pledged, tokens = terms_or_refusal(genesis).pledged, genesis.exchange.tokens
     if symbol.strip().upper() not in (symbols := [tokens[number].symbol for number in pledged]):
         raise UnknownSymbol("pledge", symbol, symbols)

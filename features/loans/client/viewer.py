@@ -1,4 +1,4 @@
-"""What is public of loans, as a part of `Viewer`. A shielded wallet lends and borrows."""
+"""The public data of loans, as a part of `Viewer`. A shielded wallet lends and borrows."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class LoansViewer(Namespace):
     """One network's loans. docs/trading/loans.md has their rules."""
 
     async def __call__(self) -> LoansView:
-        """What lenders own and earn, the prices of pledges, and what is on sale.
+        """What lenders own and earn, the prices of collateral, and what is on sale.
         Errors: `NoLoans`.
         """
         terms = terms_or_refusal(self._client.genesis)
@@ -60,7 +60,7 @@ class LoansViewer(Namespace):
         return told.rounds
 
     async def bids(self) -> list[BidView]:
-        """Everybody's bids for seized pledges, in the order in which they are filled."""
+        """Everybody's bids for seized collateral, in the order in which they are filled."""
         terms = terms_or_refusal(self._client.genesis)
         page = await self._query(queries.BIDS)
         bids = list(page.bids)
@@ -82,7 +82,7 @@ class LoansViewer(Namespace):
 
 
 def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:
-    """Which token is lent, and which are pledged. Errors: `NoLoans`."""
+    """The lent token and the collateral tokens. Errors: `NoLoans`."""
     from outcry.features.loans.rules.terms import loan_terms
     from outcry.features.loans.types.errors import NoLoans
 

@@ -1,4 +1,4 @@
-"""Loans against private positions: the exchange knows what is lent in all, and nothing of anybody.
+"""The rules of loans against private positions, of which the exchange knows only totals.
 
 feature   the actions, and what is kept
 terms     which token is lent, and which are collateral

@@ -34,7 +34,7 @@ from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import Change, Conversion, Opening, masked
 from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
 
-SLACK_PARTS: Final = 10_000  # an owner may give up one of so many of a loan's money; more: E135
+SLACK_PARTS: Final = 10_000  # an owner may give up 1/N of a loan's money; more: E135
 SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130
 RELIEFS_SECOND_ITEMS_MAX: Final = 50  # beyond the proofs that all share; more: E130
 CALM_MS: Final = 15_000  # after a sale, or a price that was not good, lenders wait so long: E137
@@ -85,7 +85,7 @@ class Deals:
         return self._sale.is_on or not is_priced
 
     def carry_out(self, request: ActionContext, deal: Deal) -> None:
-        """Replace notes and a position as a proof says, and do its deed.
+        """Replace notes and a position as a proof says, and apply its loan operation.
 
         From: an envelope of the relayer with scope TRANSFER; the owner is nobody here.
         Checks: those of `_check` and of `Notes.check`, then the proof.
@@ -150,7 +150,7 @@ class Deals:
     # ---- checks -------------------------------------------------------------------------------
 
     def _check(self, deal: Deal, carrier: bytes, height: int) -> Case:
-        """Errors: those of `Notes.check`, and of the deed's own check."""
+        """Errors: those of `Notes.check`, and of the loan operation's own check."""
         notes, deed, token = self._notes, deal.deed, self.fee_token(deal)
         network_fee = notes.network_fee(token) + self.surcharge(deal)
         check_form(deal, height)
@@ -160,7 +160,7 @@ class Deals:
                 f"{PoolFeeWrong.advice}"
             )
         if deal.recipient != NO_RECIPIENT or deal.box == NO_NOTES:
-            raise _malformed("a deed has no recipient, and always makes notes")
+            raise _malformed("a loan operation has no recipient, and always makes notes")
         notes.check_unspent(deal.root, deal.nullifiers)
         if isinstance(deed, Conversion):
             self._check_conversion(deal, deed)
@@ -222,7 +222,7 @@ class Deals:
         if deal.token == self._terms.token:
             self._check_loan(change)
         elif change.slot is None or change.lent or change.debt:
-            raise _malformed(f"token {deal.token} is not lent, or cannot be pledged")
+            raise _malformed(f"token {deal.token} is not lent, or is not collateral")
         self._notes.check_hidden(deal.token, deal.out - change.lent)
         self._check_cover(change)
 
@@ -241,7 +241,7 @@ class Deals:
             raise LendersShort(f"all debts together would be too large; {LendersShort.advice}")
 
     def _check_cover(self, change: Change) -> None:
-        """A pledge without a good price counts as nothing, except in a relief."""
+        """Collateral without a good price counts as nothing, except in a relief."""
         index, quotes = self._lenders.index, self._quotes
         limit = (cover.liquidation_limit if change.is_relief else cover.borrowing_limit)(index)
         prices = quotes.prices if change.is_relief else masked(quotes.prices, quotes.backing)

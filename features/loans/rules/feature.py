@@ -1,6 +1,6 @@
 """Loans as one feature of the exchange: its actions, its part of the audit, and what is kept.
 
-    loans.act(ActionContext(carrier, deal, source, position))
+    loans.act(ActionContext(relayer, deal, source, position))
     loans.lenders.value, loans.quotes.prices, loans.watch.public, loans.sale.left
 
 What lenders own is no account's, and so a part of the pool: it counts for the daily limit, and

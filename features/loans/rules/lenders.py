@@ -20,7 +20,7 @@ BASE_RATE_PPM: Final = 20_000  # a year, if nothing is lent out
 KINK_PPM: Final = 800_000  # if so much is lent out,
 KINK_RATE_PPM: Final = 100_000  # it is this;
 FULL_RATE_PPM: Final = PPM  # and this if all is
-RESERVE_PARTS: Final = 10  # one of so many of the interest buys shares for the reserve
+RESERVE_PARTS: Final = 10  # 1/N of the interest buys shares for the reserve
 INDEX_UNITS_MAX: Final = AMOUNT_MAX // 2  # the index stops here, so that a limit is an amount
 YEAR_MINUTES: Final = 365 * 24 * 60
 
@@ -38,7 +38,7 @@ class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
     Amounts are units of the lent token; interest is counted up to `minute` of block time.
 
     owed    the shares of debt in all positions together, each worth `index` in 2^-32
-    claim   what the debts were whose pledges are on sale
+    claim   what the debts were whose collateral is on sale
     shares  the lenders' shares in notes
     """
 
@@ -92,7 +92,7 @@ class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
         return shares if self.supply + shares <= AMOUNT_MAX else 0
 
     def units_for(self, shares: int) -> int:
-        """What so many shares are worth."""
+        """The value of the given shares, in units."""
         return shares * self.value // max(1, self.supply)
 
     def buy(self, units: int, shares: int) -> None:
@@ -108,7 +108,7 @@ class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
         self.cash -= units
 
     def lend(self, units: int, debt: int) -> None:
-        """Give money for so many shares of debt; both are below 0 for a repayment."""
+        """Give money for the given shares of debt; both are below 0 for a repayment."""
         self.cash -= units
         self.owed += debt
 
@@ -122,7 +122,7 @@ class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
         self._credit_reserve((self.debts - before) // RESERVE_PARTS)
 
     def call_in(self, debt: int) -> int:
-        """Turn so many shares of debt into a claim on a sale; its units."""
+        """Turn shares of debt into a claim on a sale; return its units."""
         before = self.debts
         self.owed -= debt
         self.claim += before - self.debts

@@ -25,7 +25,7 @@ from outcry.primitives.sections import Form
 
 QUOTE_AGE_MS_MAX: Final = 10_000  # of block time; a round at an older quote is refused with E135
 CEILING_MS: Final = DAY_MS  # a ceiling is twice the last price, and doubles again after so long
-NEGLIGIBLE_PARTS: Final = 10_000  # lenders do not wait for one of so many of their value
+NEGLIGIBLE_PARTS: Final = 10_000  # lenders do not wait for 1/N of their value
 
 
 class SeparatePricesRecord(Record):
@@ -91,7 +91,7 @@ class Quotes:
 
     @property
     def good(self) -> list[bool]:
-        """For each pledge, whether its price can be acted on now."""
+        """For each collateral token, whether its price can be acted on now."""
         return [guard.state in (GOOD, ENDED) for guard in self._guards()]
 
     @property
@@ -108,7 +108,7 @@ class Quotes:
 
     @property
     def backing(self) -> list[bool]:
-        """For each pledge, whether it counts for a loan now.
+        """For each collateral token, whether it counts for a loan now.
 
         None does once a ceiling has doubled again: ever less of that token would shield the loan.
         """
@@ -151,7 +151,7 @@ class Quotes:
         return [] if separate is None else separate.unpriced.get(quote, [])
 
     def check_recent(self, quote: Quote) -> None:
-        """Errors: `PricesMoved`."""
+        """Raise `PricesMoved` unless the quote is a recent one."""
         if quote not in self.recent:
             raise PricesMoved(
                 f"these were not the prices of the last {QUOTE_AGE_MS_MAX // 1_000} s; "

@@ -7,8 +7,8 @@ taken, and a position that two liquidators bring goes to the first in the sequen
 Neither a flood of payments nor a full tree keeps a round out: validators have a rate of their own,
 and there is at most one liquidation for each loan.
 
-A ceiling overstates a pledge, so a position that holds some loses less than is due. Lest its owner
-gain at the lenders' cost, the penalty must cover that, or the position must lose everything.
+A ceiling overstates collateral, so a position that holds some loses less than is due. Lest its
+owner gain at the lenders' cost, the penalty must cover that, or the position must lose everything.
 """
 
 from typing import Final
@@ -112,7 +112,7 @@ class Rounds:
         is_all = len(round_.takings) == 1 and cover.takes_all(*sums)
         if not is_all and not cover.is_minor(*sums, self._quotes.unpriced(round_.quote)):
             raise PricesMoved(
-                "this round takes too much of a pledge without a good price; leave out the "
+                "this round takes too much collateral without a good price; leave out the "
                 "positions that hold it"
             )
 

@@ -101,7 +101,7 @@ class Sale:
         """Replace an account's bid for a token; the new one stands behind all others.
 
         From: an envelope of the account with scope TRADE.
-        Checks: the token is a pledge; the bid is none, or large enough, and its money is free.
+        Checks: the token is collateral; the bid is none, or large enough, and its money is free.
         Effects: `BidSet`, also for a bid that it displaces.
         Errors: `BidRefused`, `InsufficientFunds`; then nothing changed.
         """
@@ -135,7 +135,7 @@ class Sale:
         return min(reversed(rivals), key=lambda other: merit(rivals[other]))
 
     def queue(self, slot: int) -> list[tuple[Account, Bid]]:
-        """The bids for a pledge as they are filled: by their discounts, then as they came."""
+        """The bids for a collateral token as they are filled: by discount, then as they came."""
         return sorted(self.bids[slot].items(), key=lambda one: one[1].discount_ppm)
 
     def leave(self, account: Account, source: bytes) -> None:

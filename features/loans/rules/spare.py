@@ -1,13 +1,13 @@
-"""The leaves beyond a full tree, which are for deals that end or save a loan.
+"""Spare leaves beyond a full note tree, for operations that end or save a loan.
 
 Nobody lends or borrows in a full tree, so debts and shares can leave only once. A repayment or a
 redemption shows its amount, and takes room only from the deals of its own size class. To use up a
 class one has to have that much money in loans, `CLASS_ITEMS_MAX` times over.
 
-A change of pledges hides its amount, and its proof need not use a position: nobody can tell it from
-a fake. So its fee bounds it. Whoever raises the network's fee to x has paid it `DOUBLING_ITEMS`
-times x, from notes that nobody can fill again. Each token counts for itself, since the fee in one
-may be worth far less than in another.
+A change of collateral hides its amount, and its proof need not use a position: nobody can tell it
+from a fake. So its fee bounds it. An attacker who raises the network's fee to x has paid it
+`DOUBLING_ITEMS` times x, from notes that nobody can fill again. Each token counts for itself, since
+the fee in one may be worth far less than in another.
 """
 
 from typing import Final
@@ -24,7 +24,7 @@ SPARE_LEAVES: Final = 1 << 20  # that all size classes have; before version 6, a
 CLASS_DOLLARS: Final = (1, 10, 100, 1_000)  # each class ends below one; larger deals have no limit
 CLASS_ITEMS_MAX: Final = SPARE_LEAVES // len(CLASS_DOLLARS) // DEAL_LEAVES_MAX  # more: E128
 USUAL_FEE_ITEMS_MAX: Final = 65_536  # changes of one token in one direction; then the fee doubles,
-DOUBLING_ITEMS: Final = 4_096  # and again after each so many; a lower fee: E123
+DOUBLING_ITEMS: Final = 4_096  # and again after every N more; a lower fee: E123
 
 
 class SpareRecord(Record):
@@ -51,7 +51,7 @@ class SpareForExits(LoanFeature):
         self.taken_out = [0] * PLEDGES
 
     def check_class(self, dollars: int) -> None:
-        """Errors: `TreeFull` if the class of a deal of so many whole dollars is used up."""
+        """Raise `TreeFull` if the size class for this many whole dollars is used up."""
         size = _class_of(dollars)
         if size is not None and self.deals[size] >= CLASS_ITEMS_MAX:
             raise TreeFull(
@@ -70,7 +70,7 @@ class SpareForExits(LoanFeature):
         return max(0, (count - USUAL_FEE_ITEMS_MAX) // DOUBLING_ITEMS + 1)
 
     def count_change(self, slot: int, gains: bool) -> None:
-        """Count a change of pledges that has paid its fee."""
+        """Count a change of collateral that has paid its fee."""
         (self.added if gains else self.taken_out)[slot] += 1
 
     def record(self) -> SpareRecord:

@@ -1,7 +1,7 @@
 """The lent token and the collateral tokens, which all follow from the genesis.
 
-Pledges have markets elsewhere, and are never the network's own token: their amounts are hidden, so
-no limit could stop somebody who pushes its price.
+Collateral tokens have markets elsewhere, and are never the network's own token: their amounts are
+hidden, so no limit could stop somebody who pushes its price.
 """
 
 from dataclasses import dataclass
@@ -56,7 +56,7 @@ class LoanTerms:
         return [pledge.token for pledge in self.pledges]
 
     def slot_of(self, token: int) -> int | None:
-        """None if the token cannot be pledged."""
+        """The slot of a collateral token; None for any other token."""
         return self.pledged.index(token) if token in self.pledged else None
 
 

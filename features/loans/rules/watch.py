@@ -1,4 +1,4 @@
-"""The key with which validators read positions, and how it follows their set.
+"""The watch key, with which validators read positions, and its handover when their set changes.
 
     Enlist     a validator names its mailbox, once
     HandKey    one that holds the present key seals it to newcomers; or, if somebody has left,

@@ -1,4 +1,4 @@
-"""What a validator does about private positions, beside executing the rules of loans.
+"""A validator's services for private positions, apart from executing the rules of loans.
 
 service    all of it, put together for one node
 blocks     waiting for the next block

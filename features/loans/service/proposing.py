@@ -123,7 +123,7 @@ class Proposer:
         )
 
     def _entry_of(self, action: Liquidate, rounds: int) -> int | None:
-        """The place of its round in the log, behind so many `rounds`; None if it has none."""
+        """The place of its round in the log, behind this many `rounds`; None if it has none."""
         entries, own = open_pool(self._exchange)[0].entries, action.takings[0].nullifier
         for place in self._loans.rounds.entries[rounds:]:
             held = decode_entry(entries[place])

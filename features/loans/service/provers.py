@@ -35,7 +35,7 @@ class Provers:
         return self._workers.running
 
     async def run(self, workers: int) -> None:
-        """Keep so many workers, until cancelled."""
+        """Run the worker processes, until cancelled."""
         async with trio.open_nursery() as nursery:
             for _ in range(workers):
                 nursery.start_soon(self._workers.keep_one, self._setup)

@@ -1,4 +1,4 @@
-"""All that one validator does about private positions, put together.
+"""Wires up one validator's services for private positions.
 
 It does nothing until somebody has lent, and starts its provers with the first debt. It speaks
 through the node's account, so a node whose EVM key is with a signer takes no part.

@@ -38,7 +38,7 @@ _Names = Annotated[list[Bytes32], msgspec.Meta(min_length=1, max_length=NAMES_IT
 
 
 class Deal(Spend, tag=65):
-    """Carry somebody's proof that notes have done a `deed`. There is no `recipient`.
+    """Relay a proof of the loan operation `deed`. There is no `recipient`.
 
     The lenders' shares are the token behind the last one of the genesis. If `out` are shares, the
     `fee` comes out of the money that they bring.
@@ -102,8 +102,9 @@ class Liquidate(Action, tag=66):
 
 
 class Bid(Action, tag=67):
-    """Set aside `units` of the lent token to buy seized pledges of `token`, at so much below the
-    index or cheaper. It replaces the account's bid for that token; with 0 units there is none."""
+    """Set aside `units` of the lent token to buy seized collateral in `token`, at a given discount
+    to the index or cheaper. It replaces the account's bid for that token; with 0 units there is
+    none."""
 
     token: TokenId
     discount_ppm: Annotated[int, msgspec.Meta(ge=0, le=DISCOUNT_PPM_MAX)]

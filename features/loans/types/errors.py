@@ -1,4 +1,4 @@
-"""Why the exchange refuses something about loans.
+"""The errors with which the exchange refuses loan actions.
 
 ActionFault
   NoLoans            E133
@@ -67,6 +67,6 @@ class RoundMalformed(ActionFault, code="E143"):
 
 
 class BidRefused(ActionFault, code="E144"):
-    """A bid is below ten dollars, is for no pledge, or is the worst of very many."""
+    """A bid is below ten dollars, is for no collateral token, or is the worst of very many."""
 
     advice = "bid more or at a smaller discount, for a token that outcry lend status lists"

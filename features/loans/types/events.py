@@ -6,14 +6,14 @@ from outcry.primitives.codec import Unsigned
 
 
 class RoundHeld(AccountEvent, tag=130):
-    """An account has liquidated so many `positions`, as `entry` of the pool's log."""
+    """An account has liquidated a number of `positions`, as `entry` of the pool's log."""
 
     positions: Unsigned
     entry: Unsigned
 
 
 class BidSet(AccountEvent, tag=131):
-    """An account's bid for a token has so many `units` set aside now; none if it has ended."""
+    """An account's bid for a token has `units` set aside now; none if it has ended."""
 
     token: Unsigned
     discount_ppm: Unsigned

@@ -22,13 +22,13 @@ class RoundsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class BidsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The page begins `after` so many bids of each token."""
+    """Selects a page of bids: `after` is the number to skip for each token."""
 
     after: GivenNumber = 0
 
 
-LOANS = Query("/v1/loans", "The lenders, and the prices of pledges", LoansView)
+LOANS = Query("/v1/loans", "The lenders, and the prices of collateral", LoansView)
 ROUNDS = Query(
     "/v1/loans/rounds", "Liquidation rounds with their sums, newest first", RoundsView, RoundsQuery
 )
-BIDS = Query("/v1/loans/bids", "The bids for seized pledges", BidsView, BidsQuery)
+BIDS = Query("/v1/loans/bids", "The bids for seized collateral", BidsView, BidsQuery)

@@ -1,7 +1,7 @@
-"""Loans against private positions: the lenders, the prices, the rounds and the bids.
+"""The API's responses about loans: the lending pool, prices, liquidation rounds and bids.
 
 Amounts of money are units of the lent token. An index or a price is in 2^-32 of them, for one share
-of debt or one unit of a pledge. Nothing here is about one position, unless a round has only one.
+of debt or one unit of collateral. Nothing here is about one position, unless a round has only one.
 """
 
 import msgspec
@@ -10,7 +10,7 @@ from outcry.answers.texts import Hex20, Hex32, Number
 
 
 class LendersView(msgspec.Struct, frozen=True):
-    """What lenders own together: the `value` is `cash`, `debts` and the `claim` on a running sale.
+    """The lending pool's assets: the `value` is `cash`, `debts` and the `claim` on a running sale.
 
     It belongs to the `supply` of shares, of which the reserve has `reserve`. `lent_ppm` of it is
     lent out, at `rate_ppm` a year. The `debts` are the shares that are `owed`, times the `index`.
@@ -28,12 +28,12 @@ class LendersView(msgspec.Struct, frozen=True):
     index: Number
 
     def units_for(self, shares: int) -> int:
-        """What so many shares are worth."""
+        """The value of the given shares, in units."""
         return shares * self.value // max(1, self.supply)
 
 
 class PledgeView(msgspec.Struct, frozen=True):
-    """A token that can be pledged, at its last good `price`, which may not be `is_good` now.
+    """A collateral token, at its last good `price`, which may not be `is_good` now.
 
     If it is not, rounds count the token at its `ceiling`; that is null otherwise, and before
     version 6 of the protocol. If it `backs_loans`, it counts for a loan now.
@@ -56,12 +56,12 @@ class PledgeView(msgspec.Struct, frozen=True):
 
 
 class LoansView(msgspec.Struct, frozen=True):
-    """The loans after the block at `height`, as this node tells them.
+    """The loans after the block at `height`, as this node reports them.
 
     `token` is lent, and notes of the token `shares` are the lenders'. `pledges` are in the order of
     a position's slots. New positions are sealed to the `watch_key`; it is null until somebody has
-    lent, and while validators replace it. There have been so many `rounds`. Lenders wait during a
-    sale, while debts may lack a good price, and for some seconds after either.
+    lent, and while validators replace it. `rounds` counts the liquidation rounds so far. Lenders
+    wait during a sale, while debts may lack a good price, and for some seconds after either.
     """
 
     height: Number
@@ -87,7 +87,7 @@ class SeizedView(msgspec.Struct, frozen=True):
 
 
 class SaleView(msgspec.Struct, frozen=True):
-    """How the sale ended that had a round's pledges, and maybe those of other rounds.
+    """The result of the sale of a round's collateral, which may include that of other rounds.
 
     It brought `proceeds` for a `claim`. Liquidators got `rewards` and the reserve a `surplus`; or
     the reserve bore a `reserve_loss`, and all lenders the `lenders_loss`.
@@ -106,7 +106,7 @@ class SaleView(msgspec.Struct, frozen=True):
 class RoundView(msgspec.Struct, frozen=True):
     """Liquidation round `number`, from 1, which is `entry` of the pool's log.
 
-    The account `finder` liquidated so many `positions`, which owed `debt` together. If it
+    The account `finder` liquidated a number of `positions`, which owed `debt` together. If it
     `is_single`, these sums are those of one position. Their mean `health_percent`, 100 at the
     limit, is the liquidator's word. `sale` is null while that runs.
     """
@@ -130,8 +130,8 @@ class RoundsView(msgspec.Struct, frozen=True):
 
 
 class BidView(msgspec.Struct, frozen=True):
-    """An account has set `units` of money aside for seized pledges of a token, at so much below
-    their price or cheaper."""
+    """An account has set `units` of money aside for seized collateral in a token, at a given
+    discount to its price or cheaper."""
 
     account: Hex20
     token: Number
@@ -141,8 +141,10 @@ class BidView(msgspec.Struct, frozen=True):
 
 
 class BidsView(msgspec.Struct, frozen=True):
-    """Bids for seized pledges; for each token in the order in which they are filled. If there are
-    more, `next` is the `after` of the following page."""
+    """Bids for seized collateral; for each token in the order in which they are filled.
+
+    If there are more, `next` is the `after` of the following page.
+    """
 
     bids: list[BidView]
     next: Number | None = None

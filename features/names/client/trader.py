@@ -10,7 +10,7 @@ from outcry.features.names.types import NamesResting, TakeName
 
 
 class NamesTrader(NamesViewer, TraderNamespace):
-    """The name of a wallet's accounts."""
+    """`trader.names`: the name of a wallet's accounts."""
 
     async def take(self, name: str) -> Submission:
         """Take a name for all accounts of the wallet, or release it with an empty one.

@@ -1,4 +1,4 @@
-"""Routes about names: whose one is, and what owners are called."""
+"""Routes that resolve names to owners, and owners to names."""
 
 from outcry.answers.account_events import (
     NamedView,

@@ -1,4 +1,4 @@
-"""`outcry private balance`, `history`, `receive`, `viewing-key` and `pool`: what only reads."""
+"""`outcry private balance`, `history`, `receive`, `viewing-key` and `pool`: read-only commands."""
 
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Annotated, Any

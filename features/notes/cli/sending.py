@@ -145,7 +145,7 @@ def withdraw(
 ) -> None:
     """Move money from your private notes to an account, which may be new.
 
-    Everybody sees the amount and that account. So you are told first among how many owners the
+    Everybody sees the amount and that account. So you first see among how many owners the
     withdrawal hides, and what gives you away. Repeating the command is safe, as for a payment.
     """
     from outcry.privacy.wallet.texts import ADDRESS

@@ -74,8 +74,8 @@ class SpendOptions(OwnerOptions, _ProvingOptions):  # the help lists the last ba
 
 
 class StatusLine:
-    """Says what a shielded wallet does at present: in one line of a terminal, else in a line now
-    and then."""
+    """Shows a shielded wallet's progress: in one terminal line, else in occasional
+    lines."""
 
     def __init__(self) -> None:
         from rich.console import Console
@@ -137,7 +137,7 @@ def text_of(given: str) -> str:
 
 
 def read_file(path: Path, bytes_max: int) -> str:
-    """Errors: BadParameter, exit code 2."""
+    """Read a text file, or raise BadParameter (exit code 2)."""
     from outcry.primitives.text.text_files import TextUnreadable, read_text
 
     try:

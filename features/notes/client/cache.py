@@ -1,4 +1,4 @@
-"""What this machine remembers of one network's pool, so that it need not fetch or scan it again.
+"""A local cache of one network's shielded pool, which saves fetching and scanning it again.
 
 All of it is public or encrypted, and follows from the log. So a file that is missing, damaged or
 cannot be written costs time and nothing else, and programs that share the folder need no lock.
@@ -20,7 +20,7 @@ class Shelf:
         self._folder = cache_folder() / "pools" / network.hex()
 
     def get(self, name: str) -> bytes:
-        """What was put there; nothing if it cannot be read."""
+        """The content of a cached file; nothing if it cannot be read."""
         try:
             return (self._folder / name).read_bytes()
         except OSError:

@@ -1,4 +1,4 @@
-"""What somebody shows of a private payment or withdrawal, held against the proven log."""
+"""Verifies disclosures of private payments and withdrawals against the proven log."""
 
 from dataclasses import dataclass
 
@@ -12,7 +12,7 @@ from outcry.privacy.wallet.disclosure import Disclosure
 
 @dataclass(frozen=True)
 class ShownPayment:
-    """In `entry` of the log, `units` of a token were paid to the private address `payee`.
+    """A disclosed payment of `units` to the private address `payee`, in `entry` of the log.
 
     Only a proof `by_payer` also shows that the payee's wallet can find the note.
     """
@@ -38,7 +38,10 @@ class ShownOrigin:
 
 
 async def check_payment(pool: ProvenLog, proof: str) -> ShownPayment:
-    """Errors: `Mistyped`, `NoSuchEntry`, `FalseDisclosure`; those of `ProvenLog.catch_up`."""
+    """Verify the disclosure of a payment against the proven log.
+
+    Errors: `Mistyped`, `NoSuchEntry`, `FalseDisclosure`; those of `ProvenLog.catch_up`.
+    """
     disclosure = Disclosure.parse(proof)
     await pool.catch_up()
     time_ms, token, units, payee, memo, by_payer = disclosure.check(pool.entry(disclosure.entry))
@@ -48,7 +51,7 @@ async def check_payment(pool: ProvenLog, proof: str) -> ShownPayment:
 async def check_origin(
     pool: ProvenLog, network: bytes, proof: str, accounts: AssociationSet
 ) -> ShownOrigin:
-    """Errors: as `check_payment`."""
+    """Verify that a withdrawal's money came from one of `accounts`. Errors: as `check_payment`."""
     association = Association.parse(proof)
     await pool.catch_up()
     entry = pool.entry(association.entry)

@@ -1,19 +1,19 @@
-"""What can go wrong between a shielded wallet and the nodes. `privacy.wallet.faults` has the rest.
+"""Errors between a shielded wallet and the nodes. `privacy.wallet.faults` has the rest.
 
 ClientFault
   Overtaken         E169  a liquidation or another program has changed what was being changed
   NoPool            E181  the network has no open pool
   LogUnproven       E182  a node shows another log than validators have signed
   OnlyViewing       E183  a viewing key cannot spend
-  NoCarrier         E184  no node carries proofs
-  CarrierTooDear    E185  each carrier asks for more than the payer allows
+  NoCarrier         E184  no node relays proofs
+  CarrierTooDear    E185  each relayer asks for more than the payer allows
   Unsettled         E186  a payment was sent, and the log does not show it yet
   NoProvingKeys     E187  no node has the network's proving keys
   NoSuchEntry       E188  the log is shorter
   ShieldedForOther  E189  a key that acts for another owner would shield to its own notes
   NotesTooSmall     E190  the notes do not cover an amount and its fees
   NoSuchPosition    E191  the wallet has no such position, or several and none was named
-  NotCovered        E192  the pledges would not cover the debt
+  NotCovered        E192  the collateral would not cover the debt
   NotOpened         E193  validators have not taken a new position
   AmountUnfit       E194  a position or a lender does not have so much, or it is too little
 """
@@ -68,7 +68,7 @@ class CarrierTooDear(ClientFault, code="E185"):
     def __init__(self, asked: str, allowed: str, surcharge: str = "") -> None:
         part = surcharge and f", with the network's surcharge of {surcharge} for a full tree"
         super().__init__(
-            f"the cheapest carrier asks {asked} for a proof{part}, and {allowed} are allowed; name "
+            f"the cheapest relayer asks {asked} for a proof{part}, and {allowed} are allowed; name "
             "more nodes in --node, or allow more with --fee-max"
         )
 
@@ -121,7 +121,7 @@ class NoSuchPosition(ClientFault, code="E191"):
 
 
 class NotCovered(ClientFault, code="E192"):
-    """Afterwards the pledges of the position would not cover its debt."""
+    """Afterwards the collateral of the position would not cover its debt."""
 
     advice = "choose another amount: outcry loan list shows what is possible"
 

@@ -1,10 +1,10 @@
-"""How much a relayer may take. A node names its own fee, and could name all that a note holds."""
+"""Limits on a relayer's fee. A node names its own fee, and could name all that a note holds."""
 
 from typing import Final
 
 from outcry.exchange.types.genesis import Token
 
-USUAL_FEES_MAX: Final = 10  # a dearer carrier is not used unless the payer allows it
+USUAL_FEES_MAX: Final = 10  # a more expensive relayer is not used unless the payer allows it
 
 
 def fee_allowed(token: Token, network_fee: int) -> int:

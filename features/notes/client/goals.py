@@ -128,7 +128,7 @@ class _Next(NamedTuple):
 
 
 class Pursuer(Spender):
-    """A shielded wallet that has goals."""
+    """The part of a shielded wallet that carries out goals of several proofs."""
 
     async def _pursue(self, pursuit: Pursuit) -> Dealt:
         """Errors: those of the `pursuit` and of `Stepping.take`; `Overtaken`."""

@@ -3,8 +3,8 @@
 A wallet needs them most when no node is left, to take its notes out of the vault. So it fetches
 them when it first reads the log: with or without notes, which is not for a node to learn.
 
-Whoever could pass off other keys could make proofs that betray their secrets. So a file is used
-only if its hash is the one that the validators have signed, wherever it comes from.
+An attacker who could pass off other keys could make proofs that betray their secrets. So a file is
+used only if its hash is the one that the validators have signed, wherever it comes from.
 """
 
 from contextlib import suppress
@@ -27,7 +27,7 @@ from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
 from outcry.privacy.keys import FILE_BYTES_MAX, ProvingKeys, kept_at, kept_keys
 
 FETCH_DEADLINE_S: Final = 900.0  # for the file from one node; then the next is asked
-KEEP_DEADLINE_S: Final = 120.0  # for all nodes, if no proof waits; then the next purse tries again
+KEEP_DEADLINE_S: Final = 120.0  # for all nodes, if no proof waits; then the next wallet tries again
 
 
 class Prover:
@@ -59,7 +59,7 @@ class Prover:
     async def prove(
         self, statement: Statement[ClaimT, SecretsT], claim: ClaimT, secrets: SecretsT
     ) -> bytes:
-        """Errors: those of `ready`."""
+        """Prove a statement in a thread, and report progress. Errors: those of `ready`."""
         keys = await self.ready()
 
         def tell(done: int, total: int) -> None:

@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from outcry.client.viewer import Viewer
 
 PAGE_ENTRIES: Final = 2_000  # in one request, and in one file
-PAGE_DEADLINE_S: Final = 300.0  # for so many; then the next node is asked
+PAGE_DEADLINE_S: Final = 300.0  # for one page; then the next node is asked
 
 _COUNTER: Final = "notes"
 _KEYS_FILE: Final = "verifying-keys"
@@ -57,7 +57,10 @@ class _Page(codec.Record):
 
 
 class ProvenLog:
-    """The first `entries` of the log, whose hash is `running`. Only one task uses it at a time."""
+    """The verified start of the shielded pool's log: its first `entries`, with the hash `running`.
+
+    Only one task uses it at a time.
+    """
 
     def __init__(self, viewer: "Viewer", nodes: Nodes, progress: Stages) -> None:
         self._viewer = viewer
@@ -70,12 +73,12 @@ class ProvenLog:
 
     @property
     def keys(self) -> VerifyingKeys:
-        """Those by which the exchange checks proofs; known after `catch_up`."""
+        """The keys by which the exchange checks proofs; known after `catch_up`."""
         assert self._keys is not None
         return self._keys
 
     def entry(self, number: int) -> PoolEntry:
-        """Errors: `NoSuchEntry`."""
+        """Decode entry `number` of the log, or raise `NoSuchEntry`."""
         if not 0 <= number < len(self.entries):
             raise NoSuchEntry(number, len(self.entries))
         return decode_entry(self.entries[number])

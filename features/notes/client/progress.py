@@ -1,4 +1,4 @@
-"""How a shielded wallet tells what takes its time."""
+"""Progress reports for a shielded wallet's slow operations."""
 
 from collections.abc import Callable
 from typing import Final
@@ -20,4 +20,4 @@ VOUCHING: Final = "waiting for validators to vouch for the position"
 
 
 def silent(_stage: str, _done: int, _total: int) -> None:
-    """For a caller that does not want to know."""
+    """A progress callback that does nothing."""

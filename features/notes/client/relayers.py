@@ -29,7 +29,7 @@ _NOT_FOUND: Final = 404
 
 
 class Relayer(Protocol):
-    """The `account` that a proof is made for, and the whole `fee` that it takes for one."""
+    """A relayer: the `account` that a proof is made for, and its whole `fee` for one."""
 
     @property
     def account(self) -> bytes: ...
@@ -38,7 +38,7 @@ class Relayer(Protocol):
     def fee(self) -> int: ...
 
     async def last_valid(self) -> int:
-        """For a new spend, by its own height: another node's could be a mark to know that by.
+        """A new spend's last valid height, from this relayer: another node's could identify it.
 
         Errors: those of any request.
         """
@@ -86,12 +86,12 @@ class NodeCarrier:
             async with open_nodes(self.endpoint) as node:
                 yield node
                 return
-        raise Unanswered("the carrier takes too long")
+        raise Unanswered("the relayer takes too long")
 
 
 @dataclass(frozen=True)
 class OwnCarrier:
-    """A trader's account, which everybody then sees beside the spend."""
+    """A trader's own account as the relayer, which everybody then sees beside the spend."""
 
     trader: "Trader"
     fee: int
@@ -111,7 +111,7 @@ class OwnCarrier:
 
 
 async def offering(nodes: Nodes, token: int, tokens: int) -> list[NodeCarrier]:
-    """The nodes that carry proofs in one of so many tokens now, the cheapest first."""
+    """The nodes that relay proofs in one of the network's tokens now, the cheapest first."""
     told = await nodes.get_each("/v1/pool", PoolView)
     if not told:  # all are slow, or gone
         view = await nodes.get("/v1/pool", PoolView)

@@ -43,7 +43,7 @@ Approval = Callable[[int, Assessment], None]
 
 @dataclass(frozen=True)
 class PrivateBalance:
-    """The `units` of a token in so many unspent `notes`."""
+    """A private balance: the `units` of a token, and the number of unspent `notes`."""
 
     token: int
     symbol: str
@@ -82,7 +82,7 @@ class ShieldedWallet(Lender, Borrower):
             ]
 
     async def history(self) -> list[Movement]:
-        """All that came, left, was merged, lent, pledged and borrowed, newest first."""
+        """All receipts, spends, merges, lending, collateral and borrowing, newest first."""
         async with self._looking() as wallet:
             return wallet.history[::-1]
 
@@ -201,7 +201,7 @@ class ShieldedWallet(Lender, Borrower):
         fee_max: Amount | None,
         check: Callable[[int, int], Awaitable[None]],
     ) -> Sent:
-        """Send so many units as `amount` says, unless `check` raises for them and their fee."""
+        """Send the units that `amount` says, unless `check` raises for them and their fee."""
         self._owner()
         units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
         check_transfer(transfer_of(units or 1))

@@ -1,4 +1,4 @@
-"""What a shielded wallet needs for all that it sends: its notes, a prover, and relayers."""
+"""The components with which a shielded wallet sends: its notes, a prover, and relayers."""
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
@@ -151,5 +151,5 @@ class Spender:
 
 
 def viewing_key_of(key: Wallet | str) -> ViewingKey:
-    """That of a wallet, or the one in a text. Errors: `Mistyped`."""
+    """The viewing key of a wallet, or the one in a text. Errors: `Mistyped`."""
     return ViewingKey.parse(key) if isinstance(key, str) else SpendingKey.of(key.evm.secret).viewing

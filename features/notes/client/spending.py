@@ -63,7 +63,7 @@ class Wish:
 
 
 class Stepping(Generic[T]):
-    """The steps of one call, whose caller plans them; it has paid so many `fees` for them."""
+    """The steps of one call, whose caller plans them; `fees` is what it has paid for them."""
 
     def __init__(
         self,

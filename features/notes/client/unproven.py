@@ -13,7 +13,7 @@ _HASH: Final = re.compile("0x[0-9a-f]{64}")
 
 
 async def pool_of(nodes: Nodes, tokens: int) -> PoolView:
-    """Of a network with so many tokens. Errors: those of `Nodes.get`."""
+    """Read a node's view of a pool with this many tokens. Errors: those of `Nodes.get`."""
     told = await nodes.get("/v1/pool", PoolView)
     if not makes_sense(told, tokens):
         raise NodeMisbehaved(nodes.endpoints[0], "a pool that this network cannot have")
@@ -21,7 +21,7 @@ async def pool_of(nodes: Nodes, tokens: int) -> PoolView:
 
 
 def makes_sense(told: PoolView, tokens: int) -> bool:
-    """Whether a network with so many tokens could have this pool."""
+    """Whether a network with this many tokens could have this pool."""
     numbers = [told.height, told.time_ms, told.entries]
     if told.keys is not None:
         if [held.token for held in told.tokens] != [*range(tokens)]:

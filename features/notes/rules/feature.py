@@ -1,8 +1,8 @@
 """The shielded pool as a feature: the exchange knows the notes' hashes, and their sums.
 
     notes.act(ActionContext(account, Shield(token, units, address, box), source, position))
-    notes.act(ActionContext(carrier, spend, source, position))
-    notes.check(spend, carrier.address, height)      # what a carrier asks before it sends one
+    notes.act(ActionContext(relayer, spend, source, position))
+    notes.check(spend, relayer.address, height)      # what a relayer asks before it sends one
 
 `hidden` falls only by public amounts, and never below 0: so a forged proof takes no money from
 accounts. All that is cheap is checked before a proof, and a wrong proof costs its relayer a bond.
@@ -150,7 +150,7 @@ class Notes(Feature):
         self.publisher.keys = None if terms is None else terms.keys
 
     def open_terms(self) -> PoolTerms:
-        """Errors: `PoolClosed`."""
+        """Return the pool's terms, or raise `PoolClosed`."""
         if self.terms is None:
             raise PoolClosed(f"the pool of private notes is not open yet; {PoolClosed.advice}")
         return self.terms
@@ -171,7 +171,7 @@ class Notes(Feature):
             self._day = self._day.next(time_ms, self._held(), self.terms.day_units)
 
     def act(self, request: ActionContext) -> None:
-        """Errors: those of `_shield` and `_spend`."""
+        """Execute a `Shield` or a `Spend`. Errors: those of `_shield` and `_spend`."""
         if isinstance(request.action, Shield):
             self._shield(request, request.action)
         elif isinstance(request.action, Spend):
@@ -240,7 +240,7 @@ class Notes(Feature):
         context.engine.emit(Carried(request.source, request.position, *told))
 
     def note_trade(self, token: int, units: int) -> None:
-        """The lenders have got so many units from accounts, or given them if below 0."""
+        """Record that the lenders got units from accounts, or gave them if below 0."""
         self._day = self._day.traded(token, units, self._held()[token])
 
     # ---- checks -------------------------------------------------------------------------------
@@ -251,8 +251,8 @@ class Notes(Feature):
         Day and rate are judged by the time of the last block.
         Errors: `PoolClosed`, `UnknownToken`, `NotAScalar`, `SpendExpired`, `PoolFeeWrong`,
             `UnknownRecipient`, `NoteSpent`, `RootUnknown`, `PoolShort`, `DayLimitReached`,
-            `TreeFull`, `CarrierBondMissing`, `PoolBusy`; in this order. For a spend with a deed,
-            also those of `features.loans.rules`.
+            `TreeFull`, `CarrierBondMissing`, `PoolBusy`; in this order. For a spend with a loan
+            operation, also those of `features.loans.rules`.
         """
         case = self.verifier.check(spend, carrier, height)
         self.publisher.check_backlog(case.spare_entries)
@@ -296,7 +296,7 @@ class Notes(Feature):
             )
 
     def check_unspent(self, root: bytes, nullifiers: Sequence[bytes]) -> None:
-        """Errors: `NoteSpent`, `RootUnknown`."""
+        """Raise `NoteSpent` for a used or repeated nullifier, `RootUnknown` for a wrong root."""
         used = self.log.nullifiers
         if len(set(nullifiers)) < len(nullifiers) or any(item in used for item in nullifiers):
             raise NoteSpent(f"a note or a position is used already; {NoteSpent.advice}")
@@ -304,7 +304,7 @@ class Notes(Feature):
             raise RootUnknown(f"the proof is for an unknown tree; {RootUnknown.advice}")
 
     def check_hidden(self, token: int, units: int) -> None:
-        """Whether notes and positions can have lost so many units. Errors: `PoolShort`."""
+        """Whether notes and positions can have lost this many units. Errors: `PoolShort`."""
         if units > self.log.hidden[token]:
             raise PoolShort(
                 f"the pool holds {self.log.hidden[token]} units of token {token}, and the proof "
@@ -312,7 +312,7 @@ class Notes(Feature):
             )
 
     def check_leaving(self, token: int, units: int, fee: int) -> None:
-        """Whether so many units, with this fee among them, may go to accounts today.
+        """Whether this many units, with this fee among them, may go to accounts today.
 
         Errors: `DayLimitReached`.
         """
@@ -332,11 +332,11 @@ class Notes(Feature):
         return self.publisher.held()
 
     def has_room(self, leaves: int) -> bool:
-        """Whether the tree takes so many more."""
+        """Whether the tree has room for this many more leaves."""
         return self.log.leaves + leaves <= KEPT_LEAVES_MAX
 
     def check_room(self, leaves: int) -> None:
-        """Errors: `TreeFull`."""
+        """Raise `TreeFull` unless the tree has room for this many leaves."""
         if not self.has_room(leaves):
             raise TreeFull(f"the tree of notes is full; {TreeFull.advice}")
 
@@ -414,6 +414,6 @@ def check_form(spend: Spend, height: int) -> None:
 
 
 def check_scalars(*words: bytes) -> None:
-    """Errors: `NotAScalar`; with the order added, a nullifier would be new and its proof hold."""
+    """Raise `NotAScalar` outside the field: a used nullifier plus the order would pass as new."""
     if not all(map(is_scalar, words)):
         raise NotAScalar(f"a hash is too large for the field; {NotAScalar.advice}")

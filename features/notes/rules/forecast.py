@@ -1,4 +1,4 @@
-"""Which proofs of the next block will get as far as the pool, by the state before that block.
+"""Predicts which proofs of the next block will reach the pool, from the state before it.
 
 It is a guess, and no result depends on it: an earlier transaction of the block can authorize a key,
 or revoke it.

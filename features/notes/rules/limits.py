@@ -1,10 +1,12 @@
 """The shielded pool's limits: on outflow per day, and on work per second of block time.
 
-Whoever can forge proofs gets a quarter of the pool a day, and others have time to notice. What is
-refused waits in its notes and not in a queue, where a forger would be first for all days to come.
+An attacker who can forge proofs gets a quarter of the pool a day, and others have time to notice.
+What is refused waits in its notes and not in a queue, where a forger would be first for all days to
+come.
 
 The quarter is that of the least that the pool held on the day before. If midnight alone counted,
-whoever shields just before it and withdraws just after it would use up the room of every day.
+an account that shields just before it and withdraws just after it would use up the room of every
+day.
 """
 
 from collections.abc import Sequence
@@ -13,13 +15,13 @@ from typing import Final
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.primitives.codec import Record, Unsigned
 
-DAY_PARTS: Final = 4  # one of so many may leave in a day, or the `day_units`; more: E126
+DAY_PARTS: Final = 4  # 1/N may leave in a day, or the `day_units`; more: E126
 SECOND_ITEMS_MAX: Final = 200  # proofs, and as many shieldings; more: E130
 SAVED_MS_MAX: Final = 2_000  # what a quiet time leaves unused counts for so long
 
 
 class Rate:
-    """A bucket in block time: all that it has allowed so far has used up the time to `used_ms`."""
+    """A rate limit in block time: all that it has allowed has used up the time to `used_ms`."""
 
     def __init__(self, used_ms: int = -SAVED_MS_MAX, per_second: int = SECOND_ITEMS_MAX) -> None:
         self.used_ms = used_ms
@@ -72,6 +74,6 @@ class Day(Record):
         return Day(self.number, staying, lowest)
 
     def traded(self, token: int, units: int, hidden: int) -> "Day":
-        """The day after an auction has brought the pool so many units, or taken them if below 0,
+        """The day after an auction has brought the pool this many units, or taken them if below 0,
         and left it `hidden`. That takes no room, and makes none."""
         return self.after(token, hidden, -units)

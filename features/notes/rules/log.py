@@ -4,7 +4,7 @@
     log.grow()                               # once a block: its leaves enter the tree together
     log.running, log.root, log.hidden, log.nullifiers
 
-A wallet, or whoever reads the rollup blocks, comes to the same by `primitives.notes.entries`.
+A wallet, or any reader of the rollup blocks, comes to the same by `primitives.notes.entries`.
 """
 
 from collections.abc import Iterable
@@ -48,7 +48,7 @@ class Log:
         self.running = EMPTY_LOG
         self.hidden = [0] * tokens
         self.nullifiers = Nullifiers()
-        self._hashed = 0  # so many of them are in their tree
+        self._hashed = 0  # how many of them are in their tree
         self._tree = Frontier()
         self._fresh: list[int] = []  # leaves that are not in the tree yet
         self.root = to_word(self._tree.root)

@@ -19,7 +19,7 @@ _NAME: Final = "outcry/notes/check/1"
 
 
 class Check(NamedTuple):
-    """Whether `proof` shows these public `inputs` under `key`; `name` is the hash of all three."""
+    """A check of `proof` for public `inputs` under `key`; `name` is the hash of all three."""
 
     name: bytes
     key: bytes

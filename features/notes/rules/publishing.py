@@ -17,7 +17,7 @@ from outcry.primitives.evm.annex import Annex, Loans
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.keys import VerifyingKeys
 
-UNPUBLISHED_WANTED_ITEMS: Final = 500  # with so many entries in no rollup block, the next is due
+UNPUBLISHED_WANTED_ITEMS: Final = 500  # with this many entries in no rollup block, the next is due
 BACKLOG_ITEMS_MAX: Final = 20_000  # entries that the vault may lack; one more is E130
 
 
@@ -53,7 +53,7 @@ class Publisher:
         return list(hidden if self.lending is None else map(add, hidden, self.lending.owned()))
 
     def check_backlog(self, spare: int = 0) -> None:
-        """Errors: `PoolBusy` if the log must wait for the chain, even with so many to `spare`."""
+        """Raise `PoolBusy` if the log must wait for the chain, even with entries to `spare`."""
         backlog = self._unpublished + sum(count for _, count in self._lacking())
         if backlog >= BACKLOG_ITEMS_MAX + spare:
             raise PoolBusy("the vault lacks too much of the pool's log; wait for a rollup block")

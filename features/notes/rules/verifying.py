@@ -4,7 +4,7 @@
     verifier.verify(request, verifier.check(action, sender, height))
 
 A judge checks all that is cheap. Only what has passed it, from a sender who could pay a bond, has
-its proofs looked at.
+its proofs verified.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -29,7 +29,7 @@ class Case(NamedTuple):
     """The proofs that one action needs verified.
 
     An action would use these `nullifiers` if all its `checks` hold, which count for a `rate`. It
-    may take one of so many `spare_entries` beyond the backlog of the log.
+    may take one of the `spare_entries` beyond the backlog of the log.
     """
 
     nullifiers: Sequence[bytes]
@@ -56,7 +56,10 @@ class Verifier:
         self._judges[kind] = judge
 
     def check(self, action: Action, sender: bytes, height: int) -> Case:
-        """Errors: those of its judge; `CarrierBondMissing`, `PoolBusy`."""
+        """Check all of an action but its proofs, and return those to verify.
+
+        Errors: those of its judge; `CarrierBondMissing`, `PoolBusy`.
+        """
         case = self._judges[type(action)](action, sender, height)
         self._check_bond(sender)
         self.check_rate(case.rate, len(case.checks))
@@ -75,7 +78,7 @@ class Verifier:
                 raise ProofWrong(f"the proof does not hold; {ProofWrong.advice}")
 
     def check_rate(self, rate: Rate, count: int) -> None:
-        """Errors: `PoolBusy` unless it has room for so many."""
+        """Raise `PoolBusy` unless the rate limit has room for `count` more."""
         if rate.room(self._context.time_ms) < count:
             raise PoolBusy(f"the pool has all the work that it takes at once; {PoolBusy.advice}")
 
@@ -92,8 +95,8 @@ class Verifier:
         """The proofs that the next block, of this time, is likely to ask about; ask once a block.
 
         None is of what an earlier one uses, and they are no more than the block has room for. They
-        keep a rate of their own, which is no part of the state: whoever has proofs checked that the
-        block then refuses for nothing cannot do so in every block.
+        keep a rate of their own, which is no part of the state: a sender who has proofs checked
+        that the block then refuses for nothing cannot do so in every block.
         """
         room = min(self.rate.room(time_ms), self._foreseen.room(time_ms))
         checks = list(islice(self._claims(transactions), room))

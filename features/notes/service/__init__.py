@@ -1,4 +1,4 @@
-"""What a node does for the pool of private notes, beside executing its rules.
+"""A node's services for the shielded pool, apart from executing its rules.
 
 service         all of it, put together for one node
 proofs          verdicts on proofs, reached away from the event loop

@@ -47,7 +47,7 @@ Submit: TypeAlias = Callable[[list[bytes]], Awaitable[list[Receipt | RemoteFault
 
 @dataclass(frozen=True, slots=True)
 class Sent:
-    """An envelope that the node has taken from itself."""
+    """An envelope that the node has submitted to itself."""
 
     name: bytes
     nonce: int
@@ -67,7 +67,10 @@ def loads_of(spends: Sequence[Spend]) -> Iterator[list[Spend]]:
 
 
 class CarryingAccount:
-    """The account of `owner`, at `address`. It seals to `groups`, if the network has any."""
+    """The node's own exchange account: that of `owner`, at `address`.
+
+    It seals to `groups`, if the network has any.
+    """
 
     def __init__(
         self, owner: EvmKey, domain: Domain, exchange: Exchange, groups: Groups, submit: Submit

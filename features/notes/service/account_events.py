@@ -1,4 +1,4 @@
-"""What an account's stream says of private payments."""
+"""The private payment events of an account's stream."""
 
 from outcry.features.notes.types.event_views import ProofCarriedView, ShieldedView, UnshieldedView
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded

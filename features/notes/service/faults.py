@@ -1,4 +1,4 @@
-"""Why a node does not carry a spend that the exchange itself would take.
+"""The errors with which a node refuses to relay a spend that the exchange would accept.
 
 RequestFault
   NotCarrying       E160  this node carries no spends at present
@@ -74,6 +74,6 @@ class ProofRefused(RequestFault, code="E165"):
 
     def __init__(self, carrier: bytes) -> None:
         super().__init__(
-            f"the proof does not hold if 0x{carrier.hex()} carries it; prove the spend with this "
-            "network's keys, for the carrier that /v1/pool names"
+            f"the proof does not hold if 0x{carrier.hex()} relays it; prove the spend with this "
+            "network's keys, for the relayer that /v1/pool names"
         )

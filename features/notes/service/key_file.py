@@ -38,7 +38,7 @@ class KeyFile:
             ) from None
 
     def check(self, keys: VerifyingKeys) -> None:
-        """Errors: `ConfigInvalid` unless it has the proving keys for these."""
+        """Raise `ConfigInvalid` unless the file has the proving keys for `keys`."""
         if self.sha256 != keys.proving:
             raise ConfigInvalid(
                 f"{self.path} does not hold the proving keys of this network; get them from "

@@ -1,4 +1,4 @@
-"""Verdicts on proofs, reached away from the event loop.
+"""Verifies proofs outside the event loop.
 
     nursery.start_soon(proofs.run, 2)
     verdicts = await proofs.of_block(exchange, transactions, time_ms)
@@ -39,7 +39,7 @@ class ProofStatistics:
 
 
 class Proofs:
-    """The checks of one node. Without `run` it has only threads."""
+    """One node's proof verifier. Without `run` it has only threads."""
 
     def __init__(self) -> None:
         self._workers = WorkerPool(PROOFS)
@@ -49,7 +49,7 @@ class Proofs:
         self._delegated = 0
 
     async def run(self, workers: int) -> None:
-        """Keep so many workers from the first proof on, until cancelled."""
+        """Run the worker processes from the first proof on, until cancelled."""
         await self._needed.wait()
         async with trio.open_nursery() as nursery:
             for _ in range(workers):

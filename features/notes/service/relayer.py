@@ -1,7 +1,7 @@
 """A node as the relayer of private payments: it brings the proofs of owners who have no account.
 
-    nursery.start_soon(carrier.run)
-    carried = await carrier.carry(spend)
+    nursery.start_soon(relayer.run)
+    carried = await relayer.carry(spend)
 
 A wrong proof costs its relayer a bond, and nothing else does: so the node checks each one itself.
 It keeps nothing on disk, and nothing about who has asked. If it loses a spend, the wallet sends it
@@ -41,7 +41,7 @@ GATHER_MS: Final = 20  # spends that come within this time share envelopes
 
 @dataclass(frozen=True)
 class RelayerStatistics:
-    """Private payments that this node carries for others.
+    """Private payments that this node relays for others.
 
     ready        1 while this node carries private payments
     sent         private payments that this node has sent, since start

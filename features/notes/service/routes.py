@@ -73,7 +73,10 @@ async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
 
 
 async def read_keys(call: Call[Nothing, Nothing]) -> Response:
-    """Errors: `PoolClosed`, `NotFound`, `TooManyRequests`, `NotReady`."""
+    """Stream the file of proving keys.
+
+    Errors: `PoolClosed`, `NotFound`, `TooManyRequests`, `NotReady`.
+    """
     file = call.node.service(Pool).key_file()
     with ExitStack() as held:
         held.enter_context(call.services.files.take(call.client))

@@ -1,4 +1,4 @@
-"""All that one node does for the pool of private notes, put together.
+"""Wires up one node's services for the shielded pool.
 
     pool = node.service(Pool)
     pool.view(), pool.page(0, 100), await pool.carry(spend), pool.key_file()
@@ -55,7 +55,7 @@ class PoolStatistics:
     """The pool of private notes.
 
     entries            shieldings and private payments in the pool's log
-    wrong_proofs       wrong proofs in blocks, each of which cost its carrier a bond
+    wrong_proofs       wrong proofs in blocks, each of which cost its relayer a bond
     hidden_units       units of this token in private notes and positions, and with lenders
     may_leave_units    units of this token that can still be withdrawn from the pool today
     """
@@ -177,7 +177,7 @@ class Pool(Service):
         return await self.carrier.carry(spend)
 
     def key_file(self) -> KeyFile:
-        """Errors: `PoolClosed`, `NotFound`."""
+        """The file of proving keys that this node serves. Errors: `PoolClosed`, `NotFound`."""
         _, terms = open_pool(self._exchange)
         if self._key_file is None or not self._serves(terms.keys):
             raise NotFound("this node does not have the proving keys; use another one")
@@ -193,7 +193,7 @@ class Pool(Service):
         return replace(status, pool=PoolStatus(len(open_pool(self._exchange)[0].entries), trouble))
 
     def statistics(self) -> PoolStatistics:
-        """Errors: `PoolClosed`."""
+        """Return the pool's statistics, or raise `PoolClosed`."""
         notes, _ = open_pool(self._exchange)
         pool = notes.view()
         symbols = [token.symbol for token in self._tokens]

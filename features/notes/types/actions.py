@@ -24,7 +24,7 @@ class Shield(Action, tag=60):
 
 
 class Spend(Action, tag=61):
-    """Carry somebody's proof that notes became other notes, and `out` public units.
+    """Relay a proof that notes became other notes, and `out` public units.
 
     Of these the network and the relayer get `fee`, and the account `recipient` the rest; if nothing
     is left, there is `NO_RECIPIENT`. The proof holds for one relayer, up to height `last_valid`.

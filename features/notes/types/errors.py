@@ -1,4 +1,4 @@
-"""Why the pool of private notes refuses something.
+"""The errors with which the shielded pool refuses actions.
 
 ActionFault
   PoolClosed              E120
@@ -76,7 +76,7 @@ class TreeFull(ActionFault, code="E128"):
 class CarrierBondMissing(ActionFault, code="E129"):
     """The account that brings a proof could not pay the bond for a wrong one."""
 
-    advice = "choose another carrier, or deposit the void bond of a token"
+    advice = "choose another relayer, or deposit the void bond of a token"
 
 
 class PoolBusy(ActionFault, code="E130"):

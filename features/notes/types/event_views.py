@@ -1,4 +1,4 @@
-"""What an account hears of the pool of private notes. `entry` is a place in the pool's log."""
+"""The stream's views of an account's shielded pool events. `entry` is a place in the pool's log."""
 
 import msgspec
 
@@ -17,7 +17,7 @@ class ShieldedView(msgspec.Struct, frozen=True, tag_field="type", tag="shielded"
 
 
 class ProofCarriedView(msgspec.Struct, frozen=True, tag_field="type", tag="carried"):
-    """The account brought the proof of a private payment, and earned `units` of its fee."""
+    """The account relayed the proof of a private payment, and earned `units` of its fee."""
 
     envelope: Hex32
     position: Number

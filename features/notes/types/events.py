@@ -1,4 +1,4 @@
-"""Money that went into the pool of private notes, or came out of it.
+"""The events of money entering or leaving the shielded pool.
 
 `position` is that of the action in its transaction, `entry` the place of what it added to the
 pool's log, from 0.
@@ -24,7 +24,7 @@ class Shielded(Event, tag=100, gc=False):
 
 
 class Carried(Event, tag=101, gc=False):
-    """An account brought a right proof, and got `units`: what the network left of its fee."""
+    """An account relayed a valid proof, and got `units`: what the network left of its fee."""
 
     source: Bytes32
     position: Unsigned

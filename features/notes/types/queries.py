@@ -3,4 +3,4 @@
 from outcry.answers.queries import Query
 from outcry.features.notes.types.responses import PoolView
 
-POOL = Query("/v1/pool", "The pool of private notes, and this node's carrier", PoolView)
+POOL = Query("/v1/pool", "The pool of private notes, and this node's relayer", PoolView)

@@ -1,4 +1,4 @@
-"""The pool of private notes: its terms, its log, and who carries proofs to it.
+"""The API's responses about the shielded pool: its terms, its log, and its relayers.
 
 Nothing here names an owner of notes, and no request for it does.
 """
@@ -9,7 +9,7 @@ from outcry.answers.texts import Hex, Hex20, Hex32, Number
 
 
 class PoolTokenView(msgspec.Struct, frozen=True):
-    """What the pool has of one token, in units.
+    """The shielded pool's holdings of one token, in units.
 
     `hidden` is in all notes and positions together, and `may_leave` can still be withdrawn today.
     The network takes `fee` for each shielding and each proof.
@@ -37,7 +37,7 @@ class PoolKeysView(msgspec.Struct, frozen=True):
 
 
 class CarrierView(msgspec.Struct, frozen=True):
-    """The account with which this node brings the proofs of others.
+    """The account with which this node relays the proofs of others.
 
     `fees` has the lowest `fee` of a spend for each token, the network's part included. A spend must
     be valid for at least `heights_min` more heights when it arrives.
@@ -49,7 +49,7 @@ class CarrierView(msgspec.Struct, frozen=True):
 
 
 class PoolView(msgspec.Struct, frozen=True):
-    """The pool after the block at `height`, as this node tells it.
+    """The shielded pool after the block at `height`, as this node reports it.
 
     The log has `entries`, which have made the `leaves` of the tree with this `root`. `keys` is null
     while the pool is not open, `carrier` if this node carries nothing at present.

@@ -66,7 +66,7 @@ class Leverage:
             )
 
     def check_market(self, grid: "Grid") -> None:
-        """Errors: BadParameter, exit code 2."""
+        """Raise BadParameter (exit code 2) if these options are used in a spot market."""
         is_asked = self.times is not None or self.isolated is not None or self.preview
         if is_asked and not grid.is_perpetual:
             raise typer.BadParameter(

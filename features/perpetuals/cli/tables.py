@@ -38,7 +38,7 @@ def ask_about(
 
 
 def check_has_perpetuals(viewer: "Viewer") -> None:
-    """Errors: BadParameter, exit code 2."""
+    """Raise BadParameter (exit code 2) if the network has no perpetual markets."""
     if not viewer.perpetuals.symbols():
         raise typer.BadParameter(NONE_YET)
 

@@ -1,4 +1,4 @@
-"""Why an action about margin was refused, in people's numbers, and the command that helps.
+"""Explains a refused margin action in decimal numbers, with the command that helps.
 
 The numbers are those of now, a moment after the refusal.
 """

@@ -35,7 +35,7 @@ LOOKS_PER_BLOCK_MAX: Final = 100_000  # at offers; further liquidations of the b
 
 
 class BackstopRecord(Record):
-    """A `BackstopOffer`."""
+    """The stored form of a `BackstopOffer`."""
 
     number: Unsigned
     request: ActionContextRecord
@@ -72,7 +72,7 @@ class BackstopOffer:
 
 
 class Backstops:
-    """All offers. `looks` are left in this block."""
+    """All open backstop offers. `looks` are left in this block."""
 
     def __init__(self, house: House) -> None:
         self.looks = LOOKS_PER_BLOCK_MAX
@@ -103,7 +103,7 @@ class Backstops:
         )
 
     def take(self, desk: Desk, price: int, liquidated: Named, lots: int) -> int:
-        """Have offers take over so many lots at a price; those that are left."""
+        """Have offers take over lots at a price; return those that are left."""
         house, contract, side = self._house, desk.contract, -liquidated[0].direction
         ended = []
         for offer in self._queues.get((contract.number, side), ()):

@@ -45,7 +45,7 @@ def deleverage(house: House, contract: Contract, forced: Sequence[tuple[Margin, 
 
 
 def _parts(contract: Contract, sign: int, lots: int) -> list[tuple[Margin, int]]:
-    """Who gives how many of so many lots, among those whose positions have this sign."""
+    """Who gives how many of the given lots, among those whose positions have this sign."""
     classes: list[dict[Margin, int]] = [{} for _ in range(len(CLASSES) + 1)]
     holders = contract.holders
     for margin in in_order(item for item, held in holders.items() if held.size * sign > 0):

@@ -1,4 +1,4 @@
-"""The orders of one perpetual market: what the engine hands over when one is placed there.
+"""Order entry for one perpetual market, to which the matching engine hands its orders.
 
     book.desk.place(account, Place(...), source)
 

@@ -76,7 +76,7 @@ class Funding:
 
 
 def rate_for(premiums: int, samples: int) -> int:
-    """The rate that follows from the sum of so many samples; a missing one counts as 0."""
+    """The rate that follows from the sum of this many samples; a missing one counts as 0."""
     mean = abs(premiums) // samples * (1 if premiums > 0 else -1)  # towards 0
     return _within(mean + _within(INTEREST_PPM - mean, PULL_PPM_MAX), RATE_PPM_MAX)
 

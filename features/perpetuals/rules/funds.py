@@ -15,7 +15,7 @@ from outcry.features.perpetuals.types.events import MarginMoved
 
 
 class Funds:
-    """Moves the money of a house's margins."""
+    """Moves money into and out of the margins of a clearing house."""
 
     def __init__(self, house: House) -> None:
         self._house = house

@@ -7,7 +7,7 @@
 
 Clearing houses call this variation margin gains haircutting. A gain is that of a whole account, in
 all markets, with its trades during the update. So all gains and losses add up to 0, and whatever
-an owner moves between accounts of his own is a gain of the one that gets it.
+an owner moves between accounts of its own is a gain of the one that gets it.
 """
 
 from collections import Counter

@@ -32,7 +32,7 @@ HALTED, ENDED = "halted", "ended"
 
 @dataclass(slots=True)
 class Guard:
-    """The price of one market; `reason` is that of its halt.
+    """The price guard of one market; `reason` is that of its halt.
 
     good_ms  block time of the last good price; in a halt, of the first in a row, or 0
     calm     the last good prices in a row during a halt

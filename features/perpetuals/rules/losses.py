@@ -32,7 +32,7 @@ from outcry.features.perpetuals.types.events import (
     LossShared,
 )
 
-DAILY_PARTS: Final = 10  # the insurance pays one of so many parts in a day, for each market,
+DAILY_PARTS: Final = 10  # the insurance pays 1/N in a day, for each market,
 DAILY_DOLLARS_MIN: Final = 1_000  # or so much if that is more
 
 _Side: TypeAlias = tuple[Contract, bool]  # and whether it is the long one

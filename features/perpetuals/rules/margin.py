@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from outcry.features.perpetuals.rules.terms import Terms
 
 INSTALMENTS: Final = 480  # in which the funding of eight hours is paid
-SCALE: Final = PPM * INSTALMENTS  # funding is counted in so many parts of a unit
+SCALE: Final = PPM * INSTALMENTS  # funding is counted in 1/N of a unit
 _ROUND_UP: Final = SCALE - 1  # the first carry: payers are rounded up, receivers down, once
 _TWICE: Final = 2 * PPM
 

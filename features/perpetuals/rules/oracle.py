@@ -1,4 +1,4 @@
-"""The index of a market: what the validators report of prices outside, by their power.
+"""A market's index price: the validators' reports of outside prices, weighted by power.
 
     oracle.hear_prices(reported)         # from a committed report link
     oracle.read(market)                  # Reading("good", index=600_000, reporting_ppm=800_000)
@@ -157,7 +157,7 @@ def median(said: list[tuple[int, int]]) -> int:
 
 
 def _reaching(said: Iterable[tuple[int, int]], total: int, parts: int) -> int:
-    """The first price with which the powers add up to one of so many `parts` of `total`."""
+    """The first price with which the powers add up to 1/`parts` of `total`."""
     reached = 0
     for price, power in said:
         reached += power

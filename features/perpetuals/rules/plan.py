@@ -62,7 +62,7 @@ class Party:
 
 
 class Step(NamedTuple):
-    """A resting order trades so many `lots`, or with 0 it ends for a `reason`."""
+    """One step of a plan: a resting order trades `lots`, or with 0 it ends for a `reason`."""
 
     order: Order
     lots: int
@@ -70,7 +70,7 @@ class Step(NamedTuple):
 
 
 class Plan:
-    """Trades that were tried so far, one after the other.
+    """The trades of a dry run so far, in order.
 
     `left` of the lots of an order are not traded; it ends for a `reason`, or may rest.
     """
@@ -119,7 +119,7 @@ class Plan:
                 return
 
     def tradable(self, order: Order, lots: int) -> int:
-        """How many of so many lots a resting order trades at its limit, with one that opens a
+        """How many of the given lots a resting order trades at its limit, with one that opens a
         position. If its account may not, that is none, and a step ends the order."""
         contract, party = self._contract, Party.resting(self._house.of(order.account), order)
         before = self._tried.get(party.margin, party.margin)

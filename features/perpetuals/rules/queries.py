@@ -1,4 +1,4 @@
-"""What can be asked about perpetual futures between two blocks; no answer changes anything."""
+"""Read-only queries about perpetual futures between two blocks."""
 
 from bisect import bisect_left
 from itertools import islice
@@ -38,7 +38,7 @@ WARNING_PERCENT: Final = 150  # of the maintenance margin; with less equity an a
 
 
 class PerpetualQueries:
-    """The reading side; `Perpetuals` has the state that it reads."""
+    """The read-only queries of `Perpetuals`, which holds the state."""
 
     context: ExchangeContext
     house: House
@@ -49,7 +49,7 @@ class PerpetualQueries:
     _isolation: Isolation
 
     def find(self, number: int) -> PerpetualMarket:
-        """Errors: `UnknownMarket`, `NotPerpetual`."""
+        """The perpetual market with this number. Errors: `UnknownMarket`, `NotPerpetual`."""
         symbol = self.context.engine.book(number).symbol
         if number not in self._markets:
             raise NotPerpetual(f"{symbol} is a spot market; {NotPerpetual.advice}")
@@ -60,7 +60,7 @@ class PerpetualQueries:
         return [self.market(number) for number in self._markets]
 
     def market(self, number: int) -> PerpetualView:
-        """Errors: those of `find`."""
+        """A view of the perpetual market with this number. Errors: those of `find`."""
         market, time_ms = self.find(number), self.context.time_ms
         contract, guard, funding = market.contract, market.guard, market.funding
         near = (margin.health() for margin in self.alarms.near if contract in margin.positions)
@@ -203,7 +203,7 @@ class PerpetualQueries:
 
 
 def check_leverage(contract: Contract, leverage: int) -> None:
-    """Errors: `LeverageTooHigh`."""
+    """Raise `LeverageTooHigh` above the market's maximum."""
     most = contract.terms.leverage_max
     if leverage > most:
         raise LeverageTooHigh(f"{contract.book.symbol} allows a leverage of {most}; choose no more")

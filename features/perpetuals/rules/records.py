@@ -40,7 +40,7 @@ class GuardRecord(Record):
 
 
 class ContractRecord(Record):
-    """A `PerpetualMarket`, with what does not follow from the positions in it."""
+    """A stored `PerpetualMarket`, with what does not follow from the positions in it."""
 
     market: Unsigned
     guard: GuardRecord
@@ -65,7 +65,7 @@ class PositionRecord(Record):
 
 
 class MarginRecord(Record):
-    """A `Margin`; its lists are ascending."""
+    """The stored form of a `Margin`; its lists are ascending."""
 
     account: Unsigned
     cash: Wide
@@ -124,7 +124,7 @@ def restore_contract(market: PerpetualMarket, kept: ContractRecord) -> None:
 
 
 def is_empty(house: House, margin: Margin) -> bool:
-    """Whether it is as good as none. Whoever has orders in a book has a margin on every node."""
+    """Whether it is as good as none. An account with open orders has a margin on every node."""
     held = margin.cash, margin.positions, margin.posted, margin.leverage, margin.isolated
     return not any(held) and not house.has_orders(margin)
 

@@ -110,7 +110,7 @@ def any_opens(margin: Margin, orders: Exposures) -> bool:
 
 
 def need(margin: Margin, contract: Contract, lots: int) -> int:
-    """The initial margin for so many lots in a market that is not crowded, rounded up."""
+    """The initial margin for this many lots in a market that is not crowded, rounded up."""
     notional = lots * contract.lot_worth
     leverage = margin.leverage.get(contract) or contract.terms.leverage_default
     return max(up(contract.tiered(notional), PPM), up(notional, leverage))

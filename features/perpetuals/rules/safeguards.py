@@ -30,7 +30,7 @@ class SafeguardsRecord(Record):
 
 
 class PerpetualSafeguards(Feature):
-    """Turns these rules on, also for orders and positions that are open, and stores the turns."""
+    """Turns the safeguards on, also for open orders and positions, and stores the turns."""
 
     form = Form("safeguards", 1, SafeguardsRecord)
 

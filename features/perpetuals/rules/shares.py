@@ -1,4 +1,4 @@
-"""Whole units, divided by weights."""
+"""Splits whole units in proportion to weights."""
 
 from collections.abc import Mapping
 from typing import TypeVar

@@ -15,12 +15,12 @@ from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 
 DISCOUNT_PPM_MAX: Final = 50_000  # of the value of what is taken over
 STEP_DOLLARS_MIN: Final = 1_000  # so much is closed at once, if the position has it,
-STEP_PARTS_MAX: Final = 10  # and one of so many parts of it
+STEP_PARTS_MAX: Final = 10  # and 1/N of it
 STEPS_PER_POSITION_MAX: Final = 300  # more than it takes to close the largest one in such parts
 
 
 class Step(NamedTuple):
-    """Buy `lots` of a contract, below 0 sell them, at `price` or better."""
+    """A liquidation step: buy `lots` of a contract, below 0 sell them, at `price` or better."""
 
     contract: Contract
     lots: int

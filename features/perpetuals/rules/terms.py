@@ -64,8 +64,8 @@ class Collateral(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """One perpetual market. A lot is `lot` of the `asset`. `dollar` is one in units of the margin,
-    and so are the bounds of `tiers` and `crowded`; see `_Class`."""
+    """The terms of one perpetual market. A lot is `lot` of the `asset`. `dollar` is one in units of
+    the margin, and so are the bounds of `tiers` and `crowded`; see `_Class`."""
 
     asset: str
     market: Market

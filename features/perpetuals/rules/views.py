@@ -1,4 +1,4 @@
-"""What is shown of perpetual markets and of margin: copies that later blocks do not change.
+"""Views of perpetual markets and of margin: copies that later blocks do not change.
 
 Prices are in ticks, sizes in lots, and amounts in units of the margin's token.
 """

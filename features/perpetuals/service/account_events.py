@@ -1,4 +1,4 @@
-"""What channel `account` says of margin and positions.
+"""The margin and position events of channel `account`.
 
 `symbols` are those of the markets, by id.
 """
@@ -26,7 +26,7 @@ def backstop_placed(event: events.BackstopPlaced, names: Names) -> event_views.B
 def isolated(
     event: events.Isolated, symbols: list[str]
 ) -> list[tuple[bytes, event_views.IsolatedView]]:
-    """The main account and the subaccount are told."""
+    """Notify the main account and the subaccount."""
     accounts = hexed(event.account), hexed(event.subaccount)
     view = event_views.IsolatedView(
         hexed(event.source), *accounts, event.number, symbols[event.market]
@@ -37,7 +37,7 @@ def isolated(
 def collateral_sold(
     event: events.CollateralSold, insurance: bytes
 ) -> list[tuple[bytes, event_views.CollateralSoldView]]:
-    """The account is told, and the insurance, whose balances have changed."""
+    """Notify the account, and the insurance, whose balances have changed."""
     view = event_views.CollateralSoldView(
         hexed(event.account), event.token, event.units, event.proceeds
     )

@@ -1,4 +1,4 @@
-"""What happens to margin and in perpetual markets, as the rows of their history.
+"""Builds the history rows of margins and perpetual markets.
 
 The entries of an account in the margin's token, less their fees, add up to its cash, but for
 funding that no event has settled yet.

@@ -145,12 +145,17 @@ def _check_figures(after: Margin) -> None:
 
 
 async def read_margins(call: Call[AccountQuery, Nothing]) -> responses.OwnMargins:
-    """Errors: `NotPerpetual`, `UnknownAccount`."""
+    """The margins of an account and its isolated subaccounts.
+
+    Errors: `NotPerpetual`, `UnknownAccount`.
+    """
     return own_margins(call.node.exchange, unhexed(call.parameters.address))
 
 
 async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> responses.MarginHistory:
-    """Errors: `NotPerpetual` and `UnknownMarket`, for a `market`. An account without entries has
+    """A page of an account's margin history.
+
+    Errors: `NotPerpetual` and `UnknownMarket`, for a `market`. An account without entries has
     none; that is no error."""
     query, node = call.parameters, call.node
     market = None if query.market is None else perpetual_id(node.exchange, query.market)
@@ -161,8 +166,11 @@ async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> respon
 
 
 async def read_preview(call: Call[PreviewQuery, Nothing]) -> responses.PreviewView:
-    """Errors: `NotPerpetual`, `UnknownMarket`, `UnknownAccount`, `PriceUncertain`,
-    `LeverageTooHigh`, `PositionTooLarge`; if isolated `IsolationRefused`, `InsufficientFunds`."""
+    """Preview an account's margin after an order.
+
+    Errors: `NotPerpetual`, `UnknownMarket`, `UnknownAccount`, `PriceUncertain`,
+    `LeverageTooHigh`, `PositionTooLarge`; if isolated `IsolationRefused`, `InsufficientFunds`.
+    """
     query, exchange = call.parameters, call.node.exchange
     address = unhexed(query.address)
     kind = Reduce if query.reduce_only == "true" else Place

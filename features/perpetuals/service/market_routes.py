@@ -20,7 +20,7 @@ from outcry.storage import LiquidationRow
 
 
 def perpetuals_of(exchange: Exchange) -> Feature:
-    """Errors: `NotPerpetual` if the network has no perpetual markets."""
+    """Return the exchange's perpetual futures, or raise `NotPerpetual` if it has none."""
     if exchange.perpetuals is not None:
         return exchange.perpetuals
     if margin_token(exchange.genesis) is None:
@@ -122,12 +122,12 @@ async def list_perpetuals(call: Call[Nothing, Nothing]) -> responses.Perpetuals:
 
 
 async def read_perpetual(call: Call[PerpetualQuery, Nothing]) -> responses.PerpetualView:
-    """Errors: `NotPerpetual`, `UnknownMarket`."""
+    """One perpetual market, by its symbol. Errors: `NotPerpetual`, `UnknownMarket`."""
     return named_perpetual(call.node.exchange, call.parameters.symbol)
 
 
 async def list_instalments(call: Call[PerpetualHistoryQuery, Nothing]) -> responses.Instalments:
-    """Errors: `NotPerpetual`, `UnknownMarket`."""
+    """A page of a market's funding payments. Errors: `NotPerpetual`, `UnknownMarket`."""
     query, node = call.parameters, call.node
     market = perpetual_id(node.exchange, query.symbol)
     rows = await call.services.read(node.index.instalments, market, query.limit, query.before)
@@ -141,7 +141,7 @@ async def list_instalments(call: Call[PerpetualHistoryQuery, Nothing]) -> respon
 
 
 async def list_liquidations(call: Call[PerpetualHistoryQuery, Nothing]) -> responses.Liquidations:
-    """Errors: `NotPerpetual`, `UnknownMarket`."""
+    """A page of a market's liquidations. Errors: `NotPerpetual`, `UnknownMarket`."""
     query, node = call.parameters, call.node
     market = perpetual_id(node.exchange, query.symbol)
     rows = await call.services.read(node.index.liquidations, market, query.limit, query.before)

@@ -1,4 +1,4 @@
-"""What traders can ask for about perpetual futures, beside the orders of all markets."""
+"""The actions of perpetual futures, apart from the orders that all markets share."""
 
 from typing import Annotated
 

@@ -1,4 +1,4 @@
-"""Why an action about margin or perpetual futures is refused.
+"""The errors with which actions on margin and perpetual futures are refused.
 
 ActionFault
   MarginShort         E213

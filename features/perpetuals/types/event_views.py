@@ -1,4 +1,4 @@
-"""What channel `account` says of margin, positions and liquidations.
+"""The views of margin, position and liquidation events on channel `account`.
 
 Sizes are lots, and below 0 for a short position. `units` without a token are of the margin's.
 """

@@ -1,4 +1,4 @@
-"""What happens to margin, positions and perpetual markets.
+"""The events of margin, positions and perpetual markets.
 
 Orders and trades there have the events of all markets; both fees of a trade are in the token of the
 margin. Sizes are lots, below 0 for a short position. `units` without a token are of the margin's.

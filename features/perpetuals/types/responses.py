@@ -1,4 +1,4 @@
-"""Perpetual markets, their oracle, and accounts' margin and positions.
+"""The API's responses about perpetual markets, their oracle, and accounts' margin and positions.
 
 Prices are in ticks, sizes in lots, and amounts in units of the margin's token.
 """
@@ -20,8 +20,10 @@ EntryKind = Literal[
 
 
 class MarginTierView(msgspec.Struct, frozen=True):
-    """Of a position's value beyond `from_units`, this part is its initial margin. Maintenance
-    margin is half of it."""
+    """A margin tier: the initial margin rate for a position's value beyond `from_units`.
+
+    Maintenance margin is half of it.
+    """
 
     from_units: Number
     initial_ppm: Number
@@ -117,8 +119,9 @@ class LiquidationView(msgspec.Struct, frozen=True):
 
 
 class Liquidations(msgspec.Struct, frozen=True):
-    """Those of a market, newest first. For older ones, ask again with `before` = the last number.
-    In an update of the stream they are the new ones, oldest first, and their `number` is 0."""
+    """The liquidations of a market, newest first. For older ones, ask again with `before` = the
+    last number. In an update of the stream they are the new ones, oldest first, and their `number`
+    is 0."""
 
     market: str
     liquidations: list[LiquidationView]
@@ -318,7 +321,9 @@ class MarginEntryView(msgspec.Struct, frozen=True):
 
 
 class MarginHistory(msgspec.Struct, frozen=True):
-    """Entries of an account, newest first. For older ones, ask again with `before` = the last
-    number."""
+    """The margin history of an account, newest first.
+
+    For older ones, ask again with `before` = the last number.
+    """
 
     entries: list[MarginEntryView]

@@ -38,8 +38,8 @@ _UNUSABLE = (
 
 
 class EvidenceFile(Record):
-    """The content of the file. `key` is the signer's consensus key, `operator` the account that was
-    responsible for it, `height` that of the committed block with the proof."""
+    """The content of an evidence file. `key` is the signer's consensus key, `operator` the account
+    that was responsible for it, `height` that of the committed block with the proof."""
 
     network: Bytes32
     key: Bytes32

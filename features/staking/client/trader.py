@@ -17,7 +17,7 @@ from outcry.features.staking.types.errors import AlreadyRegistered
 
 
 class StakingTrader(StakingViewer, TraderNamespace):
-    """A wallet that may stand behind a validator."""
+    """`trader.validators`: the actions of a validator's operator."""
 
     async def join(self, keys: ValidatorKeys, stake: Amount) -> Submission:
         """Register a validator with `keys`, made by `prove_keys`. The trading key needs the scope

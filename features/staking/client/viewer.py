@@ -20,7 +20,7 @@ class ValidatorsView(ListingView, frozen=True):
 
     @property
     def validators(self) -> list[ValidatorView]:
-        """Those in force, then all others."""
+        """The validators in force, then all others."""
         return [*self.in_force, *self.others]
 
     def find(self, who: str) -> ValidatorView | None:
@@ -50,7 +50,7 @@ class StakingViewer(Namespace):
         return (await self._query(queries.EVIDENCE, limit=limit)).proofs
 
     async def resolutions(self) -> ResolutionsView:
-        """What operators vote on, and the successor of this network as the node tells it."""
+        """Operators' open motions, and the successor of this network as the node reports it."""
         return await self._query(queries.RESOLUTIONS)
 
     async def check_joining(self, units: int) -> None:

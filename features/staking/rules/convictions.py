@@ -29,8 +29,8 @@ class ConvictionsRecord(Record):
 
     `wrong` has by place the last epoch in which a validator accused somebody wrongly. `reused` has
     for each joint restart the first and last rollup number that may have been signed before. While
-    stakes are paused, their epoch is `behind` by so many; negative if this feature has missed
-    epochs itself.
+    stakes are paused, `behind` counts the epochs by which they lag; negative if this feature has
+    missed epochs itself.
     """
 
     later = 2

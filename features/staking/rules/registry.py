@@ -1,4 +1,4 @@
-"""Who is registered as a validator, under which name and keys.
+"""The registry of validators, with their names and keys.
 
     registry = Registry(network)
     registry.check_unused(operator, keys.consensus, keys.node_record())
@@ -7,11 +7,11 @@
 Room. `REGISTRATIONS_ITEMS_MAX` validators may be registered. When they are, one more takes the
 place of the registration with the smallest stake, the youngest of several, if it brings more: so
 no number of small stakes keeps a large one out. Those of the genesis and those in the set are
-never displaced: nobody is voted out by whoever has the most money for a moment.
+never displaced: nobody is voted out by the account with the most money for a moment.
 
-Whoever is about to leave counts no more, once an election has seen it. Before that its place is
-taken until the next epoch begins, so one stake cannot displace one registration after the other.
-Registrations that were in no set end with that epoch too; those that were are few.
+A validator that is about to leave counts no more, once an election has seen it. Before that its
+place is taken until the next epoch begins, so one stake cannot displace one registration after the
+other. Registrations that were in no set end with that epoch too; those that were are few.
 
 Names, peer ids and consensus keys are unique. Those that were replaced stay reserved for many
 epochs: a set that is not replaced, for want of a certificate, still holds them.
@@ -34,14 +34,14 @@ REGISTRATIONS_ITEMS_MAX = 256  # one more displaces the smallest, or is refused 
 KEYS_RESERVED_EPOCHS = 32  # how long nobody else may have a key that was replaced
 
 _DIGEST = "outcry/registry/1"
-_ANCHOR = "anchor"  # one that was replaced, and who had it: he answers for what it signed
+_ANCHOR = "anchor"  # one that was replaced, and its holder, who answers for what it signed
 _UNIQUE = ("name", "peer_id")  # others' keys are of no use to anybody, and must not block them
 
 KeyUse = tuple[str, str | bytes]  # the field, and what it holds
 
 
 class RegistrantRecord(Record):
-    """A `Registrant`, whose `account` is told by its index."""
+    """The stored form of a `Registrant`, with the `account` as its index."""
 
     account: Unsigned
     consensus: bytes
@@ -174,7 +174,7 @@ class Registry:
         return self._by_operator.get(operator)
 
     def known(self, operator: bytes) -> Registrant:
-        """Errors: `NotRegistered`."""
+        """Return an operator's registration, or raise `NotRegistered`."""
         found = self._by_operator.get(operator)
         if found is None:
             raise NotRegistered(
@@ -183,7 +183,7 @@ class Registry:
         return found
 
     def check_unused(self, operator: bytes, consensus: bytes, node: NodeRecord) -> None:
-        """Errors: `KeyTaken` when somebody else has, or lately had, one of these."""
+        """Raise `KeyTaken` if another operator has, or lately had, this name or one such key."""
         for field, value in _uses(consensus, node):
             reserved = self._reserved.get((field, value))
             owners = {self._taken.get((field, value)), reserved[0] if reserved else None}

@@ -1,4 +1,4 @@
-"""What operators with four fifths of the power resolve: to open the pool, move, or end a pause.
+"""Resolutions by operators with four fifths of the power: open the pool, move, or end a pause.
 
     resolutions.act(ActionContext(operator, OpenPool(terms), source, position))
     resolutions.support()                    # what is voted for, and by whom

@@ -1,4 +1,4 @@
-"""What validators earn: a share of the fees, and what an epoch emits.
+"""Validator rewards: a share of the fees, and what an epoch emits.
 
     emitted, fees = rewards.pay(weights, time_ms, supply)     # when an epoch begins
 
@@ -25,7 +25,7 @@ EMISSION, FEES = "emission", "fees"
 
 
 class Rewards:
-    """The reserve and the pool.
+    """The emission reserve and the fee pool, from which validators are rewarded.
 
     `since_ms` is the block time up to which rewards were emitted, that of the first block to begin
     with.

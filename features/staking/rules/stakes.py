@@ -420,7 +420,7 @@ class Staking(StakedFeature, ValidatorRegistry):
     # ---- what must hold -----------------------------------------------------------------------
 
     def count_held(self, held: list[int]) -> None:
-        """Errors: `StateCorrupt` if a stake is negative."""
+        """Count the staked units as held. Errors: `StateCorrupt` if a stake is negative."""
         token = self.token
         for account in self._moved:
             if account.bonded < 0 or account.unbonding < 0:

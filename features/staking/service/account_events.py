@@ -1,4 +1,4 @@
-"""What an account's stream says of its validator."""
+"""The validator events of an account's stream."""
 
 from outcry.features.staking.types import event_views, events
 from outcry.node.api.channels.event_table import Entry, derived, to_nobody

@@ -42,7 +42,7 @@ _SCORES_SHOWN: Final = Shown(frozenset({"looks", "blocks", "refused"}))
 
 
 class Validators(Service):
-    """The answers of one node; without `participation` every question is refused."""
+    """Answers a node's queries about validators; without `participation` it refuses them all."""
 
     def __init__(self, node: Node) -> None:
         super().__init__(node)
@@ -57,7 +57,7 @@ class Validators(Service):
                 node.participation, node.index, node.network, height=lambda: node.exchange.height
             )
         self._began: tuple[int, int] = (0, 0)  # height above which an epoch begins, time there
-        self._certified: tuple[int, SetCertificate | None] = (FIRST_EPOCH, None)  # told last
+        self._certified: tuple[int, SetCertificate | None] = (FIRST_EPOCH, None)  # served last
         self._own = b""  # the operator of this node's validator, once it was looked for
 
     async def listing(self) -> responses.ListingView:
@@ -104,7 +104,7 @@ class Validators(Service):
         return max(wanted, min(stakes, default=0) + 1)
 
     async def sealing(self, epoch: int | None = None) -> responses.SealingView:
-        """To whom to seal in `epoch`, unless told in the one that runs. Errors: `NoStaking`."""
+        """The validators to seal to in `epoch`, by default the current one. Errors: `NoStaking`."""
         known = self._participation()
         began_ms = await self._began_ms(known)
         since = known.decides_since(known.epoch if epoch is None else min(epoch, known.epoch))
@@ -323,7 +323,7 @@ def _operator(text: str) -> bytes:
 
 
 def _record(member: Member | None) -> NodeRecord:
-    assert member is not None  # whoever is shown is a member or registered
+    assert member is not None  # each one shown is a member or registered
     return decode_node_record(member.node)
 
 

@@ -1,8 +1,8 @@
-"""What a validator did in an epoch, each duty that it missed, and what that cost it.
+"""Score reports: a validator's duties in an epoch, each miss, and its cost.
 
     scores = Scores(participation, index, network, height=lambda: exchange.height)
-    told = await scores.score(operator, epoch=7)
-    told.duties[0].missed, told.duties[0].cost_each.quality
+    score = await scores.score(operator, epoch=7)
+    score.duties[0].missed, score.duties[0].cost_each.quality
 
 Scores are made from numbers that execution keeps (`node.validators.participation`). The
 list of missed duties is not kept: it is made again from the stored blocks of the epoch, in a
@@ -43,11 +43,11 @@ from outcry.node.validators.challenges import Shown
 from outcry.node.validators.participation import EpochReport, Participation
 from outcry.storage import Index
 
-BLOCKS_MAX = 20_000  # an epoch with more is not looked at again: its misses are not listed
+BLOCKS_MAX = 20_000  # an epoch with more is not read again: its misses are not listed
 MISSES_ITEMS_MAX = 200  # listed of one duty; the answer says when there were more
 LOOKS_KEPT_ITEMS_MAX = 4  # epochs whose blocks need not be read again
 LOOKS_PER_MINUTE_MAX = 12  # more: E429
-RUNNING_AGE_S_MAX = 3.0  # so old may be what is told of the epoch that runs
+RUNNING_AGE_S_MAX = 3.0  # maximum age of a report on the current epoch
 BLOCKS_PER_READ = 64
 READ_PAUSE_S = 0.001  # between two reads: agreement runs in the same process
 _WINDOW_S = 60.0
@@ -95,7 +95,7 @@ class _Epoch:
 
 
 class Scores:
-    """Answers about scores; `height` is the newest executed one."""
+    """Answers queries about scores; `height` is the newest executed one."""
 
     def __init__(
         self,
@@ -162,7 +162,7 @@ class Scores:
     # ---- epochs that are known ----------------------------------------------------------------
 
     def _newest(self, operator: bytes) -> int:
-        """The epoch that is told of unless another is asked for."""
+        """The epoch that is reported by default."""
         for report in reversed(self._participation.reports):
             if report.members.member(operator) is not None:
                 return report.measured.epoch
@@ -276,7 +276,7 @@ def _look_again(
     return _Look(height, measured, misses, at_s)
 
 
-# ---- what is told -----------------------------------------------------------------------------
+# ---- responses --------------------------------------------------------------------------------
 
 
 def _check_member(operator: bytes, members: ValidatorSet) -> None:

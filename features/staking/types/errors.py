@@ -1,4 +1,4 @@
-"""Why a validator is not registered, or its registration not changed.
+"""The errors with which a validator's registration, or a change to it, is refused.
 
 ActionFault
   AlreadyRegistered        E222

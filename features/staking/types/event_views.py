@@ -1,4 +1,4 @@
-"""What channel `account` says of stakes and rewards, and of fees that an account gets.
+"""The views of stake, reward and fee events on channel `account`.
 
 Stakes are in units of the stake token; `GET /v1/validators` names it.
 """

@@ -1,4 +1,4 @@
-"""What happens to validators' registrations, stakes and rewards."""
+"""The events of validators' registrations, stakes and rewards."""
 
 from outcry.exchange.types.events.base import Event, Posting, PostingContext
 from outcry.exchange.types.network import NodeRecord

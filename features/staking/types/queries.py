@@ -22,20 +22,20 @@ Who = Annotated[str, msgspec.Meta(pattern="^[A-Za-z0-9-]{1,42}$")]
 
 
 class ValidatorQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`who` is a name, or an operator's address."""
+    """Selects a validator: `who` is a name, or an operator's address."""
 
     who: Who
 
 
 class ScoreQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Without `epoch` the newest one that is over and in whose set it was."""
+    """Selects a score: without `epoch`, of the validator's last finished epoch in the set."""
 
     who: Who
     epoch: GivenNumber | None = None
 
 
 class SealingQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Without `epoch` to whom to seal now, with it to whom orders were sealed then: a client can
+    """Selects the set to which orders are sealed now, or were in `epoch`: a client can
     follow the certificates from a set that it knows."""
 
     epoch: GivenNumber | None = None

@@ -1,4 +1,4 @@
-"""What the operators of validators vote on, and what they have resolved."""
+"""The API's responses about operators' motions and resolutions."""
 
 from typing import Annotated, Literal
 
@@ -10,7 +10,7 @@ MotionKind = Literal["pool", "move", "resume"]
 
 
 class MotionView(msgspec.Struct, frozen=True):
-    """Something that is not resolved yet, and the operators who are for it.
+    """A motion that is not resolved yet, and the operators who are for it.
 
     `subject` is the hash of the keys with which the pool would open, or the id of the network to
     which this one would move; for "resume" the height at which the pauses began, as a big-endian

@@ -1,4 +1,4 @@
-"""What the operators of validators can resolve together. See
+"""The motions that validators' operators vote on, and their events. See
 `features.staking.rules.resolutions`."""
 
 from typing import Annotated, ClassVar, Final, TypeAlias
@@ -83,7 +83,7 @@ class Voted(AccountEvent, tag=120):
 
 
 class Abstained(AccountEvent, tag=121):
-    """An operator is for nothing any more."""
+    """An operator has withdrawn all its votes."""
 
 
 class NoVote(ActionFault, code="E195"):

@@ -1,4 +1,4 @@
-"""Validators: the sets, their scores, and proofs that one signed twice."""
+"""Responses about validators: the sets, their scores, and proofs that one signed twice."""
 
 from typing import Annotated, Literal
 

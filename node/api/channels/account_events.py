@@ -3,7 +3,7 @@
     for address, view in notify(event, names): ...
 
 Every kind of event has one entry here or in its feature's `ACCOUNT_EVENTS`, also if it concerns no
-account: without one the API does not start. An event that changes a balance is told to its account.
+account: without one the API does not start. An event that changes a balance is sent to its account.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -63,7 +63,7 @@ def notify_block(
 
 
 def notify_fees(share: FeeShare) -> tuple[bytes, views.EventView]:
-    """The account that gets a part of a block's fees, and what it is told."""
+    """The account that gets a part of a block's fees, and its update."""
     return share.account, CollectedFeesView(share.token, share.units, "fees")
 
 

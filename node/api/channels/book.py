@@ -1,8 +1,8 @@
 """Channel `book`: the best levels of a market, as differences between executed blocks.
 
-All subscriptions of a market share one *base*: the book that they were told last. A change is
-the difference between the base and the book now, and the book now becomes the base. Whoever
-joins makes the others catch up first, so that all stand on the same base.
+All subscriptions of a market share one *base*: the book that they were sent last. A change is
+the difference between the base and the book now, and the book now becomes the base. A
+new subscriber makes the others catch up first, so that all stand on the same base.
 
 A grouped book is merged from up to thousands of levels. So it is not made for each block, but by
 a task that rests many times as long as it has worked.
@@ -92,7 +92,7 @@ class BookChannel:
         book = self._node.exchange.book(market, STREAM_LEVELS, topic.group or 1)
         if not _is_grouped(topic):
             return book
-        return replace(book, checksum=book_checksum(book.bids, book.asks))  # of what is told
+        return replace(book, checksum=book_checksum(book.bids, book.asks))  # of what is sent
 
 
 def _is_grouped(topic: Topic) -> bool:
@@ -105,7 +105,7 @@ def _data(book: Book, bids: list[Level], asks: list[Level]) -> BookData:
 
 
 def _state(book: Book) -> tuple[int, bool, int]:
-    """Where nothing of this changes, nothing else does that is told."""
+    """Where nothing of this changes, nothing that is published does."""
     return book.sequence, book.closed, book.reopens_ms
 
 

@@ -14,7 +14,7 @@ from outcry.node.api.texts import hexed
 from outcry.primitives.ipfs.cid import to_text
 
 Notifications = Iterable[tuple[bytes, EventView]]
-"""Accounts, and what each is told."""
+"""Accounts, and the update for each."""
 
 
 @dataclass(frozen=True)
@@ -56,7 +56,7 @@ _FORMATS: Final[dict[str, Callable[[Any, Names], str]]] = {
 
 
 def to_account(kind: type[A], view: Callable[[A, Names], EventView]) -> Entry:
-    """The account that the event names is told."""
+    """Notify the account that the event names."""
     return kind, lambda event, names: [(event.account, view(event, names))]
 
 
@@ -88,7 +88,7 @@ def to_several(kind: type[E], told: Callable[[E, Names], Notifications]) -> Entr
 
 
 def to_nobody(kind: type, _why: str) -> Entry:
-    """No account is told anything."""
+    """Notify no account."""
     return kind, lambda _event, _names: ()
 
 

@@ -36,7 +36,7 @@ class Refreshed(ABC):
 
     @abstractmethod
     async def newest(self, topic: Topic) -> tuple[int, Any]:
-        """A height, and what is told when the topic has changed."""
+        """A height, and the data to publish when the topic has changed."""
 
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
         return Snapshot(*await self.whole(topic))

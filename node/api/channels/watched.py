@@ -1,6 +1,6 @@
 """The base class of channels that publish a state of the exchange in full whenever it changes.
 
-Prices change such a state without any event, so all topics are looked at after blocks, and compared
+Prices change such a state without any event, so all topics are read after blocks, and compared
 with what their subscribers know.
 """
 
@@ -21,7 +21,7 @@ log = structlog.get_logger(__name__)
 LOOK_INTERVAL_S: Final = 1.0  # between two looks at all topics
 PAUSE_TIMES_MIN: Final = 4  # or so many times as long as a look has worked, if that is longer
 
-_UNKNOWN: Final = object()  # subscribers know different states: the next one is told in any case
+_UNKNOWN: Final = object()  # subscribers know different states: the next one is sent in any case
 
 
 class Watched(ABC):
@@ -34,7 +34,7 @@ class Watched(ABC):
 
     @abstractmethod
     def state(self, topic: Topic) -> Any:
-        """What is told of a topic after the newest block."""
+        """The published state of a topic after the newest block."""
 
     def essence(self, state: Any) -> object:
         """What of a state makes it news."""

@@ -80,7 +80,7 @@ def account_view(node: NodeInterface, account: Account) -> accounts.AccountView:
 
 
 def known_account(node: NodeInterface, address: bytes) -> accounts.AccountView:
-    """Errors: `UnknownAccount`."""
+    """Return the view of an account, or raise `UnknownAccount`."""
     account = node.exchange.account(address)
     if account is None:
         raise UnknownAccount(
@@ -178,7 +178,7 @@ def parent_order(parent: ParentOrder, symbol: str) -> ParentOrderView:
 
 
 def account_proof(node: NodeInterface, address: bytes) -> accounts.ProofView:
-    """Errors: `UnknownAccount`."""
+    """An account's Merkle proof under the state root. Errors: `UnknownAccount`."""
     exchange = node.exchange
     index, leaf, path = exchange.account_proof(address)
     accounts_root, history, counters = exchange.root_parts

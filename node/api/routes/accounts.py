@@ -41,7 +41,7 @@ ORDERS: Final = 100
 
 
 class OrdersQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """With "history" come also those orders that ended outside the books, such as stops."""
+    """Selects orders; "history" includes those that ended outside the books, such as stops."""
 
     address: GivenHex20
     status: Literal["open", "all", "history"] = "open"
@@ -64,14 +64,14 @@ class OwnTradesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class OffersQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """With `before` come only offers that were made to the account."""
+    """Selects offers; with `before`, only those that were made to the account."""
 
     address: GivenHex20
     before: GivenNumber | None = None
 
 
 class ClaimsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """With `limit`, `before` or `dust` the answer is a page; without any, an overview."""
+    """Selects claims: a page with `limit`, `before` or `dust`, and an overview without any."""
 
     address: GivenHex20
     limit: Annotated[int, msgspec.Meta(ge=1, le=WITHDRAWALS_ITEMS_MAX)] | None = None
@@ -80,7 +80,7 @@ class ClaimsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 async def read_account(call: Call[AccountQuery, Nothing]) -> AccountView:
-    """Errors: `UnknownAccount`."""
+    """One account, by its address. Errors: `UnknownAccount`."""
     return known_account(call.node, unhexed(call.parameters.address))
 
 
@@ -91,7 +91,10 @@ async def list_accounts(call: Call[AccountQuery, Nothing]) -> OwnAccounts:
 
 
 async def list_orders(call: Call[OrdersQuery, Nothing]) -> Orders:
-    """Errors: `UnknownMarket`. An account without orders has none; that is no error."""
+    """A page of an account's orders.
+
+    Errors: `UnknownMarket`. An account without orders has none; that is no error.
+    """
     query, node = call.parameters, call.node
     market = None if query.market is None else market_id(node.exchange, query.market)
     rows = await call.services.read(
@@ -131,7 +134,7 @@ async def list_private_trades(call: Call[PrivateTradesQuery, Nothing]) -> Privat
 
 
 async def list_own_trades(call: Call[OwnTradesQuery, Nothing]) -> OwnTrades:
-    """Errors: `UnknownMarket`."""
+    """A page of an account's trades in one market. Errors: `UnknownMarket`."""
     query, node = call.parameters, call.node
     address, market = unhexed(query.address), market_id(node.exchange, query.market)
     rows = await call.services.read(
@@ -141,7 +144,7 @@ async def list_own_trades(call: Call[OwnTradesQuery, Nothing]) -> OwnTrades:
 
 
 async def list_claims(call: Call[ClaimsQuery, Nothing]) -> Claims:
-    """Errors: `ChainFault` while the EVM chain does not answer."""
+    """An account's withdrawals. Errors: `ChainFault` while the EVM chain does not answer."""
     query = call.parameters
     page = Page(query.limit or WITHDRAWALS_ITEMS_MAX, query.before, query.dust != "false")
     is_overview = query == ClaimsQuery(query.address)
@@ -149,12 +152,12 @@ async def list_claims(call: Call[ClaimsQuery, Nothing]) -> Claims:
 
 
 async def read_proof(call: Call[AccountQuery, Nothing]) -> ProofView:
-    """Errors: `UnknownAccount`."""
+    """An account's Merkle proof. Errors: `UnknownAccount`."""
     return account_proof(call.node, unhexed(call.parameters.address))
 
 
 async def read_signed_proof(call: Call[AccountQuery, Nothing]) -> SignedProofView:
-    """Errors: `UnknownAccount`."""
+    """An account's Merkle proof with the validators' signatures. Errors: `UnknownAccount`."""
     return await signed_proof(call.node, unhexed(call.parameters.address))
 
 

@@ -36,7 +36,7 @@ class BlocksQuery(
     forbid_unknown_fields=True,
     rename={"first": "from", "last": "to"},
 ):
-    """Heights, both included; without `from` the newest."""
+    """An inclusive range of heights; without `from` the newest."""
 
     first: GivenNumber | None = None
     last: GivenNumber | None = None
@@ -59,7 +59,7 @@ class ExportQuery(
     forbid_unknown_fields=True,
     rename={"first": "from", "last": "to"},
 ):
-    """Heights, both included."""
+    """The inclusive range of heights to export."""
 
     first: GivenNumber
     last: GivenNumber
@@ -95,7 +95,7 @@ async def list_blocks(call: Call[BlocksQuery, Nothing]) -> Blocks:
 
 
 async def read_block(call: Call[BlockQuery, Nothing]) -> BlockDetail:
-    """Errors: `NotFound`."""
+    """One block with its transactions. Errors: `NotFound`."""
     query, index = call.parameters, call.node.index
     row = await call.services.read(index.block, query.height)
     if row is None:

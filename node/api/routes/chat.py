@@ -1,4 +1,4 @@
-"""Routes about the rooms: what was said, and saying something."""
+"""Routes that read and post chat messages."""
 
 from collections.abc import Iterable
 from typing import Annotated, Final
@@ -71,14 +71,14 @@ def message_views(kept: Iterable[KeptMessage]) -> list[MessageView]:
 
 
 async def list_messages(call: Call[MessagesQuery, Nothing]) -> Messages:
-    """Errors: `UnknownRoom`, `UnknownCursor`."""
+    """A page of a room's messages. Errors: `UnknownRoom`, `UnknownCursor`."""
     query = call.parameters
     before = None if query.before is None else cid_bytes(query.before)
     return await call.services.read(read_room, call.node.chat, query.room, query.limit, before)
 
 
 async def list_decisions(call: Call[RoomQuery, Nothing]) -> Decisions:
-    """Errors: `UnknownRoom`."""
+    """A room's moderation decisions. Errors: `UnknownRoom`."""
     room = call.parameters.room
     kept = await call.services.read(call.node.chat.decisions, room)
     return Decisions(room, message_views(kept))
@@ -110,7 +110,7 @@ async def list_sealed(call: Call[SealedQuery, Nothing]) -> SealedMessages:
 async def post_messages(call: Call[Nothing, Post]) -> AllSaid:
     """Take signed messages.
 
-    From: whoever holds a key with the scope to chat, or that of a private room.
+    From: any holder of a key with the scope to chat, or that of a private room.
     Checks: allowance; then all that the room of each checks.
     Effects: those that pass are kept and gossiped.
     Errors: `BadRequest`, `TooManyRequests`, then none was taken; each result tells its own.

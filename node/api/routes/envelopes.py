@@ -1,7 +1,7 @@
 """Routes that take signed envelopes, and tell what became of them.
 
 A receipt is the node's signed word that it took an envelope. What it says nothing about is
-whether the envelope executes: that is told by GET /v1/envelopes/{id}, and by the stream.
+whether the envelope executes: that is reported by GET /v1/envelopes/{id}, and by the stream.
 """
 
 from collections.abc import Awaitable, Callable
@@ -59,7 +59,7 @@ from outcry.primitives.faults import RemoteFault
 
 ENVELOPES_ITEMS_MAX: Final = 256  # more in one request: refused with E401
 SUBMISSION_BYTES_MAX: Final = 4 << 20  # a larger body: refused with E413
-ONE_ENVELOPE_BYTES_MAX: Final = 65_536  # likewise where one envelope is taken
+ONE_ENVELOPE_BYTES_MAX: Final = 65_536  # the limit where one envelope is taken
 
 
 class OneEnvelope(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -67,7 +67,7 @@ class OneEnvelope(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Submission(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Either `envelope` or `envelopes`."""
+    """The body of a submission: either `envelope` or `envelopes`."""
 
     envelope: GivenHex | None = None
     envelopes: (
@@ -86,7 +86,7 @@ class EnvelopeQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
-    """Errors: `NotFound`."""
+    """The status of an envelope. Errors: `NotFound`."""
     status = await call.node.envelope(unhexed(call.parameters.id))
     if status is None:
         raise NotFound(

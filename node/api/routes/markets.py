@@ -56,7 +56,7 @@ class CandlesQuery(
     forbid_unknown_fields=True,
     rename={"from_ms": "from", "to_ms": "to"},
 ):
-    """`from` and `to` are block times, [from, to); without `from` the newest candles."""
+    """Selects candles by block time, [`from`, `to`); without `from`, the newest."""
 
     symbol: GivenSymbol
     interval: Interval = "1m"
@@ -178,7 +178,7 @@ async def list_markets(call: Call[Nothing, Nothing]) -> Markets:
 
 
 async def read_book(call: Call[BookQuery, Nothing]) -> BookView:
-    """Errors: `UnknownMarket`."""
+    """The best levels of a market's book. Errors: `UnknownMarket`."""
     query, exchange = call.parameters, call.node.exchange
     market = market_id(call.node.exchange, query.symbol)
     book = exchange.book(market, query.depth, query.group)
@@ -199,7 +199,7 @@ async def read_book(call: Call[BookQuery, Nothing]) -> BookView:
 
 
 async def list_trades(call: Call[TradesQuery, Nothing]) -> Trades:
-    """Errors: `UnknownMarket`."""
+    """A page of a market's trades. Errors: `UnknownMarket`."""
     query = call.parameters
     market = market_id(call.node.exchange, query.symbol)
     rows = await call.services.read(call.node.index.trades, market, query.limit, query.before)
@@ -207,7 +207,7 @@ async def list_trades(call: Call[TradesQuery, Nothing]) -> Trades:
 
 
 async def list_candles(call: Call[CandlesQuery, Nothing]) -> Candles:
-    """Errors: `UnknownMarket`, `BadRequest`."""
+    """A market's candles. Errors: `UnknownMarket`, `BadRequest`."""
     query, index = call.parameters, call.node.index
     market = market_id(call.node.exchange, query.symbol)
     to_ms = call.node.exchange.time_ms + 1 if query.to_ms is None else moment(query.to_ms)

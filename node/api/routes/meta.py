@@ -20,7 +20,7 @@ async def read_status(call: Call[Nothing, Nothing]) -> Status:
 
 
 async def read_health(call: Call[Nothing, Nothing]) -> Health:
-    """Errors: `NotReady`, `VaultStopped`."""
+    """Confirm that the node takes orders. Errors: `NotReady`, `VaultStopped`."""
     closed = call.node.closed()
     if closed is not None:
         raise closed

@@ -16,19 +16,19 @@ from outcry.node.api.texts import hexed, unhexed
 from outcry.node.risk import Assessment, Holder, Measure, assess, usual_reference
 from outcry.primitives.codec import AMOUNT_MAX
 
-RECORDING_INTERVAL_S: Final = 0.02  # until the index is looked at again that lacks a block
+RECORDING_INTERVAL_S: Final = 0.02  # until an index that lacks a block is read again
 PPM: Final = 1_000_000
 
 
 class RiskQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`reference` is a token; without it that in which most markets are quoted."""
+    """Selects the `reference` token; by default the one in which most markets are quoted."""
 
     address: GivenHex20
     reference: GivenSymbol | None = None
 
 
 async def read_risk(call: Call[RiskQuery, Nothing]) -> RiskView:
-    """Errors: `UnknownAccount`, `UnknownToken`."""
+    """An account's value and risk. Errors: `UnknownAccount`, `UnknownToken`."""
     node, address = call.node, unhexed(call.parameters.address)
     markets = node.genesis.exchange.markets
     reference = reference_of(node, call.parameters.reference)
@@ -41,7 +41,7 @@ async def read_risk(call: Call[RiskQuery, Nothing]) -> RiskView:
 
 
 def reference_of(node: NodeInterface, symbol: str | None) -> int:
-    """Errors: `UnknownToken`."""
+    """The id of the reference token, by default the usual one. Errors: `UnknownToken`."""
     if symbol is None:
         return usual_reference(node.genesis.exchange.markets)
     for number, token in enumerate(node.genesis.exchange.tokens):
@@ -51,7 +51,7 @@ def reference_of(node: NodeInterface, symbol: str | None) -> int:
 
 
 def holder_of(node: NodeInterface, address: bytes) -> Holder:
-    """Errors: `UnknownAccount`."""
+    """An account's current balances. Errors: `UnknownAccount`."""
     exchange = node.exchange
     wallets = exchange.accounts.known(address).wallets
     balances = [(wallet.free, wallet.reserved) for wallet in wallets]

@@ -51,7 +51,7 @@ async def list_rollups(call: Call[RollupsQuery, Nothing]) -> Rollups:
 
 
 async def read_rollup(call: Call[RollupQuery, Nothing]) -> RollupDetail:
-    """Errors: `NotFound`."""
+    """One rollup block with its withdrawals. Errors: `NotFound`."""
     query, index = call.parameters, call.node.index
     row = await call.services.read(index.rollup, query.number)
     if row is None:

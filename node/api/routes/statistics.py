@@ -73,7 +73,7 @@ def _view(
 
 
 async def read_statistics(call: Call[StatisticsQuery, Nothing]) -> StatisticsView:
-    """Errors: `UnknownMarket`."""
+    """A market's statistics of the last 24 hours. Errors: `UnknownMarket`."""
     market = market_id(call.node.exchange, call.parameters.symbol)
     _, (found,) = await market_statistics(call.services, [market])
     return found

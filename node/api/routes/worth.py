@@ -22,7 +22,7 @@ POINTS_MAX: Final = 366  # more: E401
 
 
 class ValueQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`address` is that of any account of the owner."""
+    """Selects an owner by the `address` of any of its accounts."""
 
     address: GivenHex20
     interval: Interval = "1d"
@@ -31,7 +31,7 @@ class ValueQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 async def read_value(call: Call[ValueQuery, Nothing]) -> ValueHistory:
-    """Errors: `UnknownAccount`, `UnknownToken`."""
+    """The value of an owner's accounts over time. Errors: `UnknownAccount`, `UnknownToken`."""
     node, query = call.node, call.parameters
     owner = node.exchange.accounts.known(unhexed(query.address)).owner.address
     estate, height = _estate(node, owner, reference_of(node, query.reference)), node.exchange.height

@@ -21,7 +21,7 @@ from outcry.node.agreement.recovery import sequenced_up_to
 from outcry.node.settlement.signers import SIGNERS_BYTES_MAX
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 
-ROLLUPS_ITEMS_MAX: Final = 4_096  # the withdrawals of older ones are known to whoever was there
+ROLLUPS_ITEMS_MAX: Final = 4_096  # the withdrawals of older ones are known to nodes that were there
 ROOM_CHANGES_ITEMS_MAX: Final = storage.QUERY_ROWS_MAX  # likewise older changes of community rooms
 
 KEY_CHANGES_ITEMS_MAX: Final = 20_000  # likewise older changes of keys; each takes some 80 bytes

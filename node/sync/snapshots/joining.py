@@ -81,7 +81,7 @@ async def _each(items: Iterable[Item], work: Callable[[Item], Awaitable[None]]) 
 
 
 class Joining:
-    """One attempt of a node whose index is empty."""
+    """One state sync attempt of a node whose index is empty."""
 
     def __init__(
         self, network: Network, genesis: NetworkGenesis, folder: SnapshotFolder, index: Index

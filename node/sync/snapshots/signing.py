@@ -86,7 +86,7 @@ class Signatures:
 
 
 def check_signature(found: SnapshotSignature, committee: Committee) -> None:
-    """Errors: `UnknownValidator`, `BadVoteSignature`."""
+    """Verify a snapshot signature. Errors: `UnknownValidator`, `BadVoteSignature`."""
     committee.check(found.voter, SNAPSHOT_DOMAIN, _body(found.epoch, found.root), found.signature)
 
 

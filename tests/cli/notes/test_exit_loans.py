@@ -170,7 +170,7 @@ def node(world, outcry):  # noqa: ARG001  # it changes the folder first
 def test_owners_and_lenders_empty_the_vault(world, vault_of, node, outcry):
     vault = vault_of(accounts=True)
     assert "outcry lend redeem" in vault.run("lea", "exit").out
-    assert "pledges and lent money" in outcry("settlement", "rebuild").out
+    assert "collateral and lent money" in outcry("settlement", "rebuild").out
     vault.end()
     first = vault.as_foreseen("lea")
     assert [row["token"] for row in first["payments"]] == ["USD", "USD", "SHARES", "USD", "ETH"]

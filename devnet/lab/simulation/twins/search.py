@@ -36,7 +36,7 @@ from outcry.primitives.text.text_files import TextUnreadable, to_text
 
 ROUNDS_BY_VALIDATORS = {4: 6, 5: 6, 7: 6}  # scripted rounds where nothing else is asked for
 ROUNDS_DEFAULT = 6
-ENVELOPES_EVERY_SCENARIOS = 16  # one in so many is played with report links and envelopes
+ENVELOPES_EVERY_SCENARIOS = 16  # one in N is played with report links and envelopes
 CHUNK_SCENARIOS = 100  # a worker reports after so many
 FAILURES_KEPT_MAX = 100  # further ones are only counted
 FORMAT = "outcry/twins-failure/1"
@@ -155,7 +155,7 @@ def guarded(case: Case, *, traced: bool = False) -> Outcome:
 def sweep(
     plan: Plan, *, workers: int = 1, progress: Callable[[int], None] = lambda _count: None
 ) -> SweepReport:
-    """Play a plan's cases; `progress` is told how many are done.
+    """Play a plan's cases; `progress` is called with how many are done.
 
     Errors: `NoSuchScenario`.
     """

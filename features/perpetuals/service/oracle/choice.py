@@ -1,4 +1,4 @@
-"""Which sources a configuration asks for. Nothing is contacted here.
+"""Selects the price sources that a configuration names. Nothing is contacted here.
 
 chosen = choose(config, genesis, now_ms)
 chosen.outside, chosen.has_own_book, chosen.warnings

@@ -11,7 +11,7 @@ from outcry.features.perpetuals.service.oracle.tickers import Ticker, Top, Unusa
 
 
 class Bitfinex(Ticker):
-    """The top of the book, where an ask has a negative amount; the tickers allow too few requests.
+    """Bitfinex's top of book, where asks have negative amounts; tickers allow too few requests.
 
     The book allows 240 requests a minute, but the general rules say 90 at most, and block an
     address for a minute: https://docs.bitfinex.com/reference/rest-public-book,
@@ -42,7 +42,7 @@ class Bitfinex(Ticker):
 
 
 class Bitstamp(Ticker):
-    """The ticker, which is stamped with the second in which it was made.
+    """Bitstamp's ticker, which is stamped with the second in which it was made.
 
     400 requests a second, and 10,000 in ten minutes: https://www.bitstamp.net/api/
     """
@@ -128,7 +128,7 @@ class CryptoCom(Ticker):
 
 
 class Gemini(Ticker):
-    """The top of the book.
+    """The top of Gemini's book.
 
     120 requests a minute: https://developer.gemini.com/rate-limit. With the 60 that it recommends,
     the quotes of two assets would often be too old.
@@ -155,7 +155,7 @@ class Gemini(Ticker):
 
 
 class Kraken(Ticker):
-    """The tickers of all assets in one request. Errors come with status 200.
+    """Kraken's tickers of all assets in one request. Errors come with status 200.
 
     1 request a second: https://support.kraken.com/articles/206548367-what-are-the-api-rate-limits-
     """

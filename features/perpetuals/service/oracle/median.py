@@ -1,4 +1,4 @@
-"""From the quotes of several sources to the one price that a validator reports. No I/O.
+"""Reduces the quotes of several sources to the one price that a validator reports. No I/O.
 
     price = price_of(market, terms.tick, [(source.kind, quote), ...], now_ms, is_development=False)
 
@@ -46,7 +46,7 @@ def price_of(
     *,
     is_development: bool,
 ) -> Price | None:
-    """What to report for a market whose `tick` is so many dollars; None if there is too little.
+    """What to report for a market whose `tick` is this many dollars; None if there is too little.
 
     The price is the median, and the spread the median distance from it, rounded up.
     """

@@ -13,7 +13,7 @@ BEHIND_MS_MAX: Final = 5_000  # if the newest executed block is older, its books
 
 
 class OwnBook(Source):
-    """Of each asset the oldest open market in which it is traded for the margin's token.
+    """A price source: each asset's oldest open market against the margin token.
 
     `is_behind` says whether the node knows of blocks that it is far from having executed.
     """

@@ -1,4 +1,4 @@
-"""Prices from a file, again and again.
+"""Replays prices from a file in a loop.
 
     time_ms,market,ticks,spread
     0,BTC-PERP,600000,120

@@ -23,7 +23,7 @@ _UNSTEERED: Final = Course()
 
 
 class Point(NamedTuple):
-    """Dollars for a whole asset, and how far apart the sources were from which they came."""
+    """A price in dollars for a whole asset, and the spread of the sources that it came from."""
 
     price: Fraction
     spread_ppm: int = 0

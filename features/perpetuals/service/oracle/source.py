@@ -16,14 +16,14 @@ Kind = Literal["exchange", "own book", "simulated"]
 
 @dataclass(frozen=True, slots=True)
 class Quote:
-    """One whole asset was worth `price` dollars at `time_ms`, by this machine's clock."""
+    """A quote: one whole asset was worth `price` dollars at `time_ms`, by this machine's clock."""
 
     price: Fraction
     time_ms: int
 
 
 class Source(ABC):
-    """One opinion about prices. `trouble` says why it has none, or an old one; else it is empty."""
+    """A source of prices. `trouble` says why it has none, or an old one; else it is empty."""
 
     name: str
     kind: Kind

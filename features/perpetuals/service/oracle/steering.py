@@ -74,7 +74,7 @@ class Failure(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Steering(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The whole file: `courses` by asset, `failures` by the name of a node."""
+    """The steering file: `courses` by asset, `failures` by the name of a node."""
 
     format: str = FORMAT
     courses: dict[str, Course] = {}
@@ -114,7 +114,7 @@ class Steering(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 def decode_steering(data: bytes) -> Steering:
-    """Errors: `TextUnreadable`."""
+    """Decode a steering file, or raise `TextUnreadable`."""
     if is_later(format_of(data), FORMAT):
         raise TextUnreadable(f"it {WRITTEN_LATER}")
     try:

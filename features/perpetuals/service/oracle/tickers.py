@@ -1,4 +1,4 @@
-"""What all exchanges have in common as sources: the pace, the bounds, and which prices count.
+"""The base of exchanges as price sources: polling rate, bounds, and which prices count.
 
     ticker = Kraken(["BTC", "ETH"], now_ms)     # see `exchanges` for what differs
     nursery.start_soon(ticker.run)
