@@ -17,16 +17,16 @@ import numpy as np
 
 from benchmarks.rows import Row, show, write
 from benchmarks.support.provers import Zksnake
+from outcry.features.loans.lib import proving
+from outcry.features.loans.lib.discovery import Discovery
+from outcry.features.loans.lib.positions import Positions
+from outcry.features.loans.lib.proposals import propose
 from outcry.primitives import groth16
 from outcry.primitives.bn254.field import unpack_scalars
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Quote
 from outcry.primitives.notes.tree import NoteTree
 from outcry.privacy.keys import ProvingKeys
-from outcry.privacy.loans import proving
-from outcry.privacy.loans.discovery import Discovery
-from outcry.privacy.loans.positions import Positions
-from outcry.privacy.loans.proposals import propose
 from outcry.privacy.statements import LIQUIDATION, Position
 
 POSITIONS = 100_000

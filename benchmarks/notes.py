@@ -17,15 +17,15 @@ from nacl.exceptions import CryptoError
 from nacl.public import PrivateKey, SealedBox
 
 from benchmarks.rows import Row, show, write
+from outcry.features.notes.lib import boxes
+from outcry.features.notes.lib.drafts import shield
+from outcry.features.notes.lib.keys import SpendingKey
+from outcry.features.notes.lib.records import GIVEN_UP
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.notes import entries
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of, note_of
-from outcry.privacy.wallet import boxes
-from outcry.privacy.wallet.drafts import shield
-from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.records import GIVEN_UP
-from outcry.privacy.wallet.wallet import Wallet
 
 NOTES = 100_000
 OWN_EVERY = 100

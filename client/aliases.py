@@ -50,6 +50,9 @@ if TYPE_CHECKING:
     from outcry.features.notes.client.shielded_wallet import Purse as Purse
     from outcry.features.notes.client.shielded_wallet import Sent as Sent
     from outcry.features.notes.client.shielded_wallet import ShieldedWallet as ShieldedWallet
+    from outcry.features.notes.lib.association import AssociationSet as AssociationSet
+    from outcry.features.notes.lib.habits import Assessment as Assessment
+    from outcry.features.notes.lib.records import Movement as Movement
     from outcry.features.notes.types.responses import PoolView as PoolView
     from outcry.features.perpetuals.types.actions import AddMargin as AddMargin
     from outcry.features.perpetuals.types.actions import Backstop as Backstop
@@ -85,9 +88,6 @@ if TYPE_CHECKING:
     from outcry.features.staking.types.responses import DutyView as DutyView
     from outcry.features.staking.types.responses import ScoreView as ScoreView
     from outcry.features.staking.types.responses import ValidatorView as ValidatorView
-    from outcry.privacy.habits import Assessment as Assessment
-    from outcry.privacy.wallet.association import AssociationSet as AssociationSet
-    from outcry.privacy.wallet.records import Movement as Movement
 
 NAMESPACES: Final = {"staking": "validators"}
 """The features whose name was taken: `viewer.staking` are the rules in the genesis."""

@@ -19,13 +19,13 @@ from typing import Final, cast, get_args
 
 from outcry.devnet.faults import DevnetFault, UnknownNode
 from outcry.devnet.layout import Layout
-from outcry.features.perpetuals.service.oracle.settings import SourceFault
 from outcry.features.perpetuals.service.oracle.steering import (
     Steering,
     decode_steering,
     read_steering,
 )
 from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES
+from outcry.features.perpetuals.service.settings import SourceFault
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.text.text_files import TextUnreadable
 

@@ -34,7 +34,7 @@ MODULES = (
 )
 # Where these modules, and all that they import, are; of a feature only its types and rules.
 PACKAGES = ("answers", "exchange", "features", "primitives")
-_HIGHER_PARTS = frozenset({"service", "client", "cli"})
+_HIGHER_PARTS = frozenset({"lib", "service", "client", "cli"})
 LIBRARY = "outcry__mypyc"  # has the code of all modules; each of them only loads it
 PACKAGE = Path(__file__).parent.parent
 FOLDER = "__compiled__"  # in the package; like __pycache__, it can be deleted at any time

@@ -29,6 +29,7 @@ TABLE = ROOT / "node" / "api" / "meanings.json"
 RESERVED = {"E229", "E232", "E499", "E721", "E810"}  # once in use, so never given out again
 LOADED_BY = {
     "types": "exchange",
+    "lib": "privacy",
     "rules": "exchange",
     "service": "node",
     "client": "client",

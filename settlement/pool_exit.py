@@ -2,7 +2,7 @@
 
     way = PoolExit(exits, LastPool.of(exits.balances))
     way.opening()                                        # once, by the first to exit
-    claim = ...way.context(recipient, fee)...            # see `privacy.wallet.drafts.draft_exit`
+    claim = ...way.context(recipient, fee)...    # see `features.notes.lib.drafts.draft_exit`
     way.payment(keys, claim, proof, recipient, fee)      # send its `data` to its `to`
 
 Synchronous: run it in a thread.

@@ -29,10 +29,10 @@ from outcry.devnet.payments.cheat import Cheat, cheating
 from outcry.devnet.traders import open_traders, running_nodes
 from outcry.features.notes.client.faults import NoPool
 from outcry.features.notes.client.shielded_wallet import ShieldedWallet
+from outcry.features.notes.lib.records import Kind
 from outcry.features.notes.types.errors import ProofWrong
 from outcry.primitives.notes.entries import Spending, decode_entry
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.privacy.wallet.records import Kind
 
 PEOPLE_ITEMS_MAX: Final = 20  # who pay at the same time
 TOLD_TIMES: Final = 10  # that the progress is reported

@@ -6,7 +6,7 @@
     tree.append(leaves_of(entry))
 
 Nodes never prune it, and rollup blocks publish it. Only a wallet knows what is in a box
-(`privacy.wallet.boxes`); all boxes of a kind are equally long.
+(`features.notes.lib.boxes`); all boxes of a kind are equally long.
 """
 
 from hashlib import sha256

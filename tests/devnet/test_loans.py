@@ -16,15 +16,15 @@ from outcry.devnet.traders import open_traders, running_nodes
 from outcry.features.loans.client.viewer import quote_in
 from outcry.features.loans.types.actions import Expose, Liquidate
 from outcry.features.loans.types.errors import PricesMoved
+from outcry.features.notes.lib.changes import Basis
+from outcry.features.notes.lib.drafts import Carriage, draft
+from outcry.features.notes.lib.keys import SpendingKey
+from outcry.features.notes.lib.planning import plan
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.errors import NoteSpent, ProofWrong
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes import cover
 from outcry.privacy.statements import TRANSACTION
-from outcry.privacy.wallet.changes import Basis
-from outcry.privacy.wallet.drafts import Carriage, draft
-from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import plan
-from outcry.privacy.wallet.wallet import Wallet
 from tests.devnet.conftest import new_cluster
 from tests.devnet.scenarios import ETH, USD, move, says, together, until
 from tests.devnet.test_joining import quiet

@@ -16,23 +16,23 @@ from dataclasses import replace
 from outcry.exchange import BlockInput, EpochInput, Exchange
 from outcry.exchange.types.genesis import OperatorGenesis, PoolTerms
 from outcry.exchange.types.network import ValidatorGenesis
+from outcry.features.loans.lib.keeper import Keeper
+from outcry.features.loans.lib.proposals import propose
+from outcry.features.loans.lib.watcher import Watcher
 from outcry.features.loans.types.actions import Bid
+from outcry.features.notes.lib.changes import Basis, standard_parts
+from outcry.features.notes.lib.drafts import Carriage, draft, shield
+from outcry.features.notes.lib.keys import SpendingKey
+from outcry.features.notes.lib.planning import Intent, plan
+from outcry.features.notes.lib.positions import new_opening
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.rules import Check
 from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.deeds import POSITION_SALT_BYTES, Conversion, Quote
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import decode_entry
 from outcry.privacy.circuit.faults import Untrue
-from outcry.privacy.loans.keeper import Keeper
-from outcry.privacy.loans.proposals import propose
-from outcry.privacy.loans.watcher import Watcher
 from outcry.privacy.statements import LIQUIDATION, TRANSACTION
-from outcry.privacy.wallet.changes import Basis, standard_parts
-from outcry.privacy.wallet.drafts import Carriage, draft, shield
-from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import Intent, plan
-from outcry.privacy.wallet.positions import new_opening
-from outcry.privacy.wallet.wallet import Wallet
 from tests.exchange.perpetual_world import (
     BTC_TOKEN,
     ETH_TOKEN,

@@ -10,6 +10,8 @@ Those that the statements could have are in `tests.privacy.statements`, and the 
 from dataclasses import dataclass
 from functools import partial
 
+from outcry.features.loans.lib.keeper import Keeper
+from outcry.features.loans.lib.sealing import open_position
 from outcry.features.loans.rules.deals import Deals
 from outcry.features.loans.rules.lenders import Lenders
 from outcry.features.loans.rules.quotes import Quotes
@@ -21,8 +23,6 @@ from outcry.features.notes.rules import Notes
 from outcry.features.notes.rules.verifying import Verifier
 from outcry.primitives.notes.claims import round_context
 from outcry.primitives.notes.entries import hidden_by, nullifiers_of
-from outcry.privacy.loans.keeper import Keeper
-from outcry.privacy.loans.sealing import open_position
 from tests.exchange.loan_world import LoanWorld
 from tests.exchange.loans import attacks
 from tests.exchange.loans import test_lenders as lenders

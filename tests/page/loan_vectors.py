@@ -6,6 +6,11 @@ from functools import reduce
 
 import msgspec
 
+from outcry.features.loans.lib.positions import health_percent
+from outcry.features.loans.lib.sealing import NOTHING_SEALED
+from outcry.features.notes.lib.changes import Basis, largest_loan, rounded_shares
+from outcry.features.notes.lib.keys import SpendingKey, ViewingKey
+from outcry.features.notes.lib.positions import OwnPositions, new_opening
 from outcry.features.notes.types.actions import PoolCounters
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, to_word
@@ -16,12 +21,7 @@ from outcry.primitives.notes import entries as e
 from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Conversion, Quote
 from outcry.primitives.statement import statement
 from outcry.primitives.validator_set import CHECKPOINT_DOMAIN
-from outcry.privacy.loans.positions import health_percent
-from outcry.privacy.loans.sealing import NOTHING_SEALED
 from outcry.privacy.statements import Position, seizure
-from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares
-from outcry.privacy.wallet.keys import SpendingKey, ViewingKey
-from outcry.privacy.wallet.positions import OwnPositions, new_opening
 from tests.page.vectors import NODES, SOMEBODY, geneses, shown
 
 KEYS = [SpendingKey.of(bytes([number]) * 32).viewing for number in (1, 2, 3)]

@@ -2,6 +2,9 @@
 
 import pytest
 
+from outcry.features.notes.lib.clues import AT_ONCE_MS, EQUAL_FEES_MAX
+from outcry.features.notes.lib.habits import Habit, assess
+from outcry.features.notes.lib.records import Kind, Movement
 from outcry.primitives.notes.entries import (
     BOX_BYTES,
     NO_RECIPIENT,
@@ -9,9 +12,6 @@ from outcry.primitives.notes.entries import (
     Shielding,
     Spending,
 )
-from outcry.privacy.clues import AT_ONCE_MS, EQUAL_FEES_MAX
-from outcry.privacy.habits import Habit, assess
-from outcry.privacy.wallet.records import Kind, Movement
 
 USD, ETH, FEE, DAY_MS, OTHERS = 0, 1, 10, 86_400_000, 20
 MINE, NEW, ANOTHER, PAYER = (bytes([each]) * 20 for each in range(101, 105))

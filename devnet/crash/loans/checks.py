@@ -13,6 +13,7 @@ from outcry.devnet.check import Finding
 from outcry.devnet.crash.loans.people import People, Person, for_each
 from outcry.devnet.lab.linking.rounds import judge, name_owners
 from outcry.features.loans.types.responses import LoansView
+from outcry.features.notes.lib.records import Kind
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import (
     PoolEntry,
@@ -24,7 +25,6 @@ from outcry.primitives.notes.entries import (
     Spending,
     decode_entry,
 )
-from outcry.privacy.wallet.records import Kind
 
 BY_CHANCE_PPM_MIN: Final = 100  # an observer whose hits are less likely has learnt something
 

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from outcry.privacy.clues import Sign, Trail, Withdrawal
+from outcry.features.notes.lib.clues import Sign, Trail, Withdrawal
 
 
 class Suspicion(NamedTuple):

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterator
 from random import Random
 from typing import Final, NamedTuple
 
+from outcry.features.notes.lib.records import Kind, Movement
 from outcry.primitives.notes import entries
-from outcry.privacy.wallet.records import Kind, Movement
 
 MINUTE_MS: Final = 60_000
 DAY_MS: Final = 86_400_000

@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from outcry.devnet.lab.linking.observer import suspect
 from outcry.devnet.lab.linking.people import HABITS, Person, Step
-from outcry.privacy.clues import Trail, withdrawal_in
-from outcry.privacy.habits import Assessment, assess_on
+from outcry.features.notes.lib.clues import Trail, withdrawal_in
+from outcry.features.notes.lib.habits import Assessment, assess_on
 
 
 @dataclass(frozen=True)

@@ -6,8 +6,8 @@ from statistics import median_low
 from typing import Final
 
 from outcry.devnet.lab.linking.observer import suspect
+from outcry.features.notes.lib.clues import Sign, Trail, withdrawal_in
 from outcry.primitives.notes.entries import PoolEntry
-from outcry.privacy.clues import Sign, Trail, withdrawal_in
 
 JUDGED_WITHDRAWALS_MAX: Final = 2_000  # earlier ones only give clues
 

@@ -22,7 +22,7 @@ from outcry.cli.exits.vault import (
 )
 
 if TYPE_CHECKING:
-    from outcry.privacy.loans.keeper import Keeper
+    from outcry.features.loans.lib.keeper import Keeper
 
 app = App()
 

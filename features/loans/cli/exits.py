@@ -14,8 +14,8 @@ from outcry.cli.exits.vault import UNSENT, amount_text, money_text, open_pool, p
 from outcry.cli.extensions import exit_holdings
 from outcry.features.notes.cli.exits import PROOFS_MAX, NoteHoldings
 from outcry.features.notes.client.faults import NoSuchPosition
+from outcry.features.notes.lib.positions import OwnPosition
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.privacy.wallet.positions import OwnPosition
 from outcry.settlement import Chain, Payment, TransactionReverted
 from outcry.settlement.faults import DebtUncovered
 from outcry.settlement.loan_exit import LoanExit, Locked

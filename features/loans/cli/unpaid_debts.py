@@ -8,10 +8,10 @@ from outcry.cli._output import counted, progress
 from outcry.cli.exits.holdings import Send
 from outcry.cli.exits.vault import KEYS_FILE, UNSENT, amount_text, open_pool, pay
 from outcry.client import Wallet
+from outcry.features.loans.lib.keeper import Keeper
+from outcry.features.loans.lib.watcher import Watcher, known_secrets
 from outcry.features.notes.cli.exits import PAGE_ENTRIES, PROOFS_MAX, Leaving, find_keys
 from outcry.privacy.keys import ProvingKeys
-from outcry.privacy.loans.keeper import Keeper
-from outcry.privacy.loans.watcher import Watcher, known_secrets
 from outcry.privacy.statements import OPENING, OpeningSecrets, Position, opening_claim
 from outcry.settlement import Exits, Payment
 from outcry.settlement.loan_exit import LoanExit, Proved

@@ -9,6 +9,7 @@ from outcry.client.genesis import find_token
 from outcry.client.transport.polling import poll
 from outcry.features.loans.client.trader import find_pledge
 from outcry.features.loans.client.viewer import quote_in, terms_or_refusal
+from outcry.features.loans.lib.positions import health_percent
 from outcry.features.loans.rules.watch import VOUCHING_MS_MAX
 from outcry.features.loans.types.errors import LendersShort
 from outcry.features.loans.types.responses import LoansView
@@ -22,15 +23,14 @@ from outcry.features.notes.client.faults import (
 from outcry.features.notes.client.goals import Aim, Dealt, Pursuer, Pursuit, Sight
 from outcry.features.notes.client.progress import VOUCHING, WATCH_KEY
 from outcry.features.notes.client.spending import RECENT_S, Wish
+from outcry.features.notes.lib.changes import Basis, largest_loan, rounded_shares, standard_parts
+from outcry.features.notes.lib.planning import Intent, Plan, most_at_once, most_for_position, plan
+from outcry.features.notes.lib.positions import OwnPosition, new_opening
+from outcry.features.notes.lib.records import Kind
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import POSITION_SALT_BYTES
-from outcry.privacy.loans.positions import health_percent
 from outcry.privacy.statements import Position
-from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares, standard_parts
-from outcry.privacy.wallet.planning import Intent, Plan, most_at_once, most_for_position, plan
-from outcry.privacy.wallet.positions import OwnPosition, new_opening
-from outcry.privacy.wallet.records import Kind
-from outcry.privacy.wallet.wallet import Wallet
 
 WATCH_KEY_DEADLINE_S: Final = 30.0  # for validators to make one; then E193
 VOUCHING_DEADLINE_S: Final = VOUCHING_MS_MAX / 1_000 + 10

@@ -9,10 +9,10 @@ from outcry.features.loans.types.responses import LoansView
 from outcry.features.notes.client.faults import AmountUnfit
 from outcry.features.notes.client.goals import Aim, Dealt, Pursuer, Pursuit, Sight
 from outcry.features.notes.client.spending import Wish
+from outcry.features.notes.lib.planning import Intent, Plan, Step, notes_to_redeem
+from outcry.features.notes.lib.records import Kind, Note
 from outcry.primitives.notes.cover import up
 from outcry.primitives.notes.deeds import Conversion
-from outcry.privacy.wallet.planning import Intent, Plan, Step, notes_to_redeem
-from outcry.privacy.wallet.records import Kind, Note
 
 
 @dataclass(frozen=True)

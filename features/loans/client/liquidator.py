@@ -7,12 +7,12 @@ import trio
 
 from outcry.client.transport.http import Nodes
 from outcry.features.loans.client.viewer import round_quote_in
+from outcry.features.loans.lib.discovery import batches_of
+from outcry.features.loans.lib.proposals import propose
+from outcry.features.loans.lib.watcher import Watcher
 from outcry.features.notes.client.keys import Prover
 from outcry.features.notes.client.log import ProvenLog
 from outcry.features.notes.client.progress import CARRYING, HASHING, Stages
-from outcry.privacy.loans.discovery import batches_of
-from outcry.privacy.loans.proposals import propose
-from outcry.privacy.loans.watcher import Watcher
 from outcry.privacy.statements import LIQUIDATION
 
 if TYPE_CHECKING:

@@ -14,6 +14,7 @@ from typing import Final
 import structlog
 import trio
 
+from outcry.features.loans.lib.keeper import Keeper
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.rules.watch import WatchKey
 from outcry.features.loans.service.blocks import Blocks
@@ -24,7 +25,6 @@ from outcry.primitives.codec import Bytes20, Bytes32, Record
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes.deeds import Sealed
 from outcry.primitives.runtime.durable import replace_file
-from outcry.privacy.loans.keeper import Keeper
 from outcry.settlement.faults import WatchKeysUnusable
 
 log = structlog.get_logger(__name__)

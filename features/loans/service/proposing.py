@@ -13,6 +13,10 @@ import structlog
 import trio
 
 from outcry.exchange import Exchange
+from outcry.features.loans.lib.discovery import EXPOSE_MS, LATE_MS, Discovery
+from outcry.features.loans.lib.keeper import Keeper
+from outcry.features.loans.lib.proposals import propose
+from outcry.features.loans.lib.watcher import Watcher
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.service.blocks import Blocks
 from outcry.features.loans.service.provers import Provers
@@ -24,10 +28,6 @@ from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import Fault
 from outcry.primitives.notes.deeds import Quote
 from outcry.primitives.notes.entries import Round, decode_entry
-from outcry.privacy.loans.discovery import EXPOSE_MS, LATE_MS, Discovery
-from outcry.privacy.loans.keeper import Keeper
-from outcry.privacy.loans.proposals import propose
-from outcry.privacy.loans.watcher import Watcher
 
 log = structlog.get_logger(__name__)
 

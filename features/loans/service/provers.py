@@ -12,10 +12,10 @@ from typing import Final
 
 import trio
 
+from outcry.features.loans.lib import proving
+from outcry.features.loans.lib.proposals import Task
 from outcry.node.worker_pool import Job, WorkerPool
 from outcry.privacy.keys import ProvingKeys
-from outcry.privacy.loans import proving
-from outcry.privacy.loans.proposals import Task
 
 PROOF_S_MAX: Final = 10.0  # a worker that takes longer for one is replaced
 LIQUIDATIONS: Final = Job(proving.__name__, "liquidations", 1, PROOF_S_MAX)

@@ -12,12 +12,12 @@ import structlog
 import trio
 
 from outcry.exchange.types.actions import Action
+from outcry.features.loans.lib.keeper import Keeper
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.service.blocks import Blocks
 from outcry.features.loans.types.actions import Expose
 from outcry.features.notes.service.account import CarryingAccount
 from outcry.primitives.faults import RemoteFault
-from outcry.privacy.loans.keeper import Keeper
 
 log = structlog.get_logger(__name__)
 

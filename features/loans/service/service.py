@@ -24,8 +24,8 @@ from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:  # statements and prover: a node of a network without loans never loads them
+    from outcry.features.loans.lib.keeper import Keeper
     from outcry.features.loans.service.proposing import Proposer
-    from outcry.privacy.loans.keeper import Keeper
 
 log = structlog.get_logger(__name__)
 
@@ -82,10 +82,10 @@ class Watching(Service):
                 await self._watch(nursery, loans, self._account)
 
     async def _watch(self, nursery: trio.Nursery, loans: Loans, account: CarryingAccount) -> None:
+        from outcry.features.loans.lib.keeper import Keeper
         from outcry.features.loans.service.keeping import keep, kept_at, mailbox_of
         from outcry.features.loans.service.proposing import Proposer
         from outcry.features.loans.service.reporting import report
-        from outcry.privacy.loans.keeper import Keeper
 
         network, blocks = self._node.exchange.network, self._blocks
         keeper = Keeper(account.address, mailbox_of(network, self._node.keys))
@@ -101,8 +101,8 @@ class Watching(Service):
             await self._prove_for(proposer)
 
     async def _prove_for(self, proposer: "Proposer") -> None:
+        from outcry.features.loans.lib.proving import Setup
         from outcry.features.loans.service.provers import Provers
-        from outcry.privacy.loans.proving import Setup
 
         settings, (_, terms) = self._settings, open_pool(self._node.exchange)
         setup = Setup(terms.keys, settings.keys and str(self._node.config.path(settings.keys)))

@@ -22,7 +22,7 @@ from outcry.primitives.text.human_text import harmless
 if TYPE_CHECKING:
     from outcry.client import Viewer
     from outcry.features.notes.client.shielded_wallet import ShieldedWallet
-    from outcry.privacy.wallet.records import Movement
+    from outcry.features.notes.lib.records import Movement
 
 ROWS_DEFAULT = 50
 _SHOWN_SIGNS = 8  # of each end of a private address in a table, after its prefix

@@ -12,16 +12,16 @@ from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
 from outcry.cli.exits.vault import KEYS_FILE, UNSENT, pay_notes
 from outcry.cli.extensions import exit_holdings, exit_kit_files
 from outcry.client import Wallet
+from outcry.features.notes.lib import wallet as notes
+from outcry.features.notes.lib.drafts import draft_exit
+from outcry.features.notes.lib.keys import SpendingKey
+from outcry.features.notes.lib.planning import Step, exit_steps
+from outcry.features.notes.lib.positions import OwnPosition
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.formulas import NO_ORIGIN
 from outcry.privacy.cache import cache_folder
 from outcry.privacy.keys import KeysUnusable, ProvingKeys
 from outcry.privacy.statements import OPENING, TRANSACTION, OpeningSecrets, Ownership, opening_claim
-from outcry.privacy.wallet import wallet as notes
-from outcry.privacy.wallet.drafts import draft_exit
-from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import Step, exit_steps
-from outcry.privacy.wallet.positions import OwnPosition
 from outcry.settlement.exits import NOTES, PPM, Payment
 from outcry.settlement.faults import PoolKeysMissing
 from outcry.settlement.loan_exit import Proved

@@ -23,7 +23,7 @@ from outcry.features.notes.cli.shielded_wallet import (
 if TYPE_CHECKING:
     from outcry.client import Viewer
     from outcry.features.notes.client.checks import ShownOrigin, ShownPayment
-    from outcry.privacy.wallet.association import AssociationSet
+    from outcry.features.notes.lib.association import AssociationSet
 
 LIST_BYTES_MAX = 128 << 20  # a longer file with accounts: wrong use
 
@@ -135,6 +135,6 @@ def _print_true(kind: str, told: dict[str, Any], more: dict[str, str]) -> None:
 
 def _accounts_in(path: Path) -> "AssociationSet":
     """Errors: `ListUnusable`; BadParameter, exit code 2."""
-    from outcry.privacy.wallet.association import AssociationSet
+    from outcry.features.notes.lib.association import AssociationSet
 
     return AssociationSet.parse(read_file(path, LIST_BYTES_MAX))

@@ -31,7 +31,7 @@ from outcry.features.notes.cli.shielded_wallet import (
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer, Wallet
     from outcry.features.notes.client.shielded_wallet import Sent, ShieldedWallet
-    from outcry.privacy.habits import Assessment
+    from outcry.features.notes.lib.habits import Assessment
 
 _OWN = "me"  # too short for a name
 
@@ -113,7 +113,7 @@ def pay(
     If the command stops early for any reason, repeat it: it finishes the same payment and does not
     make a second one.
     """
-    from outcry.privacy.wallet.keys import PrivateAddress
+    from outcry.features.notes.lib.keys import PrivateAddress
 
     written = text_of(address)
     if written.startswith("0x"):
@@ -148,7 +148,7 @@ def withdraw(
     Everybody sees the amount and that account. So you first see among how many owners the
     withdrawal hides, and what gives you away. Repeating the command is safe, as for a payment.
     """
-    from outcry.privacy.wallet.texts import ADDRESS
+    from outcry.features.notes.lib.texts import ADDRESS
 
     if account.startswith(f"{ADDRESS.prefix}_") and not is_name(account):
         raise typer.BadParameter("this is a private address; to pay it: outcry private pay")

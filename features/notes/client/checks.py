@@ -5,9 +5,9 @@ from dataclasses import dataclass
 import trio
 
 from outcry.features.notes.client.log import ProvenLog
+from outcry.features.notes.lib.association import Association, AssociationSet
+from outcry.features.notes.lib.disclosure import Disclosure
 from outcry.primitives.notes.entries import Spending
-from outcry.privacy.wallet.association import Association, AssociationSet
-from outcry.privacy.wallet.disclosure import Disclosure
 
 
 @dataclass(frozen=True)

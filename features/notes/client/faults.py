@@ -1,4 +1,4 @@
-"""Errors between a shielded wallet and the nodes. `privacy.wallet.faults` has the rest.
+"""Errors between a shielded wallet and the nodes. `features.notes.lib.faults` has the rest.
 
 ClientFault
   Overtaken         E169  a liquidation or another program has changed what was being changed

@@ -21,11 +21,11 @@ from outcry.features.notes.client.pending import Begun
 from outcry.features.notes.client.relayers import Relayer
 from outcry.features.notes.client.spender import Relayers, Spender
 from outcry.features.notes.client.spending import RECENT_S, Stepping
+from outcry.features.notes.lib.planning import Plan
+from outcry.features.notes.lib.records import Kind, Movement
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.errors import PoolFeeWrong
 from outcry.primitives.codec import Record
-from outcry.privacy.wallet.planning import Plan
-from outcry.privacy.wallet.records import Kind, Movement
-from outcry.privacy.wallet.wallet import Wallet
 
 PRICE_TRIES_ITEMS_MAX: Final = 3  # proofs that prices or fees may overtake in a call; then it ends
 

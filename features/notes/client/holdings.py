@@ -8,10 +8,10 @@ import trio
 
 from outcry.features.notes.client.log import PAGE_ENTRIES, ProvenLog
 from outcry.features.notes.client.progress import HASHING, SCANNING, Stages
+from outcry.features.notes.lib.faults import WalletUnreadable
+from outcry.features.notes.lib.keys import ViewingKey
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.responses import PoolView
-from outcry.privacy.wallet.faults import WalletUnreadable
-from outcry.privacy.wallet.keys import ViewingKey
-from outcry.privacy.wallet.wallet import Wallet
 
 
 class Holdings:

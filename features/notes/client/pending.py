@@ -17,8 +17,8 @@ from nacl.exceptions import CryptoError
 from nacl.secret import Aead
 
 from outcry.client.pending import Note, Notes
+from outcry.features.notes.lib.keys import ViewingKey
 from outcry.primitives import codec
-from outcry.privacy.wallet.keys import ViewingKey
 
 T = TypeVar("T", bound=codec.Record)
 

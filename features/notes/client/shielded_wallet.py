@@ -22,17 +22,17 @@ from outcry.features.loans.rules.terms import note_tokens
 from outcry.features.notes.client.spender import viewing_key_of as viewing_key_of
 from outcry.features.notes.client.spending import RECENT_S, Wish
 from outcry.features.notes.client.spending import Sent as Sent
+from outcry.features.notes.lib.association import Association, AssociationSet, draft_association
+from outcry.features.notes.lib.disclosure import disclose
+from outcry.features.notes.lib.habits import Assessment, assess
+from outcry.features.notes.lib.keys import PrivateAddress
+from outcry.features.notes.lib.planning import Payment, Transfer, Withdrawal, check_transfer
+from outcry.features.notes.lib.records import Kind, Movement
 from outcry.features.notes.types.errors import DayLimitReached
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import decode_entry
 from outcry.primitives.secp256k1 import ADDRESS_BYTES
-from outcry.privacy.habits import Assessment, assess
 from outcry.privacy.statements import ASSOCIATION
-from outcry.privacy.wallet.association import Association, AssociationSet, draft_association
-from outcry.privacy.wallet.disclosure import disclose
-from outcry.privacy.wallet.keys import PrivateAddress
-from outcry.privacy.wallet.planning import Payment, Transfer, Withdrawal, check_transfer
-from outcry.privacy.wallet.records import Kind, Movement
 
 RECEIVED_DEADLINE_S: Final = 3_600.0  # then `wait_received` returns nothing
 

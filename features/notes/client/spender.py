@@ -31,10 +31,10 @@ from outcry.features.notes.client.pending import Begun
 from outcry.features.notes.client.progress import Stages
 from outcry.features.notes.client.relayers import OwnCarrier, Relayer, offering
 from outcry.features.notes.client.spending import RECENT_S, Sending, Sent, Wish
+from outcry.features.notes.lib.keys import SpendingKey, ViewingKey
+from outcry.features.notes.lib.planning import Step, Transfer, most
+from outcry.features.notes.lib.wallet import Wallet as NoteWallet
 from outcry.primitives import codec
-from outcry.privacy.wallet.keys import SpendingKey, ViewingKey
-from outcry.privacy.wallet.planning import Step, Transfer, most
-from outcry.privacy.wallet.wallet import Wallet as NoteWallet
 
 log = get_logger("outcry.client.notes")
 

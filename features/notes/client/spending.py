@@ -20,15 +20,15 @@ from outcry.features.notes.client.keys import Prover
 from outcry.features.notes.client.pending import Begun, T
 from outcry.features.notes.client.progress import CARRYING, MERGING, Stages
 from outcry.features.notes.client.relayers import Relayer
+from outcry.features.notes.lib.drafts import Carriage, Draft, draft
+from outcry.features.notes.lib.keys import SpendingKey
+from outcry.features.notes.lib.planning import Intent, Payment, Plan, Step, Transfer, plan
+from outcry.features.notes.lib.records import Kind, Movement
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.errors import NoteSpent
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
 from outcry.privacy.statements import TRANSACTION
-from outcry.privacy.wallet.drafts import Carriage, Draft, draft
-from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import Intent, Payment, Plan, Step, Transfer, plan
-from outcry.privacy.wallet.records import Kind, Movement
-from outcry.privacy.wallet.wallet import Wallet
 
 CARRIERS_ITEMS_MAX: Final = 3  # that are tried for one step; then the call ends with an error
 SHOWN_DEADLINE_S: Final = 30.0  # from "executed" until the log shows it; then the next is tried

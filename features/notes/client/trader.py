@@ -22,8 +22,8 @@ class NotesTrader(NotesViewer, TraderNamespace):
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
         another owner's.
         """
-        from outcry.privacy.wallet.drafts import shield
-        from outcry.privacy.wallet.keys import SpendingKey
+        from outcry.features.notes.lib.drafts import shield
+        from outcry.features.notes.lib.keys import SpendingKey
 
         number, parameters = find_token(self._client.genesis, token)
         units = amounts.units(amount, parameters)

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from outcry.features.notes.client.checks import ShownOrigin, ShownPayment
     from outcry.features.notes.client.log import ProvenLog
     from outcry.features.notes.client.shielded_wallet import ShieldedWallet
-    from outcry.privacy.wallet.association import AssociationSet
+    from outcry.features.notes.lib.association import AssociationSet
 
 
 class NotesViewer(Namespace):

@@ -7,7 +7,7 @@ from outcry.cli.extensions import doctor_checks
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.service.oracle.choice import choose
-from outcry.features.perpetuals.service.oracle.settings import OWN_BOOK
+from outcry.features.perpetuals.service.settings import OWN_BOOK
 from outcry.node.agreement.clock import Clock
 from outcry.node.config import Config
 from outcry.primitives.faults import LocalFault

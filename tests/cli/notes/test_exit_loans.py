@@ -12,14 +12,14 @@ import trio.testing
 
 from outcry.client import Wallet
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
+from outcry.features.loans.lib.keeper import Keeper
+from outcry.features.loans.lib.watcher import Watcher
 from outcry.features.loans.service import keeping
 from outcry.features.loans.types.actions import Expose
 from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.evm.annex import encode_annex
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.privacy.loans.keeper import Keeper
-from outcry.privacy.loans.watcher import Watcher
 from outcry.settlement import Chain, Deployer, TokenDeployment, TokenPlan, dev_key
 from outcry.settlement.faults import DebtUncovered, PaymentUnknown, WatchKeysUnusable
 from outcry.settlement.loan_exit import LoanExit, Locked

@@ -17,6 +17,8 @@ from msgspec.structs import replace
 from outcry.answers.node import ProtocolView
 from outcry.client import Wallet
 from outcry.exchange.types.genesis import PoolTerms
+from outcry.features.notes.lib.drafts import shield
+from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.service.service import Pool
 from outcry.features.notes.service.settings import PoolSection
 from outcry.node.api.server import serve_api
@@ -27,8 +29,6 @@ from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.notes.development import development_keys
 from outcry.privacy.keys import DEVELOPMENT_TRAPDOOR
-from outcry.privacy.wallet.drafts import shield
-from outcry.privacy.wallet.keys import SpendingKey
 from outcry.storage import Index
 from tests.node.api.api_people import Trader, make_genesis
 from tests.node.api.api_served import in_thread

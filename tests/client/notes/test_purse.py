@@ -13,13 +13,13 @@ from outcry.client.transport.http import Nodes
 from outcry.features.notes.client import faults, keys, log, relayers, spending
 from outcry.features.notes.client.progress import MERGING
 from outcry.features.notes.client.relayers import NodeCarrier
+from outcry.features.notes.lib.association import AssociationSet
+from outcry.features.notes.lib.faults import FalseDisclosure
+from outcry.features.notes.lib.habits import Habit
 from outcry.features.notes.service.faults import NotCarrying, SpendEndsTooSoon
 from outcry.features.notes.types.errors import DayLimitReached
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import decode_entry
-from outcry.privacy.habits import Habit
-from outcry.privacy.wallet.association import AssociationSet
-from outcry.privacy.wallet.faults import FalseDisclosure
 from tests.client.nobody import NOBODY
 from tests.client.notes.pool_network import DAY_UNITS, FEE, NETWORK_FEE, USD
 from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401

@@ -6,8 +6,8 @@ from random import Random
 import pytest
 
 from outcry.devnet.lab.linking.rounds import judge, name_owners
+from outcry.features.notes.lib.records import Kind
 from outcry.primitives.notes.entries import decode_entry
-from outcry.privacy.wallet.records import Kind
 from tests.exchange.loan_world import lent
 from tests.exchange.perpetual_world import ETH
 

@@ -14,9 +14,9 @@ from fractions import Fraction
 from random import Random
 
 from outcry.features.loans.rules.deals import CALM_MS
+from outcry.features.notes.lib.faults import NotEnough
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import Sold
-from outcry.privacy.wallet.faults import NotEnough
 from tests.exchange.loan_world import SHARES, SLOTS, lent
 from tests.exchange.perpetual_world import BTC, BTC_TOKEN, ETH, ETH_TOKEN, USD
 from tests.exchange.world import codes

@@ -6,14 +6,14 @@ from msgspec.structs import replace
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.features.loans.rules import deals, spare
 from outcry.features.loans.types.errors import PricesMoved
+from outcry.features.notes.lib.drafts import Carriage, draft
+from outcry.features.notes.lib.planning import Intent, plan
 from outcry.features.notes.rules import feature
 from outcry.features.notes.types.errors import DayLimitReached, PoolFeeWrong, ProofWrong, TreeFull
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.deeds import NO_PLEDGES, Change
 from outcry.privacy.statements import TRANSACTION
-from outcry.privacy.wallet.drafts import Carriage, draft
-from outcry.privacy.wallet.planning import Intent, plan
 from tests.exchange.loan_world import COIN, FEE, SLOTS, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.world import NETWORK, restored

@@ -10,12 +10,12 @@ from outcry.features.loans.rules.deals import CALM_MS
 from outcry.features.loans.rules.lenders import INDEX_UNITS_MAX, YEAR_MINUTES, Lenders
 from outcry.features.loans.types.actions import Bid
 from outcry.features.loans.types.errors import DeedMalformed, LendersShort, LendersWait, NoLoans
+from outcry.features.notes.lib.planning import Intent, Withdrawal
+from outcry.features.notes.lib.records import Kind
 from outcry.features.notes.types.errors import DayLimitReached, PoolShort
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Conversion
-from outcry.privacy.wallet.planning import Intent, Withdrawal
-from outcry.privacy.wallet.records import Kind
 from tests.exchange.loan_world import FEE, SHARES, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.pool_world import STRANGER, PoolWorld

@@ -4,6 +4,7 @@ from dataclasses import replace as with_
 
 import pytest
 
+from outcry.features.loans.lib.proposals import propose
 from outcry.features.loans.rules.deals import CALM_MS
 from outcry.features.loans.rules.quotes import CEILING_MS
 from outcry.features.loans.types.errors import LendersWait, PricesMoved
@@ -11,7 +12,6 @@ from outcry.features.notes.types.errors import ProofWrong
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.primitives.notes.deeds import NO_PLEDGES, Quote
 from outcry.primitives.notes.entries import Round, Sold
-from outcry.privacy.loans.proposals import propose
 from tests.exchange.loan_world import COIN, lent
 from tests.exchange.perpetual_world import BTC, BTC_TOKEN, ETH, ETH_TOKEN, FIRST, USD
 from tests.exchange.world import NETWORK, restored

@@ -7,6 +7,9 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.features.loans.types.errors import DeedMalformed, LendersShort, PricesMoved
+from outcry.features.notes.lib.changes import Basis
+from outcry.features.notes.lib.records import Kind
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.rules import feature, publishing
 from outcry.features.notes.types.errors import (
     NoteSpent,
@@ -18,9 +21,6 @@ from outcry.features.notes.types.errors import (
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.deeds import NO_PLEDGES
 from outcry.primitives.notes.entries import NO_NOTES
-from outcry.privacy.wallet.changes import Basis
-from outcry.privacy.wallet.records import Kind
-from outcry.privacy.wallet.wallet import Wallet
 from tests.exchange.loan_world import COIN, FEE, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN, XOM
 from tests.exchange.pool_world import STRANGER

@@ -9,6 +9,7 @@ from outcry.exchange.types.actions import Action
 from outcry.features.loans.rules.quotes import QUOTE_AGE_MS_MAX
 from outcry.features.loans.types.actions import ROUND_ITEMS_MAX, Liquidate, Taking
 from outcry.features.loans.types.errors import PricesMoved, RoundMalformed
+from outcry.features.notes.lib.records import Kind
 from outcry.features.notes.types.errors import (
     NotAScalar,
     NoteSpent,
@@ -21,7 +22,6 @@ from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.notes.deeds import Quote
 from outcry.primitives.notes.entries import ENTRY_BYTES_MAX, Round
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
-from outcry.privacy.wallet.records import Kind
 from tests.exchange.loan_world import BOND, COIN, lent
 from tests.exchange.loans import attacks
 from tests.exchange.perpetual_world import BTC, ETH, USD

@@ -6,17 +6,17 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange.types.scopes import SCOPE_ALL
+from outcry.features.loans.lib.proposals import propose
+from outcry.features.loans.lib.sealing import NOTHING_SEALED, seal
+from outcry.features.loans.lib.watcher import Watcher
 from outcry.features.loans.rules.watch import VOUCHING_MS_MAX
 from outcry.features.loans.types.actions import Enlist, Expose, HandKey, Vouch
 from outcry.features.loans.types.errors import NotWatched, NoWatcher
+from outcry.features.notes.lib.positions import new_opening
 from outcry.features.staking.types.actions import RotateKeys
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import Dealing, Exposed, Opened
 from outcry.primitives.notes.formulas import position_of
-from outcry.privacy.loans.proposals import propose
-from outcry.privacy.loans.sealing import NOTHING_SEALED, seal
-from outcry.privacy.loans.watcher import Watcher
-from outcry.privacy.wallet.positions import new_opening
 from tests.exchange.loan_world import COIN, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH
 from tests.exchange.staking.staking_world import node_record, proved

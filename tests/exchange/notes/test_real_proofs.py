@@ -3,13 +3,13 @@
 import pytest
 from msgspec.structs import replace
 
+from outcry.features.notes.lib.drafts import Carriage, draft, shield
+from outcry.features.notes.lib.keys import SpendingKey
+from outcry.features.notes.lib.planning import Payment, Withdrawal, plan
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.errors import NoteSpent, ProofWrong
 from outcry.primitives.notes.development import development_keys
 from outcry.privacy.statements import TRANSACTION
-from outcry.privacy.wallet.drafts import Carriage, draft, shield
-from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import Payment, Withdrawal, plan
-from outcry.privacy.wallet.wallet import Wallet
 from tests.exchange.pool_world import FEE, STRANGER, TERMS, PoolWorld
 from tests.exchange.world import BASE, NETWORK, codes
 from tests.privacy.proving import prove

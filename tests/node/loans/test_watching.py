@@ -7,6 +7,8 @@ import pytest
 import trio
 from trio.testing import wait_all_tasks_blocked
 
+from outcry.features.loans.lib import discovery
+from outcry.features.loans.lib.proving import Setup
 from outcry.features.loans.service.blocks import Blocks
 from outcry.features.loans.service.proposing import Proposer
 from outcry.features.loans.service.provers import Provers
@@ -16,8 +18,6 @@ from outcry.primitives import groth16
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import Exposed, Round
 from outcry.privacy.keys import KeysUnusable
-from outcry.privacy.loans import discovery
-from outcry.privacy.loans.proving import Setup
 from tests.exchange.loan_world import lent
 from tests.exchange.perpetual_world import BTC, ETH
 

@@ -6,12 +6,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from outcry.features.loans.lib.discovery import ALONE_MS, EXPOSE_MS, TURN_MS, Discovery, batches_of
+from outcry.features.loans.lib.positions import Positions
 from outcry.features.loans.types.actions import ROUND_ITEMS_MAX
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Quote
-from outcry.privacy.loans.discovery import ALONE_MS, EXPOSE_MS, TURN_MS, Discovery, batches_of
-from outcry.privacy.loans.positions import Positions
 from outcry.privacy.statements import Position
 
 AMOUNTS = st.integers(0, 2**63 - 1)

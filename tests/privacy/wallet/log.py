@@ -2,14 +2,14 @@
 
 from random import Random
 
+from outcry.features.notes.lib.drafts import Carriage, Draft, draft, shield
+from outcry.features.notes.lib.keys import SpendingKey
+from outcry.features.notes.lib.planning import Payment, Step, Transfer, Withdrawal, plan
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives import codec
 from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.entries import PoolEntry, Shielding, Spending
-from outcry.privacy.wallet.drafts import Carriage, Draft, draft, shield
-from outcry.privacy.wallet.keys import SpendingKey
-from outcry.privacy.wallet.planning import Payment, Step, Transfer, Withdrawal, plan
-from outcry.privacy.wallet.wallet import Wallet
 
 NETWORK = b"N" * 32
 CARRIAGE = Carriage(NETWORK, b"C" * 20, 100)

@@ -5,12 +5,12 @@ import json
 import pytest
 from msgspec.structs import replace
 
+from outcry.features.notes.lib import association
+from outcry.features.notes.lib.association import Association, AssociationSet, draft_association
+from outcry.features.notes.lib.faults import FalseDisclosure, ListUnusable, NotAssociated
 from outcry.primitives.bn254.field import to_word
 from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.statements import ASSOCIATION
-from outcry.privacy.wallet import association
-from outcry.privacy.wallet.association import Association, AssociationSet, draft_association
-from outcry.privacy.wallet.faults import FalseDisclosure, ListUnusable, NotAssociated
 from tests.privacy.wallet.log import NETWORK
 
 ONE, TWO = "0x" + "1a" * 20, "0x" + "2b" * 20

@@ -5,14 +5,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.features.loans.rules.deals import SLACK_PARTS
+from outcry.features.notes.lib.changes import Basis, largest_loan, rounded_shares, standard_parts
+from outcry.features.notes.lib.faults import NotEnough
+from outcry.features.notes.lib.planning import Intent, most_for_position, plan
+from outcry.features.notes.lib.records import GIVEN_UP, Note
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import Change, Quote
 from outcry.privacy.statements import Position
-from outcry.privacy.wallet.changes import Basis, largest_loan, rounded_shares, standard_parts
-from outcry.privacy.wallet.faults import NotEnough
-from outcry.privacy.wallet.planning import Intent, most_for_position, plan
-from outcry.privacy.wallet.records import GIVEN_UP, Note
 
 USD = 10**6
 INDEXES = st.integers(ONE, 50 * ONE)

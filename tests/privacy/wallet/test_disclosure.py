@@ -3,10 +3,10 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.privacy.wallet import boxes
-from outcry.privacy.wallet.disclosure import Disclosure, Shown, disclose
-from outcry.privacy.wallet.faults import FalseDisclosure, NothingToShow
-from outcry.privacy.wallet.keys import PrivateAddress
+from outcry.features.notes.lib import boxes
+from outcry.features.notes.lib.disclosure import Disclosure, Shown, disclose
+from outcry.features.notes.lib.faults import FalseDisclosure, NothingToShow
+from outcry.features.notes.lib.keys import PrivateAddress
 
 
 @pytest.fixture

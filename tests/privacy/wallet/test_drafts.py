@@ -3,13 +3,13 @@
 import pytest
 from msgspec.structs import replace
 
+from outcry.features.notes.lib.drafts import draft, draft_exit, shield
+from outcry.features.notes.lib.faults import MemoTooLong, NoteGone, NotEnough, NoTransfer
+from outcry.features.notes.lib.keys import PrivateAddress
+from outcry.features.notes.lib.planning import Payment, Step, Withdrawal
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT
 from outcry.privacy.statements import TRANSACTION
-from outcry.privacy.wallet.drafts import draft, draft_exit, shield
-from outcry.privacy.wallet.faults import MemoTooLong, NoteGone, NotEnough, NoTransfer
-from outcry.privacy.wallet.keys import PrivateAddress
-from outcry.privacy.wallet.planning import Payment, Step, Withdrawal
-from outcry.privacy.wallet.wallet import Wallet
 from tests.privacy.wallet.log import CARRIAGE, FEE, NETWORK, NO_PROOF
 
 

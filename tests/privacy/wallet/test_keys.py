@@ -2,9 +2,9 @@
 
 import pytest
 
+from outcry.features.notes.lib.faults import Mistyped
+from outcry.features.notes.lib.keys import PrivateAddress, SpendingKey, ViewingKey
 from outcry.primitives.bn254.field import ORDER, to_word
-from outcry.privacy.wallet.faults import Mistyped
-from outcry.privacy.wallet.keys import PrivateAddress, SpendingKey, ViewingKey
 
 KEY = SpendingKey.of(bytes(range(32)))
 ADDRESS = (

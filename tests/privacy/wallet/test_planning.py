@@ -4,11 +4,11 @@ from random import Random
 
 import pytest
 
+from outcry.features.notes.lib.faults import MemoTooLong, NotEnough, NoTransfer
+from outcry.features.notes.lib.keys import PrivateAddress
+from outcry.features.notes.lib.planning import Payment, Step, Withdrawal, exit_steps, most, plan
+from outcry.features.notes.lib.records import GIVEN_UP, Note, common_origin
 from outcry.primitives import codec
-from outcry.privacy.wallet.faults import MemoTooLong, NotEnough, NoTransfer
-from outcry.privacy.wallet.keys import PrivateAddress
-from outcry.privacy.wallet.planning import Payment, Step, Withdrawal, exit_steps, most, plan
-from outcry.privacy.wallet.records import GIVEN_UP, Note, common_origin
 
 A, B, NONE = b"A" * 20, b"B" * 20, GIVEN_UP
 PAYEE = PrivateAddress(bytes(32), b"k" * 32)

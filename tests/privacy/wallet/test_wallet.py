@@ -6,14 +6,14 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
+from outcry.features.notes.lib import boxes
+from outcry.features.notes.lib.faults import NotEnough, WalletUnreadable
+from outcry.features.notes.lib.keys import SpendingKey, ViewingKey
+from outcry.features.notes.lib.records import GIVEN_UP, Kind
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import BOX_BYTES, NO_NOTES, SHIELD_BOX_BYTES, decode_entry
-from outcry.privacy.wallet import boxes
-from outcry.privacy.wallet.faults import NotEnough, WalletUnreadable
-from outcry.privacy.wallet.keys import SpendingKey, ViewingKey
-from outcry.privacy.wallet.records import GIVEN_UP, Kind
-from outcry.privacy.wallet.wallet import Wallet
 from tests.privacy.wallet.log import FEE, Log, Person
 
 FIRST_LOG = Path(__file__).with_name("first_log.hex")

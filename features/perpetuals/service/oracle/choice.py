@@ -15,17 +15,17 @@ from outcry.features.perpetuals.rules.oracle import SOURCES_MIN
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
 from outcry.features.perpetuals.service.oracle.replay import read_replay
-from outcry.features.perpetuals.service.oracle.settings import (
+from outcry.features.perpetuals.service.oracle.simulated import Series, Simulated
+from outcry.features.perpetuals.service.oracle.source import Source
+from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, SteeringFile
+from outcry.features.perpetuals.service.oracle.walk import Walk
+from outcry.features.perpetuals.service.settings import (
     AUTO,
     OWN_BOOK,
     REPLAY,
     WALK,
     OracleSection,
 )
-from outcry.features.perpetuals.service.oracle.simulated import Series, Simulated
-from outcry.features.perpetuals.service.oracle.source import Source
-from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, SteeringFile
-from outcry.features.perpetuals.service.oracle.walk import Walk
 from outcry.node.config import Config
 from outcry.node.faults import ConfigInvalid
 

@@ -6,8 +6,8 @@ from typing import Final
 
 from outcry.exchange import Exchange
 from outcry.features.perpetuals.rules.terms import margin_token
-from outcry.features.perpetuals.service.oracle.settings import OWN_BOOK
 from outcry.features.perpetuals.service.oracle.source import Quote, Source
+from outcry.features.perpetuals.service.settings import OWN_BOOK
 
 BEHIND_MS_MAX: Final = 5_000  # if the newest executed block is older, its books say nothing
 

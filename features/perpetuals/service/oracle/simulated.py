@@ -13,9 +13,9 @@ from typing import Final, NamedTuple, Protocol
 
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.service.oracle.median import RecordedQuote
-from outcry.features.perpetuals.service.oracle.settings import OracleSection
 from outcry.features.perpetuals.service.oracle.source import Quote, Source
 from outcry.features.perpetuals.service.oracle.steering import Course, Failure, SteeringFile
+from outcry.features.perpetuals.service.settings import OracleSection
 
 NOISE_MS: Final = 500  # for so long the noise stays the same
 _FACTORS: Final = {"zero": 0, "x1000": 1_000}

@@ -14,7 +14,7 @@ from typing import Annotated, Final
 import msgspec
 from msgspec.structs import replace
 
-from outcry.features.perpetuals.service.oracle.settings import SourceFault
+from outcry.features.perpetuals.service.settings import SourceFault
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
 from outcry.primitives.text.text_files import TextUnreadable, read_text

@@ -1,7 +1,7 @@
 """Limits in docs/internals/linking.md."""
 
 from outcry.devnet.lab.linking.people import SHIELDING_DAYS
-from outcry.privacy import clues
+from outcry.features.notes.lib import clues
 
 _SPANS = {3_600_000: "hour"}
 

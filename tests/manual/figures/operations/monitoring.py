@@ -6,13 +6,13 @@ import yaml
 
 from outcry.consensus.participation.score import SCORE_ONE, SCORE_START
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
+from outcry.features.loans.lib.discovery import LATE_MS
 from outcry.node.node import CATCHING_UP_HEIGHTS
 from outcry.node.opening import JOURNAL_BYTES_MAX
 from outcry.node.orders.forecast import WAIT_MS_MAX
 from outcry.node.settlement.gas_account import ROLLUPS_MIN
 from outcry.node.telemetry.pulse import IDLE_INTERVALS_MAX, STALLED_S_MIN
 from outcry.p2p import Limits
-from outcry.privacy.loans.discovery import LATE_MS
 from tests.test_tidy import ROOT
 
 _GROUPS = yaml.safe_load((ROOT / "docs/operations/alerts.yml").read_text())["groups"]

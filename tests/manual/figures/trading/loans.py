@@ -1,12 +1,12 @@
 """Limits in docs/trading/loans.md."""
 
+from outcry.features.loans.lib import discovery
 from outcry.features.loans.rules import deals, lenders, sale, spare
 from outcry.features.loans.rules.quotes import CEILING_MS, NEGLIGIBLE_PARTS, QUOTE_AGE_MS_MAX
 from outcry.features.loans.types.actions import ROUND_ITEMS_MAX
+from outcry.features.notes.lib import changes
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import BORROWING_PERCENT, LIQUIDATION_PERCENT, PENALTY_PERCENT
-from outcry.privacy.loans import discovery
-from outcry.privacy.wallet import changes
 
 RATES = lenders.BASE_RATE_PPM, lenders.KINK_RATE_PPM, lenders.FULL_RATE_PPM
 USUAL, DOUBLING = spare.USUAL_FEE_ITEMS_MAX, spare.DOUBLING_ITEMS

@@ -2,8 +2,8 @@
 
 from outcry.features.notes.client.fees import USUAL_FEES_MAX
 from outcry.features.notes.client.spending import CARRIERS_ITEMS_MAX
+from outcry.features.notes.lib import boxes
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX
-from outcry.privacy.wallet import boxes
 
 FIGURES = [
     f"takes {KEPT_LEAVES_MAX:,} leaves",

@@ -1,6 +1,6 @@
 // What a debt is worth, and how far pledges must cover it: `@outcry/protocol/cover`.
 //
-// It computes as `primitives.notes.cover` and `privacy.wallet.changes`. Prices and the index are in
+// It computes as `primitives.notes.cover` and `features.notes.lib.changes`. Prices and the index are in
 // 2^-32 units of the lent token; a debt is counted in shares, each of which is worth the index.
 
 import type { LoansView } from "../views.ts";

@@ -1,4 +1,4 @@
-// A wallet's viewing key and its text, as in `privacy.wallet.keys` and `privacy.wallet.texts`.
+// A wallet's viewing key and its text, as in `features.notes.lib.keys` and `features.notes.lib.texts`.
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256, sha512 } from "@noble/hashes/sha2.js";

@@ -1,5 +1,5 @@
 // A viewing key's positions: found in the log by their salts, and followed by their secrets. These
-// are the steps of `privacy.wallet.positions` and `privacy.loans.positions`.
+// are the steps of `features.notes.lib.positions` and `features.loans.lib.positions`.
 
 import { breathe } from "../waiting.ts";
 import { afterSeizure } from "./cover.ts";

@@ -19,11 +19,8 @@ from typing import Final, NamedTuple
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
-from outcry.primitives.bn254.field import from_word, is_scalar, to_word
-from outcry.primitives.notes.entries import Shielding, Spending
-from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of, note_of, origin_of
-from outcry.privacy.wallet.faults import MemoTooLong, NoTransfer
-from outcry.privacy.wallet.keys import (
+from outcry.features.notes.lib.faults import MemoTooLong, NoTransfer
+from outcry.features.notes.lib.keys import (
     PrivateAddress,
     ViewingKey,
     agree,
@@ -31,6 +28,9 @@ from outcry.privacy.wallet.keys import (
     derive_scalar,
     public_key,
 )
+from outcry.primitives.bn254.field import from_word, is_scalar, to_word
+from outcry.primitives.notes.entries import Shielding, Spending
+from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of, note_of, origin_of
 
 MEMO_BYTES_MAX: Final = 60  # longer: refused with E171
 SHIELD_MEMO_BYTES_MAX: Final = 32  # longer: refused with E171

@@ -11,15 +11,15 @@ have no origin: they take notes of any, and validators never see one.
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
+from outcry.features.loans.lib.positions import Positions
+from outcry.features.loans.lib.sealing import first_leaf, seal
+from outcry.features.notes.lib.keys import ViewingKey, derive_scalar
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.notes.deeds import Opening
 from outcry.primitives.notes.entries import Exposed, Opened, PoolEntry, Round
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of
-from outcry.privacy.loans.positions import Positions
-from outcry.privacy.loans.sealing import first_leaf, seal
 from outcry.privacy.statements import Position
-from outcry.privacy.wallet.keys import ViewingKey, derive_scalar
 
 
 @dataclass(frozen=True, slots=True)

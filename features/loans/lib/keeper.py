@@ -15,10 +15,10 @@ from itertools import islice
 from nacl.public import PrivateKey
 
 from outcry.exchange.types.actions import Action
+from outcry.features.loans.lib.sealing import NOTHING_SEALED, open_key, open_position, seal
 from outcry.features.loans.rules.watch import Watch, WatchKey
 from outcry.features.loans.types.actions import NAMES_ITEMS_MAX, Enlist, HandKey, Vouch
 from outcry.primitives.notes.deeds import Opening
-from outcry.privacy.loans.sealing import NOTHING_SEALED, open_key, open_position, seal
 
 
 class Keeper:

@@ -13,6 +13,10 @@ import re
 from collections.abc import Iterable
 from typing import Final, Self
 
+from outcry.features.notes.lib import boxes, texts
+from outcry.features.notes.lib.faults import FalseDisclosure, ListUnusable, NotAssociated
+from outcry.features.notes.lib.keys import ViewingKey
+from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.primitives import groth16
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.codec import Bytes32, Record, Unsigned
@@ -24,10 +28,6 @@ from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.tree import CHILDREN, NoteTree
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.statements import ASSOCIATION_DEPTH, AssociationSecrets, association_claim
-from outcry.privacy.wallet import boxes, texts
-from outcry.privacy.wallet.faults import FalseDisclosure, ListUnusable, NotAssociated
-from outcry.privacy.wallet.keys import ViewingKey
-from outcry.privacy.wallet.records import GIVEN_UP
 
 ACCOUNTS_MAX: Final[int] = CHILDREN**ASSOCIATION_DEPTH  # more: refused with E177
 

@@ -10,12 +10,12 @@ note. Anyone with the text can pass it on, so it does not prove who shows it.
 
 from typing import NamedTuple, Self
 
+from outcry.features.notes.lib import boxes, texts
+from outcry.features.notes.lib.faults import FalseDisclosure, NothingToShow
+from outcry.features.notes.lib.keys import PrivateAddress, ViewingKey
 from outcry.primitives.bn254.field import is_scalar
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.notes.entries import PoolEntry, Spending
-from outcry.privacy.wallet import boxes, texts
-from outcry.privacy.wallet.faults import FalseDisclosure, NothingToShow
-from outcry.privacy.wallet.keys import PrivateAddress, ViewingKey
 
 
 class Shown(NamedTuple):

@@ -11,12 +11,12 @@ from dataclasses import dataclass, field
 from secrets import randbelow
 from typing import NamedTuple
 
+from outcry.features.loans.lib.positions import health_percent
 from outcry.features.loans.types.actions import Liquidate, Taking
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import LiquidationClaim, round_context
 from outcry.primitives.notes.deeds import NO_PLEDGES, Quote, by_slot
-from outcry.privacy.loans.positions import health_percent
 from outcry.privacy.statements import LiquidationSecrets, Position, liquidation_claim, seizure
 
 

@@ -6,8 +6,8 @@ from typing import Final
 
 import msgspec
 
+from outcry.features.notes.lib.keys import PrivateAddress
 from outcry.primitives.codec import Bytes20, Bytes32, Record
-from outcry.privacy.wallet.keys import PrivateAddress
 
 GIVEN_UP: Final = bytes(20)
 """The origin of money that was paid, or was merged with money from elsewhere."""

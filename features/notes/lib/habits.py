@@ -4,7 +4,7 @@
     found.owners, [caution.sentence for caution in found.warnings]
 
 Proofs hide which note is spent, but amounts, times and accounts are public where money enters and
-leaves. The wallet knows which of an observer's clues (`privacy.clues`) are true. It counts the
+leaves. The wallet knows which of an observer's clues (`clues`) are true. It counts the
 owners of whom all these are true as well: no order in which the clues are weighed leaves fewer.
 """
 
@@ -13,9 +13,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
+from outcry.features.notes.lib.clues import AT_ONCE_MS, Clue, Sign, Trail, Withdrawal, similar_to
+from outcry.features.notes.lib.records import Kind, Movement
 from outcry.primitives.notes.entries import PoolEntry
-from outcry.privacy.clues import AT_ONCE_MS, Clue, Sign, Trail, Withdrawal, similar_to
-from outcry.privacy.wallet.records import Kind, Movement
 
 
 class Habit(StrEnum):

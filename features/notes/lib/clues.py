@@ -6,7 +6,7 @@
     trail.able(withdrawal)     # the accounts that have shielded enough, and not taken it out
     trail.clues(withdrawal)    # accounts to which something points, the most telling first
 
-Wallets warn by it (`privacy.habits`), and `outcry devnet linking` measures it.
+Wallets warn by it (`features.notes.lib.habits`), and `outcry devnet linking` measures it.
 """
 
 from bisect import bisect_left, insort

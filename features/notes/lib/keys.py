@@ -13,11 +13,11 @@ from typing import Final, Self
 from nacl import exceptions
 from nacl.bindings import crypto_scalarmult, crypto_scalarmult_base
 
+from outcry.features.notes.lib import texts
+from outcry.features.notes.lib.faults import Mistyped
 from outcry.primitives.bn254.field import ORDER, from_word, is_scalar, to_word
 from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.notes.formulas import authority_of, owner_of
-from outcry.privacy.wallet import texts
-from outcry.privacy.wallet.faults import Mistyped
 
 SECRET_BYTES: Final = 32
 

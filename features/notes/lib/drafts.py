@@ -18,6 +18,19 @@ from typing import Final, NamedTuple, TypeAlias
 from msgspec.structs import asdict
 
 from outcry.features.loans.types.actions import Deal
+from outcry.features.notes.lib import boxes
+from outcry.features.notes.lib.faults import NoteGone, NotEnough, NoTransfer
+from outcry.features.notes.lib.keys import SpendingKey, ViewingKey, derive_scalar
+from outcry.features.notes.lib.planning import (
+    NOTES_PER_PROOF,
+    Intent,
+    Payment,
+    Step,
+    Withdrawal,
+    check_transfer,
+)
+from outcry.features.notes.lib.records import GIVEN_UP, Note, common_origin
+from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.notes.claims import TransactionClaim, deed_context, payment_context
@@ -34,19 +47,6 @@ from outcry.privacy.statements import (
     TransactionSecrets,
     transaction_claim,
 )
-from outcry.privacy.wallet import boxes
-from outcry.privacy.wallet.faults import NoteGone, NotEnough, NoTransfer
-from outcry.privacy.wallet.keys import SpendingKey, ViewingKey, derive_scalar
-from outcry.privacy.wallet.planning import (
-    NOTES_PER_PROOF,
-    Intent,
-    Payment,
-    Step,
-    Withdrawal,
-    check_transfer,
-)
-from outcry.privacy.wallet.records import GIVEN_UP, Note, common_origin
-from outcry.privacy.wallet.wallet import Wallet
 
 Entropy: TypeAlias = Callable[[int], bytes]
 

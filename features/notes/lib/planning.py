@@ -19,13 +19,13 @@ from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from typing import Final, NamedTuple, TypeAlias
 
+from outcry.features.notes.lib.boxes import MEMO_BYTES_MAX, memo_bytes
+from outcry.features.notes.lib.faults import NotEnough, NoTransfer
+from outcry.features.notes.lib.keys import PrivateAddress
+from outcry.features.notes.lib.records import GIVEN_UP, Note, common_origin
 from outcry.primitives.codec import Bytes20, Record
 from outcry.primitives.notes.deeds import Deed
 from outcry.primitives.notes.entries import NO_RECIPIENT
-from outcry.privacy.wallet.boxes import MEMO_BYTES_MAX, memo_bytes
-from outcry.privacy.wallet.faults import NotEnough, NoTransfer
-from outcry.privacy.wallet.keys import PrivateAddress
-from outcry.privacy.wallet.records import GIVEN_UP, Note, common_origin
 
 NOTES_PER_PROOF: Final = 2
 

@@ -17,6 +17,12 @@ from msgspec.structs import replace
 from nacl.exceptions import CryptoError
 from nacl.secret import Aead
 
+from outcry.features.notes.lib import boxes
+from outcry.features.notes.lib.faults import NoteGone, WalletUnreadable
+from outcry.features.notes.lib.keys import PrivateAddress, ViewingKey
+from outcry.features.notes.lib.late_tree import LateTree, SavedTree
+from outcry.features.notes.lib.positions import OwnPosition, OwnPositions, SavedPosition
+from outcry.features.notes.lib.records import GIVEN_UP, Kind, Movement, Note, common_origin
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.deeds import Change, Conversion
@@ -34,12 +40,6 @@ from outcry.primitives.notes.entries import (
 from outcry.primitives.notes.formulas import nullifier_of
 from outcry.primitives.notes.tree import Siblings
 from outcry.privacy.statements import Position
-from outcry.privacy.wallet import boxes
-from outcry.privacy.wallet.faults import NoteGone, WalletUnreadable
-from outcry.privacy.wallet.keys import PrivateAddress, ViewingKey
-from outcry.privacy.wallet.late_tree import LateTree, SavedTree
-from outcry.privacy.wallet.positions import OwnPosition, OwnPositions, SavedPosition
-from outcry.privacy.wallet.records import GIVEN_UP, Kind, Movement, Note, common_origin
 
 _SAVING: Final = "saved wallet/3"
 

@@ -9,12 +9,12 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import Self
 
+from outcry.features.loans.lib.positions import Positions
+from outcry.features.loans.lib.sealing import first_leaf
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.notes.deeds import Opening
 from outcry.primitives.notes.entries import Exposed, Opened, decode_entry, leaves_of
 from outcry.primitives.notes.tree import NoteTree
-from outcry.privacy.loans.positions import Positions
-from outcry.privacy.loans.sealing import first_leaf
 from outcry.privacy.statements import Position
 
 SecretOf = Callable[[Opening], int | None]

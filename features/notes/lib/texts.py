@@ -12,8 +12,8 @@ from typing import Final, NamedTuple, TypeVar
 
 import base58
 
+from outcry.features.notes.lib.faults import Mistyped
 from outcry.primitives import codec
-from outcry.privacy.wallet.faults import Mistyped
 
 TEXT_SIGNS_MAX: Final = 1_024  # longer: refused with E170
 

@@ -2,7 +2,7 @@
 
     proof = answer(keys, question_of(task))
 
-`python -m outcry.privacy.loans.proving` is a worker that answers them for a node
+`python -m outcry.features.loans.lib.proving` is a worker that answers them for a node
 (`primitives.runtime.worker`). Each takes one core: a round has proofs enough for all.
 """
 
@@ -13,13 +13,13 @@ from typing import Any, Final
 
 import msgspec
 
+from outcry.features.loans.lib.proposals import Task
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.codec import Record
 from outcry.primitives.notes.claims import LiquidationClaim
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.runtime.worker import Finder, work
 from outcry.privacy.keys import KeysUnusable, ProvingKeys, kept_keys
-from outcry.privacy.loans.proposals import Task
 from outcry.privacy.statements import LIQUIDATION, LiquidationSecrets, Position
 
 RELEASE: Final = "outcry/liquidations/1"
