@@ -2,12 +2,12 @@
 
     routes = features.declared("service", "ROUTES")
 
-A feature has up to five parts with fixed names, each a module or a package:
+A feature has up to six parts with fixed names, each a module or a package:
 
 types    actions, events, errors, queries and their responses
 rules    its part of the state machine, which a version in `exchange.protocol` lists; no I/O
-service  what a node does for it: `SERVICES`, `SETTINGS`, `RECORDERS`, and for its API `ROUTES`,
-         `CHANNELS`, `ACCOUNT_EVENTS`
+lib      code that node and SDK share, such as a wallet or the making of proofs
+service  its part of a node: `SERVICES`, `RECORDERS`, `ROUTES`, `CHANNELS`, `ACCOUNT_EVENTS`
 client   its namespace in the SDK: `LoansViewer` and `LoansTrader` for `loans`
 cli      its `COMMANDS`
 
@@ -31,7 +31,7 @@ NAMES: Final = (
     "rooms",
 )
 
-Part = Literal["types", "rules", "service", "client", "cli"]
+Part = Literal["types", "rules", "lib", "service", "client", "cli"]
 
 
 def load(feature: str, part: Part) -> ModuleType | None:

@@ -24,15 +24,10 @@ MOVED: Final = {
     "client.nonces": "client.envelopes.nonces",
     "client.notes": "features.notes.client",
     "client.notes.borrower": "features.loans.client.borrower",
-    "client.notes.checks": "features.notes.client.checks",
-    "client.notes.faults": "features.notes.client.faults",
     "client.notes.finder": "features.loans.client.liquidator",
-    "client.notes.keys": "features.notes.client.keys",
     "client.notes.lender": "features.loans.client.lender",
-    "client.notes.progress": "features.notes.client.progress",
     "client.notes.purse": "features.notes.client.shielded_wallet",
     "client.private": "client.private_chat",
-    "client.private.private": "client.private_chat.private",
     "client.rates": "client.markets.rates",
     "client.tape": "client.markets.tape",
     "client.words": "client.markets.words",
@@ -84,6 +79,10 @@ MOVED: Final = {
     "primitives.unixfs": "primitives.ipfs.unixfs",
     "primitives.varint": "primitives.ipfs.varint",
     "primitives.worker": "primitives.runtime.worker",
+    "privacy.clues": "features.notes.lib.clues",
+    "privacy.habits": "features.notes.lib.habits",
+    "privacy.loans": "features.loans.lib",
+    "privacy.wallet": "features.notes.lib",
     # For `from outcry.client.notes import purse`, which asks that package by its present name:
     "features.notes.client.borrower": "features.loans.client.borrower",
     "features.notes.client.finder": "features.loans.client.liquidator",
@@ -143,6 +142,15 @@ MOVED_NAMES: Final = {
 _PREFIX: Final = "outcry."
 
 
+def _present_name(released: str) -> str:
+    """The name of a module that has moved, by itself or with its package; empty for any other."""
+    path = released.removeprefix(_PREFIX)
+    if path in MOVED:
+        return _PREFIX + MOVED[path]
+    package, _, module = path.rpartition(".")
+    return f"{_PREFIX}{MOVED[package]}.{module}" if package in MOVED else ""
+
+
 class MovedModules:
     """Finds and loads a moved module by its released name (see `sys.meta_path`)."""
 
@@ -150,7 +158,7 @@ class MovedModules:
         self, name: str, _path: Sequence[str] | None, _target: ModuleType | None = None, /
     ) -> ModuleSpec | None:
         """None for all other modules."""
-        if name.startswith(_PREFIX) and name.removeprefix(_PREFIX) in MOVED:
+        if name.startswith(_PREFIX) and _present_name(name):
             return ModuleSpec(name, self)  # type: ignore[arg-type]  # importlib.abc loads slowly
         return None
 
@@ -160,7 +168,7 @@ class MovedModules:
     def exec_module(self, placeholder: ModuleType) -> None:
         """Replace the placeholder by the module itself, so that its classes exist only once."""
         name = placeholder.__name__
-        sys.modules[name] = import_module(_PREFIX + MOVED[name.removeprefix(_PREFIX)])
+        sys.modules[name] = import_module(_present_name(name))
 
 
 def keep_released_names(module: str) -> None:

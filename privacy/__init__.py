@@ -1,10 +1,6 @@
-"""Private payments: the statements, their prover, and what a wallet does with notes.
+"""The zero-knowledge proofs of private payments and loans: statements, prover and keys.
 
-    wallet = Wallet(key.viewing)
-    wallet.read(entries)                                       # the pool's log
-    step = plan(wallet.notes(), Payment(token, units, payee), fee).step
-    made = draft(wallet, key, step, Carriage(network, relayer, last_valid))
-    spend = made.spend(ProvingKeys.load(path).prove(TRANSACTION, made.claim, made.secrets))
+    proof = ProvingKeys.load(path).prove(TRANSACTION, claim, secrets)
 
 Each part has its own public API; import it by name. `primitives.notes` has the formulas that the
 exchange and the vault need, too.
@@ -16,7 +12,8 @@ keys        the proving keys of a network, and their file
 cache       where a user's programs keep them
 ceremony    keys whose secrets nobody knows
 checks      the worker that checks proofs for a node
-wallet      keys, boxes, notes, and the actions that spend them
-loans       what validators and liquidators do about private positions
-habits      among how many owners a withdrawal hides, by the `clues` of an observer
 """
+
+from outcry.aliases import keep_released_names
+
+keep_released_names(__name__)

@@ -149,5 +149,7 @@ assert outcry.answers.perpetuals.MarginView is outcry.MarginView
 assert outcry.exchange.types.perpetuals.Isolate is outcry.Isolate
 assert outcry.exchange.types.faults.perpetuals.NoPosition
 assert outcry.primitives.cid.to_text
+from outcry.privacy.wallet.records import Movement
+assert Movement is outcry.Movement is outcry.privacy.wallet.records.Movement
 """
     subprocess.run([sys.executable, "-c", program], check=True, timeout=60)

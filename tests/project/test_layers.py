@@ -78,6 +78,8 @@ def test_imports_from_lower_layers_pass(tmp_path: Path) -> None:
         ("sample.types", "import outcry.features.sample.rules"),
         ("sample.rules", "import outcry.storage"),
         ("sample.rules", "import outcry.features.sample.service"),
+        ("sample.rules", "import outcry.features.sample.lib"),
+        ("sample.lib", "import outcry.node"),
         ("sample.service", "import outcry.client"),
         ("sample.client", "import outcry.node"),
         ("sample.client", "import outcry.storage"),

@@ -1,4 +1,4 @@
-"""Why a key or an account is not changed, closed, paid or registered.
+"""The errors of changing, closing, paying or registering a key or an account.
 
 EnvelopeFault
   KeyRestricted         E250

@@ -18,6 +18,7 @@ changes      what it asks of a position, and can ask
 drafts       the actions for a step, but for their proofs
 disclosure   one payment, shown to somebody
 association  the proof that a withdrawal comes from one of the accounts on a list
+habits       among how many owners a withdrawal hides, by the `clues` of an observer
 texts        how all that people pass on is written
 faults       what can be wrong
 """
