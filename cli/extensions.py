@@ -8,11 +8,7 @@ Each hook names a module of a feature's package `cli`, which is imported only wh
 
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterator
-from importlib import import_module
-from importlib.machinery import PathFinder
-from importlib.util import find_spec
 from pathlib import Path
-from types import ModuleType
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
 
 from outcry import features
@@ -43,7 +39,7 @@ class Hook(Generic[F]):
         return function
 
     def __iter__(self) -> Iterator[F]:
-        for module in _modules(self._module):
+        for module in features.submodules("cli", self._module):
             yield from self._added[module.__name__]
 
 
@@ -68,17 +64,9 @@ export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")
 
 def subcommands(module: str) -> list[App]:
     """The `app` of each feature's `module`: "markets" for `outcry market`, or "devnet"."""
-    return [found.app for found in _modules(module)]
+    return [found.app for found in features.submodules("cli", module)]
 
 
 async def remarks_on(viewer: "Viewer", address: bytes) -> list[Remark]:
     """The remarks of all features on an account's balances."""
     return [remark for find in balance_remarks for remark in await find(viewer, address)]
-
-
-def _modules(name: str) -> Iterator[ModuleType]:
-    """Import `cli.<name>` of the features that have it, and no part of any other feature."""
-    for feature in features.NAMES:
-        part = find_spec(f"{features.__name__}.{feature}.cli")
-        if part and PathFinder.find_spec(name, part.submodule_search_locations or []):
-            yield import_module(f"{part.name}.{name}")

@@ -16,6 +16,7 @@ Each layer loads only its own part. docs/architecture.md walks through adding a 
 
 from collections.abc import Iterator
 from importlib import import_module
+from importlib.machinery import PathFinder
 from importlib.util import find_spec
 from types import ModuleType
 from typing import Any, Final, Literal
@@ -48,6 +49,14 @@ def class_name(feature: str) -> str:
 def declared(part: Part, name: str) -> list[Any]:
     """The items of the lists called `name` in this part of all features."""
     return [item for feature in NAMES for item in getattr(load(feature, part), name, ())]
+
+
+def submodules(part: Part, name: str) -> Iterator[ModuleType]:
+    """Import `<part>.<name>` of the features that have it, and no part of any other feature."""
+    for feature in NAMES:
+        package = find_spec(f"{__name__}.{feature}.{part}")
+        if package and PathFinder.find_spec(name, package.submodule_search_locations or []):
+            yield import_module(f"{package.name}.{name}")
 
 
 def type_modules(feature: str) -> Iterator[ModuleType]:

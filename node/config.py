@@ -33,13 +33,12 @@ file_gb_per_account = 1     # of that, what each account may keep in files; 0: n
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
 secret = "signer.secret"    # the file that both have
 
-Features add sections: the `SETTINGS` of their `service` are pairs of a name and a frozen struct.
+Features add sections: `SETTINGS` in their `service.settings` pairs names with frozen structs.
 """
 
 import ipaddress
-from functools import cache
 from pathlib import Path
-from typing import Annotated, Literal, TypeVar, cast
+from typing import TYPE_CHECKING, Annotated, Literal, TypeVar
 
 import msgspec
 
@@ -229,9 +228,7 @@ class SignerSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     secret: str = "signer.secret"
 
 
-class Config(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A node's configuration file; `directory` is where it lies, and is not part of it."""
-
+class _CoreSections(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     node: NodeSection
     evm: EvmSection
     p2p: P2pSection = P2pSection()
@@ -240,12 +237,28 @@ class Config(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     log: LogSection = LogSection()
     storage: StorageSection = StorageSection()
     signer: SignerSection = SignerSection()
+
+
+if TYPE_CHECKING:
+    _Sections = _CoreSections
+else:
+    _DECLARED = [
+        one for part in features.submodules("service", "settings") for one in part.SETTINGS
+    ]
+    _Sections = msgspec.defstruct(
+        "_Sections", [(name, kind, kind()) for name, kind in _DECLARED], bases=(_CoreSections,)
+    )
+
+
+class Config(_Sections, frozen=True):
+    """A node's configuration file; `directory` is where it lies, and is not part of it."""
+
     directory: str = ""
 
     def section(self, kind: type[Section]) -> Section:
-        """A feature's section, or its defaults."""
+        """A feature's section."""
         sections = msgspec.structs.astuple(self)
-        return next((item for item in sections if isinstance(item, kind)), kind())
+        return next(item for item in sections if isinstance(item, kind))
 
     def path(self, name: str) -> Path:
         """A path from the file, relative to the file."""
@@ -257,13 +270,6 @@ class Config(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         return self.path(self.node.data) / "index.db"
 
 
-@cache
-def config_type() -> type[Config]:
-    """`Config` with a further field for each section that a feature declares."""
-    fields = [(name, kind, kind()) for name, kind in features.declared("service", "SETTINGS")]
-    return cast(type[Config], msgspec.defstruct("Config", fields, bases=(Config,)))
-
-
 def load_config(path: Path) -> Config:
     """The configuration in the TOML file at `path`. Errors: `ConfigInvalid`."""
     try:
@@ -271,14 +277,14 @@ def load_config(path: Path) -> Config:
         table = parse_toml(text)
         if "directory" in table:
             raise ConfigInvalid(f"{path}: unknown field `directory`")
-        config = msgspec.convert({**table, "directory": str(path.parent.resolve())}, config_type())
+        config = msgspec.convert({**table, "directory": str(path.parent.resolve())}, Config)
     except OSError as error:
         raise ConfigInvalid(
             f"cannot read {path}: {error.strerror}; "
             "give the path of a node.toml (outcry init makes one for a new node)"
         ) from None
     except msgspec.ValidationError as error:
-        found = mismatch(error, config_type())
+        found = mismatch(error, Config)
         raise ConfigInvalid(f"{path}: {found.at(text)}{found.sentence}") from None
     except TextUnreadable as error:
         raise ConfigInvalid(f"{path}: {error}") from None

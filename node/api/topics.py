@@ -7,10 +7,11 @@
 
 import re
 from collections.abc import Collection, Mapping
-from typing import Annotated, Any, Final, Literal, NamedTuple
+from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple
 
 import msgspec
 
+from outcry import features
 from outcry.answers.markets import Interval
 from outcry.answers.node import Refusal
 from outcry.answers.orders import Result
@@ -18,8 +19,7 @@ from outcry.answers.parameters import GivenHex, GivenHex20, GivenSymbol
 from outcry.answers.texts import Number
 from outcry.exchange import Exchange
 from outcry.exchange.types.actions import PRICE_TICKS_MAX
-from outcry.features.perpetuals.service.market_routes import perpetual_id
-from outcry.node.api.routes.markets import market_id
+from outcry.node.api.channels.topic_kind import TopicKind
 from outcry.node.faults import BadRequest
 from outcry.primitives.codec import UNDECODABLE
 
@@ -27,19 +27,6 @@ SUBMIT_ITEMS_MAX: Final = 64  # more envelopes in one message: refused with E401
 ID_CHARS_MAX: Final = 64  # longer ids of requests: refused with E401
 _GROUP: Final = re.compile("([1-9]|25)0*")  # few, so that streams share their grouped books
 
-ChannelName = Literal[
-    "book",
-    "trades",
-    "candles",
-    "statistics",
-    "account",
-    "chat",
-    "private",
-    "blocks",
-    "perpetual",
-    "liquidations",
-    "margin",
-]
 RoomOrKey = Annotated[
     str, msgspec.Meta(pattern="^(#?[A-Za-z0-9-]{1,24}|0x[0-9a-fA-F]{64})$")
 ]  # a private room is a key
@@ -49,20 +36,23 @@ RequestId = (
     | None
 )
 
-# The fields that name a subscription, by channel.
-TOPIC_FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
-    "book": ("market", "group"),
-    "trades": ("market",),
-    "candles": ("market", "interval"),
-    "statistics": ("market",),
-    "account": ("account",),
-    "chat": ("room",),
-    "private": ("room",),
-    "blocks": (),
-    "perpetual": ("market",),
-    "liquidations": ("market",),
-    "margin": ("account",),
+TOPICS: Final[Mapping[str, TopicKind]] = {
+    "book": TopicKind(("market", "group")),
+    "trades": TopicKind(("market",)),
+    "candles": TopicKind(("market", "interval")),
+    "statistics": TopicKind(("market",)),
+    "account": TopicKind(("account",)),
+    "chat": TopicKind(("room",)),
+    "private": TopicKind(("room",)),
+    "blocks": TopicKind(()),
+    **dict(topic for part in features.submodules("service", "topics") for topic in part.TOPICS),
 }
+"""The kind of each channel's topics."""
+
+if TYPE_CHECKING:
+    ChannelName = str
+else:
+    ChannelName = Literal[*TOPICS]
 
 
 class _Named(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag_field="op"):
@@ -129,8 +119,8 @@ class Topic(NamedTuple):
 
 
 def topic_of(request: _Named, exchange: Exchange, rooms: Collection[str]) -> Topic:
-    """What a request names. Errors: `BadRequest`, `UnknownMarket`, `NotPerpetual`."""
-    wanted = TOPIC_FIELDS[request.channel]
+    """What a request names. Errors: `BadRequest`, and those of `find_market`."""
+    wanted, find_market = TOPICS[request.channel]
     given: dict[str, Any] = {
         name: getattr(request, name)
         for name in ("market", "interval", "account", "room", "group")
@@ -148,10 +138,8 @@ def topic_of(request: _Named, exchange: Exchange, rooms: Collection[str]) -> Top
             f"a stream has no group of {request.group} ticks; use one digit or 25, and any zeros "
             "after it, such as 5, 25 or 1000"
         )
-    if request.channel in ("perpetual", "liquidations"):
-        perpetual_id(exchange, given["market"])
-    elif "market" in given:
-        market_id(exchange, given["market"])
+    if "market" in given:
+        find_market(exchange, given["market"])
     if request.channel == "private":
         given["room"] = given["room"].lower()
         if not given["room"].startswith("0x"):

@@ -8,7 +8,7 @@ import pytest
 
 import outcry.client
 from outcry.node.api.application import ROUTES
-from outcry.node.config import config_type
+from outcry.node.config import Config
 from tests.manual.pages import GENERATED, PAGES, prose
 from tests.test_tidy import FILES, PACKAGES, PRODUCT, ROOT
 
@@ -22,7 +22,7 @@ VARIABLES = {
 PATHS = {(route.method, re.sub(r"{\w+}", "{}", route.path)) for route in ROUTES}
 SECTIONS = {
     section.name: {field.name for field in msgspec.structs.fields(section.type)}
-    for section in msgspec.structs.fields(config_type())
+    for section in msgspec.structs.fields(Config)
     if isinstance(section.type, type) and issubclass(section.type, msgspec.Struct)
 }
 

@@ -60,9 +60,6 @@ def test_a_section_is_found_by_its_class_and_has_defaults(tmp_path):
 
 
 def test_reading_the_settings_does_not_import_the_api():
-    """Commands and the signer would wait for it, so a feature's `service` exports lazily."""
-    program = (
-        "import sys; from outcry.node.config import config_type; config_type(); "
-        "sys.exit('outcry.node.api.route' in sys.modules)"
-    )
+    """Commands and the signer would wait for it, so a `service` with settings exports lazily."""
+    program = "import sys, outcry.node.config; sys.exit('outcry.node.api.route' in sys.modules)"
     subprocess.run([sys.executable, "-c", program], check=True, timeout=60)

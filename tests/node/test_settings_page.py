@@ -6,7 +6,7 @@ from pathlib import Path
 
 import msgspec
 
-from outcry.node.config import config_type, load_config
+from outcry.node.config import Config, load_config
 
 PAGE = (Path(__file__).resolve().parents[2] / "docs" / "operations" / "settings.md").read_text()
 NEEDED, NOTHING = "required", "nothing"
@@ -25,7 +25,7 @@ def taken() -> dict[str, dict[str, str]]:
     """The same by the classes of `node.config`."""
     sections = {
         field.name: field.type
-        for field in msgspec.structs.fields(config_type())
+        for field in msgspec.structs.fields(Config)
         if isinstance(field.type, type) and issubclass(field.type, msgspec.Struct)
     }
     return {

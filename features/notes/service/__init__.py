@@ -19,6 +19,5 @@ if TYPE_CHECKING:
     from outcry.features.notes.service.account_events import ACCOUNT_EVENTS as ACCOUNT_EVENTS
     from outcry.features.notes.service.routes import ROUTES as ROUTES
     from outcry.features.notes.service.service import SERVICES as SERVICES
-    from outcry.features.notes.service.settings import SETTINGS as SETTINGS
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

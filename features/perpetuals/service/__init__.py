@@ -10,6 +10,5 @@ if TYPE_CHECKING:
     from outcry.features.perpetuals.service.margin_history import RECORDERS as RECORDERS
     from outcry.features.perpetuals.service.routes import ROUTES as ROUTES
     from outcry.features.perpetuals.service.service import SERVICES as SERVICES
-    from outcry.features.perpetuals.service.settings import SETTINGS as SETTINGS
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -39,7 +39,7 @@ from outcry.features.notes.service.service import Pool
 from outcry.features.staking.service.directory import Validators
 from outcry.node.agreement.members import Members
 from outcry.node.chat.speakers import Speakers
-from outcry.node.config import ApiSection, EvmSection, NodeSection, config_type
+from outcry.node.config import ApiSection, Config, EvmSection, NodeSection
 from outcry.node.execution.feed import BlockUpdate, ChatUpdate, Feed
 from outcry.node.execution.ledger import Ledger
 from outcry.node.execution.state import State
@@ -119,7 +119,7 @@ class LocalNode:
         api: ApiSection,
         **sections: Any,
     ) -> None:
-        self.config = config_type()(
+        self.config = Config(
             NodeSection("solo", data="."), EvmSection(["http://127.0.0.1:1"]), api=api, **sections
         )
         self._keys = keys

@@ -6,7 +6,7 @@ from msgspec.structs import replace
 from outcry.features.notes.cli.doctor import check_pool
 from outcry.features.notes.service.service import Pool, carrier_fees
 from outcry.features.notes.service.settings import PoolSection
-from outcry.node.config import Config, EvmSection, NodeSection, config_type
+from outcry.node.config import Config, EvmSection, NodeSection
 from outcry.node.faults import ConfigInvalid
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys
@@ -70,7 +70,7 @@ async def test_a_key_file_that_is_missing_or_of_another_network_is_refused(tmp_p
 
 def states_by_doctor(directory, genesis, **pool):
     node, evm = NodeSection("solo"), EvmSection(["http://127.0.0.1:1"])
-    config = config_type()(node, evm, pool=PoolSection(**pool), directory=str(directory))
+    config = Config(node, evm, pool=PoolSection(**pool), directory=str(directory))
     return [finding.state for finding in check_pool(config, genesis)]
 
 
