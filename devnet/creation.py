@@ -12,7 +12,7 @@ from outcry.devnet.markets import FEE_SECRET, FEES
 from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
 from outcry.devnet.wiring import LOOPBACK, write_config, write_configs
-from outcry.exchange.money.system_accounts import reserve_address
+from outcry.exchange.money.system_accounts import insurance_address, reserve_address
 from outcry.exchange.types.genesis import (
     FEE_SHARE_DEFAULT_PPM,
     INFLATION_DEFAULT_PPM,
@@ -23,7 +23,6 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.node.founding.founders import Founder, Founding, found
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys

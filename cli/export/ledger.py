@@ -128,13 +128,10 @@ def posted_entries(
     from outcry.exchange.types.events.base import PostingContext
 
     rules = owner.viewer.genesis.exchange
-    tokens = dict(enumerate(rules.tokens))
-    # Only events of margins refer to their token and their insurance, and have rows of their own.
-    context = PostingContext(rules.staking.token if rules.staking else 0, -1, b"")
-    postings = event.postings(context)
+    postings = event.postings(PostingContext.of(rules, owner.viewer.network))
     kind = kind or _WORD.sub(" ", type(event).__name__).lower()
     for address, account in owner.accounts.items():
-        own = [(units, tokens[token]) for to, token, units in postings if to == address]
+        own = [(units, rules.tokens[token]) for to, token, units in postings if to == address]
         got = [(text(units, token), token.symbol) for units, token in own if units > 0]
         gave = [(text(-units, token), token.symbol) for units, token in own if units < 0]
         for (received, bought), (sent, sold) in zip_longest(got, gave, fillvalue=("", "")):

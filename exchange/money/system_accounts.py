@@ -16,3 +16,8 @@ def pool_address(network: bytes) -> bytes:
 def reserve_address(network: bytes) -> bytes:
     """The account that rewards are emitted from; deposits to it fund them."""
     return digest("outcry/reserve/1", network)[:20]
+
+
+def insurance_address(network: bytes) -> bytes:
+    """The account that pays what a bankrupt cannot. Nobody has its key; anybody can pay into it."""
+    return digest("outcry/insurance/1", network)[:20]

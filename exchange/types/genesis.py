@@ -30,6 +30,7 @@ HANDED_BACK_MAX_PPM = 500_000  # refused if traders could get back more than hal
 UNBONDING_EPOCHS_MAX = 10_000  # a longer wait for a stake: the genesis is refused
 INFLATION_DEFAULT_PPM = 20_000  # of the stake tokens in the exchange, a year
 FEE_SHARE_DEFAULT_PPM = 700_000  # of the fees, for those who validate
+DOLLARS = ("USD", "USDC", "USDT", "DAI")  # the first that a network has is the margin
 DEVELOPMENT_CHAINS: Final = frozenset({1_337, 31_337})  # only there may prices be simulated
 MINUTE_MS: Final = 60_000
 FUNDING_MS_MIN = 1_000  # instalments that follow each other faster: the genesis is refused
@@ -283,6 +284,12 @@ class ExchangeGenesis(Record):
     def holders(self) -> list[bytes] | None:
         """Who holds the places in the first set; None where that does not matter."""
         return None if self.staking is None else [item.account for item in self.staking.operators]
+
+
+def margin_token(genesis: ExchangeGenesis) -> int | None:
+    """The token in which positions are settled; without one a network has no perpetual markets."""
+    symbols = [token.symbol for token in genesis.tokens]
+    return next((symbols.index(symbol) for symbol in DOLLARS if symbol in symbols), None)
 
 
 def check_genesis(genesis: ExchangeGenesis) -> None:

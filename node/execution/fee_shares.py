@@ -10,16 +10,15 @@ sends to the fee collector's own address ends there, too.
 """
 
 from collections import Counter
-from collections.abc import Iterable
-from typing import Final, NamedTuple
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from outcry.exchange import Event, Exchange
-from outcry.exchange.types.events import Deposited, FeeShared, Transferred
-from outcry.features.notes.types.events import Unshielded
+from outcry.exchange.types.events import FeeShared
+from outcry.exchange.types.events.base import Posting, PostingContext
 
 Totals = tuple[tuple[int, ...], tuple[int, ...]]
 """Units of all fees so far by token: the fund's, and the company's."""
-_COMING: Final = frozenset({Deposited, FeeShared, Transferred, Unshielded})
 
 
 class FeeShare(NamedTuple):
@@ -40,18 +39,22 @@ def fee_shares(
     before: Totals, after: Totals, exchange: Exchange, events: Iterable[Event]
 ) -> tuple[FeeShare, ...]:
     """What has come between two totals, in a block with these `events`."""
-    found, genesis, fee_collector = (
-        Counter[tuple[bytes, int]](),
-        exchange.genesis,
-        exchange.context.fee_collector,
-    )
+    found, genesis = Counter[tuple[bytes, int]](), exchange.genesis
     accounts = genesis.fees.fund, genesis.fee_account
     for account, old, new in zip(accounts, before, after, strict=True):
         for token, units in enumerate(new):
             found[account, token] += units - old[token]
-    for event in events:
-        if type(event) in _COMING:
-            to = event.recipient if isinstance(event, Transferred) else event.account  # type: ignore[attr-defined]
-            if to == fee_collector.address:
-                found[genesis.fee_account, event.token] += event.units  # type: ignore[attr-defined]
+    for account, token, units in _movements(exchange, events):
+        if account == exchange.context.fee_collector.address and units > 0:
+            found[genesis.fee_account, token] += units
     return tuple(FeeShare(*key, units) for key, units in found.items() if units)
+
+
+def _movements(exchange: Exchange, events: Iterable[Event]) -> Iterator[Posting]:
+    """The postings of the events, and their rebates."""
+    context = PostingContext.of(exchange.genesis, exchange.network)
+    for event in events:
+        if type(event) is FeeShared:
+            yield event.account, event.token, event.units
+        else:
+            yield from event.postings(context)

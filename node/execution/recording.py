@@ -10,6 +10,7 @@ from outcry import storage
 from outcry.answers.blocks import Outcome
 from outcry.consensus import Block
 from outcry.exchange import Admitted, BlockResult, Refused, Void
+from outcry.exchange.money.system_accounts import insurance_address
 from outcry.exchange.types.events import (
     ActionRejected,
     Authorized,
@@ -19,7 +20,6 @@ from outcry.exchange.types.events import (
     Resized,
 )
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.flows import flow_rows, has_postings
 from outcry.node.execution.history import offer_fills, order_ends, order_rows

@@ -16,17 +16,17 @@ from typing import Any
 from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, VerdictInput
 from outcry.exchange.money.system_accounts import (
     fee_collector_address,
+    insurance_address,
     pool_address,
     reserve_address,
 )
 from outcry.exchange.types import events
 from outcry.exchange.types.actions import Place, Side
-from outcry.exchange.types.genesis import PPM
+from outcry.exchange.types.genesis import PPM, margin_token
 from outcry.features.leases.types import Leased
 from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.features.perpetuals.rules.margin import SCALE
-from outcry.features.perpetuals.rules.terms import insurance_address, margin_token
 from outcry.features.perpetuals.types.events import (
     BackstopPlaced,
     CollateralSold,

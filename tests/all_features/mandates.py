@@ -20,12 +20,11 @@ from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, Si
 from outcry.exchange.types import actions as core
 from outcry.exchange.types.events import Authorized, Rejected
 from outcry.exchange.types.faults import SealedWrongly
-from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.exchange.types.genesis import ExchangeGenesis, margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.leases.types import Lease
 from outcry.features.loans.types import actions as loans
 from outcry.features.notes.types import actions as notes
-from outcry.features.perpetuals.rules.terms import margin_token
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.staking.types.actions import Join, TopUp
 from outcry.primitives.faults import RemoteFault

@@ -9,7 +9,7 @@ from outcry.exchange import Admitted, EntryKind, Refused, Void, claimed, unseale
 from outcry.exchange.admission import SINCE
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.money.system_accounts import reserve_address
+from outcry.exchange.money.system_accounts import insurance_address, reserve_address
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     Action,
@@ -23,7 +23,6 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.faults import BadSignature, MalformedEnvelope, OversizedEnvelope
 from outcry.exchange.types.scopes import NOBODY, SCOPE_ALL, Scope
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin, SetLeverage
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX

@@ -11,6 +11,7 @@ from outcry.exchange import Exchange
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.system_accounts import (
     fee_collector_address,
+    insurance_address,
     pool_address,
     reserve_address,
 )
@@ -24,7 +25,6 @@ from outcry.exchange.types.actions import (
     Side,
 )
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.scenario import AUCTION_MARKET, OWNERS, TOKENS, Scenario

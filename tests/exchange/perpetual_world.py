@@ -3,9 +3,9 @@
 from dataclasses import replace
 
 from outcry.exchange import BlockInput, Reported
+from outcry.exchange.money.system_accounts import insurance_address
 from outcry.exchange.types.actions import SIZE_LOTS_MAX, Conditional, Lifetime, Reduce, SelfTrade
 from outcry.exchange.types.genesis import Market, Token
-from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.features.perpetuals.types.actions import AddMargin, SetLeverage
 from outcry.primitives.prices import Price
 from tests.exchange.world import NETWORK, Trader, World, buy, codes, observed, sell

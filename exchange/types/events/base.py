@@ -1,7 +1,9 @@
 """The base of all events, which are the exchange's only output besides its state root."""
 
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
+from outcry.exchange.money.system_accounts import insurance_address
+from outcry.exchange.types.genesis import ExchangeGenesis, margin_token
 from outcry.primitives.codec import Record
 
 Posting = tuple[bytes, int, int]
@@ -14,6 +16,12 @@ class PostingContext(NamedTuple):
     stake_token: int
     margin_token: int
     insurance: bytes
+
+    @classmethod
+    def of(cls, genesis: ExchangeGenesis, network: bytes) -> Self:
+        """The context in one network. If it lacks such a token, no event refers to it."""
+        stake_token = 0 if genesis.staking is None else genesis.staking.token
+        return cls(stake_token, margin_token(genesis) or 0, insurance_address(network))
 
 
 class Event(Record):

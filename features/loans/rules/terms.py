@@ -9,10 +9,10 @@ from typing import Final
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.faults import ActionFault
-from outcry.exchange.types.genesis import ExchangeGenesis, Token
+from outcry.exchange.types.genesis import ExchangeGenesis, Token, margin_token
 from outcry.features.loans.types.errors import NoLoans
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
-from outcry.features.perpetuals.rules.terms import Terms, margin_token, terms_of
+from outcry.features.perpetuals.rules.terms import Terms, terms_of
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.deeds import SHARES_SYMBOL

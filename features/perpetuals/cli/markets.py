@@ -189,7 +189,7 @@ def insurance(options: QueryOptions) -> None:
     async def work(viewer: "Viewer") -> dict[str, Any] | None:
         from outcry.client import text
         from outcry.client.genesis import find_token
-        from outcry.features.perpetuals.rules.terms import insurance_address
+        from outcry.exchange.money.system_accounts import insurance_address
         from outcry.primitives.secp256k1 import checksum_address
 
         if not viewer.perpetuals.symbols():

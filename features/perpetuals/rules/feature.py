@@ -21,13 +21,20 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.money.system_accounts import insurance_address
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.events import Event, RollupCut
 from outcry.exchange.types.faults import AccountBound, ActionFault, StateCorrupt
-from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis, Market
+from outcry.exchange.types.genesis import (
+    DEVELOPMENT_CHAINS,
+    PPM,
+    ExchangeGenesis,
+    Market,
+    margin_token,
+)
 from outcry.features.perpetuals.rules import records
 from outcry.features.perpetuals.rules.alarms import Alarms, slack_of
 from outcry.features.perpetuals.rules.backstops import LOOKS_PER_BLOCK_MAX, Backstops
@@ -51,7 +58,7 @@ from outcry.features.perpetuals.rules.oracle import Oracle
 from outcry.features.perpetuals.rules.queries import PerpetualQueries, check_leverage
 from outcry.features.perpetuals.rules.records import PerpetualsRecord
 from outcry.features.perpetuals.rules.requirements import exposures, free
-from outcry.features.perpetuals.rules.terms import insurance_address, margin_token, terms_of
+from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types.actions import (
     AddMargin,
     Backstop,

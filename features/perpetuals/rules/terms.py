@@ -12,15 +12,18 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Final, NamedTuple
 
-from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, ExchangeGenesis, Market
-from outcry.primitives.hashing import digest
+from outcry.exchange.types.genesis import (
+    DEVELOPMENT_CHAINS,
+    PPM,
+    ExchangeGenesis,
+    Market,
+    margin_token,
+)
 
-DOLLARS: Final = ("USD", "USDC", "USDT", "DAI")  # the first that a network has is the margin
 MAKER_PPM: Final = 500
 TAKER_PPM: Final = 1_500
 LEVERAGE_DEFAULT: Final = 20  # or less, where a market allows no more
 
-_INSURANCE = "outcry/insurance/1"
 _MICRO: Final = 10**6
 
 
@@ -89,17 +92,6 @@ class Terms:
     def tick(self) -> Fraction:
         """The dollars for a whole asset that one tick of a price is."""
         return Fraction(self.market.tick_units, self.dollar) / self.lot
-
-
-def margin_token(genesis: ExchangeGenesis) -> int | None:
-    """The token in which positions are settled; without one a network has no perpetual markets."""
-    symbols = [token.symbol for token in genesis.tokens]
-    return next((symbols.index(symbol) for symbol in DOLLARS if symbol in symbols), None)
-
-
-def insurance_address(network: bytes) -> bytes:
-    """The account that pays what a bankrupt cannot. Nobody has its key; anybody can pay into it."""
-    return digest(_INSURANCE, network)[:20]
 
 
 def terms_of(genesis: ExchangeGenesis) -> list[Terms]:

@@ -13,8 +13,8 @@ from outcry.exchange.types.actions import (
     SelfTrade,
     Side,
 )
+from outcry.exchange.types.genesis import margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
-from outcry.features.perpetuals.rules.terms import margin_token
 from outcry.features.perpetuals.rules.views import MarginView as Margin
 from outcry.features.perpetuals.rules.views import PositionView as Position
 from outcry.features.perpetuals.service.market_routes import perpetual_id, perpetuals_of

@@ -5,8 +5,8 @@ from functools import partial
 
 from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
+from outcry.exchange.types.genesis import DOLLARS, margin_token
 from outcry.features.perpetuals.rules.feature import Perpetuals as Feature
-from outcry.features.perpetuals.rules.terms import DOLLARS, margin_token
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.price_notes import price_note
 from outcry.features.perpetuals.service.service import PerpetualsService

@@ -8,7 +8,7 @@ from typing import Any, Final, Protocol, TypeVar
 
 from outcry.answers.account_events import EventView
 from outcry.exchange import Event, Exchange
-from outcry.features.perpetuals.rules.terms import insurance_address
+from outcry.exchange.money.system_accounts import insurance_address
 from outcry.node.api.routes.markets import side_text
 from outcry.node.api.texts import hexed
 from outcry.primitives.ipfs.cid import to_text

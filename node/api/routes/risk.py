@@ -9,7 +9,7 @@ from outcry.answers.accounts import AccountDayView, HoldingView, MeasureView, Ri
 from outcry.answers.parameters import GivenHex20, GivenSymbol
 from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import UnknownToken
-from outcry.features.perpetuals.rules.terms import margin_token
+from outcry.exchange.types.genesis import margin_token
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed, unhexed

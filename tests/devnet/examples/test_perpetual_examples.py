@@ -13,7 +13,7 @@ import trio
 from outcry.devnet.crash.audit import count_now
 from outcry.devnet.steering import set_fault
 from outcry.devnet.traders import open_traders
-from outcry.features.perpetuals.rules.terms import insurance_address
+from outcry.exchange.money.system_accounts import insurance_address
 from outcry.settlement import Chain, Exits, dev_key
 from tests.devnet.scenarios import BTC, ETH, USD, done, enter, good, move, together, trade, until
 

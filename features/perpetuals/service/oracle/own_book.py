@@ -5,7 +5,7 @@ from fractions import Fraction
 from typing import Final
 
 from outcry.exchange import Exchange
-from outcry.features.perpetuals.rules.terms import margin_token
+from outcry.exchange.types.genesis import margin_token
 from outcry.features.perpetuals.service.oracle.source import Quote, Source
 from outcry.features.perpetuals.service.settings import OWN_BOOK
 

@@ -2,6 +2,7 @@
 
 from decimal import Decimal
 
+from outcry.exchange.types.genesis import DOLLARS
 from outcry.features.perpetuals.rules import (
     funding,
     guards,
@@ -41,7 +42,7 @@ FIGURES = [
         f"| {it.leverage_max} | {it.asset}, {_percent(it.collateral.haircut_ppm)} |"
         for it in (_BTC, _ETH, _XOM)
     ),
-    "called {}, {}, {} or {};".format(*terms.DOLLARS),
+    "called {}, {}, {} or {};".format(*DOLLARS),
     f"your leverage: {terms.LEVERAGE_DEFAULT} unless",
     f"a {_TENTH[requirements.STAYING_PPM]} of the positions' value stays",
     f"| BTC, ETH | {_tiers(_BTC)} |",

@@ -8,6 +8,7 @@ from contextlib import closing
 import pytest
 import trio
 
+from outcry.exchange.money.system_accounts import insurance_address
 from outcry.exchange.types.actions import (
     SIZE_LOTS_MAX,
     CancelAll,
@@ -19,7 +20,6 @@ from outcry.exchange.types.actions import (
     Trigger,
 )
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
-from outcry.features.perpetuals.rules.terms import insurance_address
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, Isolate, RemoveMargin
 from outcry.node.api.channels import watched
 from outcry.node.execution.state import State
