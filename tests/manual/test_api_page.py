@@ -40,8 +40,10 @@ def test_every_route_is_on_the_page() -> None:
 
 
 def test_every_channel_has_a_row_with_its_parameters() -> None:
-    found = {name: cells for name, cells in rows("Channels").items() if name in topics.TOPIC_FIELDS}
-    assert {name: tuple(named(cells[0])) for name, cells in found.items()} == topics.TOPIC_FIELDS
+    found = {name: cells for name, cells in rows("Channels").items() if name in topics.TOPICS}
+    assert {name: tuple(named(cells[0])) for name, cells in found.items()} == {
+        name: kind.fields for name, kind in topics.TOPICS.items()
+    }
 
 
 def test_every_operation_has_a_row_with_its_answer() -> None:

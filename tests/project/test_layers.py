@@ -104,8 +104,8 @@ def test_the_core_imports_no_further_feature() -> None:
             names = re.findall(r"^ *(?:from|import) outcry\.features\.(\w+)", source, re.M)
             if names:
                 found.append(" ".join([str(path), *sorted(set(names))]))
-    known = Path(__file__).with_name("core_imports.txt").read_text().splitlines()[1:]
-    assert sorted(found) == known
+    known = Path(__file__).with_name("core_imports.txt").read_text().splitlines()
+    assert sorted(found) == sorted(line for line in known if line and not line.startswith("#"))
 
 
 def test_the_sdk_has_no_import_cycle() -> None:
