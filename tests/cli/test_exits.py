@@ -2,6 +2,7 @@
 
 import json
 from itertools import count
+from types import SimpleNamespace
 
 import pytest
 
@@ -165,7 +166,7 @@ def test_the_kit_is_saved_again_after_each_rollup_block(books, outcry, monkeypat
             raise KeyboardInterrupt
         books.commit({1: (BOB, (24, 0))})
 
-    monkeypatch.setattr("time.sleep", pause)
+    monkeypatch.setattr("outcry.cli.exits.commands.time", SimpleNamespace(sleep=pause))
     assert outcry("exit-kit", "--watch", "--address", checksum_address(BOB)).code == 130
     kit = json.loads((tmp_path / "outcry-exit" / "kit.json").read_text())
     assert (kit["rollup"], kit["steps"][1]["what"]) == (2, "0.0024 USD, account 1")
