@@ -163,15 +163,8 @@ class Endpoints(JSONBaseProvider):
             reason += f"; to be asked again in {pause_s:.0f} s"
         raise ChainUnreachable(f"{method}: {reason}", may_have_arrived=is_sent)
 
-    def answers(self, method: str, params: Any) -> list[Any]:
-        """What all endpoints say to it that answer now: one may be wrong, or behind.
-
-        Errors: `ChainUnreachable` when none does.
-        """
-        return [told for [told] in self.answers_together([(method, params)])]
-
     def answers_together(self, questions: Sequence[tuple[str, Any]]) -> list[list[Any]]:
-        """The same for several questions: what each endpoint says that answers all of them.
+        """The results of each endpoint that answers all questions now: one may be wrong or late.
 
         Errors: `ChainUnreachable` when none does.
         """

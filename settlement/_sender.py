@@ -286,7 +286,7 @@ class Sender:
     def _nonce(self) -> int:
         """The next free nonce. The chain is asked each time: if another process had sent the same
         bytes with our key, they would pass for this transaction."""
-        free = _result(self._account.free_nonce())
+        free = _result(self._account.pending_count())
         if free > self._next_nonce > 0:
             self.resyncs += 1
         return max(free, self._next_nonce)

@@ -85,11 +85,14 @@ class SendingAccount(ABC):
             raise self._too_dear(base + tip)
         return {TIP: tip, FEE: min(2 * base + tip, FEE_WEI_MAX)}
 
+    async def pending_count(self) -> int:
+        """How many of the account's transactions the preferred endpoint knows, mined or not."""
+        return self._integer(await self._call(*self._count("pending")))
+
     async def free_nonce(self) -> int:
         """The first nonce for which no endpoint knows a transaction, mined or not."""
-        request = self._count("pending")
-        counts = _counts(await self._call_each(request))
-        return max(counts) if counts else self._integer(await self._call(*request))
+        counts = _counts(await self._call_each(self._count("pending")))
+        return max(counts) if counts else await self.pending_count()
 
     async def mined_count(self) -> int:
         """How many of the account's transactions were mined; 0 if no endpoint answers."""

@@ -109,6 +109,14 @@ def test_fees_stop_rising_if_a_chain_mines_nothing_at_any_price(congested):
     assert max(fees) <= 5 * fees[0]
 
 
+def test_a_spare_endpoint_cannot_make_a_node_skip_nonces(evm, served, shared):
+    spare = Congested()
+    spare.waiting[10**6] = {}
+    with closing(Endpoints([evm.url, served(spare)])) as endpoints:
+        sender = Sender(endpoints, dev_key(5), shared.deployment.chain_id)
+        assert sender.receipt(sender.submit(bytes(20), b"", 1, TRANSFER_GAS)) is not None
+
+
 def test_a_transaction_that_was_given_up_and_mined_is_not_outbid(shared):
     sender = Sender(shared.endpoints, dev_key(5), shared.deployment.chain_id)
     sender.give_up(late := sender.submit(bytes(20), b"", 1))
