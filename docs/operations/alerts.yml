@@ -346,7 +346,7 @@ groups:
         annotations:
           summary: "Blocks had wrong proofs of private payments"
           description: >-
-            Each was refused, and cost its carrier a bond. Nodes check a proof before they carry
+            Each was refused, and cost its relayer a bond. Nodes check a proof before they relay
             it, so somebody tries something, or proves with other keys. Wrong proofs count against
             the pool's rate: if payments are refused with E130, tell the other operators.
       - alert: OutcryPoolDrains

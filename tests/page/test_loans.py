@@ -68,7 +68,7 @@ def test_a_position_is_followed_until_a_bid_buys_what_is_seized_of_it(cluster, s
         pledge = round(2_000 / Decimal("0.68") / hold_price(cluster), 5)
         purse.pledge("BTC", str(pledge))
         position = card(page, "Position 1")
-        expect(fact(position, "Pledges")).to_have_text(f"{pledge.normalize()} BTC")
+        expect(fact(position, "Collateral")).to_have_text(f"{pledge.normalize()} BTC")
 
         plan = card(page, "Lend or borrow")
         plan.get_by_label("What you want to do").select_option("Borrow")
@@ -81,7 +81,7 @@ def test_a_position_is_followed_until_a_bid_buys_what_is_seized_of_it(cluster, s
     expect(fact(card(page, "Lenders"), "Free")).to_contain_text("8\u202f000.00 USD")
     assert 14 <= Decimal(fact(position, "Liquidated if prices fall by").inner_text()[:-1]) <= 16
 
-    bids = rows(page, "Bids for seized pledges", "yours")
+    bids = rows(page, "Bids for seized collateral", "yours")
     bid(page, "9", "3")
     expect(card(page, "Your bid for BTC")).to_contain_text("A bid has 10 USD or more")
     bid(page, "500", "3")
@@ -102,7 +102,7 @@ def test_a_position_is_followed_until_a_bid_buys_what_is_seized_of_it(cluster, s
     newest = rows(page, "Liquidation rounds").first
     expect(cell(newest, "Positions")).to_have_text("1 disclosed")
     expect(cell(newest, "Sale")).to_contain_text("for a claim of 2\u202f000.0")
-    assert number(fact(position, "Pledges")) + number(cell(newest, "Seized")) == pledge
+    assert number(fact(position, "Collateral")) + number(cell(newest, "Seized")) == pledge
     page.set_viewport_size(PHONE["viewport"])
     assert fits(page)
     press(page, "End bid")
@@ -161,9 +161,9 @@ def test_a_surcharge_is_shown_with_the_change_that_has_it(cluster, visit):
         page.route("**/v1/loans?*", lambda route: route.fulfill(json=told))
 
     plan = card(visit(path=PATH, before=raise_fee), "Lend or borrow")
-    plan.get_by_label("What you want to do").select_option("Take out a pledge")
+    plan.get_by_label("What you want to do").select_option("Take out collateral")
     expect(plan).to_contain_text("the fee is 0.000003 BTC higher")
-    plan.get_by_label("What you want to do").select_option("Add a pledge")
+    plan.get_by_label("What you want to do").select_option("Add collateral")
     expect(plan).not_to_contain_text("higher")
 
 

@@ -190,7 +190,7 @@ def pool(options: QueryOptions) -> None:
     if options.as_json:
         print_json(told)
         return
-    columns = {"token": "token", "hidden": "in notes>", "may_leave": "may leave today>"}
+    columns = {"token": "token", "hidden": "in notes>", "may_leave": "withdrawable today>"}
     columns |= {"network_fee": "fee to shield>", "payment_fee": "fee to pay>"}
     print_rows(f"the pool, after {told['entries']} entries", columns, told["tokens"])
     if told["ceremony"] is None:

@@ -35,7 +35,7 @@ _MARGINS = {
     "equity": "equity>",
     "initial": "in use>",
     "free": "free>",
-    "withdrawable": "may leave>",
+    "withdrawable": "withdrawable>",
     "maintenance": "liquidated below>",
     "health": "health",
 }
@@ -93,7 +93,7 @@ def status(options: TraderOptions, who: ShownArgument = None) -> None:
     rows = [row | {"which": _which(row)} for row in told["margins"]]
     print_rows(f"margin of {rows[0]['address']}, in {rows[0]['token']}", _MARGINS, rows)
     if posted := [row | item for row in rows for item in row["collateral"]]:
-        print_rows("collateral", _POSTED | {"withdrawable": "may leave>"}, posted)
+        print_rows("collateral", _POSTED | {"withdrawable": "withdrawable>"}, posted)
     accepted = [
         f"{item['token']} in steps of {item['step']}, less {item['haircut_percent']:g}%"
         for item in told["accepted"]
