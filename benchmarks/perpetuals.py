@@ -17,7 +17,7 @@ from time import process_time
 from benchmarks.rows import Row, show, write
 from outcry.exchange import BlockInput, Exchange, Reported
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.primitives.prices import Price
 
 ACCOUNTS = 10_000
@@ -50,14 +50,14 @@ class Holders:
         for _ in range(5):
             self.update()
         assert self.exchange.perpetuals is not None
-        self.house: House = self.exchange.perpetuals.house
+        self.clearing: Clearinghouse = self.exchange.perpetuals.clearing
         for number in range(accounts + NEAR_ACCOUNTS):
             dollars = 100 if number >= accounts else int(12_600 / self._draw.uniform(1, 10))
             self._open(number, dollars * USD)
         self.update()
 
     def _open(self, number: int, units: int) -> None:
-        house, context = self.house, self.exchange.context
+        house, context = self.clearing, self.exchange.context
         margin = house.of(context.accounts.open(number.to_bytes(20, "big")))
         context.money.give(margin.account, house.token, units)
         context.supply[house.token] += units
@@ -81,12 +81,12 @@ class Holders:
 
     def all_at_once(self) -> None:
         """One that looks at every account and sets its alarms anew, as after a restart."""
-        self.house.changed.update(self.house.margins.values())
+        self.clearing.changed.update(self.clearing.margins.values())
         self.usual()
 
     def scan(self) -> None:
         """What looking at every account takes by itself."""
-        for margin in self.house.margins.values():
+        for margin in self.clearing.margins.values():
             margin.health()
 
     def crash(self) -> tuple[float, int]:
@@ -95,7 +95,7 @@ class Holders:
             self.prices[market] = price * (100 - FALL_PERCENT) // 100
         longest = max(_ms(self.update) for _ in range(12))
         self.exchange.audit()
-        return longest, sum(not margin.positions for margin in self.house.margins.values())
+        return longest, sum(not margin.positions for margin in self.clearing.margins.values())
 
 
 def _ms(work: Callable[[], None]) -> float:

@@ -28,14 +28,14 @@ class Bounds(NamedTuple):
     in_room: int
 
 
-TALK: Final = Bounds(30, 2_500, 10_000)
+MESSAGE_BOUNDS: Final = Bounds(30, 2_500, 10_000)
 DECISIONS: Final = Bounds(30, 500, 1_000)  # of moderators: talk cannot push them out
 LANE: Final = Bounds(120, 2_500, 20_000)  # of private rooms that are kept together
 
 
 def bounds_of(room: str) -> Bounds:
     """How much talk a room keeps."""
-    return LANE if room in LANES else TALK
+    return LANE if room in LANES else MESSAGE_BOUNDS
 
 
 Key = tuple[int, bytes]  # (time in ms as signed, CID): the order in which messages leave

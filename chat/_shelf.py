@@ -46,7 +46,7 @@ class Changes:
         return [(room, _sum(room, parts)) for room, parts in self._rooms.values()]
 
 
-class Shelf:
+class MessageStore:
     """Messages of all rooms on the disk. Calls block on it."""
 
     def __init__(self, index: Index) -> None:
@@ -119,7 +119,7 @@ class Shelf:
             found |= {cid: _message_in(cid, block) for cid, block in blocks.items()}
         return tuple(KeptMessage(cid, found[cid]) for cid in wanted if cid in found)
 
-    def tell(
+    def notify(
         self, cids: Sequence[bytes], at_hand: Mapping[bytes, Admitted]
     ) -> tuple[KeptMessage, ...]:
         """New messages of a history, for who listens. While the index is too busy to read others

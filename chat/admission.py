@@ -46,8 +46,13 @@ def admit(wire: bytes, network: bytes) -> Admitted:
         times = sealed.time_ms, sealed.until_ms
         entry = Entry(found.cid, sealed.room, sealed.room, *times, [])
         return Admitted(lane_of(sealed.room), entry, sealed, found.block)
-    said = admit_message(wire, network)
-    return Admitted(said.message.room, _entry_of(said.cid, said.message), said.message, said.block)
+    message = admit_message(wire, network)
+    return Admitted(
+        message.message.room,
+        _entry_of(message.cid, message.message),
+        message.message,
+        message.block,
+    )
 
 
 def is_sealed(wire: bytes) -> bool:

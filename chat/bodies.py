@@ -153,15 +153,15 @@ def target_of(body: Body) -> bytes | None:
 
 def described(body: PrivateBody) -> dict[str, Any]:
     """A body as JSON has it: its `type`, and its fields under names of their own."""
-    told: dict[str, Any] = {"type": type(body).__name__.lower()}
+    fields: dict[str, Any] = {"type": type(body).__name__.lower()}
     for name in body.__struct_fields__:
         value = getattr(body, name)
         if name in ("answers", "target", "cid") and value is not None:
             value = to_text(value)
         elif isinstance(value, bytes):
             value = "0x" + value.hex()
-        told[_NAMES.get(name, name)] = value
-    return told
+        fields[_NAMES.get(name, name)] = value
+    return fields
 
 
 def _check_text(text: str, size_max: int) -> None:

@@ -27,7 +27,7 @@ from itertools import islice
 from typing import Final
 
 from outcry.chat._causality import CausalOrder
-from outcry.chat._retention import DECISIONS, TALK, Bounds, Key, Retention
+from outcry.chat._retention import DECISIONS, MESSAGE_BOUNDS, Bounds, Key, Retention
 from outcry.chat.entry import Entry, Kind
 from outcry.chat.faults import PageInvalid, UnknownCursor
 from outcry.chat.message import HEADS_ITEMS_MAX
@@ -71,13 +71,15 @@ class RoomStatistics:
 class Room:
     """The messages of one room. Not safe for concurrent use: its owner holds a lock."""
 
-    def __init__(self, name: str, talk: Bounds = TALK, decisions: Bounds = DECISIONS) -> None:
+    def __init__(
+        self, name: str, bounds: Bounds = MESSAGE_BOUNDS, decisions: Bounds = DECISIONS
+    ) -> None:
         self.name = name
         self.keep_ms = 0
         """After this time messages are deleted; 0: as late as possible. Decisions stay."""
         self._entries: dict[bytes, Entry] = {}
         self._children: dict[bytes, set[bytes]] = {}  # also of CIDs that are not here
-        self._talk = Retention(talk)
+        self._messages = Retention(bounds)
         self._decisions = Retention(decisions)
         self._order = CausalOrder(self._entries, self._children)
         self._shown: list[Key] = []
@@ -224,7 +226,7 @@ class Room:
         """
         if not 1 <= limit <= PAGE_MESSAGES_MAX:
             raise PageInvalid(limit, PAGE_MESSAGES_MAX)
-        kept = self._talk.of_author(author, since_ms)
+        kept = self._messages.of_author(author, since_ms)
         return list(islice((cid for _, cid in kept if cid in self._order), limit))
 
     def heads(self) -> list[bytes]:
@@ -261,13 +263,13 @@ class Room:
 
     def newest_ms(self, author: bytes) -> int | None:
         """The time of the author's newest talk."""
-        kept = self._talk.of_author(author)
+        kept = self._messages.of_author(author)
         return kept[-1][0] if kept else None
 
     def of_key(self, author: bytes, key: bytes, since_ms: int) -> list[bytes]:
         """What the key signed for the author from a time on, of all that is kept."""
         kept = [
-            *self._talk.of_author(author, since_ms),
+            *self._messages.of_author(author, since_ms),
             *self._decisions.of_author(author, since_ms),
         ]
         return [cid for _, cid in kept if self._entries[cid].key == key]
@@ -279,7 +281,7 @@ class Room:
 
     def older_than(self, time_ms: int) -> list[bytes]:
         """All that is kept from before a time."""
-        both = self._talk.keys, self._decisions.keys
+        both = self._messages.keys, self._decisions.keys
         return [cid for kept in both for _, cid in kept[: bisect_left(kept, (time_ms, b""))]]
 
     def statistics(self) -> RoomStatistics:
@@ -295,11 +297,11 @@ class Room:
         edit: so nobody has to know what it was about."""
         if not self.keep_ms:
             return []
-        kept = self._talk.keys
+        kept = self._messages.keys
         return [cid for _, cid in kept[: bisect_left(kept, (now_ms - self.keep_ms + 1, b""))]]
 
     def _retention(self, entry: Entry) -> Retention:
-        return self._decisions if entry.kind is Kind.DECISION else self._talk
+        return self._decisions if entry.kind is Kind.DECISION else self._messages
 
     def _keep(self, entry: Entry) -> bytes | None:
         """Keep a message if the bounds allow; returns the CID that must leave, maybe its own."""

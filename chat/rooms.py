@@ -22,7 +22,7 @@ from typing import Final
 from outcry.chat import faults
 from outcry.chat._rates import PostRates
 from outcry.chat._retention import MINUTE_MS
-from outcry.chat._shelf import Changes, KeptMessage, Shelf
+from outcry.chat._shelf import Changes, KeptMessage, MessageStore
 from outcry.chat.admission import Admitted, admit, cid_of_wire, is_sealed, wire_of
 from outcry.chat.authority import Authority
 from outcry.chat.bodies import Passing
@@ -103,7 +103,7 @@ class ChatService:
 
     def __init__(self, index: Index, network: bytes, authority: Authority) -> None:
         """`set_rooms` has to follow."""
-        self._shelf = Shelf(index)
+        self._store = MessageStore(index)
         self._network = network
         self._authority = authority
         self._lock = RLock()
@@ -132,9 +132,9 @@ class ChatService:
             for name in names:
                 if name not in self._rooms:
                     self._rooms[name] = self._load(name)
-            for name in {*self._rooms, *self._shelf.names()}.difference(names):
+            for name in {*self._rooms, *self._store.names()}.difference(names):
                 self._rooms.pop(name, None)
-                self._shelf.forget(name)
+                self._store.forget(name)
 
     # ---- messages that enter here --------------------------------------------------------------
 
@@ -180,19 +180,21 @@ class ChatService:
             answering now; local faults of `storage`, after which nothing of them is kept.
         """
         with self._lock:
-            told: list[tuple[bytes, bool, Change] | RemoteFault] = []
+            results: list[tuple[bytes, bool, Change] | RemoteFault] = []
             with self._changing() as changes:
                 for admitted in messages:
                     try:
-                        told.append((admitted.entry.cid, *self._accept(admitted, now_ms, changes)))
+                        results.append(
+                            (admitted.entry.cid, *self._accept(admitted, now_ms, changes))
+                        )
                     except RemoteFault as fault:
                         self._refused[fault.code] += 1
-                        told.append(fault)
+                        results.append(fault)
             return [
                 item
                 if isinstance(item, RemoteFault)
-                else Accepted(item[0], item[1], self._shelf.tell(item[2].shown, changes.admitted))
-                for item in told
+                else Accepted(item[0], item[1], self._store.notify(item[2].shown, changes.admitted))
+                for item in results
             ]
 
     def _accept(self, admitted: Admitted, now_ms: int, changes: Changes) -> tuple[bool, Change]:
@@ -247,7 +249,7 @@ class ChatService:
         """
         with self._lock:
             cids = self._room(room).page(limit, before)
-        return list(self._shelf.read(cids))
+        return list(self._store.read(cids))
 
     def decisions(self, room: str) -> list[KeptMessage]:
         """All that moderators decided, by time: what a reader has to know of a room to hide what
@@ -257,7 +259,7 @@ class ChatService:
         """
         with self._lock:
             cids = self._room(room).decisions(0)
-        return list(self._shelf.read(cids))
+        return list(self._store.read(cids))
 
     def private_room(self, room: bytes, since_ms: int, limit: int) -> list[KeptMessage]:
         """The first `limit` messages of a private room that were signed at `since_ms` or later, by
@@ -267,7 +269,7 @@ class ChatService:
         """
         with self._lock:
             cids = self._room(lane_of(room)).page_of(room, since_ms, limit)
-        return list(self._shelf.read(cids))
+        return list(self._store.read(cids))
 
     def heads(self, room: str) -> list[bytes]:
         """What the next message in the room should follow.
@@ -298,8 +300,8 @@ class ChatService:
 
         Errors: `MalformedSync`.
         """
-        told = set(decode_differing(response, self._network).rooms)
-        return [name for name in self.rooms if name in told]
+        rooms = set(decode_differing(response, self._network).rooms)
+        return [name for name in self.rooms if name in rooms]
 
     def sync_request(self, room: str, before_ms: int) -> bytes:
         """The first request for what a room has from before a time; carry it to a peer's `answer`.
@@ -315,22 +317,22 @@ class ChatService:
         From: any peer. Checks: form, network, room. Effects: none.
         Errors: `MalformedSync`, `UnknownRoom`.
         """
-        asked = decode_request(request, self._network)
-        if isinstance(asked, Overview):
+        decoded = decode_request(request, self._network)
+        if isinstance(decoded, Overview):
             with self._lock:
                 rooms = [
                     item.room
-                    for item in asked.rooms
+                    for item in decoded.rooms
                     if item.room in self._rooms
-                    and self._rooms[item.room].digest(asked.before_ms) != item.digest
+                    and self._rooms[item.room].digest(decoded.before_ms) != item.digest
                 ]
             return codec.encode(Differing(self._network, rooms))
         with self._lock:
-            keys = self._room(asked.room).shown_keys(asked.before_ms)
-        page, more = wanted(asked, keys)
-        messages = [wire_of(kept.message) for kept in self._shelf.read([cid for _, cid in page])]
+            keys = self._room(decoded.room).shown_keys(decoded.before_ms)
+        page, more = wanted(decoded, keys)
+        messages = [wire_of(kept.message) for kept in self._store.read([cid for _, cid in page])]
         after = Cursor(*page[-1]) if more and messages else None
-        return codec.encode(SyncResponse(self._network, asked.room, messages, after))
+        return codec.encode(SyncResponse(self._network, decoded.room, messages, after))
 
     def absorb(self, response: bytes, before_ms: int, now_ms: int) -> Absorbed:
         """Take what a peer's `answer` to a `sync_request` with `before_ms` brought.
@@ -362,7 +364,7 @@ class ChatService:
             following = None
             if page.after is not None:
                 following = self._request(room, before_ms, page.after)
-            shown = self._shelf.tell(total.shown, changes.admitted)
+            shown = self._store.notify(total.shown, changes.admitted)
             return Absorbed(total.kept, shown, refused, following)
 
     def _absorb(self, wire: bytes, room: Room, now_ms: int, changes: Changes) -> None:
@@ -391,7 +393,7 @@ class ChatService:
             with self._changing() as changes:
                 for room in self._rooms.values():
                     changes.add(room, room.tick(now_ms))
-            return self._shelf.tell(
+            return self._store.notify(
                 [cid for _, change in changes.by_room() for cid in change.shown], {}
             )
 
@@ -479,7 +481,7 @@ class ChatService:
         changes = Changes()
         try:
             yield changes
-            self._shelf.write(changes)
+            self._store.write(changes)
         except BaseException:
             for room, _ in changes.by_room():
                 self._rooms[room.name] = self._load(room.name)
@@ -487,6 +489,6 @@ class ChatService:
 
     def _load(self, name: str) -> Room:
         rules = self._authority.rules(name)
-        room = self._shelf.load(name, rules.opened_ms)
+        room = self._store.load(name, rules.opened_ms)
         room.keep_ms = rules.keep_ms
         return room

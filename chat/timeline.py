@@ -55,7 +55,7 @@ class Timeline:
     """All that a reader has heard of a room, as far as it changes what is shown."""
 
     def __init__(self) -> None:
-        self._said: dict[bytes, Heard] = {}
+        self._messages: dict[bytes, Heard] = {}
         self._edits: dict[tuple[bytes, bytes], dict[bytes, Heard]] = {}  # by target and author
         self._reactions: dict[bytes, dict[bytes, Heard]] = {}  # by target, then by their own CID
         self._taken_back: dict[tuple[bytes, bytes], _Place] = {}  # by target and author
@@ -68,7 +68,7 @@ class Timeline:
         place = _place(heard)
         match heard.body:
             case Say() | Share():
-                self._said[heard.cid] = heard
+                self._messages[heard.cid] = heard
             case Edit(target, _):
                 self._edits.setdefault((target, heard.account), {})[heard.cid] = heard
             case React(target, _):
@@ -86,7 +86,7 @@ class Timeline:
 
     def line(self, cid: bytes) -> Line | None:
         """Words as they are to be shown now; None for anything else, and for what is gone."""
-        heard = self._said.get(cid)
+        heard = self._messages.get(cid)
         if heard is None or self._is_gone(heard):
             return None
         body = heard.body
@@ -122,13 +122,13 @@ class Timeline:
     def thread(self, cid: bytes) -> list[Line]:
         """The words that an answer leads back to, and all that answers them, by time."""
         root = cid
-        while (heard := self._said.get(root)) is not None:
+        while (heard := self._messages.get(root)) is not None:
             above = heard.body.answers if isinstance(heard.body, Say) else None
-            if above is None or above not in self._said:
+            if above is None or above not in self._messages:
                 break
             root = above
         found = {root}
-        for heard in sorted(self._said.values(), key=_place):
+        for heard in sorted(self._messages.values(), key=_place):
             if isinstance(heard.body, Say) and heard.body.answers in found:
                 found.add(heard.cid)
         lines = (self.line(each) for each in found)

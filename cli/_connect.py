@@ -133,7 +133,7 @@ async def open_trader(
     chain = chain_endpoints(evm) if evm else _VAULT_ENDPOINTS
     known = network or known_network()
     async with Trader.connect(
-        endpoints(node), wallet, evm=chain, network=known, on_busy=_tell_busy
+        endpoints(node), wallet, evm=chain, network=known, on_busy=_print_busy
     ) as trader:
         if _VAULT_ENDPOINTS:
             yield trader.through_vault()
@@ -159,7 +159,7 @@ def as_trader(options: OwnerOptions, work: "Callable[[Trader], Awaitable[T]]", e
     return run(connected)
 
 
-def _tell_busy(refused: "RefusedByNode") -> None:
+def _print_busy(refused: "RefusedByNode") -> None:
     say(f"{refused.sentence}; trying again ({refused.code})")
 
 
@@ -219,19 +219,19 @@ def send(
             return await finish(trader, await work(trader), wait=options.wait)
 
     with sending_may_end():
-        told = run(sending)
+        result = run(sending)
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        say_done(told, done)
+        say_done(result, done)
 
 
-def say_done(told: dict[str, Any], done: str) -> None:
+def say_done(result: dict[str, Any], done: str) -> None:
     """Print the result of an envelope as `finish` returned it, or that it was only accepted."""
-    if told["state"] == "accepted":
-        typer.echo(f"accepted, not executed yet: envelope {told['envelope']}")
+    if result["state"] == "accepted":
+        typer.echo(f"accepted, not executed yet: envelope {result['envelope']}")
     else:
-        typer.echo(f"{told['state']}: {done}, envelope {told['envelope']}")
+        typer.echo(f"{result['state']}: {done}, envelope {result['envelope']}")
 
 
 def announce_end(trader: "Trader") -> None:
@@ -241,17 +241,17 @@ def announce_end(trader: "Trader") -> None:
         say(f"your trading key had expired; it was renewed until {instant(key.expires_ms)}")
     if key is None or key.expires_ms - time.time() * 1_000 > ANNOUNCED_DAYS * 86_400_000:
         return
-    told = f"your trading key expires at {instant(key.expires_ms)}; "
+    message = f"your trading key expires at {instant(key.expires_ms)}; "
     if trader.acts_for_others:
         whose = f"--key {key.key} --broker {trader.wallet.address}"
         whose += f" --subaccount {key.subaccount}" if key.subaccount else ""
-        say(f"{told}its owner can renew it with: outcry wallet authorize {whose}")
+        say(f"{message}its owner can renew it with: outcry wallet authorize {whose}")
     else:
-        say(f"{told}the first command after that renews it")
+        say(f"{message}the first command after that renews it")
 
 
 @contextmanager
-def telling_more() -> Iterator[None]:
+def after_execution() -> Iterator[None]:
     """Look up in here what a request that was executed has brought about.
 
     If the node fails meanwhile, the request is executed all the same: say so, and go on.
@@ -271,17 +271,17 @@ async def finish(trader: "Trader", sent: "Submission", *, wait: bool) -> dict[st
     """
     from outcry.primitives.text import document
 
-    told: dict[str, Any] = {"envelope": "0x" + sent.id.hex(), "last_valid": sent.last_valid}
+    result: dict[str, Any] = {"envelope": "0x" + sent.id.hex(), "last_valid": sent.last_valid}
     if sent.receipt is not None:
-        told["receipt"] = document.render(sent.receipt)
+        result["receipt"] = document.render(sent.receipt)
     if sent.begun_ms is not None:
         now = "was not sent again" if sent.receipt is None else "is executed only once"
         say(f"this request was started at {instant(sent.begun_ms)}; it {now}")
     if not wait:
-        return told | {"state": "accepted"}
+        return result | {"state": "accepted"}
     with progress("waiting for execution"):
         done = await trader.confirm(sent)
     announce_end(trader)
-    if done.id != told["envelope"]:  # signed again: another program had taken the nonce
-        told = {"envelope": done.id, "last_valid": sent.last_valid}
-    return told | {"state": done.state, "height": done.height, "position": done.position}
+    if done.id != result["envelope"]:  # signed again: another program had taken the nonce
+        result = {"envelope": done.id, "last_valid": sent.last_valid}
+    return result | {"state": done.state, "height": done.height, "position": done.position}

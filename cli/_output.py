@@ -202,15 +202,15 @@ def counted(what: str, total: int) -> Iterator[Callable[[int], None]]:
 
 def _in_lines(what: str, total: int) -> Callable[[int], None]:
     """A function that takes the number done, and prints it every `LINE_S`."""
-    said = monotonic()
+    printed_at = monotonic()
 
-    def tell(done: int) -> None:
-        nonlocal said
-        if monotonic() - said >= LINE_S:
-            said = monotonic()
+    def report_progress(done: int) -> None:
+        nonlocal printed_at
+        if monotonic() - printed_at >= LINE_S:
+            printed_at = monotonic()
             say(f"{what}: {done} of {total}")
 
-    return tell
+    return report_progress
 
 
 @contextmanager
@@ -231,9 +231,9 @@ def person(account: str, called: dict[str, str]) -> dict[str, str | None]:
     return {"account": account, "name": called.get(account)}
 
 
-def who_text(told: dict[str, str | None]) -> str:
+def who_text(names: dict[str, str | None]) -> str:
     """The name of a `person`, or else the account."""
-    return str(told["name"] or told["account"])
+    return str(names["name"] or names["account"])
 
 
 def _width(columns: Sequence[str], rows: Sequence[Sequence[Any]]) -> int:

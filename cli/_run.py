@@ -20,16 +20,16 @@ def run(work: Callable[[], Awaitable[T]]) -> T:
     SIGTERM ends it as Ctrl-C does: everything is closed, then KeyboardInterrupt is raised.
     """
     quiet_logs()
-    told = _Told()
+    sigterm = _Sigterm()
     try:
-        with _handling_sigterm(told.note):
-            result: T = trio.run(_until_told, work, told)
+        with _handling_sigterm(sigterm.note):
+            result: T = trio.run(_until_sigterm, work, sigterm)
     except BaseExceptionGroup as group:
         found = first_of(group)
         if found is None:
             raise
         raise found from None
-    if told.is_told:
+    if sigterm.was_received:
         raise KeyboardInterrupt  # it came while the loop was closing
     return result
 
@@ -49,41 +49,43 @@ def sigterm_interrupts() -> Iterator[None]:
 
     No event loop may run inside, except through `run`, which handles SIGTERM itself.
     """
-    told = False
+    was_signalled = False
 
     def interrupt(_number: int, _frame: FrameType | None) -> None:
-        nonlocal told
-        if not told:
-            told = True
+        nonlocal was_signalled
+        if not was_signalled:
+            was_signalled = True
             raise KeyboardInterrupt
 
     with _handling_sigterm(interrupt):
         yield
 
 
-class _Told:
+class _Sigterm:
     """Whether SIGTERM came while no task in the loop was waiting for it."""
 
     def __init__(self) -> None:
-        self.is_told = False
+        self.was_received = False
 
     def note(self, _number: int, _frame: FrameType | None) -> None:
-        self.is_told = True
+        self.was_received = True
 
 
-async def _until_told(work: Callable[[], Awaitable[T]], told: _Told) -> T:
+async def _until_sigterm(work: Callable[[], Awaitable[T]], sigterm: _Sigterm) -> T:
     """The result of `work`. A signal handler could raise inside the event loop; a task cannot."""
     async with trio.open_nursery() as nursery:
-        await nursery.start(_interrupt_when_told, told)
+        await nursery.start(_interrupt_on_sigterm, sigterm)
         result = await work()
         nursery.cancel_scope.cancel()
     return result
 
 
-async def _interrupt_when_told(told: _Told, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
+async def _interrupt_on_sigterm(
+    sigterm: _Sigterm, task_status: Any = trio.TASK_STATUS_IGNORED
+) -> None:
     with trio.open_signal_receiver(signal.SIGTERM) as signals:
         task_status.started()
-        if told.is_told:
+        if sigterm.was_received:
             raise KeyboardInterrupt
         async for _ in signals:
             raise KeyboardInterrupt

@@ -54,28 +54,28 @@ def show(options: TraderOptions, address: ShownArgument = None) -> None:
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
         at = subaccount_address(viewer.network, *await find(viewer))
-        return _told(viewer, await viewer.account(at))
+        return _as_json(viewer, await viewer.account(at))
 
-    told = ask(options.node, work)
+    result = ask(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    title = f"{told['address']}, account {told['index']} of the vault"
-    if told["name"]:
-        title += f", called {told['name']}"
-    if told["subaccount"]:
-        title += f", subaccount {told['subaccount']} of {told['owner']}"
-    rows = [[row["token"], row["free"], row["reserved"]] for row in told["balances"]]
+    title = f"{result['address']}, account {result['index']} of the vault"
+    if result["name"]:
+        title += f", called {result['name']}"
+    if result["subaccount"]:
+        title += f", subaccount {result['subaccount']} of {result['owner']}"
+    rows = [[row["token"], row["free"], row["reserved"]] for row in result["balances"]]
     print_table(title, ["token", "free>", "reserved>"], rows)
-    if told["staked"] != "0":
-        typer.echo(f"{told['staked']} staked for its validator; see: outcry validator status")
-    if told["cancel_at"]:
+    if result["staked"] != "0":
+        typer.echo(f"{result['staked']} staked for its validator; see: outcry validator status")
+    if result["cancel_at"]:
         typer.echo(
-            f"all orders will be cancelled at {told['cancel_at']}; see: outcry order cancel-after"
+            f"all orders will be cancelled at {result['cancel_at']}; see: outcry order cancel-after"
         )
-    if told["fees"]:
-        typer.echo(_fees_text(**told["fees"]))
-    rows = [list(row.values()) for row in told["keys"]]
+    if result["fees"]:
+        typer.echo(_fees_text(**result["fees"]))
+    rows = [list(row.values()) for row in result["keys"]]
     print_table("keys", ["key", "scope", "expires", "next nonce>", "for", "broker"], rows)
 
 
@@ -88,16 +88,16 @@ def list_accounts(options: OwnerOptions, address: OwnerArgument = None) -> None:
 
     async def work(viewer: "Viewer") -> list[dict[str, Any]]:
         owner = own if address is None else await address_of(viewer, address)
-        return [_told(viewer, found) for found in await viewer.accounts_of(owner)]
+        return [_as_json(viewer, found) for found in await viewer.accounts_of(owner)]
 
     accounts = ask(options.node, work)
     if options.as_json:
         print_json({"accounts": accounts})
         return
     rows = [
-        [told["subaccount"], told["address"], row["token"], row["free"], row["reserved"]]
-        for told in accounts
-        for row in told["balances"]
+        [entry["subaccount"], entry["address"], row["token"], row["free"], row["reserved"]]
+        for entry in accounts
+        for row in entry["balances"]
     ]
     columns = ["account>", "address", "token", "free>", "reserved>"]
     print_table("accounts (0 is the main account)", columns, rows)
@@ -190,7 +190,7 @@ def close(options: SendOptions) -> None:
     send(lambda trader: trader.close_account(), done, options)
 
 
-def _told(viewer: "Viewer", found: "AccountView") -> dict[str, Any]:
+def _as_json(viewer: "Viewer", found: "AccountView") -> dict[str, Any]:
     from outcry.client import text
     from outcry.exchange.envelope import Scope
 
@@ -249,7 +249,7 @@ def _fees_text(
     tier: int, volume: str, missing: str | None, volume_token: str, referrer: str | None
 ) -> str:
     """An account's fees in a sentence."""
-    told = f"fees of tier {tier}: traded {volume} {volume_token} in 30 days"
+    text = f"fees of tier {tier}: traded {volume} {volume_token} in 30 days"
     if missing is not None:
-        told += f", {missing} more for the next tier"
-    return told if referrer is None else f"{told}; referred by {referrer}"
+        text += f", {missing} more for the next tier"
+    return text if referrer is None else f"{text}; referred by {referrer}"

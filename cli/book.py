@@ -42,7 +42,7 @@ def book(
     """Show the best bids and asks of a market."""
 
     async def look(viewer: "Viewer") -> dict[str, Any]:
-        return _told(viewer, await viewer.book(market, depth, group=group), depth)
+        return _as_json(viewer, await viewer.book(market, depth, group=group), depth)
 
     async def go_on(viewer: "Viewer") -> None:
         symbol = viewer.grid(market).symbol
@@ -53,42 +53,42 @@ def book(
                 found = update.book
                 if group is not None:  # a stream has too few levels to merge
                     found = await viewer.book(market, depth, group=group)
-                told = _told(viewer, found, depth)
-                print_json_line(told) if options.as_json else _show(told)
+                result = _as_json(viewer, found, depth)
+                print_json_line(result) if options.as_json else _show(result)
 
     if follow:
         as_viewer(options.node, go_on)
         return
-    told = ask(options.node, look)
-    print_json(told) if options.as_json else _show(told)
+    result = ask(options.node, look)
+    print_json(result) if options.as_json else _show(result)
 
 
-def _show(told: dict[str, Any]) -> None:
+def _show(result: dict[str, Any]) -> None:
     """For people."""
     bids, asks = (
-        [(*level, total) for level, total in zip(told[side], told["totals"][side], strict=True)]
+        [(*level, total) for level, total in zip(result[side], result["totals"][side], strict=True)]
         for side in ("bids", "asks")
     )
     rows = [[*bid[::-1], *ask] for bid, ask in zip_longest(bids, asks, fillvalue=("", "", ""))]
-    title = "{market} at height {height}".format(**told)
+    title = "{market} at height {height}".format(**result)
     print_table(title, ["total>", "size>", "bid>", "ask>", "size>", "total>"], rows)
-    if told["partial"]:
+    if result["partial"]:
         typer.echo("the book is too deep to merge completely; the last level may be incomplete")
-    if told["closed"]:
+    if result["closed"]:
         typer.echo(
             "closed: committed orders are being revealed for the auction; other requests wait"
         )
-    if told["reopens"]:
-        typer.echo(f"halted: trading resumes with the auction at {told['reopens']}")
-    if told["band"]:
-        typer.echo("trades are allowed from {} to {} now".format(*told["band"]))
-    if told["auction"]:
+    if result["reopens"]:
+        typer.echo(f"halted: trading resumes with the auction at {result['reopens']}")
+    if result["band"]:
+        typer.echo("trades are allowed from {} to {} now".format(*result["band"]))
+    if result["auction"]:
         typer.echo(
-            "auction now: {size} at {price}, imbalance {imbalance}".format(**told["auction"])
+            "auction now: {size} at {price}, imbalance {imbalance}".format(**result["auction"])
         )
 
 
-def _told(viewer: "Viewer", found: "BookView", depth: int) -> dict[str, Any]:
+def _as_json(viewer: "Viewer", found: "BookView", depth: int) -> dict[str, Any]:
     grid = viewer.grid(found.market)
     sides = {"bids": found.bids, "asks": found.asks}
     auction = found.auction and {

@@ -41,12 +41,14 @@ def rates(options: QueryOptions, market: MarketArgument) -> None:
         ]
         return {"market": market.upper(), "volume_token": token.symbol, "rates": rows}
 
-    told = ask(options.node, work)
+    result = ask(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    columns = [f"from {told['volume_token']}>", "maker %>", "taker %>", "rebate %>"]
-    print_table(f"fees of {told['market']}", columns, [list(row.values()) for row in told["rates"]])
+    columns = [f"from {result['volume_token']}>", "maker %>", "taker %>", "rebate %>"]
+    print_table(
+        f"fees of {result['market']}", columns, [list(row.values()) for row in result["rates"]]
+    )
     typer.echo("the rebate is the share of the taker's fee that the maker receives")
 
 
@@ -55,18 +57,18 @@ def shares(options: QueryOptions) -> None:
     """Show all fees collected so far, and how they were shared."""
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        return _told(viewer, await viewer.fees())
+        return _as_json(viewer, await viewer.fees())
 
-    told = ask(options.node, work)
+    result = ask(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
     columns = ["token", "collected>", "traders>", "validators>", "fund>", "company>"]
-    rows = [list(row.values())[: len(columns)] for row in told["collected"]]
-    print_table(f"fees up to block {told['height']}", columns, rows)
-    typer.echo(f"the company is {told['company']}")
-    if told["fund"]:
-        typer.echo(f"the development fund is {told['fund']}")
+    rows = [list(row.values())[: len(columns)] for row in result["collected"]]
+    print_table(f"fees up to block {result['height']}", columns, rows)
+    typer.echo(f"the company is {result['company']}")
+    if result["fund"]:
+        typer.echo(f"the development fund is {result['fund']}")
 
 
 @app.command(
@@ -86,7 +88,7 @@ def refer(
     send(work, done, options)
 
 
-def _told(viewer: "Viewer", found: "FeesView") -> dict[str, Any]:
+def _as_json(viewer: "Viewer", found: "FeesView") -> dict[str, Any]:
     from outcry.client import text
 
     tokens = viewer.genesis.exchange.tokens

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import as_trader, as_viewer, finish, telling_more
+from outcry.cli._connect import after_execution, as_trader, as_viewer, finish
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._options import MAIN_ACCOUNT, OwnerArgument, span
 from outcry.cli._output import (
@@ -82,7 +82,7 @@ def put(
         if lease is None:
             return kept, None
         await finish(trader, await trader.leases.lease_file(path, lease), wait=True)
-        with telling_more():
+        with after_execution():
             leased = (await trader.leases()).leases
             return kept, next((item for item in leased if item.cid == kept.cid), None)
         return kept, None
@@ -279,9 +279,9 @@ def end_lease(options: OwnerOptions, cid: CidArgument) -> None:
     async def work(trader: "Trader") -> dict[str, object]:
         return await finish(trader, await trader.leases.end_lease(cid), wait=True)
 
-    told = as_trader(options, work)
+    result = as_trader(options, work)
     if options.as_json:
-        print_json({"cid": cid, **told})
+        print_json({"cid": cid, **result})
     else:
         typer.echo(f"validators no longer store {cid} for you")
 

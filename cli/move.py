@@ -71,10 +71,10 @@ def move(
     with waiting_may_end("the same command"):
         moved = run(work)
     if options.as_json:
-        told = {"network": f"0x{named.network.hex()}", "node": named.node}
-        print_json(told | {"moved": moved, "staying": staying})
+        result = {"network": f"0x{named.network.hex()}", "node": named.node}
+        print_json(result | {"moved": moved, "staying": staying})
     else:
-        _tell(moved, to or named.node)
+        _print_moved(moved, to or named.node)
         for line in _warnings(staying):
             typer.echo(line)
 
@@ -102,7 +102,7 @@ def _warnings(staying: "list[Staying] | None") -> list[str]:
     return [*lines, then] if lines else []
 
 
-def _tell(moved: "list[Moved]", node: str) -> None:
+def _print_moved(moved: "list[Moved]", node: str) -> None:
     for part in moved:
         if part.deposited:
             typer.echo(f"{part.deposited} {part.token} deposited")

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_trader, finish, say_done, send, telling_more
+from outcry.cli._connect import after_execution, as_trader, finish, say_done, send
 from outcry.cli._option_groups import App, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli._options import LimitOption
 from outcry.cli._output import print_json, print_table
@@ -152,19 +152,19 @@ def _send(
 
     async def sending(trader: "Trader") -> dict[str, Any]:
         sent = await work(trader)
-        told = await finish(trader, sent, wait=options.wait)
+        result = await finish(trader, sent, wait=options.wait)
         rows, name = [], "0x" + sent.id.hex()
         if options.wait:
-            with telling_more():
+            with after_execution():
                 rows = [_row(trader, item) for item in await trader.offers()]
-        return told | {"offers": [row for row in rows if row["envelope"] == name]}
+        return result | {"offers": [row for row in rows if row["envelope"] == name]}
 
-    told = as_trader(options, sending)
+    result = as_trader(options, sending)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    for row in told["offers"]:
+    for row in result["offers"]:
         wanted = f"{row['side']} {row['size']} {row['market']} at {row['price']}"
         typer.echo(f"offer {row['offer']}: {wanted}, for {row['to']} only")
-    if not told["offers"]:
-        say_done(told, done)
+    if not result["offers"]:
+        say_done(result, done)

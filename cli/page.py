@@ -48,18 +48,18 @@ def page(
         raise NoPage
     digest = installed.digest()
     if only_hash:
-        _tell({"sha256": digest}, digest, as_json=options.as_json)
+        _print_result({"sha256": digest}, digest, as_json=options.as_json)
         return
     start = Start(endpoints(options.node), "0x" + ask(options.node, _network_of).hex())
     if known_network() is None:
         say(f"the network's id is a node's word; to be sure of it, set {NETWORK_VARIABLE}")
 
     def announce(url: str) -> None:
-        told = {"url": url, "network": start.network, "sha256": digest}
+        result = {"url": url, "network": start.network, "sha256": digest}
         text = (
             f"network {start.network}\npage    {digest}\nOpen {url} in your browser. Ctrl-C ends."
         )
-        _tell(told, text, as_json=options.as_json)
+        _print_result(result, text, as_json=options.as_json)
 
     run(lambda: serve(installed, start, port, announce))
 
@@ -91,8 +91,8 @@ async def _network_of(viewer: "Viewer") -> bytes:
     return viewer.network
 
 
-def _tell(told: object, text: str, *, as_json: bool) -> None:
+def _print_result(result: object, text: str, *, as_json: bool) -> None:
     if as_json:
-        print_json_line(told)
+        print_json_line(result)
     else:
         typer.echo(text)

@@ -37,25 +37,28 @@ def risk(
 
     async def work(viewer: "Viewer") -> tuple[dict[str, Any], list[Remark]]:
         at = subaccount_address(viewer.network, *await find(viewer))
-        told = _told(viewer, await viewer.account_risk(at, reference=reference))
-        return told, [] if options.as_json else await remarks_on(viewer, at)
+        result = _as_json(viewer, await viewer.account_risk(at, reference=reference))
+        return result, [] if options.as_json else await remarks_on(viewer, at)
 
-    told, remarks = ask(options.node, work)
+    result, remarks = ask(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    token = told["reference"]
-    rows = [["-" if cell is None else cell for cell in row.values()] for row in told["holdings"]]
-    print_table(told["address"], ["token", "held>", f"in {token}>", "share %>"], rows)
+    token = result["reference"]
+    rows = [["-" if cell is None else cell for cell in row.values()] for row in result["holdings"]]
+    print_table(result["address"], ["token", "held>", f"in {token}>", "share %>"], rows)
     typer.echo(
-        f"worth {told['value']} {token}; {told['in_orders']} of it in orders, "
-        f"{told['exposure']} in other tokens"
+        f"worth {result['value']} {token}; {result['in_orders']} of it in orders, "
+        f"{result['exposure']} in other tokens"
     )
-    at_risk = told["value_at_risk"]
+    at_risk = result["value_at_risk"]
     figures = {
         "value at risk, 95%, one day": (at_risk, f"{at_risk['loss']} {token}"),
-        "Sharpe ratio, a year": (told["sharpe_ratio"], told["sharpe_ratio"]["figure"]),
-        "maximum drawdown": (told["maximum_drawdown"], f"{told['maximum_drawdown']['percent']}%"),
+        "Sharpe ratio, a year": (result["sharpe_ratio"], result["sharpe_ratio"]["figure"]),
+        "maximum drawdown": (
+            result["maximum_drawdown"],
+            f"{result['maximum_drawdown']['percent']}%",
+        ),
     }
     rows = [
         [name, "-" if measure["reason"] else shown, measure["reason"] or measure["days"]]
@@ -66,7 +69,7 @@ def risk(
         typer.echo(f"these figures leave out {remark.place}; {remark.text}")
 
 
-def _told(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
+def _as_json(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
     from outcry.client import text
 
     tokens = viewer.genesis.exchange.tokens

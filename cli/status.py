@@ -127,22 +127,23 @@ def _clock(ahead_ms: int | None) -> str:
     return f"WRONG: {clock_text(ahead_ms)} the validators' clocks"
 
 
-def protocol_line(told: "ProtocolView | None") -> str:
+def protocol_line(protocol: "ProtocolView | None") -> str:
     """The protocol version in force, and the next one."""
-    if told is None:
+    if protocol is None:
         return "version 1"  # the first release supports no other
-    line = f"version {told.version}; this node supports up to {told.newest_known}"
-    if told.following_epoch:
-        when = time.strftime("%Y-%m-%d %H:%M", time.localtime(told.following_ms / 1_000))
+    line = f"version {protocol.version}; this node supports up to {protocol.newest_known}"
+    if protocol.following_epoch:
+        when = time.strftime("%Y-%m-%d %H:%M", time.localtime(protocol.following_ms / 1_000))
         line += (
-            f"; version {told.following} starts with epoch {told.following_epoch}, about {when}, "
-            f"announced by {ppm_percent(told.announced_ppm):.1f}% of the power"
+            f"; version {protocol.following} starts with epoch {protocol.following_epoch}, "
+            f"about {when}, announced by {ppm_percent(protocol.announced_ppm):.1f}% of the power"
         )
-    elif told.following:
+    elif protocol.following:
         line += (
-            f"; {ppm_percent(told.announced_ppm):.1f}% of the power has announced version "
-            f"{told.following}; {ANNOUNCED_PERCENT_MIN}% is needed, counted when an epoch begins"
+            f"; {ppm_percent(protocol.announced_ppm):.1f}% of the power has announced version "
+            f"{protocol.following}; {ANNOUNCED_PERCENT_MIN}% is needed, "
+            "counted when an epoch begins"
         )
-    if told.stops_before_epoch:
-        line += f"; STOPS before epoch {told.stops_before_epoch}: install a newer release"
+    if protocol.stops_before_epoch:
+        line += f"; STOPS before epoch {protocol.stops_before_epoch}: install a newer release"
     return line

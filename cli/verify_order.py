@@ -86,17 +86,17 @@ def verify_order(
     if bool(archive) != (genesis is not None):
         raise typer.BadParameter("--archive and --genesis need each other; give both")
     names = tuple(envelope_id(item) for item in between or ())
-    asked = _Question(height, names, None if receipt is None else _load_receipt(receipt))
+    query = _Query(height, names, None if receipt is None else _load_receipt(receipt))
     if archive and genesis is not None:
-        chain, known = _read_archives(archive, genesis, asked)
+        chain, known = _read_archives(archive, genesis, query)
     else:
-        chain, known = _read_node(options.node, asked)
-    if _answer(asked, chain, known, as_json=options.as_json):
+        chain, known = _read_node(options.node, query)
+    if _answer(query, chain, known, as_json=options.as_json):
         raise typer.Exit(1)
 
 
 @dataclass(frozen=True)
-class _Question:
+class _Query:
     """The parts of the chain that the user asked about."""
 
     height: int | None
@@ -137,7 +137,7 @@ def _check_reached(height: int, newest: int) -> None:
 
 
 def _read_archives(
-    archives: list[Path], genesis: Path, asked: _Question
+    archives: list[Path], genesis: Path, query: _Query
 ) -> "tuple[Chain, NetworkGenesis]":
     """The needed part of the chain from files, which can be given in any order."""
     from outcry.devnet.ordering import heights_in
@@ -146,25 +146,25 @@ def _read_archives(
     known = load_genesis(genesis)
     spans = sorted((heights_in(path, known.network_id()), path) for path in archives)
     newest = max(last for (_, last), _ in spans)
-    chain = asked.begin(known, newest)
-    with counted("verifying blocks", asked.height or newest) as count:
+    chain = query.begin(known, newest)
+    with counted("verifying blocks", query.height or newest) as count:
         for _, path in spans:
             for height in () if chain.is_complete else chain.read(path):
                 count(height)
     return chain, known
 
 
-def _read_node(node: str, asked: _Question) -> "tuple[Chain, NetworkGenesis]":
+def _read_node(node: str, query: _Query) -> "tuple[Chain, NetworkGenesis]":
     """The needed part of the chain from a node, which is not trusted."""
     from outcry.cli._run import run
 
     async def fetch(folder: Path) -> "tuple[Chain, NetworkGenesis]":
         async with open_viewer(node) as viewer:
             newest = (await viewer.status()).height
-            chain = asked.begin(viewer.genesis, newest)
-            placed = [await _height_of(viewer, name, newest) for name in asked.names]
-            wanted = [] if asked.height is None else [asked.height]
-            enough = newest if asked.receipt else max(placed + wanted) + PROVING_BLOCKS
+            chain = query.begin(viewer.genesis, newest)
+            placed = [await _height_of(viewer, name, newest) for name in query.names]
+            wanted = [] if query.height is None else [query.height]
+            enough = newest if query.receipt else max(placed + wanted) + PROVING_BLOCKS
             file, read = folder / "part.car", 0
             with counted("verifying blocks", enough) as count:
                 while not chain.is_complete and read < newest:
@@ -199,30 +199,30 @@ async def _height_of(viewer: "Viewer", name: bytes, newest: int) -> int:
     return height
 
 
-def _answer(asked: _Question, chain: "Chain", known: "NetworkGenesis", *, as_json: bool) -> bool:
+def _answer(query: _Query, chain: "Chain", known: "NetworkGenesis", *, as_json: bool) -> bool:
     """Print the answers from the chain; True if a receipt proves that a node withheld an envelope.
 
     Errors: `CheckFailed`.
     """
-    told: dict[str, Any] = {"network": "0x" + known.network_id().hex(), "height": chain.height}
-    if asked.height is not None:
-        found = chain.sequence(asked.height)
-        told["sequence"] = found
+    result: dict[str, Any] = {"network": "0x" + known.network_id().hex(), "height": chain.height}
+    if query.height is not None:
+        found = chain.sequence(query.height)
+        result["sequence"] = found
         if not as_json:
-            _show_sequence(asked.height, found)
-    if asked.names:
-        compared = chain.compare(*asked.names)
-        told["between"] = compared
+            _show_sequence(query.height, found)
+    if query.names:
+        compared = chain.compare(*query.names)
+        result["between"] = compared
         if not as_json:
             _show_comparison(compared)
     kept_back = False
-    if asked.receipt is not None:
-        kept_back, sentence = _judge_receipt(asked.receipt, chain, known)
-        told["receipt"] = {"kept_back": kept_back, "verdict": sentence}
+    if query.receipt is not None:
+        kept_back, sentence = _judge_receipt(query.receipt, chain, known)
+        result["receipt"] = {"kept_back": kept_back, "verdict": sentence}
         if not as_json:
             typer.echo(sentence)
     if as_json:
-        print_json(told)
+        print_json(result)
     return kept_back
 
 

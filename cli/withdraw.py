@@ -8,13 +8,13 @@ import typer
 
 from outcry.cli._all import free_amount, is_all
 from outcry.cli._connect import (
+    after_execution,
     finish,
     money_may_be_left,
     open_trader,
     open_wallet,
     say_done,
     sending_may_end,
-    telling_more,
 )
 from outcry.cli._option_groups import App, SendOptions
 from outcry.cli._options import AmountArgument, EvmOption, TokenArgument
@@ -86,28 +86,28 @@ def withdraw(
                 raise typer.BadParameter(
                     "--receive works only for the wallet's own address; leave out --receive or --to"
                 )
-            asked = trader.withdrawal(token, units, to, fee=fee)
+            withdrawal = trader.withdrawal(token, units, to, fee=fee)
             sending = (
                 nullcontext(await trader.withdraw(token, units, to, fee=fee))
                 if is_all(amount)  # a repetition takes what is free then, so it needs no note
-                else trader.withdrawing(asked, another=another)
+                else trader.withdrawing(withdrawal, another=another)
             )
             async with sending as sent:
-                told = await finish(trader, sent, wait=options.wait)
-                told |= {"amount": units, "sent_by_validators": trader.is_sent(asked)}
-                told["begun_ms"] = sent.begun_ms
+                result = await finish(trader, sent, wait=options.wait)
+                result |= {"amount": units, "sent_by_validators": trader.is_sent(withdrawal)}
+                result["begun_ms"] = sent.begun_ms
                 if sent.begun_ms is not None and sent.receipt is None:  # it was executed earlier
-                    before = _without_claim(before, asked, told["state"])
+                    before = _without_claim(before, withdrawal, result["state"])
                 if receive:
-                    told |= await _receive(trader, before)
-            return told
+                    result |= await _receive(trader, before)
+            return result
 
     with money_may_be_left(), sending_may_end(_AFTER_INTERRUPTION):
-        told = run(work)
+        result = run(work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        _say_withdrawn(told, token)
+        _say_withdrawn(result, token)
 
 
 def _check_receiving(evm: str, *, wait: bool) -> None:
@@ -120,14 +120,20 @@ def _check_receiving(evm: str, *, wait: bool) -> None:
         raise typer.BadParameter("--receive and --no-wait exclude each other; leave one out")
 
 
-def _without_claim(claims: "list[ClaimView]", asked: "Withdraw", state: str) -> "list[ClaimView]":
+def _without_claim(
+    claims: "list[ClaimView]", withdrawal: "Withdraw", state: str
+) -> "list[ClaimView]":
     """`claims` without that of a withdrawal that was executed earlier, and is in this `state`.
 
     Claims do not name their envelope: it is the newest with these terms, and is not paid before its
     rollup block is on the chain.
     """
     for claim in claims:
-        is_alike = (claim.token, claim.units, claim.fee) == (asked.token, asked.units, asked.fee)
+        is_alike = (claim.token, claim.units, claim.fee) == (
+            withdrawal.token,
+            withdrawal.units,
+            withdrawal.fee,
+        )
         if is_alike and (claim.state == "signed" or state != "executed"):
             return [other for other in claims if other is not claim]
     return claims
@@ -135,24 +141,24 @@ def _without_claim(claims: "list[ClaimView]", asked: "Withdraw", state: str) -> 
 
 async def _receive(trader: "Trader", before: "list[ClaimView]") -> dict[str, Any]:
     """Wait until the chain has paid a withdrawal that is not in `before`; what to report of it."""
-    with telling_more(), progress("waiting for the rollup block"):
+    with after_execution(), progress("waiting for the rollup block"):
         paid = await trader.receive(before=before)
         hashes = ["0x" + mined.tx.hex() for _, mined in paid if mined.tx]
         return {"paid": hashes, "received": len(paid)}
     return {}
 
 
-def _say_withdrawn(told: dict[str, Any], token: str) -> None:
+def _say_withdrawn(result: dict[str, Any], token: str) -> None:
     """Print what was withdrawn, and how the tokens reach their address."""
-    say_done(told, f"{told['amount']} {token.upper()} withdrawn from the account")
-    if told["begun_ms"] is not None:
-        typer.echo(f"this is the withdrawal that was started at {instant(told['begun_ms'])}")
+    say_done(result, f"{result['amount']} {token.upper()} withdrawn from the account")
+    if result["begun_ms"] is not None:
+        typer.echo(f"this is the withdrawal that was started at {instant(result['begun_ms'])}")
         typer.echo("no second withdrawal was made; to make one, repeat the command")
-    if told.get("paid"):
-        typer.echo("paid in " + ", ".join(told["paid"]))
-    elif told.get("received"):
+    if result.get("paid"):
+        typer.echo("paid in " + ", ".join(result["paid"]))
+    elif result.get("received"):
         typer.echo("paid; the endpoint does not say in which transaction")
-    elif told["sent_by_validators"]:
+    elif result["sent_by_validators"]:
         typer.echo("validators send it after the next rollup block")
     else:
         where = "" if "OUTCRY_EVM" in os.environ else " --evm URL"

@@ -37,7 +37,7 @@ class Listener:
         from outcry.client.talk import SignedList, room_path
 
         page = await self._nodes.get(room_path(room), SignedList, limit=limit, before=before)
-        return await self._read_talk(room, page)
+        return await self._read_messages(room, page)
 
     async def decisions(self, room: str) -> list[ChatView]:
         """The `Pin`, `Hide` and `Ban` messages of a room's owner and moderators, by time. A
@@ -46,15 +46,15 @@ class Listener:
         from outcry.client.talk import SignedList, room_path
 
         page = await self._nodes.get(f"{room_path(room)}/decisions", SignedList)
-        return await self._read_talk(room, page)
+        return await self._read_messages(room, page)
 
-    async def _read_talk(self, room: str, page: SignedList) -> list[ChatView]:
+    async def _read_messages(self, room: str, page: SignedList) -> list[ChatView]:
         import trio
 
         from outcry.client.talk import read_talk, room_name
 
-        told = page.messages, room_name(room), self.network, self._nodes.endpoints[0]
-        return await trio.to_thread.run_sync(read_talk, *told)
+        arguments = page.messages, room_name(room), self.network, self._nodes.endpoints[0]
+        return await trio.to_thread.run_sync(read_talk, *arguments)
 
     async def search(self, room: str, words: str) -> list[ChatView]:
         """All messages that contain `words`, in any case, oldest first."""

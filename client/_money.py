@@ -298,10 +298,10 @@ class Money(Withdrawing):
         """
         check_actions(actions)
         check_receivers(self.genesis, actions)
-        said = codec.encode(list(actions))
-        if len(said) > ACTIONS_BYTES_MAX:
-            raise OversizedEnvelope(len(said), ACTIONS_BYTES_MAX)
-        mined = await self.chain.act(said)
+        encoded = codec.encode(list(actions))
+        if len(encoded) > ACTIONS_BYTES_MAX:
+            raise OversizedEnvelope(len(encoded), ACTIONS_BYTES_MAX)
+        mined = await self.chain.act(encoded)
         return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
 
 

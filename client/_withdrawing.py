@@ -99,8 +99,8 @@ class Withdrawing(Owner, Renewing):
 
     async def _views(self, identity: bytes) -> list[EnvelopeView]:
         """An envelope, as each node that knows it shows it."""
-        told = await self._nodes.get_each(f"/v1/envelopes/0x{identity.hex()}", EnvelopeView)
-        return list(told.values())
+        views = await self._nodes.get_each(f"/v1/envelopes/0x{identity.hex()}", EnvelopeView)
+        return list(views.values())
 
     async def _send_withdrawal(self, wire: bytes, action: Withdraw) -> Submission:
         submitter = self._submitter

@@ -62,14 +62,14 @@ async def put(nodes: Nodes, path: Path, sign: Sign, progress: Progress) -> FileV
                 progress(file.tell(), size)
 
         async def ask(endpoint: str) -> FileView:
-            asked = nodes.stream(
+            request = nodes.stream(
                 "POST",
                 endpoint + "/v1/files",
                 parameters={"request": "0x" + sign(cid, size).hex()},
                 headers={"Content-Type": _MEDIA, "Content-Length": str(size)},
                 content=pieces(),
             )
-            async with asked as response:
+            async with request as response:
                 return (await bounded(response, endpoint)).read(FileView)
 
         return await _first(nodes, ask)
@@ -86,10 +86,10 @@ async def get(nodes: Nodes, cid: str, path: Path, progress: Progress) -> int:
 
     async def ask(endpoint: str) -> int:
         with partial.open("w+b") as file:
-            asked = nodes.stream(
+            request = nodes.stream(
                 "GET", f"{endpoint}/v1/files/{cid}", headers={"Accept-Encoding": "identity"}
             )
-            async with asked as response:
+            async with request as response:
                 total = int(response.headers.get("Content-Length", "0"))
                 progress(0, total)
                 async for piece in response.aiter_raw(PIECE_BYTES):

@@ -101,9 +101,9 @@ class _OneNode:
     async def ask(
         self, method: str, path: str, *, parameters: dict[str, Any] | None = None
     ) -> _Answer:
-        asked = f"{self._path}{path}" + (f"?{urlencode(parameters)}" if parameters else "")
+        target = f"{self._path}{path}" + (f"?{urlencode(parameters)}" if parameters else "")
         try:
-            self._connection.request(method, asked)
+            self._connection.request(method, target)
             response = self._connection.getresponse()
             body = response.read(GLANCE_BYTES_MAX + 1)
         except (OSError, HTTPException) as error:

@@ -201,20 +201,20 @@ async def _arrived(old: Trader, withdrawals: list[ClaimView], owned: list[int]) 
 
     Errors: `MoveUnpaid`.
     """
-    told: Counter[int] = Counter()
+    reported: Counter[int] = Counter()
     for withdrawal in withdrawals:
-        told[withdrawal.token] += withdrawal.units - withdrawal.fee
+        reported[withdrawal.token] += withdrawal.units - withdrawal.fee
     arrived = {}
     for number, contract in enumerate(old.genesis.contracts):
         gained = max(0, await old.chain.token_balance(number) - owned[number]) // contract.scale
-        if gained < told[number] and contract.address != COIN:
+        if gained < reported[number] and contract.address != COIN:
             token = old.genesis.exchange.tokens[number]
             raise MoveUnpaid(
-                f"the node says that the vault has paid {amounts.text(told[number], token)} "
+                f"the node says that the vault has paid {amounts.text(reported[number], token)} "
                 f"{token.symbol}, and the wallet has gained {amounts.text(gained, token)}; ask "
                 "another node, or if you have spent some, deposit the rest: outcry wallet deposit"
             )
-        arrived[number] = min(gained, told[number])
+        arrived[number] = min(gained, reported[number])
     return arrived
 
 

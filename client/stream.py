@@ -205,8 +205,8 @@ class Stream:
             except (BookDiverged, msgspec.ValidationError) as error:
                 self._gaps += 1
                 raise Lost(str(error)) from None
-        told = frame.sequence, frame.height, frame.data, book, events, frame.more
-        await self._sender.send(Update(self._channel, is_snapshot, *told))
+        fields = frame.sequence, frame.height, frame.data, book, events, frame.more
+        await self._sender.send(Update(self._channel, is_snapshot, *fields))
 
 
 @asynccontextmanager
@@ -228,8 +228,8 @@ def read_frame(data: bytes) -> Frame:
 def read_events(data: dict[str, Any]) -> tuple[EventView, ...]:
     """The events of an account, without kinds that are not known here. Errors: `Lost`."""
     try:
-        told = msgspec.convert(data.get("events", []), list[dict[str, Any]])
-        known = ((EVENT_KINDS.get(event.get("type", "")), event) for event in told)
+        raw_events = msgspec.convert(data.get("events", []), list[dict[str, Any]])
+        known = ((EVENT_KINDS.get(event.get("type", "")), event) for event in raw_events)
         return tuple(msgspec.convert(event, kind) for kind, event in known if kind is not None)
     except msgspec.ValidationError as error:
         raise Lost(f"an event that cannot be read: {error}") from None

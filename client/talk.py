@@ -65,7 +65,7 @@ class SignedList(msgspec.Struct, frozen=True):
     heads: list[str] = []
 
 
-class _Said(msgspec.Struct, frozen=True):
+class _PostResult(msgspec.Struct, frozen=True):
     cid: str = ""
     error: dict[str, str] = {}
 
@@ -73,15 +73,15 @@ class _Said(msgspec.Struct, frozen=True):
 class AllSaid(msgspec.Struct, frozen=True):
     """A node's answer to chat messages."""
 
-    results: list[_Said]
+    results: list[_PostResult]
 
     def cid(self) -> str:
         """The CID of the only message. Errors: `RefusedByNode`."""
-        [said] = self.results
-        if said.error:
-            error = said.error
+        [result] = self.results
+        if result.error:
+            error = result.error
             raise RefusedByNode(error["code"], error["message"], error.get("next", ""))
-        return said.cid
+        return result.cid
 
 
 def room_name(text: str) -> str:
@@ -114,8 +114,8 @@ def sign_talk(
     now_ms = time.time_ns() // 1_000_000
     until_ms = now_ms + int(lasts_s * 1_000) if lasts_s else 0
     followed = [from_text(head) for head in heads][-HEADS_ITEMS_MAX:]
-    said = as_sent(body)
-    return sign_message(key, network, room, account, now_ms, followed, said, until_ms=until_ms)
+    response = as_sent(body)
+    return sign_message(key, network, room, account, now_ms, followed, response, until_ms=until_ms)
 
 
 def read_talk(
@@ -160,8 +160,8 @@ async def each_once(
     """
     seen = SeenKeys(SEEN_CIDS_MAX)
     async for update in stream:
-        told = msgspec.convert(update.data["messages"], list[Signed])
-        fresh = [item for item in told if not seen.has(item.cid)]
+        messages = msgspec.convert(update.data["messages"], list[Signed])
+        fresh = [item for item in messages if not seen.has(item.cid)]
         for item in read_talk(fresh, room, network, endpoint):
             seen.add(item.cid)
             yield item

@@ -326,8 +326,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         followed = heads or await self.heads(room)
         body = Say(what) if isinstance(what, str) else what
         signer = self.wallet.trading, self._submitter.holder, self.network
-        told = room_name(room), followed, body, lasts_s
-        wire = await trio.to_thread.run_sync(sign_talk, *signer, *told)
+        arguments = room_name(room), followed, body, lasts_s
+        wire = await trio.to_thread.run_sync(sign_talk, *signer, *arguments)
 
         async def post() -> str:
             answer = await self._nodes.post("/v1/chat", {"messages": ["0x" + wire.hex()]})

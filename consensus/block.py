@@ -88,8 +88,8 @@ class Block:
     @property
     def is_empty(self) -> bool:
         """Whether it says nothing but that its parent is certified."""
-        said = self.late or self.links or self.evidence or self.checkpoint or self.change
-        return not (said or self.seed)
+        content = self.late or self.links or self.evidence or self.checkpoint or self.change
+        return not (content or self.seed)
 
 
 def make_block(

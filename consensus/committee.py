@@ -187,14 +187,14 @@ class Committee:
         """
         self.power(index)
         message = digest(domain, self.network, body)
-        said = index, message, signature
-        if said in self._verified:
+        cache_key = index, message, signature
+        if cache_key in self._verified:
             return
         if not self.verify(self.validators[index].public, message, signature):
             raise BadVoteSignature(f"validator {index} did not sign this {domain}")
         if len(self._verified) >= VERIFIED_ITEMS_MAX:
             self._verified.clear()
-        self._verified.add(said)
+        self._verified.add(cache_key)
 
     def weighted_median(self, values: Iterable[tuple[int, int]]) -> int:
         """The lower power-weighted median of (value, validator index) pairs, at least one.

@@ -97,7 +97,7 @@ def contradiction(
     slot: Slot, epoch: int, number: int, signer: int, one: Said, other: Said
 ) -> Equivocation:
     """The fault that carries the proof; both signatures have been checked."""
-    first, second = sorted((one, other), key=lambda said: said.content)
+    first, second = sorted((one, other), key=lambda side: side.content)
     evidence = Evidence(int(slot), epoch, number, signer, first, second)
     what = slot.name.lower()
     return Equivocation(f"validator {signer} signed two {what}s for {number}", evidence)
@@ -113,6 +113,6 @@ def check_evidence(evidence: Evidence, committee: Committee) -> None:
     if evidence.first.content >= evidence.second.content:
         raise BadEvidence("the two statements are the same or in the wrong order")
     domain = Slot(evidence.slot).domain
-    for said in (evidence.first, evidence.second):
-        body = statement(evidence.epoch, evidence.number, said.content)
-        committee.check(evidence.signer, domain, body, said.signature)
+    for side in (evidence.first, evidence.second):
+        body = statement(evidence.epoch, evidence.number, side.content)
+        committee.check(evidence.signer, domain, body, side.signature)

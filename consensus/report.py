@@ -106,9 +106,9 @@ def sign_link(
     answer: bytes = b"",
 ) -> ReportLink:
     """A signed link. The caller has journaled it before it leaves."""
-    said = epoch, author, sequence, previous, items, time_ms, observation
+    fields = epoch, author, sequence, previous, items, time_ms, observation
     return sign_draft(
-        key, network, ReportLink(*said, bytes(64), list(shut), gave, withheld, answer)
+        key, network, ReportLink(*fields, bytes(64), list(shut), gave, withheld, answer)
     )
 
 

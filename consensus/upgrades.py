@@ -146,21 +146,23 @@ class Upgrades:
         if block.epoch > self.epoch:
             self._begin(block.epoch, committee)
         for link in block.links:
-            said = decode_announcement(link.answer) if link.answer else None
+            announcement = decode_announcement(link.answer) if link.answer else None
             voter = self._voters.get(link.author)
-            if said is not None and voter is not None:
-                self._voters[link.author] = replace(voter, epoch=block.epoch, said=said)
+            if announcement is not None and voter is not None:
+                self._voters[link.author] = replace(voter, epoch=block.epoch, said=announcement)
         return self.version
 
     def _begin(self, epoch: int, committee: Committee | None) -> None:
         """Count what was announced in the epoch that is over, and go on to the next."""
         voters = list(self._voters.values())
         total = sum(voter.power for voter in voters)
-        said = [voter for voter in voters if voter.said is not None and voter.epoch == self.epoch]
+        announcers = [
+            voter for voter in voters if voter.said is not None and voter.epoch == self.epoch
+        ]
         if not self._is_whole:
-            self._believe(said, total)
+            self._believe(announcers, total)
         while len(self._starts) < VERSIONS_ITEMS_MAX:
-            rules, power = self._next_rules(said, len(self._starts))
+            rules, power = self._next_rules(announcers, len(self._starts))
             if not rules or not is_enough(power, total):
                 break
             latest = self._starts[-1].epoch if self._starts else 0
@@ -179,7 +181,7 @@ class Upgrades:
             voter.place: _carried(voter, known.get(voter.holder), over) for voter in present
         }
 
-    def _believe(self, said: Iterable[Voter], total: int) -> None:
+    def _believe(self, announcers: Iterable[Voter], total: int) -> None:
         """Take over what members say is certain: of more than a third of the power one is honest.
         That nothing is certain yet takes more than two thirds.
 
@@ -188,7 +190,7 @@ class Upgrades:
         """
         powers: Counter[bytes] = Counter()
         starts: dict[bytes, list[Start]] = {}
-        for voter in said:
+        for voter in announcers:
             if voter.said is not None:
                 key = codec.encode(voter.said.starts)
                 powers[key] += voter.power
@@ -197,7 +199,7 @@ class Upgrades:
             if 3 * power > (1 if starts[key] else 2) * total:
                 self._starts, self._is_whole = list(starts[key]), True
 
-    def _next_rules(self, said: Iterable[Voter], certain: int) -> tuple[bytes, int]:
+    def _next_rules(self, announcers: Iterable[Voter], certain: int) -> tuple[bytes, int]:
         """The rules that most of the power has announced for the version after the first `certain`
         of those that followed version 1, and that power; no rules if nobody has.
 
@@ -205,7 +207,7 @@ class Upgrades:
         """
         settled = [start.rules for start in self._starts[:certain]]
         powers: Counter[bytes] = Counter()
-        for voter in said:
+        for voter in announcers:
             rules = [] if voter.said is None else voter.said.rules
             if len(rules) > certain and rules[:certain] == settled:
                 powers[rules[certain]] += voter.power
@@ -275,8 +277,12 @@ def first_unknown(starts: Iterable[Start], rules: Sequence[bytes]) -> tuple[int,
     return None
 
 
-def _names(said: Announcement | None, place: int, rules: bytes) -> bool:
-    return said is not None and len(said.rules) > place and said.rules[place] == rules
+def _names(announcement: Announcement | None, place: int, rules: bytes) -> bool:
+    return (
+        announcement is not None
+        and len(announcement.rules) > place
+        and announcement.rules[place] == rules
+    )
 
 
 def _carried(voter: Voter, known: Voter | None, over: int) -> Voter:

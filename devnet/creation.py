@@ -23,7 +23,7 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.founding.founders import Founder, Founding, found
+from outcry.node.founding.founders import Founder, GenesisDraft, draft_genesis
 from outcry.node.founding.genesis import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.notes.development import development_keys
@@ -79,15 +79,15 @@ def create(layout: Layout, plan: Plan, evm: str, age_ms: int = 0) -> ClusterStat
     keys = {name: create_keys() for name in names}
     traders = [_trader(number) for number in range(plan.traders)]
     validators = [keys[name].public(name, 1) for name in names[: plan.validators]]
-    founding = found(
+    draft = draft_genesis(
         "devnet",
         _rules(plan),
         [Founder(item, item.evm, STAKE) for item in validators],
         epoch_ms=plan.epoch_ms,
         version=plan.version,
     )
-    deployment = _deploy(evm, founding, traders, plan) if evm else _undeployed()
-    genesis = founding.genesis(deployment, time.time_ns() // 1_000_000 - age_ms)
+    deployment = _deploy(evm, draft, traders, plan) if evm else _undeployed()
+    genesis = draft.genesis(deployment, time.time_ns() // 1_000_000 - age_ms)
     gateways = [keys[name].evm_address() for name in names[plan.validators :]]
     if evm:
         _fund(evm, deployment, genesis, plan, gateways)
@@ -162,17 +162,17 @@ def _trader(number: int) -> TraderState:
     )
 
 
-def _deploy(evm: str, founding: Founding, traders: list[TraderState], plan: Plan) -> Deployment:
+def _deploy(evm: str, draft: GenesisDraft, traders: list[TraderState], plan: Plan) -> Deployment:
     """Put tokens and vault on the chain; give validators and traders what they need."""
     with Deployer(evm, dev_key(0)) as deployer:
         deployment = deployer.deploy(
-            founding.signers(),
+            draft.signers(),
             list(PLANS),
             silence_s=plan.silence_s,
             deadline_s=plan.deadline_s,
         )
         accounts = [bytes.fromhex(trader.address[2:]) for trader in traders]
-        owners = [item.evm for item in founding.validators]
+        owners = [item.evm for item in draft.validators]
         deployer.send_gas([*owners, *accounts], _GAS_WEI)
         for account in accounts:
             for token, (kind, funds) in enumerate(zip(TOKENS, _FUNDS_TOKENS, strict=True)):

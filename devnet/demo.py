@@ -73,7 +73,7 @@ async def run_demo(cluster: Cluster, progress: Progress) -> report.DemoReport:
         await _note_balances(story, names, traders)
         await _deposit(story, traders)
         await _trade(story, traders, watcher)
-        await _talk(story, traders)
+        await _chat(story, traders)
         await _withdraw(story, traders)
         balances = await _balances(story, names, traders)
     async with httpx.AsyncClient(timeout=REQUEST_TIMEOUT_S, trust_env=False) as http:
@@ -113,7 +113,7 @@ async def _trade(story: _Story, traders: list[Trader], watcher: Trader) -> None:
         raise DemoFailed(f"only {len(fills)} of {TRADES} trades took place")
 
 
-async def _talk(story: _Story, traders: list[Trader]) -> None:
+async def _chat(story: _Story, traders: list[Trader]) -> None:
     story.progress(f"chatting in the room {MARKET}")
     alice, bob = traders
     await alice.say(MARKET, "Sold you some XOM. Pleasure doing business.")

@@ -144,17 +144,17 @@ class _Observed(msgspec.Struct):
     data: _SeenBlocks = _SeenBlocks()
 
 
-class _Told(msgspec.Struct):
+class _PostResult(msgspec.Struct):
     code: str
 
 
 class _Result(msgspec.Struct):
-    error: _Told | None = None
+    error: _PostResult | None = None
 
 
 class _Results(msgspec.Struct):
     results: list[_Result] = []
-    error: _Told | None = None
+    error: _PostResult | None = None
 
 
 @dataclass
@@ -354,10 +354,10 @@ async def _send_pack(
         return
     finally:
         on_the_way.release()
-    told = msgspec.json.decode(answer.content, type=_Results)
-    if told.error is not None:
-        run.refuse(told.error.code, len(pack.ids))
-    for name, result in zip(pack.ids, told.results, strict=False):
+    results = msgspec.json.decode(answer.content, type=_Results)
+    if results.error is not None:
+        run.refuse(results.error.code, len(pack.ids))
+    for name, result in zip(pack.ids, results.results, strict=False):
         if result.error is None:
             run.accepted += 1
             if name in run.sent_at:

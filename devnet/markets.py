@@ -51,8 +51,8 @@ def read_markets(texts: Sequence[str] = ()) -> list[Market]:
 
 def _read(text: str) -> Market:
     """Errors: `MarketUnreadable`."""
-    symbol, _, told = text.partition(":")
-    parts = [rule.partition("=") for rule in told.split(",") if rule]
+    symbol, _, spec = text.partition(":")
+    parts = [rule.partition("=") for rule in spec.split(",") if rule]
     given = {name: value or "true" for name, _, value in parts}
     percent = given.get("band", "").removesuffix("%")
     if percent.isdecimal():

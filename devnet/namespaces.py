@@ -25,7 +25,7 @@ from typing import Final
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import NamespacesForbidden, PacketDeviceMissing
 from outcry.devnet.router import TUN_PATH, Device, RouterReady, RouterSetup
-from outcry.devnet.wires import Carrier, Wires, forward_evm
+from outcry.devnet.wires import LinkProcess, Wires, forward_evm
 from outcry.devnet.wiring import DIRECT, Wiring
 from outcry.primitives.hashing import digest
 
@@ -80,8 +80,8 @@ def lay_network(cluster: Cluster, weather: Weather, seed: int) -> Iterator[Wires
         for number, node in enumerate(nodes, 2)
     ]
     setup = RouterSetup(devices, HOST, weather.delay_ms, weather.jitter_ms, weather.loss_ppm, seed)
-    router = Carrier("outcry.devnet.router")
-    evm: Carrier | None = None
+    router = LinkProcess("outcry.devnet.router")
+    evm: LinkProcess | None = None
     try:
         router.ask(setup, RouterReady)
         _bring_up(devices[0], None)
@@ -106,9 +106,9 @@ def lay_network(cluster: Cluster, weather: Weather, seed: int) -> Iterator[Wires
         )
     finally:
         cluster.stop_nodes()
-        for carrier in (evm, router):
-            if carrier is not None:
-                carrier.close()
+        for process in (evm, router):
+            if process is not None:
+                process.close()
         remove_leftovers(prefix)
         cluster.rewire(DIRECT)
 
@@ -147,9 +147,9 @@ def _ip(*arguments: str) -> str:
             [_ip_path(), *arguments], capture_output=True, text=True, timeout=IP_S_MAX, check=True
         )
     except (OSError, subprocess.SubprocessError) as error:
-        said = getattr(error, "stderr", "") or str(error)
+        stderr = getattr(error, "stderr", "") or str(error)
         raise NamespacesForbidden(
-            f"ip {' '.join(arguments)} failed ({said.strip()}); run the command as root on a "
+            f"ip {' '.join(arguments)} failed ({stderr.strip()}); run the command as root on a "
             "machine that permits network namespaces, or leave out --network"
         ) from None
     return done.stdout

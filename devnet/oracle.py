@@ -62,8 +62,8 @@ async def why_not_good(viewer: Viewer, market: PerpetualView) -> str:
     ]
     missing = [f"{one.validator} ({one.verdict})" for one in reports if one.verdict != "counts"]
     reason = market.note.partition(". ")[0].rstrip(".")  # the rest is advice for traders
-    told = f"{market.symbol} is {market.state}. {reason}"
-    return f"{told}. Reports that do not count: {', '.join(missing)}" if missing else told
+    message = f"{market.symbol} is {market.state}. {reason}"
+    return f"{message}. Reports that do not count: {', '.join(missing)}" if missing else message
 
 
 def _named(markets: Sequence[PerpetualView], name: str) -> PerpetualView:

@@ -40,7 +40,7 @@ runpy.run_module(sys.argv[1], run_name="__main__", alter_sys=True)
 T = TypeVar("T", bound=msgspec.Struct)
 
 
-class Carrier:
+class LinkProcess:
     """A process that carries the links; it ends when this object's pipe to it does."""
 
     def __init__(self, module: str) -> None:
@@ -101,13 +101,13 @@ class Carrier:
 class Wires:
     """Links that can be cut. `kind` says in words what they are."""
 
-    def __init__(self, carrier: Carrier, kind: str) -> None:
-        self._carrier = carrier
+    def __init__(self, process: LinkProcess, kind: str) -> None:
+        self._process = process
         self.kind = kind
 
     def cut(self, directions: Iterable[Pair]) -> None:
         """Cut exactly these directions (from, to); all others are whole. Errors: `WiresEnded`."""
-        self._carrier.ask(Cuts(sorted(directions)), Cuts)
+        self._process.ask(Cuts(sorted(directions)), Cuts)
 
 
 def around(name: str, names: Sequence[str], *, out: bool, into: bool) -> set[Pair]:
@@ -131,33 +131,33 @@ def lay_relays(cluster: Cluster) -> Iterator[Wires]:
         for far in nodes
         if near.name != far.name
     ]
-    carrier = Carrier("outcry.devnet.relays")
+    process = LinkProcess("outcry.devnet.relays")
     try:
-        ports = carrier.ask(Setup(plans), Ports).ports
+        ports = process.ask(Setup(plans), Ports).ports
         peers = {node.name: node.peer_id for node in nodes}
         addresses = {
             (plan.source, plan.target): f"/ip4/{LOOPBACK}/tcp/{port}/p2p/{peers[plan.target]}"
             for plan, port in zip(plans, ports, strict=True)
         }
         cluster.rewire(Wiring(addresses=addresses))
-        yield Wires(carrier, f"{len(plans)} TCP relays on loopback")
+        yield Wires(process, f"{len(plans)} TCP relays on loopback")
     finally:
         cluster.stop_nodes()
-        carrier.close()
+        process.close()
         cluster.rewire(DIRECT)
 
 
-def forward_evm(host: str, evm: str) -> tuple[Carrier, str]:
-    """Have the chain answer at another address of this machine: the carrier, and the URL there.
+def forward_evm(host: str, evm: str) -> tuple[LinkProcess, str]:
+    """Have the chain answer at another address of this machine: the process, and the URL there.
 
     Errors: `WiresEnded`.
     """
-    carrier = Carrier("outcry.devnet.relays")
+    process = LinkProcess("outcry.devnet.relays")
     try:
         port = int(evm.rpartition(":")[2])
         plan = RelayPlan(EVM, EVM, (host, 0), (LOOPBACK, port))
-        (bound,) = carrier.ask(Setup([plan]), Ports).ports
+        (bound,) = process.ask(Setup([plan]), Ports).ports
     except BaseException:
-        carrier.close()
+        process.close()
         raise
-    return carrier, f"http://{host}:{bound}"
+    return process, f"http://{host}:{bound}"

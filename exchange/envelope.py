@@ -50,8 +50,8 @@ class Envelope(Record, tag=1):
     @property
     def signed(self) -> bytes:
         """32 bytes that the key has signed."""
-        said = self.account, self.key, self.nonce, self.last_valid, self.payload
-        return digest(_SIGNED, self.network, codec.encode(said))
+        fields = self.account, self.key, self.nonce, self.last_valid, self.payload
+        return digest(_SIGNED, self.network, codec.encode(fields))
 
 
 class SealedEnvelope(Record, tag=3):
@@ -215,9 +215,9 @@ def sign_envelope(
     actions: list[Action],
 ) -> bytes:
     """The wire bytes of an envelope that carries `actions`."""
-    said = network, account, key.public, nonce, last_valid, codec.encode(actions)
-    unsigned = Envelope(*said, bytes(64))
-    return codec.encode(Envelope(*said, key.sign(unsigned.signed)))
+    fields = network, account, key.public, nonce, last_valid, codec.encode(actions)
+    unsigned = Envelope(*fields, bytes(64))
+    return codec.encode(Envelope(*fields, key.sign(unsigned.signed)))
 
 
 def seal_envelope(
@@ -262,9 +262,9 @@ def sign_authorization(
     broker: bytes = NOBODY,
 ) -> bytes:
     """The wire bytes of an authorization of the trading key `key` by its account's owner."""
-    said = owner.address, subaccount, key, broker, int(scope), expires_ms, sequence
-    signature = owner.sign(AUTHORIZE.digest(domain, *said))
-    return codec.encode(Authorization(domain.network, *said, signature))
+    fields = owner.address, subaccount, key, broker, int(scope), expires_ms, sequence
+    signature = owner.sign(AUTHORIZE.digest(domain, *fields))
+    return codec.encode(Authorization(domain.network, *fields, signature))
 
 
 def sign_withdrawal(

@@ -201,7 +201,7 @@ class Exchange(Queries):
             look_back(events)
         self._tree.update(leaves)
         self._history = digest(
-            _HISTORY, self.network, self._history, codec.encode(self._told(block, events))
+            _HISTORY, self.network, self._history, codec.encode(self._history_fields(block, events))
         )
         self.root = digest(_STATE, self.network, *self.root_parts)
         names = tuple(item.accumulator for item in requests if item.kind is EntryKind.ACT)
@@ -253,15 +253,15 @@ class Exchange(Queries):
             for begin in self._hooks.begin_epoch:
                 begin(epoch)
 
-    def _told(self, block: BlockInput, events: Sequence[Event]) -> tuple[object, ...]:
+    def _history_fields(self, block: BlockInput, events: Sequence[Event]) -> tuple[object, ...]:
         """What the history binds of a block."""
         ids = [item.id for item in block.transactions]
-        told: tuple[object, ...] = (block.height, block.time_ms, ids, block.observations, events)
+        fields: tuple[object, ...] = (block.height, block.time_ms, ids, block.observations, events)
         if block.epoch is not None:
-            told = (*told, block.epoch)
+            fields = (*fields, block.epoch)
         if block.version > 1:
-            told = (*told, block.version)
-        return (*told, block.prices) if self._hooks.hear_prices else told
+            fields = (*fields, block.version)
+        return (*fields, block.prices) if self._hooks.hear_prices else fields
 
     def _observe(self, observations: Iterable[tuple[int, Observation]]) -> None:
         """Take over what validators saw on the EVM chain, and whom they accuse."""
@@ -419,8 +419,8 @@ class Exchange(Queries):
     def time_record(self) -> TimeRecord:
         """Where it is; `exchange.snapshots` keeps it with all the rest."""
         context = self.context
-        told = self.version, context.height, context.time_ms
-        return TimeRecord(*told, self._history, self.root, list(context.supply))
+        fields = self.version, context.height, context.time_ms
+        return TimeRecord(*fields, self._history, self.root, list(context.supply))
 
     def begin_again(self, record: TimeRecord) -> None:
         """Be where a record says."""

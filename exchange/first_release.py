@@ -182,8 +182,10 @@ def _order(order: Thing) -> core_state.KeptOrder:
 # ---- orders that wait ----------------------------------------------------------------------------
 
 
-def _asked(asked: Thing) -> ActionContextRecord:
-    return ActionContextRecord(asked.account.index, asked.source, asked.position, asked.waited)
+def _action_context(context: Thing) -> ActionContextRecord:
+    return ActionContextRecord(
+        context.account.index, context.source, context.position, context.waited
+    )
 
 
 def _timetable(table: Thing, account_of: Any) -> TimetableRecord:
@@ -204,14 +206,20 @@ def _outside(accounts: Iterable[Thing], kind: str) -> list[Thing]:
 
 
 def _switches(table: Thing) -> switches.SwitchesRecord:
-    sources = [(index, asked.source) for index, (_, asked) in table._items.items()]
-    return switches.SwitchesRecord(_timetable(table, lambda asked: asked.account), sorted(sources))
+    sources = [(index, context.source) for index, (_, context) in table._items.items()]
+    return switches.SwitchesRecord(
+        _timetable(table, lambda context: context.account), sorted(sources)
+    )
 
 
 def _offers(stored: Thing) -> offers.OffersRecord:
     found = [
         offers.OfferRecord(
-            number, _asked(item.asked), _record(actions.Offer, item.action), item.left, item.carry
+            number,
+            _action_context(item.asked),
+            _record(actions.Offer, item.action),
+            item.left,
+            item.carry,
         )
         for number, item in stored._open.items()
     ]
@@ -223,19 +231,20 @@ def _commitments(stored: Thing) -> commitments.CommitmentsRecord:
     for market, auction in sorted(stored._next.items()):
         hidden = [
             commitments.HiddenRecord(
-                _asked(item),
+                _action_context(item),
                 _record(actions.Commit, item.action),
                 None
                 if item.order is None
                 else (
-                    _asked(item.order),
+                    _action_context(item.order),
                     _some(actions.Place | actions.Reduce, item.order.action),
                 ),
             )
             for item in auction.hidden.values()
         ]
         waiting = [
-            (_asked(item), _some(commitments.Delayed, item.action)) for item in auction.waiting
+            (_action_context(item), _some(commitments.Delayed, item.action))
+            for item in auction.waiting
         ]
         is_closed = market in stored.closed
         found.append(commitments.AuctionRecord(market, is_closed, auction.left_ms, hidden, waiting))
@@ -246,7 +255,7 @@ def _triggers(stored: Thing, accounts: list[Thing]) -> triggers.TriggersRecord:
     waiting = [
         triggers.WaitingRecord(
             item.number,
-            _asked(item.asked),
+            _action_context(item.asked),
             _record(actions.Conditional, item.action),
             item.other,
             item.left,
@@ -274,7 +283,7 @@ def _parents(stored: Thing, accounts: list[Thing]) -> parents.ParentsRecord:
     found = [
         parents.ParentRecord(
             item.number,
-            _asked(item.asked),
+            _action_context(item.asked),
             _some(parents.Kept, item.action),
             item.until_ms,
             item.filled,
@@ -312,7 +321,7 @@ def _brackets(stored: Thing, accounts: list[Thing]) -> brackets.BracketsRecord:
         kept = [
             brackets.ExitRecord(
                 item.number,
-                _asked(item.asked),
+                _action_context(item.asked),
                 _some(actions.Place | actions.Reduce | actions.Conditional, item.action),
                 item.other,
                 item.taken,
@@ -320,9 +329,9 @@ def _brackets(stored: Thing, accounts: list[Thing]) -> brackets.BracketsRecord:
             )
             for item in entry.exits
         ]
-        told = entry.number, actions.Side(entry.side), entry.lots, entry.fees, entry.trade
+        fields = entry.number, actions.Side(entry.side), entry.lots, entry.fees, entry.trade
         is_open = stored._entries.get(entry.number) is entry
-        found.append(brackets.EntryRecord(*told, is_open, kept))
+        found.append(brackets.EntryRecord(*fields, is_open, kept))
     return brackets.BracketsRecord(found, stored._last)
 
 
@@ -348,7 +357,7 @@ def _halts(stored: Thing) -> halts.HaltsRecord:
 
 def _inbox(stored: Thing) -> inbox.InboxRecord:
     holders = stored._holders or [b""] * len(stored._powers)
-    told = zip(holders, stored._powers, stored._reported, stored._rollups, strict=True)
+    rows = zip(holders, stored._powers, stored._reported, stored._rollups, strict=True)
     return inbox.InboxRecord(
         stored.next_index,
         stored.accumulator,
@@ -360,7 +369,7 @@ def _inbox(stored: Thing) -> inbox.InboxRecord:
             inbox.ReporterRecord(
                 holder, power, [_record(Entry, entry) for entry in reported], rollup
             )
-            for holder, power, reported, rollup in told
+            for holder, power, reported, rollup in rows
         ],
     )
 

@@ -18,10 +18,10 @@ def main() -> int:
     collect_rarely()
     from outcry.node.process import run_node
 
-    return run_to_end(lambda: run_node(Path(sys.argv[1])), _tell)
+    return run_to_end(lambda: run_node(Path(sys.argv[1])), _print_fault)
 
 
-def _tell(fault: Fault) -> None:
+def _print_fault(fault: Fault) -> None:
     sys.stderr.write(f"error {fault.code}: {'; '.join(filter(None, fault.told()))}\n")
 
 

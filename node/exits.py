@@ -1,6 +1,6 @@
 """The exit codes of a node, by which a supervisor decides whether to restart it.
 
-    sys.exit(run_to_end(lambda: run_node(path), tell))
+    sys.exit(run_to_end(lambda: run_node(path), log))
 
 A service manager sees nothing but this number. `docs/operations/deploy/outcry.service` has it start
 the node again after some of them, and leave it down after those in `STAYS_DOWN`.
@@ -65,8 +65,8 @@ _EXITS: Final = {
 }
 
 
-def run_to_end(run: Callable[[], None], tell: Callable[[Fault], None]) -> Exit:
-    """Run a node until it ends, and `tell` each fault that ended it.
+def run_to_end(run: Callable[[], None], report_fault: Callable[[Fault], None]) -> Exit:
+    """Run a node until it ends, and pass each fault that ended it to `report_fault`.
 
     A defect comes out as it is; one beside a fault does not hide it.
     """
@@ -84,7 +84,7 @@ def run_to_end(run: Callable[[], None], tell: Callable[[Fault], None]) -> Exit:
     else:
         return Exit.STOPPED
     for one in faults:
-        tell(one)
+        report_fault(one)
     return exit_of(faults)
 
 

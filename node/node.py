@@ -19,14 +19,14 @@ from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
-from outcry.node.agreement.asking import Asking
+from outcry.node.agreement.asking import JournalCheck
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.dispatch import Frames
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.flush import ENVELOPE_KIND
 from outcry.node.agreement.members import Members
 from outcry.node.agreement.recovery import recover_replica, split_executed
-from outcry.node.chat.service import Talk
+from outcry.node.chat.service import ChatNode
 from outcry.node.config import Config
 from outcry.node.execution.feed import Feed
 from outcry.node.execution.ledger import Ledger
@@ -131,7 +131,7 @@ class Node:
             genesis.domain(),
             unsealing=self.unsealing,
             on_rollup=self.rollups.cut,
-            on_record=lambda record: self.talk.follow(record),
+            on_record=lambda record: self.chat_node.follow(record),
         )
         self.sync = Sync(
             network, self.replica, self.mempool, index, self.members, self.unsealing, self.network
@@ -149,14 +149,14 @@ class Node:
             height=lambda: max(self.ledger.height, self._stored),
             closed=self.closed,
         )
-        self.talk = Talk(genesis, index, self.exchange, network, self.feed, self.members)
+        self.chat_node = ChatNode(genesis, index, self.exchange, network, self.feed, self.members)
         self.snapshots = Snapshots(folder, index, network, self.replica, self.network, key)
         self.ledger.before = self.snapshots.before
         self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
         self._mirror = mirror_of(config.storage.ipfs, index, folder, self.network)
-        self.files = Files(index, self.network, self.exchange, config, self.pruning.litter)
+        self.files = Files(index, self.network, self.exchange, config, self.pruning.request)
         self.downloads = Downloads(index.blocks, network)
-        others = self.snapshots, self.rollups, self.talk
+        others = self.snapshots, self.rollups, self.chat_node
         self._frames = Frames(network, self.intake, self.unsealing, *others)
         self.services: dict[type[Service], Service] = {}
         for kind in service_types():
@@ -174,7 +174,7 @@ class Node:
     @property
     def chat(self) -> ChatService:
         """The rooms of this node."""
-        return self.talk.service
+        return self.chat_node.service
 
     def _opens_seed(self, block: consensus.Block) -> bool:
         # An epoch's first block may come before the news of it.
@@ -268,10 +268,10 @@ class Node:
         self.sync.serve()
         self.snapshots.serve()
         self.rollups.serve()
-        asking = Asking(self.p2p, self.replica, self.members, self.rollups, self.keys)
-        asking.serve()
+        journal_check = JournalCheck(self.p2p, self.replica, self.members, self.rollups, self.keys)
+        journal_check.serve()
         nursery.start_soon(driver.run, effects)
-        nursery.start_soon(asking.run, driver)
+        nursery.start_soon(journal_check.run, driver)
         nursery.start_soon(self.sync.run)
         nursery.start_soon(self.sync.ask_strangers)
         nursery.start_soon(self.intake.push)
@@ -290,9 +290,9 @@ class Node:
         for service in self.services.values():
             await service.prepare()
         self._recovered = True
-        await self.talk.open()
+        await self.chat_node.open()
         nursery.start_soon(self.ledger.run, driver.commits)
-        nursery.start_soon(self.talk.run)
+        nursery.start_soon(self.chat_node.run)
         nursery.start_soon(self.snapshots.run)
         nursery.start_soon(self.pruning.run)
         for part in (self._mirror, self.observer, self.anchor, self.gas_account):
@@ -316,7 +316,7 @@ class Node:
         async for link in self.p2p.links:
             if self.driver is not None:
                 self.driver.post(consensus.LinkUp(link.validator))
-            self.talk.catch_up()
+            self.chat_node.catch_up()
             if self.members.is_member:
                 self.intake.repeat(link.validator)
 
@@ -406,7 +406,7 @@ class Node:
 
     async def say(self, wires: list[bytes]) -> list[bytes | RemoteFault]:
         """Take chat messages from a client; the CID or the fault of each, in order."""
-        return await self.talk.say(wires)
+        return await self.chat_node.say(wires)
 
     async def envelope(self, name: bytes) -> EnvelopeStatus | None:
         """How far an envelope has come, None for one that this node has not seen."""
@@ -433,7 +433,7 @@ class Node:
             "mempool": self.mempool,
             "intake": self.intake,
             "sync": self.sync,
-            "chat": self.talk,
+            "chat": self.chat_node,
             "feed": self.feed,
             "pruning": self.pruning,
             "mirror": self._mirror,

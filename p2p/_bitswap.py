@@ -77,8 +77,8 @@ def encode(message: Message) -> bytes:
 
 def _encode_want(want: Want) -> bytes:
     numbers = (1, want.cancel, want.only_whether, want.say_if_not)
-    said = [protobuf.write_number(number, value) for number, value in enumerate(numbers, 2)]
-    return protobuf.write_bytes(1, protobuf.write_bytes(1, want.cid) + b"".join(said))
+    encoded = [protobuf.write_number(number, value) for number, value in enumerate(numbers, 2)]
+    return protobuf.write_bytes(1, protobuf.write_bytes(1, want.cid) + b"".join(encoded))
 
 
 def decode(data: bytes) -> Message:

@@ -1,8 +1,8 @@
 """Penalties for peers that break the rules: they are disconnected, and banned for a while.
 
-    fault = conduct.judge(peer)          # now and then, of every connected peer
-    conduct.is_refused(peer)             # when it comes back
-    conduct.is_host_refused(host)        # before anybody knows which peer it is
+    fault = bans.judge(peer)             # now and then, of every connected peer
+    bans.is_refused(peer)                # when it comes back
+    bans.is_host_refused(host)           # before anybody knows which peer it is
 
 Each fault that no honest peer commits counts, and is forgiven after a time. Validators of the set
 and peers that the operator named are never refused: agreement needs the ones, and what they sign
@@ -50,7 +50,7 @@ class Terms:
         return times if until_s + REFUSED_S_MAX > now_s else 0
 
 
-class Conduct:
+class BanPolicy:
     """Decides which peers and hosts are banned for repeated faults."""
 
     def __init__(self, peers: PeerTable) -> None:

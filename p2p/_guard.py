@@ -14,7 +14,7 @@ from libp2p.network.connection.swarm_connection import SwarmConn
 from libp2p.peer.id import ID
 
 from outcry.p2p._budget import READ_MS, STREAM_MS, Budget
-from outcry.p2p._conduct import Conduct
+from outcry.p2p._conduct import BanPolicy
 from outcry.p2p.faults import FlowViolated, PeerSilent, StreamBroken, StreamsExceeded
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import warn
@@ -37,11 +37,11 @@ class Guard:
     """Wraps the one entry point of inbound streams, and watches the buffers behind it."""
 
     def __init__(
-        self, host: BasicHost, peers: PeerTable, conduct: Conduct, budget: Budget, limits: Limits
+        self, host: BasicHost, peers: PeerTable, bans: BanPolicy, budget: Budget, limits: Limits
     ) -> None:
         self._swarm = swarm_of(host)
         self._peers = peers
-        self._conduct = conduct
+        self._bans = bans
         self._budget = budget
         self._limits = limits
         self._rates = RateTable(limits.streams_per_second, PEERS_MAX)
@@ -117,7 +117,7 @@ class Guard:
                         await self.close(connection)
             unanswered = still
             for peer in self._peers:
-                if peer.blame and (fault := self._conduct.judge(peer, now_s - looked_s)):
+                if peer.blame and (fault := self._bans.judge(peer, now_s - looked_s)):
                     await self.shut_out(peer, fault)
             looked_s = now_s
             await self._make_room()

@@ -86,10 +86,10 @@ class Mesh(GossipSub):
         """
         waiting = self._pending_messages.get(peer_id, [])
         if self.validates(peer_id):
-            waiting[:] = [each for each in waiting if not self._is_told_by_link(each[1])]
+            waiting[:] = [each for each in waiting if not self._is_sent_by_link(each[1])]
         await super().flush_pending_messages(peer_id)
 
-    def _is_told_by_link(self, rpc: rpc_pb2.RPC) -> bool:
+    def _is_sent_by_link(self, rpc: rpc_pb2.RPC) -> bool:
         """Whether validators hear this from each other without gossip."""
         return any(
             self.validates(ID(message.from_id)) and not self.linked.isdisjoint(message.topicIDs)

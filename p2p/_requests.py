@@ -70,7 +70,7 @@ class Requests:
         self._limits = limits
         self._services: dict[str, _Service] = {}
         self.contained = 0
-        self._asked = self._answered = self._failed = self._served = self._refused = 0
+        self._sent = self._answered = self._failed = self._served = self._refused = 0
 
     def serve(
         self,
@@ -175,7 +175,7 @@ class Requests:
         peer = self._peers.get(peer_text)
         if peer is None:
             raise faults.PeerUnreachable(peer_text, "it was never seen")
-        self._asked += 1
+        self._sent += 1
         try:
             with trio.move_on_after(deadline_ms / 1_000):
                 answer = await self._ask(peer, protocol, payload, response_bytes_max)
@@ -221,7 +221,7 @@ class Requests:
     def statistics(self) -> RequestStatistics:
         """Requests asked and served so far."""
         return RequestStatistics(
-            asked=self._asked,
+            asked=self._sent,
             answered=self._answered,
             failed=self._failed,
             served=self._served,

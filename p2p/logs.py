@@ -39,10 +39,10 @@ def quiet_libp2p(level: int = logging.ERROR) -> None:
         logging.getLogger(name).setLevel(max(level, logging.CRITICAL))
 
 
-_told = RateTable(1 / WARNING_PAUSE_S, KINDS_MAX)
+_warning_rates = RateTable(1 / WARNING_PAUSE_S, KINDS_MAX)
 
 
 def warn(log: Any, event: str, kind: str = "", **details: Any) -> None:
     """Warn of what a peer can cause a thousand times a second; it is counted elsewhere."""
-    is_due = _told.take((event, kind), time.monotonic())
+    is_due = _warning_rates.take((event, kind), time.monotonic())
     (log.warning if is_due else log.debug)(event, **details)

@@ -12,7 +12,7 @@ from multiaddr.multiaddr import Multiaddr
 
 from outcry.p2p._blocks import Blocks
 from outcry.p2p._budget import Budget
-from outcry.p2p._conduct import Conduct
+from outcry.p2p._conduct import BanPolicy
 from outcry.p2p._gossip import Gossip, Take
 from outcry.p2p._guard import Guard
 from outcry.p2p._links import PROTOCOL, Links, LinkUp, PeerFrame
@@ -57,16 +57,16 @@ class Network:
         self._config = config
         self._validators = checked_validators(config.validators)
         self._peers = PeerTable(self._validators)
-        self._conduct = Conduct(self._peers)
+        self._bans = BanPolicy(self._peers)
         limiter = HandshakeLimiter(self._peers.refuse_unknown)
-        self._host = host.make_host(config, limiter, self._conduct.is_host_refused)
+        self._host = host.make_host(config, limiter, self._bans.is_host_refused)
         self._swarm = host.swarm_of(self._host)
         self.peer_id = str(self._host.get_id())
         self.address = ""
         self.validator = self._validators.get(self.peer_id)
         self._dialler = Dialler(self._host, self.peer_id)
         budget = Budget()
-        self._guard = Guard(self._host, self._peers, self._conduct, budget, config.limits)
+        self._guard = Guard(self._host, self._peers, self._bans, budget, config.limits)
         self._post = Post(config.kinds)
         self._links = Links(
             self._host,
@@ -323,7 +323,7 @@ class Network:
         if not peer.connected:
             return
         peer.host = host.remote_host(connection.muxed_conn) or peer.host
-        if self._conduct.is_refused(peer):
+        if self._bans.is_refused(peer):
             await self._guard.disconnect(peer)
         surplus = self._peers.surplus(self._config.limits.strangers_max)
         if surplus is not None:

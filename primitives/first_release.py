@@ -133,21 +133,21 @@ class _Reader:
             return self._found[int(value)]
         return self._special(*value) if type(value) is list else value
 
-    def _special(self, kind: int, *told: Any) -> Any:
+    def _special(self, kind: int, *arguments: Any) -> Any:
         match kind:
             case _As.TUPLE:
-                return tuple(map(self._value, told))
+                return tuple(map(self._value, arguments))
             case _As.FROZEN_SET:
-                return frozenset(map(self._value, told))
+                return frozenset(map(self._value, arguments))
             case _As.LARGE:
-                return int.from_bytes(told[0], "big", signed=True)
+                return int.from_bytes(arguments[0], "big", signed=True)
             case _As.ARRAY:
-                return array(*told)
+                return array(*arguments)
             case _As.RECORD | _As.MEMBER:
-                return told[1]
+                return arguments[1]
             case _As.VALUE:
-                item = Thing(self._names[told[0]].name)
-                self._fill(item, told[0], list(told[1:]))
+                item = Thing(self._names[arguments[0]].name)
+                self._fill(item, arguments[0], list(arguments[1:]))
                 return item
         return None  # a function or a method: it is found anew where it is needed
 

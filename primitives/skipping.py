@@ -82,9 +82,9 @@ async def _halfway(low: int, wanted: int, ask: Ask) -> SetCertificate:
     known = low
     while low + 1 < wanted:
         middle = (low + wanted) // 2
-        told = await ask(middle)
-        if told is not None and low < told.following().epoch <= middle:
-            return told
+        certificate = await ask(middle)
+        if certificate is not None and low < certificate.following().epoch <= middle:
+            return certificate
         low = middle  # nothing was agreed on in between
     raise BadValidatorSet(
         f"no set that a third of the validators of epoch {known} signed leads to this one"

@@ -15,7 +15,7 @@ import msgspec
 from outcry.primitives import groth16
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.field import from_word, to_word
-from outcry.primitives.runtime.worker import Finder, work
+from outcry.primitives.runtime.worker import Handler, work
 
 SETUP: Final = "outcry/checks/1"
 RIGHT: Final = b"\1"
@@ -35,7 +35,7 @@ def answer(question: bytes) -> bytes:
     return RIGHT if groth16.verify(key, proof, [from_word(word) for word in words]) else WRONG
 
 
-def _prepare(setup: bytes) -> Finder | None:
+def _prepare(setup: bytes) -> Handler | None:
     if msgspec.msgpack.decode(setup) != SETUP:  # another release was installed while the node runs
         return None
     kernel.library()

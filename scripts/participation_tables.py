@@ -101,7 +101,7 @@ def _settled(ours: Group, theirs: Sequence[Group], entering: bool) -> tuple[Vali
     attackers = _candidates(2, [ours])
     honest = _candidates(1, theirs)
     everybody = attackers | honest
-    found = _founded(honest if entering else everybody)
+    found = _genesis_set(honest if entering else everybody)
     standings = {
         item.operator: structs.replace(first_standing(item.operator), score=score)
         for item, score in everybody.values()
@@ -123,7 +123,7 @@ def _candidates(kind: int, groups: Sequence[Group]) -> dict[bytes, tuple[Candida
     return made
 
 
-def _founded(found: Mapping[bytes, tuple[Candidate, int]]) -> ValidatorSet:
+def _genesis_set(found: Mapping[bytes, tuple[Candidate, int]]) -> ValidatorSet:
     """A set of these, with equal powers."""
     count = len(found)
     members = [
@@ -170,7 +170,7 @@ def _takeover(count: int) -> list[int]:
     """The outsider's power by epoch, until it has two thirds."""
     honest = _candidates(1, [(count, STAKE, SCORE_ONE)])
     outsiders = _candidates(2, [(64, STAKE * 115 // 100, SCORE_ONE)])
-    found = _founded(honest)
+    found = _genesis_set(honest)
     standings = {name: structs.replace(first_standing(name), score=SCORE_ONE) for name in honest}
     shares = [0]
     candidates = [item for item, _ in (honest | outsiders).values()]

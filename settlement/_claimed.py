@@ -20,10 +20,10 @@ def read_claimed(web3: Web3, vault: str, numbers: Collection[int]) -> dict[int, 
 
     Errors: `ChainContradiction`, what the endpoints raise.
     """
-    asked, found = sorted(numbers), list[int]()
-    for start in range(0, len(asked), NUMBERS_PER_CALL_MAX):
-        found += _read(web3, vault, asked[start : start + NUMBERS_PER_CALL_MAX])
-    return dict(zip(asked, found, strict=True))
+    requested, found = sorted(numbers), list[int]()
+    for start in range(0, len(requested), NUMBERS_PER_CALL_MAX):
+        found += _read(web3, vault, requested[start : start + NUMBERS_PER_CALL_MAX])
+    return dict(zip(requested, found, strict=True))
 
 
 def _read(web3: Web3, vault: str, numbers: list[int]) -> list[int]:

@@ -43,7 +43,7 @@ ROUND_PAUSE_S = 0.2
 REST_AFTER_FAILURE_S = 2.0  # other endpoints go first for so long
 BUSY_PAUSE_S_MIN = 0.25  # of an endpoint that names none; doubled each time
 BUSY_PAUSE_S_MAX = 8.0
-ASKED_PAUSE_S_MAX = 3_600.0  # an endpoint that asks for a longer one is tried again after this
+RETRY_AFTER_S_MAX = 3_600.0  # an endpoint that asks for a longer one is tried again after this
 
 LOGS = "eth_getLogs"
 SEND = "eth_sendRawTransaction"
@@ -168,7 +168,7 @@ class Endpoints(JSONBaseProvider):
 
         Errors: `ChainUnreachable` when none does.
         """
-        return [told for [told] in self.answers_together([(method, params)])]
+        return [result for [result] in self.answers_together([(method, params)])]
 
     def answers_together(self, questions: Sequence[tuple[str, Any]]) -> list[list[Any]]:
         """The same for several questions: what each endpoint says that answers all of them.
@@ -177,15 +177,15 @@ class Endpoints(JSONBaseProvider):
         """
         found, now, ready = [], time.monotonic(), self._in_order()
         for endpoint in [one for one in ready if one.rests_until <= now] or ready:
-            method, told = "", []
+            method, responses = "", []
             try:
                 for method, params in questions:
                     answer = self._ask_verified(endpoint, RPCEndpoint(method), params)
                     if "error" in answer:  # who refuses says nothing else than the others
                         break
-                    told.append(answer["result"])
+                    responses.append(answer["result"])
                 else:
-                    found.append(told)
+                    found.append(responses)
             except (ChainMismatch, EndpointFailed) as fault:
                 self._failed(endpoint, method, fault)
         if not found:
@@ -261,21 +261,21 @@ class Endpoints(JSONBaseProvider):
         try:
             status, pause_s, received = self._post(endpoint.url, body)
         except (httpx.HTTPError, httpx.InvalidURL) as fault:
-            said = without_secrets(str(fault), [endpoint.url])
+            reason = without_secrets(str(fault), [endpoint.url])
             is_sent = not isinstance(fault, (*_NOT_SENT, httpx.InvalidURL))
-            raise EndpointFailed(f"{type(fault).__name__}: {said}", is_sent=is_sent) from None
+            raise EndpointFailed(f"{type(fault).__name__}: {reason}", is_sent=is_sent) from None
         answer = _read(received)
         error = None if answer is None else answer.get("error")
-        said = f"HTTP status {status}"
+        reason = f"HTTP status {status}"
         if error is not None:
-            said = without_secrets(error["message"], [endpoint.url])
-            error["message"] = said
+            reason = without_secrets(error["message"], [endpoint.url])
+            error["message"] = reason
         is_limited = status == TOO_MANY_REQUESTS or (pause_s > 0 and status != httpx.codes.OK)
-        if is_limited or (error is not None and is_busy(method, error["code"], said)):
-            raise EndpointBusy(said, pause_s)
+        if is_limited or (error is not None and is_busy(method, error["code"], reason)):
+            raise EndpointBusy(reason, pause_s)
         is_failure = status != httpx.codes.OK if error is None else status >= _SERVER_ERRORS
         if answer is None or is_failure:
-            raise EndpointFailed(said if status != httpx.codes.OK else "it is not JSON-RPC 2.0")
+            raise EndpointFailed(reason if status != httpx.codes.OK else "it is not JSON-RPC 2.0")
         return cast(RPCResponse, answer)
 
     def _post(self, url: str, body: bytes) -> tuple[int, float, bytes]:
@@ -320,4 +320,4 @@ def _pause_s(response: httpx.Response) -> float:
             seconds = parsedate_to_datetime(wanted).timestamp() - time.time()
         except ValueError:
             seconds = 0.0
-    return min(max(0.0, seconds), ASKED_PAUSE_S_MAX)
+    return min(max(0.0, seconds), RETRY_AFTER_S_MAX)

@@ -180,7 +180,7 @@ class InboxLedger:
         newest = view(self._web3, self._vault, VAULT_HEAD)
         if newest != self._newest:
             self._newest = newest
-            self._pace.told(time.monotonic(), newest[0], newest[2])
+            self._pace.observe(time.monotonic(), newest[0], newest[2])
         return self._pace.is_look_due(time.monotonic())
 
     def _advance(self, pinned: BlockId, head: BlockId) -> None:
@@ -242,8 +242,8 @@ class InboxLedger:
             self._scanned + 1,
             last,
             (count,),
-            told=lambda: (self._count,),
-            told_at=lambda block: view(self._web3, self._vault, VAULT_HEAD, at=block)[:1],
+            read_counters=lambda: (self._count,),
+            counters_at=lambda block: view(self._web3, self._vault, VAULT_HEAD, at=block)[:1],
         ):
             for item in logs:
                 entry = read_entry(item)
@@ -323,15 +323,15 @@ class InboxLedger:
         """
         count, _, _ = view(self._web3, self._vault, VAULT_HEAD, at=head.exactly)
         rollup, *_, rollup_s = view(self._web3, self._vault, LAST_ROLLUP, at=head.exactly)
-        is_told = rollup_s <= pinned.time_s
+        is_explained = rollup_s <= pinned.time_s
         topics = [[ENTRY.topic, COMMITTED.topic]]
         for _, logs in self._logs.spans(topics, pinned.number + 1, head.number):
             for item in logs:
                 if item.topics[:1] == [ENTRY.topic]:
                     count = min(count, read_entry(item).index)
                 else:
-                    rollup, is_told = min(rollup, read_posted(item).number - 1), True
-        if not is_told:
+                    rollup, is_explained = min(rollup, read_posted(item).number - 1), True
+        if not is_explained:
             raise ChainContradiction(f"rollup block {rollup} is missing in the logs")
         accumulator = view(self._web3, self._vault, ACCUMULATOR_AT, count, at=head.exactly)
         return count, accumulator, rollup

@@ -30,7 +30,7 @@ class Pace:
         # (when it was seen, entries, rollup blocks), of what is not deep enough yet
         self._under_way: deque[tuple[float, int, int]] = deque(maxlen=UNDER_WAY_ITEMS_MAX)
 
-    def told(self, now_s: float, entries: int, rollup: int) -> None:
+    def observe(self, now_s: float, entries: int, rollup: int) -> None:
         """The vault has got so far in its newest block."""
         self._under_way.append((now_s, entries, rollup))
 

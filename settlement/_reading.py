@@ -20,7 +20,7 @@ from web3.types import RPCEndpoint
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata, types_in
-from outcry.primitives.evm.log_search import LogSearch, Told
+from outcry.primitives.evm.log_search import Counters, LogSearch
 from outcry.primitives.evm.log_spans import LogSpans
 from outcry.primitives.evm.refusals import is_revert
 from outcry.settlement.faults import ChainContradiction, ChainUnreachable
@@ -135,34 +135,36 @@ class LogReader:
         topics: Topics,
         first: int,
         last: int,
-        total: Told,
+        total: Counters,
         *,
-        told: Callable[[], Told],
-        told_at: Callable[[str], Told],
+        read_counters: Callable[[], Counters],
+        counters_at: Callable[[str], Counters],
     ) -> Iterator[tuple[int, list[Log]]]:
         """As `spans`, without blocks in which the contract's counters stay as they are.
 
-        They become `total`. `told` gives them after the logs that were yielded so far, `told_at` as
-        the contract had them in a block. Where there are fewer logs than that, it ends early.
+        They become `total`. `read_counters` gives them after the logs that were yielded so far,
+        `counters_at` as the contract had them in a block. If there are fewer logs, it ends early.
         """
-        search = LogSearch(first, last, told(), total)
+        search = LogSearch(first, last, read_counters(), total)
         while (part := search.next(self._spans.blocks)) is not None:
             if part.look_at is None:
                 end, logs = next(self.spans(topics, part.first, part.last))
                 yield end, logs
-                search.read(end, told())
+                search.read(end, read_counters())
             elif self._knows_past:
                 try:
-                    search.saw(part, told_at(hex(part.look_at)))
+                    search.saw(part, counters_at(hex(part.look_at)))
                 except ChainContradiction:  # full nodes forget the state of old blocks
                     self._knows_past = False
             else:
                 search.forget_past()
 
-    def newest(self, topics: Topics, first: int, last: int, was_told: Callable[[str], bool]) -> Log:
+    def newest(
+        self, topics: Topics, first: int, last: int, was_published: Callable[[str], bool]
+    ) -> Log:
         """The one log of these topics up to block `last`, which usually came just before.
 
-        `was_told` says whether it had come in a block.
+        `was_published` says whether it had come in a block.
         Errors: `ChainContradiction` when there is none down to block `first`, and those of `spans`.
         """
         span = SPAN_BLOCKS_NEWEST
@@ -175,7 +177,7 @@ class LogReader:
             if self._knows_past and last - first > LOOKS_MAX * self._spans.blocks:
                 try:  # then it is found sooner
                     blocks = range(first, last)
-                    place = bisect_left(blocks, True, key=lambda block: was_told(hex(block)))
+                    place = bisect_left(blocks, True, key=lambda block: was_published(hex(block)))
                     last, span = first + place, 1
                 except ChainContradiction:
                     self._knows_past = False

@@ -43,7 +43,7 @@ def signed(fields: dict[str, Any], chain_id: int, key: TransactionKey) -> bytes:
 
     Errors: `TransactionRefused`.
     """
-    said = [
+    values = [
         chain_id,
         fields["nonce"],
         fields["maxPriorityFeePerGas"],
@@ -54,6 +54,6 @@ def signed(fields: dict[str, Any], chain_id: int, key: TransactionKey) -> bytes:
         bytes.fromhex(fields["data"][2:]),
         [],  # no access list
     ]
-    signature = key.sign_data(_TYPE + rlp.encode(said))
+    signature = key.sign_data(_TYPE + rlp.encode(values))
     numbers = (int.from_bytes(part, "big") for part in (signature[:32], signature[32:64]))
-    return _TYPE + bytes(rlp.encode([*said, signature[64] - _V_BASE, *numbers]))
+    return _TYPE + bytes(rlp.encode([*values, signature[64] - _V_BASE, *numbers]))

@@ -204,8 +204,8 @@ class Chain:
     async def is_undisputed(self, function: str) -> bool:
         """Whether all endpoints say the same to a view of the vault that takes nothing."""
         question = {"to": self.deployment.vault, "data": "0x" + calldata(function).hex()}
-        asked = partial(self._endpoints.answers, "eth_call", [question, "latest"])
-        return len(set(map(str, await self._run(asked)))) == 1
+        call = partial(self._endpoints.answers, "eth_call", [question, "latest"])
+        return len(set(map(str, await self._run(call)))) == 1
 
     async def is_claimed(self, number: int, index: int) -> bool:
         """Whether withdrawal `index` of rollup block `number` has been paid."""
@@ -314,12 +314,12 @@ class Chain:
         count = 0
         for at in range(0, len(places), PAYOUTS_PER_TRANSACTION_MAX):
             wanted = sum(1 << place for place in places[at : at + PAYOUTS_PER_TRANSACTION_MAX])
-            told = "claim_all", number, table
-            payable = await self._run(partial(self._try_vault, *told, wanted))
+            arguments = "claim_all", number, table
+            payable = await self._run(partial(self._try_vault, *arguments, wanted))
             if payable:
                 paid = payable.bit_count()
                 gas = PAYOUT_GAS + len(table) * LEAF_GAS + paid * (PAYMENT_GAS_MAX + LOG_GAS)
-                receipt = await self._transact_vault(*told, payable, gas=gas)
+                receipt = await self._transact_vault(*arguments, payable, gas=gas)
                 log.info("withdrawals_paid", tx="0x" + receipt.tx.hex(), gas=receipt.gas)
                 count += paid
         return count
@@ -338,8 +338,8 @@ class Chain:
 
     async def claimed_of(self, numbers: Collection[int]) -> dict[int, int]:
         """`claimed` of many rollup blocks, by number, in threads of its own."""
-        asked = partial(read_claimed, self._web3, self.deployment.vault, numbers)
-        return await self._run(asked, threads=self._claimed_threads)
+        call = partial(read_claimed, self._web3, self.deployment.vault, numbers)
+        return await self._run(call, threads=self._claimed_threads)
 
     async def approve(self, token: int, units: int) -> Receipt:
         """Let the vault take `units` of an ERC-20 token from this chain's account."""

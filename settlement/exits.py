@@ -205,14 +205,14 @@ class Exits(Closing):
             proof = self.balances.proof(index)
             for token, units in enumerate(held):
                 if units and not self._view("is_exited(uint256,uint256)(bool)", index, token):
-                    said = index, checksum_address(self._owner), held, token, proof
-                    data, fee = calldata(EXIT, *said), 0
+                    arguments = index, checksum_address(self._owner), held, token, proof
+                    data, fee = calldata(EXIT, *arguments), 0
                     if offering is not None:
                         key, ppm = offering
                         fee = units * ppm // PPM
                         offer = self._separator, index, token, fee
                         signature = key.sign(EXIT_OFFER.digest(*offer))
-                        data = calldata(EXIT_WITH_FEE, *said, fee, signature)
+                        data = calldata(EXIT_WITH_FEE, *arguments, fee, signature)
                     yield Payment("exit", f"account {index}", token, units, data, fee)
 
     def _refunds(self) -> Iterator[Payment]:

@@ -58,8 +58,8 @@ class ChainUnreachable(ChainFault, code="E701"):
         step = "check their addresses, then repeat this"
         if may_have_arrived:
             step = "see whether the transaction arrived before you send it again"
-        told = f"no EVM endpoint answered ({what}); {step}"
-        super().__init__(told)
+        message = f"no EVM endpoint answered ({what}); {step}"
+        super().__init__(message)
 
 
 class ChainMismatch(ChainFault, code="E702"):
@@ -164,11 +164,11 @@ class GasMoneyMissing(ChainFault, code="E710"):
     advice = "send it as much of the chain's coin as the message names"
 
     def __init__(self, owned_wei: int, wanted_wei: int) -> None:
-        told = (
+        message = (
             f"the account owns {owned_wei} wei, and up to {wanted_wei} are needed; send it "
             f"{(wanted_wei - owned_wei) / 10**18:.6f} of the chain's coin"
         )
-        super().__init__(told)
+        super().__init__(message)
 
 
 class PaymentUnknown(ChainFault, code="E711"):

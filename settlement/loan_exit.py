@@ -68,20 +68,20 @@ class LoanExit:
 
     # ---- positions ----------------------------------------------------------------------------
 
-    def locked(self, nullifier: int, pledges: Sequence[int], debt: int) -> Locked:
+    def locked(self, nullifier: int, collateral: Sequence[int], debt: int) -> Locked:
         """What has become of a position that held this in the last rollup block."""
-        due, left = cover.up(debt * self.terms.index, cover.ONE), tuple(pledges)
+        due, left = cover.up(debt * self.terms.index, cover.ONE), tuple(collateral)
         if any(left) and self._pool.is_open():
             due = 0 if self._pool.is_cleared(nullifier) else due
             gone = self._pool.gone(nullifier) if not due else [0] * len(left)
             left = tuple(max(0, units - out) for units, out in zip(left, gone, strict=True))
         return Locked(due, left, cover.worth(left, self.terms.prices) // cover.ONE)
 
-    def seizure(self, pledges: Sequence[int], debt: int) -> list[int]:
+    def seizure(self, collateral: Sequence[int], debt: int) -> list[int]:
         """What lenders get of this collateral, by slot, if the debt is settled."""
-        worth, need = cover.worth(pledges, self.terms.prices), debt * self.terms.index
+        worth, need = cover.worth(collateral, self.terms.prices), debt * self.terms.index
         part = cover.ONE if worth <= need else cover.up(need * cover.ONE, worth)
-        return [cover.up(units * part, cover.ONE) for units in pledges]
+        return [cover.up(units * part, cover.ONE) for units in collateral]
 
     def unlockings(
         self, source: str, locked: Locked, proved: Proved | None, recipient: bytes

@@ -18,11 +18,11 @@ from web3 import Web3
 from outcry.primitives import groth16
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak, word
-from outcry.primitives.evm.annex import Annex, LaterToken, Loans
+from outcry.primitives.evm.annex import LaterToken, Loans, PoolCommitment
 from outcry.primitives.evm.balances import Balances
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.notes.claims import OpeningClaim, TransactionClaim
-from outcry.primitives.notes.deeds import NO_PLEDGES
+from outcry.primitives.notes.deeds import NO_COLLATERAL
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.nullifiers import Gap
 from outcry.primitives.secp256k1 import checksum_address
@@ -32,20 +32,20 @@ from outcry.settlement._reading import stored, view
 SETTLING_CONTEXT = 0  # of an opening that is not the owner's: it pays nobody
 GRACE_S = 180 * 86_400  # from the opening of the pool on; then debts can be settled
 
-_ANNEX = "(bytes32,bytes32,bytes32,bytes32,bytes32,uint256[])"
+_COMMITMENT = "(bytes32,bytes32,bytes32,bytes32,bytes32,uint256[])"
 _LOANS = "(uint256,uint256,uint256,uint256,uint256,uint256[4],uint256[4],uint256[4])"
 _KEYS_AND_PROOF = "(bytes,bytes32),(uint256[2],uint256[4],uint256[2])"
 _GAP = "(uint256,uint256,uint256,bytes32[])"
 _NOTES = "(uint256,uint256,uint256[2],uint256[6])"
 _POSITION = "(uint256,uint256[4],uint256)"
 
-OPEN = f"open({_ANNEX},bytes32,{_LOANS})"
+OPEN = f"open({_COMMITMENT},bytes32,{_LOANS})"
 TAKE = f"take({_NOTES},address,uint256,{_KEYS_AND_PROOF},{_GAP}[2])"
 UNLOCK = f"unlock({_POSITION},uint256,address,{_KEYS_AND_PROOF},{_GAP})"
 SETTLE = f"settle({_POSITION},{_KEYS_AND_PROOF},{_GAP})"
 PRESENT = "present(uint256,address,uint256[],bytes32[])"
 COLLECT = "collect(address,uint256)"
-REGISTER = f"register({_ANNEX},bytes32,(uint256,(address,uint256))[],uint256)"
+REGISTER = f"register({_COMMITMENT},bytes32,(uint256,(address,uint256))[],uint256)"
 
 _NO_LOANS = Loans(0, 0, 0, 0, 0, (0, 0, 0, 0), (0, 0, 0, 0), (0, 0, 0, 0))
 _FIRST_NONCE = 1  # of a contract
@@ -94,7 +94,7 @@ class Pool:
 
     def gone(self, nullifier: int) -> list[int]:
         """What lenders and its owner have got of that position, by slot."""
-        return [self._stored(_GONE_AT, nullifier, slot) for slot in range(len(NO_PLEDGES))]
+        return [self._stored(_GONE_AT, nullifier, slot) for slot in range(len(NO_COLLATERAL))]
 
     def settling_s(self) -> int | None:
         """From when on debts can be settled, in seconds since 1970; None until it is open."""
@@ -109,9 +109,14 @@ class Pool:
         return view(self._web3, checksum_address(self.address), function, *arguments)
 
 
-def open_call(annex: Annex, accounts_root: bytes) -> bytes:
-    """The call that opens the pool, from the last rollup block's `annex` and accounts root."""
-    return calldata(OPEN, _annex(annex), accounts_root, structs.astuple(annex.loans or _NO_LOANS))
+def open_call(commitment: PoolCommitment, accounts_root: bytes) -> bytes:
+    """The call that opens the pool, from the last rollup block's `commitment` and accounts root."""
+    return calldata(
+        OPEN,
+        _commitment_tuple(commitment),
+        accounts_root,
+        structs.astuple(commitment.loans or _NO_LOANS),
+    )
 
 
 def notes_call(
@@ -154,7 +159,7 @@ def settle_call(keys: VerifyingKeys, claim: OpeningClaim, proof: bytes, gap: Gap
 
 def present_call(balances: Balances, index: int) -> bytes:
     """What counts the lenders' shares in the account with this index as its owner's."""
-    *among_accounts, _annex_leaf = balances.proof(index)
+    *among_accounts, _pool_leaf = balances.proof(index)
     return calldata(PRESENT, index, *balances.leaf(index), among_accounts)
 
 
@@ -164,23 +169,23 @@ def collect_call(lender: bytes, token: int) -> bytes:
 
 
 def register_call(
-    annex: Annex, accounts_root: bytes, tokens: Sequence[LaterToken], place: int
+    commitment: PoolCommitment, accounts_root: bytes, tokens: Sequence[LaterToken], place: int
 ) -> bytes:
     """What has the vault take the token at `place`, of all that the last rollup block names.
 
     This one call is for the vault itself, and for a network that runs.
     """
-    told = [(one.id, (one.contract, one.scale)) for one in tokens]
-    return calldata(REGISTER, _annex(annex), accounts_root, told, place)
+    rows = [(one.id, (one.contract, one.scale)) for one in tokens]
+    return calldata(REGISTER, _commitment_tuple(commitment), accounts_root, rows, place)
 
 
-def _annex(annex: Annex) -> tuple[Any, ...]:
-    return *annex.hashes(), annex.hidden
+def _commitment_tuple(commitment: PoolCommitment) -> tuple[Any, ...]:
+    return *commitment.hashes(), commitment.hidden
 
 
 def _position(claim: OpeningClaim) -> tuple[Any, ...]:
-    pledges = claim.pledge_0, claim.pledge_1, claim.pledge_2, claim.pledge_3
-    return claim.nullifier, pledges, claim.debt
+    collateral = claim.pledge_0, claim.pledge_1, claim.pledge_2, claim.pledge_3
+    return claim.nullifier, collateral, claim.debt
 
 
 def _opening(keys: VerifyingKeys, proof: bytes, gap: Gap) -> tuple[Any, ...]:

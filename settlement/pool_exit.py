@@ -14,7 +14,7 @@ from typing import Final, Self
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import Bytes32, Record
-from outcry.primitives.evm.annex import Annex
+from outcry.primitives.evm.annex import PoolCommitment
 from outcry.primitives.evm.balances import Balances, balance_root
 from outcry.primitives.notes.claims import TransactionClaim, exit_context, vault_keys_hash
 from outcry.primitives.notes.entries import decode_entry, nullifiers_of
@@ -31,7 +31,7 @@ class LastPool(Record):
     """The pool's whole log as of one rollup block, and what ties it to that block."""
 
     accounts_root: Bytes32
-    annex: Annex
+    annex: PoolCommitment
     entries: list[bytes]
 
     @classmethod

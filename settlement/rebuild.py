@@ -112,7 +112,7 @@ class Rebuild:
     def _read(self, last: int, total: tuple[int, int]) -> Iterator[tuple[int, list[Log]]]:
         """The logs of entries and rollup blocks since the last time."""
 
-        def told_at(block: str) -> tuple[int, int]:
+        def counters_at(block: str) -> tuple[int, int]:
             entries, _, number = self._view(VAULT_HEAD, block)
             return entries, number
 
@@ -122,8 +122,8 @@ class Rebuild:
             self._next_block,
             last,
             total,
-            told=lambda: (self.entries, self.number),
-            told_at=told_at,
+            read_counters=lambda: (self.entries, self.number),
+            counters_at=counters_at,
         )
 
     def _enter(self, entry: ChainEntry) -> None:
@@ -136,14 +136,14 @@ class Rebuild:
     def _replay(self, posted: PostedRollup, block: int) -> None:
         if posted.number != self.number + 1:
             raise ChainContradiction(f"rollup block {self.number + 1} is missing in the logs")
-        told = publication.read([*self._parts(posted.before, block), posted.data])
+        published = publication.read([*self._parts(posted.before, block), posted.data])
         leaves = [
             withdrawal_leaf(posted.number, index, item.account, item.token, item.units, item.fee)
-            for index, item in enumerate(told.withdrawals)
+            for index, item in enumerate(published.withdrawals)
         ]
         if keccak_tree.root(leaves) != posted.withdrawal_root:
             raise RootDiffers(posted.number, "withdrawals")
-        if self.balances.apply(told.changes) != posted.balance_root:
+        if self.balances.apply(published.changes) != posted.balance_root:
             raise RootDiffers(posted.number, "balances")
         self.number = posted.number
         self.waiting = [entry for entry in self.waiting if entry.index >= posted.entries]
@@ -157,7 +157,7 @@ class Rebuild:
                 item.fee,
                 keccak_tree.proof(leaves, index),
             )
-            for index, item in enumerate(told.withdrawals)
+            for index, item in enumerate(published.withdrawals)
             if item.account == self._payee
         ]
 
@@ -166,8 +166,8 @@ class Rebuild:
         found: list[bytes] = []
         while last != EMPTY_ACCUMULATOR:
             topics = [_PUBLISHED.topic, "0x" + last.hex()]
-            was_told = partial(self._was_published, last)
-            log = self._logs.newest(topics, self._deployment.block, block, was_told)
+            was_published = partial(self._was_published, last)
+            log = self._logs.newest(topics, self._deployment.block, block, was_published)
             _, before, part = _PUBLISHED.read(log)
             if data_hash([part], before) != last:
                 raise ChainContradiction("a part of a rollup block differs from what was published")

@@ -18,7 +18,7 @@ from outcry.storage._transfer import export_journal as export_journal
 from outcry.storage._transfer import import_journal as import_journal
 from outcry.storage._transfer import inspect_journal as inspect_journal
 from outcry.storage._transfer import resume_journal as resume_journal
-from outcry.storage._versions import Migrating as Migrating
+from outcry.storage._versions import MigrationProgress as MigrationProgress
 from outcry.storage.archive import ArchiveReader as ArchiveReader
 from outcry.storage.archive import ArchiveSummary as ArchiveSummary
 from outcry.storage.archive import export_dag as export_dag

@@ -217,15 +217,15 @@ def _details(
     orders: Sequence[OrderRow], fills: dict[_Key, _Fill], shares: dict[_Key, _Fill]
 ) -> list[tuple[object, ...]]:
     """What is kept of orders beside their rows, for the few that have any of it."""
-    told = {
+    details = {
         (row.market, row.order): (row.kind, row.trigger, row.placed_for)
         for row in orders
         if row.kind or row.placed_for
     }
     traded = fills | shares  # nobody has both: what waits outside the book does not trade
     return [
-        (*key, *told.get(key, ("", 0, 0)), *traded.get(key, (0, 0, 0)))
-        for key in told.keys() | traded.keys()
+        (*key, *details.get(key, ("", 0, 0)), *traded.get(key, (0, 0, 0)))
+        for key in details.keys() | traded.keys()
     ]
 
 

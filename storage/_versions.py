@@ -20,7 +20,7 @@ import apsw
 from outcry.storage import faults
 from outcry.storage._database import Damaged, Writer, named_faults
 
-TOLD_EVERY_S: Final = 1.0  # while a migration works
+PROGRESS_INTERVAL_S: Final = 1.0  # while a migration works
 _STEPS: Final = 100_000  # of SQLite, between two looks at the clock
 RELEASE_TABLE: Final = "CREATE TABLE opened_by(release TEXT NOT NULL) STRICT;\n"
 
@@ -61,7 +61,7 @@ class Layout:
 
 
 @dataclass(frozen=True, slots=True)
-class Migrating:
+class MigrationProgress:
     """How far the file at `path` has come: `what` changes in step `step` of `steps`."""
 
     path: Path
@@ -71,10 +71,10 @@ class Migrating:
     seconds: int
 
 
-Progress = Callable[[Migrating], None]
+Progress = Callable[[MigrationProgress], None]
 
 
-def silent(_migrating: Migrating) -> None:
+def silent(_state: MigrationProgress) -> None:
     """For those whom nobody watches."""
 
 
@@ -153,29 +153,32 @@ def _migrate(
     progress: Progress,
 ) -> None:
     now = time.monotonic
-    begun_s = told_s = now()
-    told = Migrating(writer.path, "", 0, len(steps), 0)
+    begun_s = reported_s = now()
+    state = MigrationProgress(writer.path, "", 0, len(steps), 0)
 
-    def tell(what: str, step: int) -> None:
-        nonlocal told, told_s
-        told, told_s = Migrating(writer.path, what, step, len(steps), int(now() - begun_s)), now()
-        progress(told)
+    def report_progress(what: str, step: int) -> None:
+        nonlocal state, reported_s
+        state, reported_s = (
+            MigrationProgress(writer.path, what, step, len(steps), int(now() - begun_s)),
+            now(),
+        )
+        progress(state)
 
     def look_at_the_clock() -> bool:
-        if now() >= told_s + TOLD_EVERY_S:
-            tell(told.what, told.step)
+        if now() >= reported_s + PROGRESS_INTERVAL_S:
+            report_progress(state.what, state.step)
         return False
 
     with writer.transaction() as connection:
         connection.set_progress_handler(look_at_the_clock, _STEPS)
         try:
-            tell("reading what it holds", 0)
+            report_progress("reading what it holds", 0)
             before = witness()
             for number, step in enumerate(steps, 1):
-                tell((step.change.__doc__ or "").partition("\n")[0], number)
+                report_progress((step.change.__doc__ or "").partition("\n")[0], number)
                 step.change(connection)
             _sign(connection, layout)
-            tell("comparing with what it held", len(steps))
+            report_progress("comparing with what it held", len(steps))
             if not _is_kept(witness, before):
                 raise faults.MigrationRefused(writer.path)
         finally:

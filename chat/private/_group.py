@@ -154,8 +154,8 @@ class Group(msgspec.Struct):
 
     def has_secret(self) -> bool:
         """Whether somebody went, and not all in the room were told so when they were called."""
-        told = self.room.told
-        return any(it % 2 == 0 and it > told.get(one, 0) for one, it in self.members.items())
+        counts = self.room.told
+        return any(it % 2 == 0 and it > counts.get(one, 0) for one, it in self.members.items())
 
     def enter(self, room: Room) -> bool:
         """Learn of a room; whether the group talks there from now on."""
@@ -183,13 +183,13 @@ class Group(msgspec.Struct):
 
     def said(self, message: bytes, account: bytes, words: Words, time_ms: int) -> Said:
         """What was said in a message sealed at `time_ms`: in any order, any number of times."""
-        said_ms = min(words.time_ms, time_ms)
+        sent_ms = min(words.time_ms, time_ms)
         if not isinstance(words.body, Passing):
-            self.recent[message] = Recent(said_ms, words.heads)
+            self.recent[message] = Recent(sent_ms, words.heads)
         if len(self.recent) > RECENT_ITEMS_MAX:
             del self.recent[min(self.recent, key=lambda one: (self.recent[one].time_ms, one))]
         return Said(
-            self.id, message, account, words.author, said_ms, words.until_ms, words.read_ms,
+            self.id, message, account, words.author, sent_ms, words.until_ms, words.read_ms,
             tuple(words.heads), words.body,
         )  # fmt: skip
 

@@ -217,6 +217,6 @@ class Listener:
 
 def room_of(network: bytes, invitation: Invitation) -> Room:
     """The room to which somebody is invited."""
-    told = {standing.account: standing.count for standing in invitation.members}
+    counts = {standing.account: standing.count for standing in invitation.members}
     room = RoomKey(network, invitation.seed).id
-    return Room(room, invitation.seed, invitation.generation, invitation.made_ms, told)
+    return Room(room, invitation.seed, invitation.generation, invitation.made_ms, counts)

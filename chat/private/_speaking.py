@@ -59,7 +59,7 @@ class Speaker:
         """Hello, and a question for the keys of the sessions that it `lacks`."""
         return self._cover(shapes.Letter(self.card(now_ms), lacks, [], b""))
 
-    def tell(self, session: bytes, device: bytes, now_ms: int) -> list[Outgoing]:
+    def share_keys(self, session: bytes, device: bytes, now_ms: int) -> list[Outgoing]:
         """The keys of a session, for a device that lacks them."""
         speaking = self._group.voices.speaking
         if speaking is not None and speaking.session == session:
@@ -94,10 +94,10 @@ class Speaker:
         author = Session(self._me.account, self._me.key.public, b"", self._group.accounts)
         speaking = voices.session_for(self._me.network, author, devices, awaited, now_ms)
         outgoing: list[Outgoing] = []
-        if untold := [device for device in devices if device not in speaking.told]:
+        if uninformed := [device for device in devices if device not in speaking.told]:
             keys = shapes.Keys(voices.sessions[speaking.session].start)
-            outgoing = self._write(keys, untold, now_ms)[1]
-            speaking.told.update(untold)
+            outgoing = self._write(keys, uninformed, now_ms)[1]
+            speaking.told.update(uninformed)
         for device in awaited:
             if device not in speaking.ahead:
                 outgoing.append(self._advance(voices.sessions[speaking.session], device, now_ms))

@@ -21,7 +21,7 @@ TURN_MS: Final = 60_000  # so long each device of the owner leaves it to the one
 SEED_BYTES: Final = 32
 
 
-class Tender:
+class MembershipManager:
     """Maintains the membership of a group for this device, `me`."""
 
     def __init__(self, me: Credentials, group: Group) -> None:
@@ -82,7 +82,7 @@ class Tender:
         allowed = set(speaker.devices(now_ms))
         for session, device in sorted(group.answers):
             if device in allowed:
-                yield from speaker.tell(session, device, now_ms)
+                yield from speaker.share_keys(session, device, now_ms)
         group.answers.clear()
         lacks, has_news = group.voices.lacks(now_ms), group.post.renew(now_ms)
         if lacks or has_news or group.greeted != group.room.id:

@@ -143,9 +143,9 @@ class Voices(msgspec.Struct):
             for one in self.waiting.values()
             if one.ask_ms <= now_ms and one.asks < ASKS_ITEMS_MAX
         }
-        asked = sorted(due)[:LACKS_ITEMS_MAX]
+        requested = sorted(due)[:LACKS_ITEMS_MAX]
         for one in self.waiting.values():
-            if one.speech.session in asked:
+            if one.speech.session in requested:
                 one.asks += 1
                 one.ask_ms = now_ms + ASK_MS_MIN * 16**one.asks
-        return asked
+        return requested

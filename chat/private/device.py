@@ -21,7 +21,7 @@ from outcry.chat.private._letters import Correspondence, Peer
 from outcry.chat.private._listening import Listener, room_of
 from outcry.chat.private._rooms import Outgoing, RoomKey, inbox_of
 from outcry.chat.private._speaking import Speaker
-from outcry.chat.private._tending import SEED_BYTES, Tender
+from outcry.chat.private._tending import SEED_BYTES, MembershipManager
 from outcry.chat.private._voices import Session, Voices
 from outcry.chat.private.events import Event, Invited, Left, Said
 from outcry.chat.private.shapes import NAME_BYTES_MAX, Advance, Invitation, check_name
@@ -190,14 +190,14 @@ class Device:
         account. Errors: `UnknownGroup`, `NotPermitted`, `KeyNotAuthorized`, `BadSignature`,
         `GroupFull`.
         """
-        Tender(self._me, self._group(group)).invite(account, devices, now_ms)
+        MembershipManager(self._me, self._group(group)).invite(account, devices, now_ms)
 
     def remove(self, group: bytes, account: bytes) -> None:
         """Have an account out of a group; `tend` moves the group to another room.
 
         Errors: `UnknownGroup`, `NotPermitted`.
         """
-        Tender(self._me, self._group(group)).remove(account)
+        MembershipManager(self._me, self._group(group)).remove(account)
 
     def join(self, group: bytes, now_ms: int) -> None:
         """Accept an invitation; `tend` says hello. Then feed what nodes keep of the group's room.
@@ -264,7 +264,7 @@ class Device:
         Call it after `receive` and whatever changes a group, and every minute or so.
         """
         groups = self._memory.groups.values()
-        return [one for group in groups for one in Tender(self._me, group).tend(now_ms)]
+        return [one for group in groups for one in MembershipManager(self._me, group).tend(now_ms)]
 
     def _read_invitation(self, payload: bytes, time_ms: int, now_ms: int) -> list[Event]:
         invitation = self._me.unseal(self._inbox.uncover(payload), time_ms)

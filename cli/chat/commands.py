@@ -66,7 +66,7 @@ def join(
     """
     from outcry.cli._run import run
     from outcry.cli.chat.terminal.commands import COMMANDS
-    from outcry.cli.chat.terminal.desk import Desk
+    from outcry.cli.chat.terminal.desk import TradingPanel
     from outcry.cli.chat.terminal.rooms import check_room, is_private, open_room
     from outcry.cli.chat.terminal.screen import Screen
     from outcry.cli.chat.terminal.session import Session
@@ -83,7 +83,9 @@ def join(
             await place.enter()
             has_market = not (room.startswith("#") or is_private(room))
             traded = market.upper() or (place.name if has_market else "")
-            session = Session(place, Desk(place.viewer, traded) if traded else None, quiet=quiet)
+            session = Session(
+                place, TradingPanel(place.viewer, traded) if traded else None, quiet=quiet
+            )
             screen = Screen(session.below, COMMANDS)
             with screen.shared():
                 await session.run(screen)
@@ -271,16 +273,16 @@ def export(
     root = encode(["outcry/room/1", network, room_name(room), [Link(cid) for cid, _ in blocks]])
     with replacing(path.absolute(), mode=0o666) as file:
         write_archive(file, cid_of(root), [(cid_of(root), root), *blocks])
-    told = {"root": to_text(cid_of(root)), "messages": len(found), "file": str(path)}
+    result = {"root": to_text(cid_of(root)), "messages": len(found), "file": str(path)}
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        typer.echo(f"wrote {len(found)} messages to {path}; root {told['root']}")
+        typer.echo(f"wrote {len(found)} messages to {path}; root {result['root']}")
 
 
 def _row(item: "ChatView") -> dict[str, Any]:
     """A message for programs."""
     from outcry.chat.bodies import described
 
-    told = {"cid": item.cid, "account": item.account, "time_ms": item.time_ms}
-    return told | ({"until_ms": item.until_ms} if item.until_ms else {}) | described(item.body)
+    fields = {"cid": item.cid, "account": item.account, "time_ms": item.time_ms}
+    return fields | ({"until_ms": item.until_ms} if item.until_ms else {}) | described(item.body)

@@ -43,10 +43,10 @@ def _do(work: "Callable[[Trader, Private], Awaitable[T]]", options: OwnerOptions
     return run(doing)
 
 
-def _tell(done: str, told: dict[str, Any], *, as_json: bool) -> None:
-    """Print what was done, or as JSON what was `told`."""
+def _print_result(done: str, result: dict[str, Any], *, as_json: bool) -> None:
+    """Print what was done, or the `result` as JSON."""
     if as_json:
-        print_json(told)
+        print_json(result)
     else:
         typer.echo(done)
 
@@ -69,35 +69,39 @@ def new(
 
     room = _do(work, options)
     done = f"{room} is ready; to talk there: outcry chat join {room}"
-    _tell(done, {"room": room}, as_json=options.as_json)
+    _print_result(done, {"room": room}, as_json=options.as_json)
 
 
 @app.command("invite", epilog="Example: outcry chat group invite +friends carol")
 def invite(options: OwnerOptions, room: GroupArgument, who: WhoArgument) -> None:
     """Invite an account to your group. In any group, you can invite your own further devices."""
     _do(lambda _, private: private.invite(room, who), options)
-    _tell(f"{who} is invited to {room}", {"room": room, "who": who}, as_json=options.as_json)
+    _print_result(
+        f"{who} is invited to {room}", {"room": room, "who": who}, as_json=options.as_json
+    )
 
 
 @app.command("accept", epilog="Example: outcry chat group accept +friends")
 def accept(options: OwnerOptions, room: GroupArgument) -> None:
     """Accept an invitation. `outcry chat join` also accepts it."""
     _do(lambda _, private: private.join(room), options)
-    _tell(f"you are in {room}", {"room": room}, as_json=options.as_json)
+    _print_result(f"you are in {room}", {"room": room}, as_json=options.as_json)
 
 
 @app.command("remove", epilog="Example: outcry chat group remove +friends carol")
 def remove(options: OwnerOptions, room: GroupArgument, who: WhoArgument) -> None:
     """Remove a member from your group. Former members cannot read new messages."""
     _do(lambda _, private: private.remove(room, who), options)
-    _tell(f"{who} is removed from {room}", {"room": room, "who": who}, as_json=options.as_json)
+    _print_result(
+        f"{who} is removed from {room}", {"room": room, "who": who}, as_json=options.as_json
+    )
 
 
 @app.command("leave", epilog="Example: outcry chat group leave +friends")
 def leave(options: OwnerOptions, room: GroupArgument) -> None:
     """Leave a group with all your devices, and delete its messages here."""
     _do(lambda _, private: private.leave(room), options)
-    _tell(f"you have left {room}", {"room": room}, as_json=options.as_json)
+    _print_result(f"you have left {room}", {"room": room}, as_json=options.as_json)
 
 
 @app.command("list", epilog="Example: outcry chat group list --json")
@@ -147,7 +151,7 @@ def backup(
     secret = passphrase(confirm=True, of="the backup")
     data = _do(lambda _, private: private.backup(secret), options)
     replace_file(file, data, mode=_MODE)
-    _tell(f"written to {file}", {"file": str(file)}, as_json=options.as_json)
+    _print_result(f"written to {file}", {"file": str(file)}, as_json=options.as_json)
 
 
 @app.command("restore", epilog="Example: outcry chat group restore rooms.backup")
@@ -163,4 +167,6 @@ def restore(
         return [one.room for one in private.groups]
 
     rooms = _do(work, options)
-    _tell(f"you are in {', '.join(rooms) or 'no group'}", {"rooms": rooms}, as_json=options.as_json)
+    _print_result(
+        f"you are in {', '.join(rooms) or 'no group'}", {"rooms": rooms}, as_json=options.as_json
+    )

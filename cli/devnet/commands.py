@@ -351,7 +351,7 @@ def _stopped_unless(cluster: "Cluster", *, keep: bool) -> Iterator[None]:
 
 def _watch(cluster: "Cluster") -> None:
     """Wait for Ctrl-C, and report each process that ends before."""
-    told: set[str] = set()
+    reported: set[str] = set()
     try:
         while True:
             time.sleep(WATCH_PAUSE_S)
@@ -360,12 +360,12 @@ def _watch(cluster: "Cluster") -> None:
             if not cluster.is_running():
                 _let_go(cluster)
                 return
-            for name in sorted(dead - told):
+            for name in sorted(dead - reported):
                 typer.echo(f"{name} has ended; its log: {cluster.log(name)}", err=True)
                 if name != "evm":
                     again = f"outcry devnet start {name} --dir {quote(str(cluster.layout.root))}"
                     typer.echo(f"  next: {again}", err=True)
-            told = dead
+            reported = dead
     except KeyboardInterrupt:
         typer.echo("\nstopping", err=True)
 

@@ -115,11 +115,11 @@ def _factor(fall: str | None, rise: str | None) -> Fraction:
     return 1 + _part("--rise", rise, RISE_PERCENT_MAX)
 
 
-def _part(option: str, told: str, percent_max: int) -> Fraction:
-    found = _PERCENT.fullmatch(told.strip())
+def _part(option: str, text: str, percent_max: int) -> Fraction:
+    found = _PERCENT.fullmatch(text.strip())
     if found is None or not 0 < Fraction(found[1]) <= percent_max:
         raise typer.BadParameter(
-            f"{option} cannot be {told!r}; give more than 0% and at most {percent_max}%, as in 40%"
+            f"{option} cannot be {text!r}; give more than 0% and at most {percent_max}%, as in 40%"
         )
     return Fraction(found[1]) / 100
 

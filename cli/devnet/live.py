@@ -92,9 +92,9 @@ def trade_while_up(cluster: "Cluster") -> bool:
 
     from outcry.devnet.live import LivePlan
 
-    async def trade(watching: trio.CancelScope) -> None:
+    async def trade(watch_scope: trio.CancelScope) -> None:
         await _trade(cluster, LivePlan(perpetuals=True), None)
-        watching.cancel()
+        watch_scope.cancel()
 
     async def work() -> None:
         async with trio.open_nursery() as nursery:
@@ -112,7 +112,7 @@ async def _trade(cluster: "Cluster", plan: "LivePlan", minutes: float | None) ->
     """Let the bots trade until Ctrl-C, SIGTERM or the end of the time, and print the progress."""
     from outcry.devnet.live import trade_live
 
-    last = await trade_live(cluster, plan, partial(_told_to_end, minutes), say, _show)
+    last = await trade_live(cluster, plan, partial(_wait_for_stop, minutes), say, _show)
     markets = [last, *last.others]
     trades = sum(one.trades for one in markets)
     typer.echo(f"The bots stopped after {last.seconds:g} s and {trades} trades.")
@@ -124,7 +124,7 @@ async def _trade(cluster: "Cluster", plan: "LivePlan", minutes: float | None) ->
     return last
 
 
-async def _told_to_end(minutes: float | None) -> None:
+async def _wait_for_stop(minutes: float | None) -> None:
     """Called when everything is ready; returns when the bots must stop."""
     import trio
 

@@ -107,7 +107,7 @@ def start(
     """Start a stopped node of a running network."""
     cluster = running_cluster(directory)
     cluster.start_node(name)
-    _tell(cluster, name, "answers again", as_json=as_json)
+    _print_result(cluster, name, "answers again", as_json=as_json)
 
 
 def stop(
@@ -121,7 +121,7 @@ def stop(
     """
     cluster = running_cluster(directory)
     cluster.stop_node(name)
-    _tell(cluster, name, "is stopped", as_json=as_json)
+    _print_result(cluster, name, "is stopped", as_json=as_json)
 
 
 def _end(
@@ -135,10 +135,10 @@ def _end(
         with waiting_may_end(f"outcry devnet status --dir {quote(str(cluster.layout.root))}"):
             epoch = run(lambda: wait_membership(cluster, name, member=member))
         what = f"{'votes' if member else 'is out of the set'} since epoch {epoch}"
-    _tell(cluster, name, what, as_json=as_json)
+    _print_result(cluster, name, what, as_json=as_json)
 
 
-def _tell(cluster: "Cluster", name: str, what: str, *, as_json: bool) -> None:
+def _print_result(cluster: "Cluster", name: str, what: str, *, as_json: bool) -> None:
     node = cluster.node(name)
     if as_json:
         print_json({"name": name, "state": what, "api": node.api, "p2p": node.p2p})

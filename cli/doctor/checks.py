@@ -168,27 +168,27 @@ def ask_running(config: Config) -> Status | None:
         return None
 
 
-def is_of(told: Status, config: Config, genesis: NetworkGenesis) -> bool:
+def is_of(status: Status, config: Config, genesis: NetworkGenesis) -> bool:
     """Whether the node that said this has this configuration and genesis."""
     wanted = (genesis.network_id().hex(), config.node.role, config.node.name)
-    return (told.network, told.role, told.name) == wanted
+    return (status.network, status.role, status.name) == wanted
 
 
 def check_running(
     config: Config, genesis: NetworkGenesis | None
 ) -> tuple[Status | None, list[Finding]]:
     """The status of this very node, if it runs, and the problems that its status shows."""
-    told = ask_running(config)
-    if told is None or genesis is None:
+    status = ask_running(config)
+    if status is None or genesis is None:
         return None, []
-    if not is_of(told, config, genesis):
-        what = f"another node answers at {config.api.listen}: {told.role} {told.name}"
+    if not is_of(status, config, genesis):
+        what = f"another node answers at {config.api.listen}: {status.role} {status.name}"
         advice = "change [api] listen, or check that node with its own configuration"
         return None, [warn("node", what, advice)]
-    what = f"runs as process {told.pid}, at height {told.height}"
+    what = f"runs as process {status.pid}, at height {status.height}"
     others = {"clock", "gas"}  # `check_clock` and `check_chain` look at these, running or not
-    found = [item for item in diagnose(told) if item.check not in others]
-    return told, [ok("node", what), *found]
+    found = [item for item in diagnose(status) if item.check not in others]
+    return status, [ok("node", what), *found]
 
 
 def check_protocol(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
@@ -319,8 +319,8 @@ def check_chain(
             try:
                 yield from _check_endpoint(http, endpoint, genesis, keys, config.node.role)
             except (httpx.HTTPError, httpx.InvalidURL, ValueError, KeyError, TypeError) as error:
-                told = without_secrets(f"{type(error).__name__}: {error}", [endpoint])
-                what = f"{shown(endpoint)} does not answer ({told})"
+                reason = without_secrets(f"{type(error).__name__}: {error}", [endpoint])
+                what = f"{shown(endpoint)} does not answer ({reason})"
                 yield fail("evm", what, "check that the endpoint runs, or correct [evm] endpoints")
 
 
@@ -416,8 +416,8 @@ def check_clock(config: Config, nodes: list[str], running: Status | None) -> Ite
         yield ok("clock", "the network has no other validator, and follows this clock")
         return
     skews = []
-    asked = [*config.evm.endpoints, *(f"{node.rstrip('/')}/v1/status" for node in nodes)]
-    for url in (url for url in asked if not _is_here(url)):
+    urls = [*config.evm.endpoints, *(f"{node.rstrip('/')}/v1/status" for node in nodes)]
+    for url in (url for url in urls if not _is_here(url)):
         try:
             begun = time.time()
             with httpx.Client(timeout=RPC_TIMEOUT_S, trust_env=False) as http:

@@ -35,45 +35,45 @@ _ASKS = (
 _RUNS_ON = "leave it running: it signs again by itself"
 
 
-def diagnose(told: "Status") -> Iterator[Finding]:
+def diagnose(status: "Status") -> Iterator[Finding]:
     """The problems that a node's status shows, the most urgent first."""
-    if told.protocol is not None and (epoch := told.protocol.stops_before_epoch):
+    if status.protocol is not None and (epoch := status.protocol.stops_before_epoch):
         what = f"stops before epoch {epoch}: it does not support the rules that start then"
         yield fail("release", what, "install a newer release, and start the node with it")
-    if told.evm.stopped:
+    if status.evm.stopped:
         what = "the vault has stopped for good: later trades do not count"
         yield fail("vault", what, "outcry exit")
-    for height in sorted({pause.height for pause in told.paused if not pause.is_ending}):
+    for height in sorted({pause.height for pause in status.paused if not pause.is_ending}):
         what = f"block {height} has failed, and a part of the exchange is paused"
         advice = f"wait for a release with a fix, or as an operator: outcry vote resume {height}"
         yield warn("paused", what, advice)
-    if told.ends_ms:
-        what = f"the network has a successor, and may end after {instant(told.ends_ms)}"
+    if status.ends_ms:
+        what = f"the network has a successor, and may end after {instant(status.ends_ms)}"
         yield warn("successor", what, "outcry move")
-    if told.signer_trouble:  # then it accepts no orders either, and is not ready
-        what, _, advice = told.signer_trouble.partition("; ")
+    if status.signer_trouble:  # then it accepts no orders either, and is not ready
+        what, _, advice = status.signer_trouble.partition("; ")
         advice = advice or "check on its machine that it runs: outcry signer run"
         yield fail("signer", f"signs nothing: {what}", advice)
-    yield from _stalled(told)
-    if told.role == "validator":
-        yield from _duty(told)
-        if told.own is None or not _has_left(told.own):
-            yield from check_gas(told)
-    if told.signing or not told.stalled_s:  # else it has heard only old messages
-        yield from check_clock(told.clock_ahead_ms)
+    yield from _stalled(status)
+    if status.role == "validator":
+        yield from _duty(status)
+        if status.own is None or not _has_left(status.own):
+            yield from check_gas(status)
+    if status.signing or not status.stalled_s:  # else it has heard only old messages
+        yield from check_clock(status.clock_ahead_ms)
 
 
-def _stalled(told: "Status") -> Iterator[Finding]:
-    if not told.stalled_s:
+def _stalled(status: "Status") -> Iterator[Finding]:
+    if not status.stalled_s:
         return
-    what = f"no block for {told.stalled_s} s"
-    needed = told.validators - told.agreement_faults_max - 1  # beside this one
-    linked = sum(peer.connected and peer.validator is not None for peer in told.peers)
-    if told.role == "validator" and linked < needed:
+    what = f"no block for {status.stalled_s} s"
+    needed = status.validators - status.agreement_faults_max - 1  # beside this one
+    linked = sum(peer.connected and peer.validator is not None for peer in status.peers)
+    if status.role == "validator" and linked < needed:
         what += f": connected to {linked} other validators, and agreement needs {needed}"
         advice = "check this machine's firewall, and ask the operators of the other validators"
         yield fail("blocks", what, advice)
-    elif told.role == "validator" and not (told.signing or told.signer_trouble):
+    elif status.role == "validator" and not (status.signing or status.signer_trouble):
         advice = (
             "if a third of the power signs nothing, see docs/operations/backup.md, Joint restart"
         )
@@ -86,19 +86,19 @@ def _stalled(told: "Status") -> Iterator[Finding]:
         yield fail("blocks", what, advice)
 
 
-def _duty(told: "Status") -> Iterator[Finding]:
+def _duty(status: "Status") -> Iterator[Finding]:
     """Why a validator does not vote, and what its operator can do."""
-    if not told.ready:  # its view of itself is old
-        if not (told.stalled_s or told.signer_trouble):
+    if not status.ready:  # its view of itself is old
+        if not (status.stalled_s or status.signer_trouble):
             yield warn("signing", "signs nothing while it catches up", "leave it running")
         return
-    own = told.own
-    found = None if own is None else _standing(own, told.epoch)
+    own = status.own
+    found = None if own is None else _standing(own, status.epoch)
     if found is not None:
         yield found
-    elif told.asking:
+    elif status.asking:
         yield warn("signing", _ASKS, "connect it to other validators, and leave it running")
-    elif not (told.signing or told.signer_trouble or told.stalled_s):
+    elif not (status.signing or status.signer_trouble or status.stalled_s):
         yield warn("signing", _WATCHES, _RUNS_ON)
 
 
@@ -133,10 +133,10 @@ def _has_left(own: "OwnView") -> bool:
     return own.status in _LEAVES and not own.needed
 
 
-def check_gas(told: "Status") -> Iterator[Finding]:
+def check_gas(status: "Status") -> Iterator[Finding]:
     """Whether a validator can pay for its rollup blocks; nothing if its balance is unknown."""
-    if told.gas is not None:
-        yield from gas_findings(told.gas.account, told.gas.rollups)
+    if status.gas is not None:
+        yield from gas_findings(status.gas.account, status.gas.rollups)
 
 
 def gas_findings(account: str, rollups: int) -> Iterator[Finding]:

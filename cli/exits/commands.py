@@ -167,12 +167,14 @@ class _Run:
 
     @property
     def payments(self) -> "list[tuple[Payment, dict[str, Any]]]":
-        told = [(item, self.done.get(item, UNSENT)) for item in self.owed]
-        return told + [item for holdings in self.request.holdings for item in holdings.payments()]
+        outcomes = [(item, self.done.get(item, UNSENT)) for item in self.owed]
+        return outcomes + [
+            item for holdings in self.request.holdings for item in holdings.payments()
+        ]
 
     def print_json(self) -> None:
-        told = {"stopped": self.standing.stopped, "stoppable": self._stoppable}
-        result = told | {"payments": self._rows}
+        fields = {"stopped": self.standing.stopped, "stoppable": self._stoppable}
+        result = fields | {"payments": self._rows}
         for holdings in self.request.holdings:
             result |= holdings.for_programs()
         print_json(result)
@@ -211,7 +213,7 @@ class _Run:
     @property
     def _rows(self) -> list[dict[str, Any]]:
         tokens = note_tokens(self.exits, self.request.pool.last if self.request.pool else None)
-        return [_told(tokens, item) | outcome for item, outcome in self.payments]
+        return [_payment_json(tokens, item) | outcome for item, outcome in self.payments]
 
     def _send(self, work: "Callable[[Chain], Awaitable[T]]") -> T:
         from outcry.settlement.faults import TransactionRefused
@@ -293,8 +295,8 @@ def _save(
     pool = LastPool.of(exits.balances)
     steps = [{"what": "stop the exchange", "data": "0x" + exits.standing().stop_data.hex()}]
     for payment in exits.payments():
-        told = _told(exits.deployment.tokens, payment)
-        what = f"{told['amount']} {told['token']}, {told['from']}"
+        result = _payment_json(exits.deployment.tokens, payment)
+        what = f"{result['amount']} {result['token']}, {result['from']}"
         steps.append({"what": what, "data": "0x" + payment.data.hex()})
     kit = {
         "vault": exits.deployment.vault,
@@ -322,7 +324,7 @@ def _save(
         )
 
 
-def _told(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
+def _payment_json(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
     token = tokens[payment.token]
     return {
         "amount": amount_text(payment.units, token),

@@ -45,7 +45,7 @@ CLAIM = "claim(uint256,uint256,address,uint256,uint256,uint256,bytes32[])"
 EXIT = "exit(uint256,address,uint256[],uint256,bytes32[])"
 REFUND = "refund(uint256,address,uint256,uint256)"
 STOP = "stop(uint256)"
-ANNEX = bytes(2)  # behind the last account: the 32 bytes of its leaf, and the pool's log
+POOL_MARKER = bytes(2)  # behind the last account: the 32 bytes of its leaf, and the pool's log
 NOTES = """
 This exchange also has private notes, and maybe loans, which this program cannot see. To take yours
 out you need your wallet, the network's file of proving keys, and Outcry:
@@ -110,7 +110,7 @@ class Books:
         self.vault, self.owner = vault, owner
         self.tokens = len(listed(vault.view("tokens()"), 0, 32)) // 32
         self.accounts: list[tuple[int, list[int]]] = []  # owner, units by token
-        self.annex: list[bytes] = []  # its leaf, if there is one: the right half of the tree
+        self.pool_leaf: list[bytes] = []  # its leaf, if there is one: the right half of the tree
         self.claims: list[tuple[Any, ...]] = []  # number, index, account, token, units, fee, proof
         self.entries: dict[int, tuple[int, ...]] = {}  # kind, account, token, units
         [last, *_] = numbers(vault.view("last_rollup()"))  # later rollup blocks were disputed
@@ -129,7 +129,7 @@ class Books:
             for index, (holder, units) in enumerate(self.accounts)
         ]
         self.levels = tree(leaves or [bytes(32)])
-        if tree(self.levels[-1] + self.annex)[-1][0] != vault.view("last_rollup()")[96:128]:
+        if tree(self.levels[-1] + self.pool_leaf)[-1][0] != vault.view("last_rollup()")[96:128]:
             raise LookupError("the logs do not match the vault's balances")
 
     def commit(self, number: int, data: bytes) -> None:
@@ -142,10 +142,10 @@ class Books:
         if any(one[2] == self.owner for one in paid):
             levels = tree([keccak(b"\0" + words(*one)) for one in paid])
             self.claims += [(*one, proof(levels, one[1])) for one in paid if one[2] == self.owner]
-        index, self.annex = -1, []
+        index, self.pool_leaf = -1, []
         while reader.at < len(data):
-            if data.startswith(ANNEX, reader.at):
-                self.annex = [data[reader.at + len(ANNEX) :][:32]]
+            if data.startswith(POOL_MARKER, reader.at):
+                self.pool_leaf = [data[reader.at + len(POOL_MARKER) :][:32]]
                 break
             index += reader.number() + 1
             changed = reader.number()  # a bit for each token, then one for the owner
@@ -166,7 +166,7 @@ class Books:
                 if holder != self.owner or not units:
                     continue
                 if not self.is_done("is_exited(uint256,uint256)", index, token):
-                    path = proof(self.levels, index) + numbers(b"".join(self.annex))
+                    path = proof(self.levels, index) + numbers(b"".join(self.pool_leaf))
                     yield (
                         f"account {index}",
                         token,
@@ -204,8 +204,8 @@ def amount(vault: Vault, token: int, units: int) -> str:
     decimals, symbol = 18, "ETH"
     if address:  # zero is the chain's own coin
         [decimals] = numbers(vault.view("decimals()", contract=f"0x{address:040x}"))
-        told = vault.view("symbol()", contract=f"0x{address:040x}")
-        symbol = listed(told, 0, 1).decode(errors="replace")
+        raw_symbol = vault.view("symbol()", contract=f"0x{address:040x}")
+        symbol = listed(raw_symbol, 0, 1).decode(errors="replace")
     return f"{Decimal(units * scale).scaleb(-decimals).normalize():f} {symbol}"
 
 
@@ -296,11 +296,11 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
         notes = KIT.with_name(f"read-{address.lower()}.jsonl")
         vault = Vault(urls, address, notes, kit.get("chain", 0))
         try:
-            if kit.get("told") == [*vault.told(), vault.view("last_rollup()")[96:128].hex()]:
+            if kit.get("told") == [*vault.counters(), vault.view("last_rollup()")[96:128].hex()]:
                 say("the vault has not changed since this kit was saved")
             else:
                 books = read_books(vault, int(owner, 16))
-                steps, has_pool = steps_from_chain(vault, books), bool(books.annex)
+                steps, has_pool = steps_from_chain(vault, books), bool(books.pool_leaf)
         except KeyboardInterrupt:
             raise SystemExit("stopped; start the program again to continue") from None
         except (Refused, LookupError, ValueError) as error:

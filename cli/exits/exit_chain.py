@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any
 from urllib.error import HTTPError
 
-from outcry.primitives.evm.log_search import LogSearch, Told
+from outcry.primitives.evm.log_search import Counters, LogSearch
 from outcry.primitives.evm.log_spans import LogSpans
 from outcry.primitives.evm.refusals import TOO_MANY_REQUESTS, is_busy
 
@@ -193,12 +193,12 @@ class Notes:
             for line in self.path.read_text().splitlines() if self.path else []:
                 yield json.loads(line)
 
-    def add(self, to: int, told: Told, logs: list[Any]) -> None:
+    def add(self, to: int, counters: Counters, logs: list[Any]) -> None:
         kept = [{name: log[name] for name in ("topics", "data", "blockNumber")} for log in logs]
         with suppress(OSError):  # the program also works without notes
             if self.path:
                 with self.path.open("a") as file:
-                    file.write(json.dumps({"to": to, "told": told, "logs": kept}) + "\n")
+                    file.write(json.dumps({"to": to, "told": counters, "logs": kept}) + "\n")
 
     def forget(self, *, all_of_it: bool = False) -> None:
         """Delete the notes after the last log that was found: some logs may be missing there."""
@@ -210,9 +210,9 @@ class Notes:
                 self.path.write_text("".join(json.dumps(one) + "\n" for one in found))
 
 
-def follow(told: Told, logs: list[Any], entry: str) -> Told | None:
+def follow(counters: Counters, logs: list[Any], entry: str) -> Counters | None:
     """The number of entries and rollup blocks after these logs; None if some are missing."""
-    entries, rollups = told
+    entries, rollups = counters
     for log in logs:
         number = int(log["topics"][1], 16)
         if log["topics"][0] == entry:
@@ -301,7 +301,7 @@ class Vault:
         question = {"to": contract or self.address, "data": call(function, *arguments)}
         return bytes.fromhex(self.ask("eth_call", question, at)[2:])
 
-    def told(self, at: str = "latest") -> Told:
+    def counters(self, at: str = "latest") -> Counters:
         """The number of entries and rollup blocks that the vault had at a block."""
         entries, _, rollups = numbers(self.view("head()", at=at))
         return entries, rollups
@@ -333,9 +333,9 @@ class Vault:
 
     def read(self, names: list[str]) -> Iterator[list[Any]]:
         """The logs of all entries and rollup blocks, whose topics are `names`, in few questions."""
-        last, wanted = int(self.block("latest")["number"], 16), self.told()
-        sure: tuple[int, Told] = self.first_block(), (0, 0)
-        tries, said_at = 0, time.monotonic()
+        last, wanted = int(self.block("latest")["number"], 16), self.counters()
+        sure: tuple[int, Counters] = self.first_block(), (0, 0)
+        tries, printed_at = 0, time.monotonic()
         for note in self.notes:
             sure = note["to"] + 1, tuple(note["told"])
             yield note["logs"]
@@ -343,13 +343,13 @@ class Vault:
         while (part := search.next(self.spans.blocks)) is not None or search.is_short:
             if part is not None and part.look_at is not None:
                 try:
-                    search.saw(part, self.told(hex(part.look_at)))
+                    search.saw(part, self.counters(hex(part.look_at)))
                 except (Refused, ValueError):  # most nodes keep old states for only 128 blocks
                     search.forget_past()
                 continue
             end, logs = self.some_logs([names], part.first, part.last) if part else (last, [])
-            told = follow(search.told, logs, names[0])
-            if part is None or told is None:  # logs are missing; another endpoint may have them
+            counters = follow(search.counters, logs, names[0])
+            if part is None or counters is None:  # logs are missing; another endpoint may have them
                 tries += 1
                 if tries > TRIES_MAX:
                     raise LookupError(f"logs are missing between blocks {sure[0]} and {end}")
@@ -357,15 +357,15 @@ class Vault:
                 self.rest(self.next_url)
                 search = LogSearch(sure[0], last, sure[1], wanted)
                 continue
-            search.read(end, told)
-            is_time = time.monotonic() > said_at + PROGRESS_S
+            search.read(end, counters)
+            is_time = time.monotonic() > printed_at + PROGRESS_S
             if logs or is_time:
-                self.notes.add(end, told, logs)
+                self.notes.add(end, counters, logs)
             if logs:
-                sure, tries = (end + 1, told), 0
+                sure, tries = (end + 1, counters), 0
                 yield logs
             if is_time:
-                said_at = time.monotonic()
+                printed_at = time.monotonic()
                 say(f"block {end} of {last}, {self.spans.blocks} at a time; {part.news} logs left")
 
     def some_logs(self, topics: list[Any], first: int, last: int) -> tuple[int, list[Any]]:

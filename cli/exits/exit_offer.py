@@ -131,10 +131,10 @@ def send_offer(
             )
         payments = [item for item in found if item.fee or unpaid]
         done = send(exits, rpc, opened, lambda chain: _pay(chain, opening, payments))
-        rows = [_told(tokens, item) | done[item] for item in payments]
+        rows = [_payment_json(tokens, item) | done[item] for item in payments]
         if loans and (parts := _first_parts(loans, done)):
             done = send(exits, rpc, opened, lambda chain: pay(chain, parts, PAYMENT_GAS_MAX))
-            rows += [_told(tokens, item) | done[item] for item in parts]
+            rows += [_payment_json(tokens, item) | done[item] for item in parts]
         for row in rows:
             row["earned"] = row["earned"] if row["tx"] else "0"
     if as_json:
@@ -174,7 +174,9 @@ def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], Loa
 
 def _first_parts(loans: "LoanExit", done: "dict[Payment, dict[str, Any]]") -> "list[Payment]":
     """What makes money of the shares that were sent: without it their owner would have nothing."""
-    taken = (item for item, told in done.items() if told["tx"] and item.token == loans.terms.shares)
+    taken = (
+        item for item, outcome in done.items() if outcome["tx"] and item.token == loans.terms.shares
+    )
     lenders = dict.fromkeys(item.payee for item in taken if item.payee)
     return [part for lender in lenders for part in loans.collections(lender)]
 
@@ -193,8 +195,8 @@ def _read(file: Path) -> list[bytes]:
 
     try:
         with sys.stdin.buffer if str(file) == "-" else file.open("rb") as source:
-            told = parse_json(to_text(source.read(OFFER_BYTES_MAX)))
-        return [bytes.fromhex(call.removeprefix("0x")) for call in told["payments"]]
+            decoded = parse_json(to_text(source.read(OFFER_BYTES_MAX)))
+        return [bytes.fromhex(call.removeprefix("0x")) for call in decoded["payments"]]
     except OSError as error:
         raise typer.BadParameter(f"cannot read {file}: {error.strerror}") from None
     except (KeyError, ValueError, AttributeError, TypeError):
@@ -203,7 +205,7 @@ def _read(file: Path) -> list[bytes]:
         ) from None
 
 
-def _told(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
+def _payment_json(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
     token = tokens[payment.token]
     return {
         "amount": amount_text(payment.units, token),

@@ -115,9 +115,9 @@ def _follow(exits: "Exits") -> None:
     steps = exits.follow()
     first = next(steps, None)
     if first is not None:
-        with counted("reading rollup blocks", first[1]) as tell:
+        with counted("reading rollup blocks", first[1]) as advance:
             for read, _ in steps:
-                tell(read)
+                advance(read)
 
 
 def folder_of(kit: Path) -> Path:
@@ -159,7 +159,7 @@ async def pay(
     from outcry.settlement import TransactionReverted
 
     done = {}
-    with counted("withdrawing", len(payments)) as tell:
+    with counted("withdrawing", len(payments)) as advance:
         for count, payment in enumerate(payments, 1):
             try:
                 if gas_max is not None and await chain.gas_of(payment.data, payment.to) > gas_max:
@@ -169,7 +169,7 @@ async def pay(
                 done[payment] = {"tx": "0x" + mined.tx.hex(), "refused": None}
             except TransactionReverted as fault:
                 done[payment] = {"tx": None, "refused": fault.sentence}
-            tell(count)
+            advance(count)
     return done
 
 

@@ -220,20 +220,20 @@ class _Table:
             self._writer.writerow(COLUMNS)
 
     def add(self, entry: ledger.Entry) -> None:
-        told = {name.replace("_", " "): value for name, value in asdict(entry).items()}
-        moment = datetime.fromtimestamp(told.pop("time ms") / 1_000, self._zone)
+        fields = {name.replace("_", " "): value for name, value in asdict(entry).items()}
+        moment = datetime.fromtimestamp(fields.pop("time ms") / 1_000, self._zone)
         offset = f"{moment:%z}"
-        told = {
+        fields = {
             "time": f"{moment:%Y-%m-%d %H:%M:%S}",
             "zone": f"UTC{offset[:3]}:{offset[3:]}",
-            "type": told.pop("kind"),
-            **told,
+            "type": fields.pop("kind"),
+            **fields,
         }
         if self._is_json:
-            line = {name.replace(" ", "_"): value for name, value in told.items()}
+            line = {name.replace(" ", "_"): value for name, value in fields.items()}
             self._file.write(json.dumps(line) + "\n")
             return
-        self._writer.writerow([self._cell(name, told[name]) for name in COLUMNS])
+        self._writer.writerow([self._cell(name, fields[name]) for name in COLUMNS])
 
     def _cell(self, name: str, value: str) -> str:
         if name in _NUMBERS:

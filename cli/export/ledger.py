@@ -90,8 +90,8 @@ def _traded(grid: "Grid", trade: "FillView | PrivateTradeView", kind: str, accou
     quote = grid.value_text(trade.price, trade.size), grid.quote.symbol
     received, sent = (base, quote) if trade.side == "buy" else (quote, base)
     price = grid.price_text(trade.price)
-    told = trade.time_ms, kind, account, grid.symbol, trade.side, price
-    return Entry(*told, *received, *sent)
+    fields = trade.time_ms, kind, account, grid.symbol, trade.side, price
+    return Entry(*fields, *received, *sent)
 
 
 async def chain_entries(

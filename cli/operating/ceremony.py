@@ -181,14 +181,14 @@ def _report(file: Path, standing: "Standing", facts: dict[str, str], *, as_json:
         for number, chain in enumerate(rounds, 1)
         for account, receipt in chain.receipts.items()
     ]
-    told: dict[str, Any] = {"round": len(rounds), "hash": _hex(standing.present.running), **facts}
+    result: dict[str, Any] = {"round": len(rounds), "hash": _hex(standing.present.running), **facts}
     if as_json:
-        print_json({**told, "contributions": rows})
+        print_json({**result, "contributions": rows})
         return
     if rows:
         cells = [list(row.values()) for row in rows]
         print_table("Contributions", ["round>", "account", "receipt"], cells)
-    for name, value in told.items():
+    for name, value in result.items():
         typer.echo(f"{name:<9} {value}")
     typer.echo(f"next: {_next_step(file, standing, facts.get('keys'))}", err=True)
 

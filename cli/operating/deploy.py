@@ -76,7 +76,7 @@ def deploy(
                 prepared = deployer.prepare(order)
                 quote = deployer.quote(prepared)
             # Mistakes in the network file show here, before anything is paid.
-            planned = plan.founding.genesis(prepared.deployment, 0)
+            planned = plan.draft.genesis(prepared.deployment, 0)
             if dry_run or not as_json:
                 _show(quote, as_json=as_json)
             for warning in check_fees(planned):
@@ -94,10 +94,10 @@ def deploy(
                 plan = plan.with_first_vault()
         with progress("waiting for the chain"), waiting_may_end("the same command"):
             deployment = deployer.carry_out(prepared)
-    genesis = plan.founding.genesis(deployment, time.time_ns() // 1_000_000)
+    genesis = plan.draft.genesis(deployment, time.time_ns() // 1_000_000)
     save_genesis(to, genesis)
     unfinished.unlink()
-    _tell(genesis, plan.peers, to, as_json=as_json)
+    _print_deployment(genesis, plan.peers, to, as_json=as_json)
 
 
 @app.command(
@@ -206,10 +206,12 @@ def _coins(wei: int, digits: int = COIN_DIGITS) -> str:
     return f"{Decimal(wei).scaleb(-digits):.6g}"
 
 
-def _tell(genesis: "NetworkGenesis", peers: list[str], path: Path, *, as_json: bool) -> None:
+def _print_deployment(
+    genesis: "NetworkGenesis", peers: list[str], path: Path, *, as_json: bool
+) -> None:
     from outcry.primitives.secp256k1 import checksum_address
 
-    told = {
+    fields = {
         "network": genesis.network_id().hex(),
         "chain": genesis.exchange.chain_id,
         "vault": checksum_address(genesis.vault),
@@ -219,9 +221,9 @@ def _tell(genesis: "NetworkGenesis", peers: list[str], path: Path, *, as_json: b
     contracts = zip(genesis.exchange.tokens, genesis.contracts, strict=True)
     tokens = {token.symbol: checksum_address(item.address) for token, item in contracts}
     if as_json:
-        print_json(told | {"tokens": tokens, "peers": peers})
+        print_json(fields | {"tokens": tokens, "peers": peers})
         return
-    rows = [[name, str(what)] for name, what in told.items()]
+    rows = [[name, str(what)] for name, what in fields.items()]
     rows += [[f"token {symbol}", address] for symbol, address in tokens.items()]
     print_table(f"the vault of {genesis.name}", ["", ""], rows)
     lines = "".join(f'\n    "{peer}",' for peer in peers)

@@ -53,7 +53,7 @@ def export_to(
 
         path, owner, network = _place(config)
         found = export_journal(path, to, owner, network, bytes_max=JOURNAL_BYTES_MAX)
-    _tell(found, as_json=as_json)
+    _print_summary(found, as_json=as_json)
     if not as_json:
         typer.echo(f"wrote {to}; the journal on this machine is sealed")
         typer.echo(f"next, on the other machine: outcry journal import --config FILE --from {to}")
@@ -89,7 +89,7 @@ def import_from(
         path, owner, network = _place(config)
         _make_directory(path.parent)
         found = import_journal(source, path, owner, network, bytes_max=JOURNAL_BYTES_MAX)
-    _tell(found, as_json=as_json)
+    _print_summary(found, as_json=as_json)
     if not as_json:
         typer.echo(f"imported; delete {source}, and never import it on another machine")
 
@@ -107,7 +107,7 @@ def show(config: ConfigOption, as_json: JsonOption = False) -> None:
 
         path, owner, network = _place(config)
         found = inspect_journal(path, owner, network, bytes_max=JOURNAL_BYTES_MAX)
-    _tell(found, as_json=as_json)
+    _print_summary(found, as_json=as_json)
 
 
 @app.command(
@@ -141,7 +141,7 @@ def resume(
 
         path, owner, network = _place(config)
         found = resume_journal(path, owner, network, bytes_max=JOURNAL_BYTES_MAX)
-    _tell(found, as_json=as_json)
+    _print_summary(found, as_json=as_json)
 
 
 def _place(config_path: Path) -> Place:
@@ -176,7 +176,7 @@ def _make_directory(folder: Path) -> None:
         raise StorageUnusable(folder, error.strerror or type(error).__name__) from error
 
 
-def _tell(found: "JournalSummary", *, as_json: bool) -> None:
+def _print_summary(found: "JournalSummary", *, as_json: bool) -> None:
     if as_json:
         print_json(
             {
@@ -204,8 +204,8 @@ def _tell(found: "JournalSummary", *, as_json: bool) -> None:
     }
     for item in found.kinds:
         last = _last(item)
-        told = "" if last is None else ", last " + " ".join(f"{k} {v}" for k, v in last.items())
-        lines[item.kind] = f"{item.entries} kept{told}"
+        suffix = "" if last is None else ", last " + " ".join(f"{k} {v}" for k, v in last.items())
+        lines[item.kind] = f"{item.entries} kept{suffix}"
     for name, value in lines.items():
         typer.echo(f"{name:<10} {value}")
 

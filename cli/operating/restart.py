@@ -70,16 +70,16 @@ def plan(
     with _opened(config, signs=False) as opened:
         rules = opened.node.plan
         height = rules.best.height if height is None else height
-        told = _loss(opened, height)
+        result = _loss(opened, height)
         try:
             rules.check_height(height)
             point = rules.point(height)
             until_ms = _now_ms() + int(1_000 * valid_s)
             block, epoch = to_text(point.cid), rules.first_epoch(point, until_ms)
-            told |= {"block": block, "time": instant(point.time_ms), "epoch": epoch}
-            told |= {"skipped_epochs": epoch - point.epoch - 1, "valid_until": instant(until_ms)}
+            result |= {"block": block, "time": instant(point.time_ms), "epoch": epoch}
+            result |= {"skipped_epochs": epoch - point.epoch - 1, "valid_until": instant(until_ms)}
         finally:  # a refusal lists the loss too
-            _show(told, as_json=as_json)
+            _show(result, as_json=as_json)
     if not as_json:
         typer.echo(
             "next, if no other node shows a greater height, each operator runs:\n"
@@ -123,15 +123,15 @@ def sign(
     _check_replaceable(to)
     with _opened(config, signs=True) as opened:
         assert opened.key is not None
-        told = _loss(opened, height) | {"block": block, "epoch": epoch}
+        result = _loss(opened, height) | {"block": block, "epoch": epoch}
         if not as_json:
-            _show(told, as_json=False)
+            _show(result, as_json=False)
         opened.node.plan.check_signing(opened.key.public, cid, height, epoch, _now_ms())
         if not yes:
             confirm(f"Give up all after block {height}, and sign nothing before epoch {epoch}?")
         write_signatures(to, opened.node.sign(opened.key, cid, height, epoch, _now_ms()))
     if as_json:
-        print_json(told | {"file": str(to)})
+        print_json(result | {"file": str(to)})
         return
     typer.echo(f"wrote {to}; send it to the other operators, and keep the node stopped")
     typer.echo(f"next: outcry restart begin --config {shlex.quote(str(config))} *.restart")
@@ -253,20 +253,23 @@ def _loss(opened: _Opened, height: int) -> dict[str, Any]:
     }
 
 
-def _show(told: dict[str, Any], *, as_json: bool) -> None:
+def _show(result: dict[str, Any], *, as_json: bool) -> None:
     if as_json:
-        print_json(told)
+        print_json(result)
         return
-    lines = {"height": told["height"], "block": told.get("block"), "time": told.get("time")}
-    lines["vault"] = f"has rollup block {told['vault_rollup']}, of height {told['vault_height']}"
-    lines["new epoch"] = told.get("epoch")
-    if "valid_until" in told:
-        lines["skipped"] = f"{told['skipped_epochs']} epochs; sign before {told['valid_until']}"
-    lines["lost"] = (
-        f"{told['lost_blocks']} certified blocks that this node knows of, and all that it never saw"
+    lines = {"height": result["height"], "block": result.get("block"), "time": result.get("time")}
+    lines["vault"] = (
+        f"has rollup block {result['vault_rollup']}, of height {result['vault_height']}"
     )
-    lines["undone"] = _listed(told["lost_envelopes"], "that this node has executed")
-    lines["waiting"] = _listed(told["waiting_envelopes"], "that get a new place, or are void")
+    lines["new epoch"] = result.get("epoch")
+    if "valid_until" in result:
+        lines["skipped"] = f"{result['skipped_epochs']} epochs; sign before {result['valid_until']}"
+    lines["lost"] = (
+        f"{result['lost_blocks']} certified blocks that this node knows of, "
+        "and all that it never saw"
+    )
+    lines["undone"] = _listed(result["lost_envelopes"], "that this node has executed")
+    lines["waiting"] = _listed(result["waiting_envelopes"], "that get a new place, or are void")
     for name, value in lines.items():
         if value is not None:
             typer.echo(f"{name:<10} {value}")

@@ -62,7 +62,7 @@ def rebuild(
             for token, units in zip(tokens, in_notes, strict=False)
             if units
         }
-        told = {
+        result = {
             "rollup": exits.number,
             "accounts": len(balances),
             "root": "0x" + balances.root.hex(),
@@ -70,20 +70,21 @@ def rebuild(
             "stoppable": instant(1_000 * standing.stoppable_s),
         }
     if as_json:
-        print_json(told | {"balances": rows, "hidden": hidden})
+        print_json(result | {"balances": rows, "hidden": hidden})
         return
     columns = ["account>", "owner", *(f"{token.symbol}>" for token in tokens)]
-    title = f"{told['accounts']} accounts after rollup block {told['rollup']}"
+    title = f"{result['accounts']} accounts after rollup block {result['rollup']}"
     print_table(title, columns, [list(row.values()) for row in rows])
     if hidden:
         sums = ", ".join(f"{amount} {symbol}" for symbol, amount in hidden.items())
         where = "notes, collateral and lent money" if has_loans else "notes"
         typer.echo(f"in everybody's private {where}: {sums}")
-    typer.echo(f"root {told['root']}: the same as in the vault")
+    typer.echo(f"root {result['root']}: the same as in the vault")
     typer.echo(
         "the vault has stopped: withdraw your money with outcry exit"
         if standing.stopped
-        else f"without another rollup block, anyone may stop the vault from {told['stoppable']} on"
+        else "without another rollup block, anyone may stop the vault "
+        f"from {result['stoppable']} on"
     )
 
 

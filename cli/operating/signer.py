@@ -237,7 +237,7 @@ def status(
             raise typer.BadParameter(f"{config} names no signer: the node's keystore has the key")
         address, secret = node.signer.address, node.path(node.signer.secret)
     found = look(split_listen(address), read_secret(secret))
-    told = {
+    result = {
         "consensus": "0x" + found.public.hex(),
         "network": "0x" + found.network.hex(),
         "signed": found.signed,
@@ -246,7 +246,7 @@ def status(
         "waits": found.waits,
     }
     if as_json:
-        print_json(told)
+        print_json(result)
         return
     signed = ", ".join(f"{kind} {count}" for kind, count in sorted(found.signed.items()))
     state = "signs"
@@ -256,8 +256,8 @@ def status(
         state = f"signs from epoch {found.opens} on"
     lines = {
         "signer": f"{address}, {state}",
-        "consensus": told["consensus"],
-        "network": told["network"],
+        "consensus": result["consensus"],
+        "network": result["network"],
         "signed": signed or "nothing since it started",
         "refused": f"{found.closed} contradictory requests for one slot",
     }

@@ -141,7 +141,7 @@ def pin_root(
     """
     cid = _cid(root)
     with progress("pinning"), _index(config) as index:
-        _tell_pin(index.pins.pin(name, cid), as_json=as_json)
+        _print_pin(index.pins.pin(name, cid), as_json=as_json)
 
 
 @app.command("unpin", epilog="Example: outcry storage unpin report --config alice/node.toml")
@@ -245,7 +245,7 @@ def import_from(
             blocks = draft.statistics().puts
             pin = draft.keep(name, root) if name else None
     if pin is not None:
-        _tell_pin(pin, as_json=as_json)
+        _print_pin(pin, as_json=as_json)
     elif as_json:
         print_json({"root": _text(root), "blocks": blocks})
     else:
@@ -333,7 +333,7 @@ def _place(path: Path) -> "tuple[Config, Path, bytes]":
     return settings, settings.index_path, genesis.network_id()
 
 
-def _tell_pin(pin: "Pin", *, as_json: bool) -> None:
+def _print_pin(pin: "Pin", *, as_json: bool) -> None:
     if as_json:
         print_json(_pin(pin))
     else:

@@ -128,19 +128,19 @@ def place(
     if preview:
         chosen.show(order, options)
         return
-    manner = _Manner(chosen, parts, good_for, iceberg, (take_profit, stop_loss), commit)
+    send_options = _SendOptions(chosen, parts, good_for, iceberg, (take_profit, stop_loss), commit)
 
     async def work(trader: "Trader") -> Placing:
         action = order(trader)
         await check_price(trader, market, side, price, yes=yes)
-        return await manner.place(trader, action)
+        return await send_options.place(trader, action)
 
-    with manner.bonds_at_risk():
+    with send_options.bonds_at_risk():
         send_placing(work, options)
 
 
 @dataclasses.dataclass
-class _Manner:
+class _SendOptions:
     """How `place` sends its order. `bonds` are those of a commitment, once it is made."""
 
     leverage: Leverage
@@ -214,11 +214,11 @@ async def _commit(
     with ExitStack() as shown:
         shown.enter_context(progress("waiting until the exchange has the commitment"))
 
-        def told(commitment: "Commit") -> None:
+        def on_commit(commitment: "Commit") -> None:
             shown.close()
             on_committed(commitment)
 
-        return await trader.commit(order, told)
+        return await trader.commit(order, on_commit)
 
 
 def _bonds(trader: "Trader", commitment: "Commit") -> str:

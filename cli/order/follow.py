@@ -51,7 +51,7 @@ def follow(
                 found = await viewer.envelope(identity)
                 if found.state != state:
                     state = found.state
-                    _tell(found, as_json=options.as_json)
+                    _print_status(found, as_json=options.as_json)
                 if state not in STATES or STATES.index(state) >= STATES.index(until):
                     return state
                 await trio.sleep(POLL_S)
@@ -60,7 +60,7 @@ def follow(
         raise typer.Exit(1)
 
 
-def _tell(found: "EnvelopeView", *, as_json: bool) -> None:
+def _print_status(found: "EnvelopeView", *, as_json: bool) -> None:
     if as_json:
         print_json_line(found)
         return

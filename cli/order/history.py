@@ -92,5 +92,5 @@ def _row(trader: "Trader", order: "OrderView") -> dict[str, Any]:
 
 
 def _reason(order: "OrderView") -> str:
-    said = f"refused {order.code}" if order.code else REASONS.get(order.status, order.status)
-    return f"{said}; for order {order.placed_for}" if order.placed_for else said
+    reason = f"refused {order.code}" if order.code else REASONS.get(order.status, order.status)
+    return f"{reason}; for order {order.placed_for}" if order.placed_for else reason

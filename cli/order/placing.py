@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Any
 import typer
 
 from outcry.cli._connect import (
+    after_execution,
     finish,
     open_trader,
     open_wallet,
     say_done,
     sending_may_end,
-    telling_more,
 )
 from outcry.cli._option_groups import OwnerSendOptions
 from outcry.cli._output import print_json
@@ -52,13 +52,13 @@ Rows = list[dict[str, Any]]
 class Placing:
     """An envelope that was `sent`, whose orders `holder` has.
 
-    Once it is executed, `tell` may add to its result, and gives further lines for people; then
+    Once it is executed, `describe` may add to its result, and gives further lines for people; then
     `follow` may send more.
     """
 
     sent: "Submission"
     holder: "Trader"
-    tell: "Callable[[dict[str, Any]], Awaitable[list[str]]] | None" = None
+    describe: "Callable[[dict[str, Any]], Awaitable[list[str]]] | None" = None
     follow: "Callable[[dict[str, Any]], Awaitable[None]] | None" = None
     preview: dict[str, Any] | None = None
 
@@ -91,37 +91,37 @@ def send_placing(
     async def send() -> tuple[dict[str, Any], list[str]]:
         async with open_trader(options.node, opened, account=options.account) as trader:
             placing, more = await work(trader), []
-            told = await finish(placing.holder, placing.sent, wait=options.wait)
-            told |= {"orders": [], "made_way": []}
+            output = await finish(placing.holder, placing.sent, wait=options.wait)
+            output |= {"orders": [], "made_way": []}
             if placing.preview is not None:
-                told["preview"] = placing.preview
+                output["preview"] = placing.preview
             if options.wait:
-                with telling_more():
+                with after_execution():
                     result = await placing.holder.order_result(placing.sent.id)
-                    told["orders"] = result_rows(trader, result)
-                    told["made_way"] = [order.order for order in result.cancelled]
-                    more = await placing.tell(told) if placing.tell else []
+                    output["orders"] = result_rows(trader, result)
+                    output["made_way"] = [order.order for order in result.cancelled]
+                    more = await placing.describe(output) if placing.describe else []
                 if placing.follow is not None:
-                    await placing.follow(told)
-            return told, _lines(told, trader.perpetuals.symbols()) + more
+                    await placing.follow(output)
+            return output, _lines(output, trader.perpetuals.symbols()) + more
 
     with sending_may_end():
-        told, lines = run(send)
+        output, lines = run(send)
     if options.as_json:
-        print_json(told)
+        print_json(output)
     elif lines:
         typer.echo("\n".join(map(harmless, lines)))
     else:
-        say_done(told, otherwise)
+        say_done(output, otherwise)
 
 
-def _lines(told: dict[str, Any], perpetuals: list[str]) -> list[str]:
+def _lines(result: dict[str, Any], perpetuals: list[str]) -> list[str]:
     lines = [
         f"order {order['order']}{_became(order, by_mark=order['market'] in perpetuals)}"
-        for order in told["orders"]
+        for order in result["orders"]
     ]
     made_way = "order {} was cancelled: it would have traded with your new order"
-    return lines + [made_way.format(number) for number in told["made_way"]]
+    return lines + [made_way.format(number) for number in result["made_way"]]
 
 
 def _became(order: dict[str, Any], *, by_mark: bool) -> str:

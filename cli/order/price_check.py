@@ -42,11 +42,11 @@ async def check_price(
         return
     grid = trader.grid(market)
     where = "above" if side.lower() == "buy" else "below"
-    told = f"{price} is {percent:.0f}% {where} the market price of {grid.price_text(best)}"
+    message = f"{price} is {percent:.0f}% {where} the market price of {grid.price_text(best)}"
     if not sys.stdin.isatty():
-        say(f"warning: {told}")
+        say(f"warning: {message}")
         return
-    typer.confirm(f"{told}. Continue?", abort=True, err=True)
+    typer.confirm(f"{message}. Continue?", abort=True, err=True)
 
 
 async def check_replaced_price(

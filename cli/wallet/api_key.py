@@ -47,15 +47,20 @@ def api_key(
         async with open_trader(options.node, owner, account=options.account) as trader:
             public, whose = program.trading.public, program.account
             sent = await trader.authorize(Scope.TRADE, days * SECONDS_PER_DAY, public, broker=whose)
-            told = await finish(trader, sent, wait=True)
-            return told | {"key": "0x" + public.hex(), "account": checksum_address(trader.address)}
+            result = await finish(trader, sent, wait=True)
+            return result | {
+                "key": "0x" + public.hex(),
+                "account": checksum_address(trader.address),
+            }
 
-    told = run(work) | {"file": str(file)}
+    result = run(work) | {"file": str(file)}
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    typer.echo(f"{file} may trade for {told['account']}, but never withdraw; its key {told['key']}")
-    typer.echo(f"try it: outcry order list --wallet {file} --account {told['account']}")
+    typer.echo(
+        f"{file} may trade for {result['account']}, but never withdraw; its key {result['key']}"
+    )
+    typer.echo(f"try it: outcry order list --wallet {file} --account {result['account']}")
 
 
 def _program(file: Path, *, light: bool) -> "Wallet":

@@ -157,43 +157,43 @@ def deposit(
                 mined = await trader.deposit(
                     token, units, another=another, until_credited=options.wait
                 )
-            told: dict[str, Any] = {"tx": "0x" + mined.tx.hex(), "block": mined.block}
-            told |= {"amount": units, "gas": mined.gas, "deposit": mined.entry, "credited": False}
-            told["begun_ms"] = mined.begun_ms
+            result: dict[str, Any] = {"tx": "0x" + mined.tx.hex(), "block": mined.block}
+            result |= {"amount": units, "gas": mined.gas, "deposit": mined.entry, "credited": False}
+            result["begun_ms"] = mined.begun_ms
             if not options.wait:
-                return told
+                return result
             with progress("waiting until validators have credited it"):
                 held = await trader.wait_credited(mined)
-            told["credited"] = True
+            result["credited"] = True
             if options.account == MAIN_ACCOUNT and held.key(opened.trading.public) is None:
                 try:
                     await finish(trader, await trader.authorize(), wait=True)
-                    told["authorized"] = "0x" + opened.trading.public.hex()
+                    result["authorized"] = "0x" + opened.trading.public.hex()
                 except ClientFault as fault:  # the deposit is made, and must not be repeated
                     say(
                         f"the trading key was not authorized ({fault.code}: {fault}); "
                         "to do it: outcry wallet authorize"
                     )
-            return told
+            return result
 
     with waiting_may_end("the same command"):
-        told = run(work)
+        result = run(work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        _say_deposited(told, f"{told['amount']} {token.upper()}")
+        _say_deposited(result, f"{result['amount']} {token.upper()}")
 
 
-def _say_deposited(told: dict[str, Any], what: str) -> None:
-    if told["begun_ms"] is None:
-        typer.echo(f"deposited {what} in transaction {told['tx']}")
+def _say_deposited(result: dict[str, Any], what: str) -> None:
+    if result["begun_ms"] is None:
+        typer.echo(f"deposited {what} in transaction {result['tx']}")
     else:
-        begun = instant(told["begun_ms"])
+        begun = instant(result["begun_ms"])
         typer.echo(
-            f"found the deposit of {what} that was started at {begun}: transaction {told['tx']}"
+            f"found the deposit of {what} that was started at {begun}: transaction {result['tx']}"
         )
         typer.echo("no second deposit was made; to make one, repeat the command")
-    typer.echo("credited" if told["credited"] else "not credited yet: see outcry wallet balance")
+    typer.echo("credited" if result["credited"] else "not credited yet: see outcry wallet balance")
 
 
 @app.command("claim", epilog="Example: outcry wallet claim --evm http://127.0.0.1:8545")
@@ -344,13 +344,13 @@ def _authorize(
             sent = await trader.authorize(scope, days * SECONDS_PER_DAY, public, **whose)
             return await finish(trader, sent, wait=options.wait)
 
-    told = run(partial(work)) | {"key": "0x" + (public or opened.trading.public).hex()}
-    told["scope"] = int(scope)
+    result = run(partial(work)) | {"key": "0x" + (public or opened.trading.public).hex()}
+    result["scope"] = int(scope)
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
         names = ", ".join(part.name.lower() for part in scope if part.name) or "do nothing"
-        typer.echo(f"{told['state']}: key {told['key']} may {names}")
+        typer.echo(f"{result['state']}: key {result['key']} may {names}")
 
 
 def _scope(text: str) -> "Scope":

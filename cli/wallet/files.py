@@ -138,12 +138,12 @@ def _store(made: "Wallet", path: Path, *, replace: bool, light: bool, as_json: b
 
 
 def _describe(wallet: "Wallet", path: Path, *, as_json: bool) -> None:
-    told = {"file": str(path), "address": wallet.address}
-    told["trading_key"] = "0x" + wallet.trading.public.hex()
+    result = {"file": str(path), "address": wallet.address}
+    result["trading_key"] = "0x" + wallet.trading.public.hex()
     if as_json:
-        print_json(told)
+        print_json(result)
     else:
-        for name, value in told.items():
+        for name, value in result.items():
             typer.echo(f"{name:<12} {value}")
 
 

@@ -39,13 +39,13 @@ async def proven_keys(
     fault = None
     for _ in tuple(nodes.endpoints):
         try:
-            told = await nodes.get(_path(account), SignedProofView)
+            view = await nodes.get(_path(account), SignedProofView)
         except RefusedByNode as refused:
             if refused.status == _NOT_FOUND:
                 return None
             raise
         try:
-            owner, keys = _checked(told, await validators(), network)
+            owner, keys = _checked(view, await validators(), network)
             if owner == account:
                 return keys
             reason = "it shows another account"
@@ -65,9 +65,9 @@ async def proven_counter(
     Errors: ValueError if the node does not prove them; `KeysUnproven`, `RefusedByNode`,
     `NodeUnreachable`, `NodeMisbehaved`.
     """
-    told = await nodes.get(_path(genesis.exchange.fee_account), SignedProofView)  # is always there
-    _check_signed(told, await validators(), genesis.network_id())
-    counters = msgspec.msgpack.decode(_bytes(told.proof.counters))
+    view = await nodes.get(_path(genesis.exchange.fee_account), SignedProofView)  # is always there
+    _check_signed(view, await validators(), genesis.network_id())
+    counters = msgspec.msgpack.decode(_bytes(view.proof.counters))
     return next((item[1:] for item in counters if type(item) is list and item[:1] == [tag]), None)
 
 
@@ -81,25 +81,25 @@ def founders(genesis: NetworkGenesis) -> ValidatorSet:
 
 
 def _checked(
-    told: SignedProofView, known: ValidatorSet, network: bytes
+    view: SignedProofView, known: ValidatorSet, network: bytes
 ) -> tuple[bytes, list[KeyRecord]]:
     """The owner and the keys that a node shows. Errors: ValueError, and those of `UNDECODABLE`."""
-    proof = told.proof
+    proof = view.proof
     content, accounts = _bytes(proof.content), _bytes(proof.accounts_root)
     path = [[_bytes(sibling) for sibling in level] for level in proof.path]
     if not verify(accounts, proof.index, leaf_of(network, content), path):
         raise ValueError("the account is not in that state")
-    _check_signed(told, known, network)
+    _check_signed(view, known, network)
     return keys_in(content)
 
 
-def _check_signed(told: SignedProofView, known: ValidatorSet, network: bytes) -> None:
+def _check_signed(view: SignedProofView, known: ValidatorSet, network: bytes) -> None:
     """Errors: ValueError unless these validators have signed the parts of the root."""
-    proof = told.proof
+    proof = view.proof
     parts = map(_bytes, (proof.accounts_root, proof.history, proof.counters))
-    said = statement(told.epoch, proof.height, digest(_STATE, network, *parts))
-    signatures = {one.place: _bytes(one.signature) for one in told.signatures}
-    if not have_signed(known, digest(CHECKPOINT_DOMAIN, network, said), signatures):
+    message = statement(view.epoch, proof.height, digest(_STATE, network, *parts))
+    signatures = {one.place: _bytes(one.signature) for one in view.signatures}
+    if not have_signed(known, digest(CHECKPOINT_DOMAIN, network, message), signatures):
         raise ValueError("the validators signed another state")
 
 

@@ -85,15 +85,15 @@ def funds_text(
     held = next((item for item in balances if item.token == need.token), None)
     free, reserved = (held.free, held.reserved) if held else (0, 0)
     texts = [f"{amounts.text(units, token)} {token.symbol}" for units in (need.units, free)]
-    told = f"it needs {texts[0]}, and {texts[1]} are free"
+    message = f"it needs {texts[0]}, and {texts[1]} are free"
     if need.units <= free:  # something else had reserved it when its turn came
-        return told, "enough is free by now: repeat this"
+        return message, "enough is free by now: repeat this"
     missing = amounts.text(need.units - free, token)
     advice = f"outcry wallet deposit {token.symbol} {missing}{whose}"
     if reserved:
-        told += f"; open orders reserve {amounts.text(reserved, token)} {token.symbol}"
+        message += f"; open orders reserve {amounts.text(reserved, token)} {token.symbol}"
         advice += f", or free some with: outcry order cancel-all{whose}"
-    return told, advice
+    return message, advice
 
 
 def authorizing(actions: Sequence[Action], key: KeyView | None) -> str:

@@ -74,13 +74,13 @@ class Seals:
         nodes, known = self._nodes, self._known
         left_ms, fault = None, None
         for _ in tuple(nodes.endpoints):
-            told = await nodes.get("/v1/sealing", SealingView)
+            view = await nodes.get("/v1/sealing", SealingView)
             try:
-                await self._prove(told)
+                await self._prove(view)
             except _UNPROVEN as error:
-                fault = KeysUnproven(nodes.endpoints[0], told.epoch, str(error))
+                fault = KeysUnproven(nodes.endpoints[0], view.epoch, str(error))
             else:
-                left_ms = told.left_ms
+                left_ms = view.left_ms
                 if self._known is not known:
                     return left_ms
             nodes.demote(nodes.endpoints[0])
@@ -98,40 +98,40 @@ class Seals:
         could bring back a set whose members may have sold their keys since.
         """
         nodes = self._nodes
-        told = list((await nodes.get_each("/v1/sealing", SealingView)).values())
-        told.sort(key=lambda item: item.epoch)
+        views = list((await nodes.get_each("/v1/sealing", SealingView)).values())
+        views.sort(key=lambda item: item.epoch)
         enough = max(2, len(nodes.endpoints) // 2 + 1)
-        if len(told) < enough:
+        if len(views) < enough:
             return
-        epoch = told[enough - 1].epoch  # so many name this one, or an older one
+        epoch = views[enough - 1].epoch  # so many name this one, or an older one
         while self._earlier and self._known.epoch > epoch:
             self._known = self._earlier.pop()
-        for item in reversed(told):
+        for item in reversed(views):
             if item.epoch <= epoch:
                 with suppress(*_UNPROVEN):
                     await self._prove(item)
 
-    async def _prove(self, told: SealingView) -> None:
+    async def _prove(self, view: SealingView) -> None:
         """Make the set that a node names the known one, unless it is older.
 
         Errors: `BadValidatorSet` and other `Malformed`, `Oversized`, ValueError.
         """
-        if told.epoch <= self._known.epoch:
+        if view.epoch <= self._known.epoch:
             return
-        certificate = _certificate(told)
+        certificate = _certificate(view)
         async for found in skip_to(certificate, self._known, self._network, self._ask):
             self._earlier.append(self._known)
             self._known = found
 
     async def _ask(self, epoch: int) -> SetCertificate | None:
-        told = await self._nodes.get("/v1/sealing", SealingView, epoch=epoch)
-        return _certificate(told) if told.certificate else None
+        view = await self._nodes.get("/v1/sealing", SealingView, epoch=epoch)
+        return _certificate(view) if view.certificate else None
 
 
-def _certificate(told: SealingView) -> SetCertificate:
+def _certificate(view: SealingView) -> SetCertificate:
     """Errors: `Malformed`, `Oversized`; ValueError for what is no hex."""
-    wire = bytes.fromhex(told.certificate.removeprefix("0x"))
+    wire = bytes.fromhex(view.certificate.removeprefix("0x"))
     found = codec.decode(SetCertificate, wire, bytes_max=SET_CERTIFICATE_BYTES_MAX)
-    if found.following().epoch != told.epoch:
+    if found.following().epoch != view.epoch:
         raise BadValidatorSet(f"its certificate is for epoch {found.epoch + 1}")
     return found

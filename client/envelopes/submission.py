@@ -230,8 +230,8 @@ class Submitter:
                 raise
 
     async def _is_executed(self, identity: bytes) -> bool:
-        told = await self._nodes.get_each(_envelope(identity), EnvelopeView)
-        return any(found.state in EXECUTED for found in told.values())
+        views = await self._nodes.get_each(_envelope(identity), EnvelopeView)
+        return any(found.state in EXECUTED for found in views.values())
 
     async def _nonce(self, actions: Sequence[Action]) -> int:
         """The next nonce, taken before anything else is asked: a later fence is to be above it."""
@@ -256,11 +256,11 @@ class Submitter:
             # The first attempt may have been taken, and this be its echo.
             return await self._find(identity, last_valid, fault.sentence)
         try:
-            told = answer.read(dict[str, Any])
+            body = answer.read(dict[str, Any])
         except faults.NodeMisbehaved as fault:
             fault.envelope = identity
             raise
-        receipt = self._checked(told, identity, answer.endpoint)
+        receipt = self._checked(body, identity, answer.endpoint)
         self.sent += 1
         return Submission(identity, last_valid, receipt)
 
@@ -270,7 +270,7 @@ class Submitter:
         Those for which a busy network has no room are sent again, before any later ones.
         Errors: `NodeUnreachable`; `Unanswered`, then send the same bytes again.
         """
-        told: dict[int, Submission | faults.RefusedByNode] = {}
+        results: dict[int, Submission | faults.RefusedByNode] = {}
         waiting = list(range(len(wires)))
         until, repeated = self._nodes.busy_until(), False
         while waiting:
@@ -278,14 +278,14 @@ class Submitter:
             try:
                 found, again = await self._deliver_pack([wires[place] for place in pack], until)
             except faults.NodeUnreachable as fault:
-                if repeated or any(isinstance(item, Submission) for item in told.values()):
+                if repeated or any(isinstance(item, Submission) for item in results.values()):
                     raise faults.Unanswered(str(fault)) from None
                 raise
             except faults.RefusedByNode as fault:
                 if fault.code not in BUSY:
                     raise
                 found, again = [fault] * len(pack), fault.repeated
-            told |= zip(pack, found, strict=True)
+            results |= zip(pack, found, strict=True)
             busy = {
                 place: item
                 for place, item in zip(pack, found, strict=True)
@@ -296,8 +296,8 @@ class Submitter:
             if busy and not await self._nodes.wait_busy(first := busy[waiting[0]], until):
                 if repeated:  # the node that did not answer may have taken what this one refuses
                     raise faults.Unanswered(first.sentence)
-                return [told.get(place, first) for place in range(len(wires))]
-        return [told[place] for place in range(len(wires))]
+                return [results.get(place, first) for place in range(len(wires))]
+        return [results[place] for place in range(len(wires))]
 
     async def _deliver_pack(
         self, wires: Sequence[bytes], busy_until: float
@@ -348,9 +348,9 @@ class Submitter:
         return seal_envelope(*signer, given, group)
 
     async def _learn(self) -> None:
-        asked_at = trio.current_time()
+        requested_at = trio.current_time()
         async with self._learning:
-            if self._counted_at < asked_at:
+            if self._counted_at < requested_at:
                 self.nonces.learn(await self._counted())
                 self._counted_at = trio.current_time()
 
@@ -371,17 +371,17 @@ class Submitter:
         bonds = [token.void_bond_units for token in self._genesis.exchange.tokens]
         if not any(bonds):
             return False
-        told = await self._nodes.get_each(_path(self._account), AccountView)
-        told.pop(refusing, None)
+        views = await self._nodes.get_each(_path(self._account), AccountView)
+        views.pop(refusing, None)
         witnesses = await self._bond_witnesses(self._account)
 
         def lacks(endpoint: str) -> bool:
-            free = {item.token: item.free for item in told[endpoint].balances}
+            free = {item.token: item.free for item in views[endpoint].balances}
             return endpoint not in witnesses and all(
                 free.get(token, 0) < bond for token, bond in enumerate(bonds) if bond
             )
 
-        return not told or any(map(lacks, told))
+        return not views or any(map(lacks, views))
 
     async def _find(self, identity: bytes, last_valid: int, reason: str) -> Submission:
         """Ask what became of an envelope that may have arrived. Errors: `OutcomeUnknown`."""
@@ -408,10 +408,10 @@ class Submitter:
         last_valid = result.get("last_valid")  # older nodes do not tell
         return Submission(identity, last_valid if isinstance(last_valid, int) else 0, receipt)
 
-    def _checked(self, told: dict[str, Any], identity: bytes, endpoint: str) -> Receipt:
+    def _checked(self, body: dict[str, Any], identity: bytes, endpoint: str) -> Receipt:
         """The receipt in an answer. Errors: `ReceiptInvalid`."""
         try:
-            receipt = document.parse(Receipt, told.get("receipt", told))
+            receipt = document.parse(Receipt, body.get("receipt", body))
         except Malformed:
             raise faults.ReceiptInvalid(endpoint, "is not one", identity) from None
         if receipt.envelope != identity:

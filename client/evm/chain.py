@@ -197,10 +197,10 @@ class Chain:
         """The present number of a deposit or request in the vault's inbox; None if the chain has
         reverted its block.
         """
-        told = await self._rpc.call_each("eth_getTransactionReceipt", "0x" + mined.tx.hex())
-        if not told:
+        receipts = await self._rpc.call_each("eth_getTransactionReceipt", "0x" + mined.tx.hex())
+        if not receipts:
             return mined.entry
-        found = [one for one in told if isinstance(one, dict)]
+        found = [one for one in receipts if isinstance(one, dict)]
         return self._entry_in(found[0]) if found else None
 
     def has_begun(self, token: int, units: int, account: bytes) -> bool:
@@ -244,8 +244,8 @@ class Chain:
         except (Reverted, ChainRefused, NodeMisbehaved):
             return None
         expires_s = time_s + PERMIT_S
-        said = owner, self._genesis.vault, amount, nonce, expires_s
-        signature = self._wallet.evm.sign(PERMIT.digest(separator.to_bytes(32, "big"), *said))
+        fields = owner, self._genesis.vault, amount, nonce, expires_s
+        signature = self._wallet.evm.sign(PERMIT.digest(separator.to_bytes(32, "big"), *fields))
         permit = expires_s, signature[64], signature[:32], signature[32:64]
         vault = checksum_address(self._genesis.vault)
         data = calldata(SPEND, self._wallet.address, vault, amount, *permit)
@@ -345,7 +345,7 @@ class Chain:
                 return None
             if integer(found.get("status")) != 1:
                 raise Reverted(what, await self._reason(call, found) if call else "")
-            return self._told(tx, found)
+            return self._parse_receipt(tx, found)
 
         mined = await poll(ask, RECEIPT_DEADLINE_S)
         if mined is None:
@@ -388,9 +388,9 @@ class Chain:
         return ""
 
     def _mined(self, done: Done) -> Mined:
-        return replace(self._told(done.tx, done.receipt), begun_ms=done.begun_ms)
+        return replace(self._parse_receipt(done.tx, done.receipt), begun_ms=done.begun_ms)
 
-    def _told(self, tx: bytes, found: dict[str, Any]) -> Mined:
+    def _parse_receipt(self, tx: bytes, found: dict[str, Any]) -> Mined:
         """The result in a receipt."""
         block, gas = integer(found.get("blockNumber")), integer(found.get("gasUsed"))
         return Mined(tx, block, gas, self._entry_in(found))

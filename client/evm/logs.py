@@ -21,18 +21,18 @@ async def newest_log(rpc: Rpc, where: dict[str, Any], first: int, last: int) -> 
     with trio.move_on_after(LOGS_S_MAX):
         while last >= first:
             begin = max(first, last - spans.blocks + 1)
-            asked = last - begin + 1
+            span = last - begin + 1
             try:
                 found = await rpc.call(
                     LOGS, {**where, "fromBlock": hex(begin), "toBlock": hex(last)}
                 )
             except ChainRefused:
-                if not spans.refused(asked):
+                if not spans.refused(span):
                     raise
                 continue
             if found:
                 return found[-1]
-            spans.answered(asked, few=True)
+            spans.answered(span, few=True)
             last = begin - 1
         return None
     raise ChainRefused(

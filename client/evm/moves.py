@@ -75,15 +75,15 @@ async def chain_moves(
 def _questions(accounts: Sequence[bytes], given: Sequence[Place]) -> list[list[Any]]:
     """The topics to ask for."""
     whose = [_word(int.from_bytes(account)) for account in accounts]
-    asked: list[list[Any]] = [
+    calls: list[list[Any]] = [
         [[_ENTRY, _EXITED, _REFUNDED], None, whose],
         [[_WITHDRAWN], None, None, whose],
     ]
     for start in range(0, len(given), PLACES_ITEMS_MAX):
         some = given[start : start + PLACES_ITEMS_MAX]
         numbers, indices = (sorted({place[i] for place in some}) for i in (0, 1))
-        asked.append([[_WITHDRAWN], [*map(_word, numbers)], [*map(_word, indices)]])
-    return asked
+        calls.append([[_WITHDRAWN], [*map(_word, numbers)], [*map(_word, indices)]])
+    return calls
 
 
 async def _read(

@@ -43,7 +43,7 @@ ROUNDS_MAX = 2  # how often endpoints are tried that are away; busy ones are wai
 ROUND_PAUSE_S = 0.2
 BUSY_PAUSE_S_MIN = 0.25  # of an endpoint that names none; doubled each time
 BUSY_PAUSE_S_MAX = 8.0
-ASKED_PAUSE_S_MAX = 3_600.0  # an endpoint that asks for a longer pause is tried again after this
+RETRY_AFTER_S_MAX = 3_600.0  # an endpoint that asks for a longer pause is tried again after this
 LAST_S = 30.0  # an endpoint that was away is asked after the others for so long
 WORDS_CHARS_MAX = 300  # of what an endpoint says; the rest is left out
 
@@ -165,7 +165,7 @@ class Rpc:
 
         Those that were away just now are asked only if there are no others.
         """
-        return [told for [told] in await self.ask_each([(method, *params)])]
+        return [result for [result] in await self.ask_each([(method, *params)])]
 
     async def ask_each(self, questions: Sequence[tuple[Any, ...]]) -> list[list[Any]]:
         """The same for several questions, each a method and its parameters.
@@ -173,11 +173,11 @@ class Rpc:
         An endpoint that leaves one of them unanswered is left out, so the answers of one endpoint
         belong together.
         """
-        told: list[list[Any]] = []
+        results: list[list[Any]] = []
 
         async def hear(endpoint: _Endpoint) -> None:
             try:
-                told.append(
+                results.append(
                     [
                         await self._attempt(endpoint, method, params, EACH_S_MAX)
                         for method, *params in questions
@@ -190,7 +190,7 @@ class Rpc:
         async with trio.open_nursery() as nursery:
             for endpoint in [one for one in ready if one.last_until <= now] or ready:
                 nursery.start_soon(hear, endpoint)
-        return told
+        return results
 
     def _ready(self) -> list[_Endpoint]:
         """The endpoints to ask now, in order."""
@@ -287,8 +287,8 @@ class Rpc:
         """
         words = self._words(error.message)
         if error.code == _EXECUTION_REVERTED or words.startswith(_REVERT_WORDS):
-            said = words.removeprefix(_REVERT_WORDS).removeprefix(":").strip()
-            raise Reverted(method, _reason(error.data) or said)
+            reason = words.removeprefix(_REVERT_WORDS).removeprefix(":").strip()
+            raise Reverted(method, _reason(error.data) or reason)
         if method == SEND and is_known(words):
             return
         is_limited = response.status_code == TOO_MANY_REQUESTS
@@ -296,9 +296,9 @@ class Rpc:
             raise _Lost(words or f"error {error.code}", pause_s=_pause(response) or 0.0)
         raise ChainRefused(f"{method}: {words or 'refused'} (code {error.code})")
 
-    def _words(self, said: object) -> str:
+    def _words(self, error: object) -> str:
         """The text of an error, without the keys that it may repeat."""
-        text = reason_of(said) if isinstance(said, Exception) else str(said)
+        text = reason_of(error) if isinstance(error, Exception) else str(error)
         urls = [endpoint.url for endpoint in self._endpoints]
         return without_secrets(text, urls)[:WORDS_CHARS_MAX]
 
@@ -338,7 +338,7 @@ def _pause(response: httpx.Response) -> float | None:
             seconds = parsedate_to_datetime(wanted).timestamp() - time()
         except ValueError:
             seconds = 0.0
-    return min(max(0.0, seconds), ASKED_PAUSE_S_MAX)
+    return min(max(0.0, seconds), RETRY_AFTER_S_MAX)
 
 
 def _reason(data: Any) -> str:

@@ -73,12 +73,12 @@ class KnownMarkets:
     def learn(self, told: Iterable[MarketView]) -> None:
         """Take in what a node says of markets that are not known yet, if they can be what it says:
         none takes the name of another pair, or of a market in the genesis."""
-        founded = {market.symbol for market in self._genesis.markets}
+        in_genesis = {market.symbol for market in self._genesis.markets}
         for view in told:
             if view.id in self._markets or not {view.base, view.quote} <= set(self._tokens):
                 continue
             market = self._market(view)
-            if market.symbol not in founded and is_possible(market, self._genesis):
+            if market.symbol not in in_genesis and is_possible(market, self._genesis):
                 self._markets[view.id] = market
 
     def _market(self, view: MarketView) -> Market:

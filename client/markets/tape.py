@@ -32,11 +32,11 @@ async def whole_tape(updates: "Stream", read: Read, after: int | None) -> AsyncI
     """
     last = after
     async for update in updates:
-        told = msgspec.convert(update.data, TradesData).trades
-        told.sort(key=lambda trade: trade.number)
+        trades = msgspec.convert(update.data, TradesData).trades
+        trades.sort(key=lambda trade: trade.number)
         if last is None:
-            last = told[-1].number if told else 0
-        for trade in told:
+            last = trades[-1].number if trades else 0
+        for trade in trades:
             while last + 1 < trade.number:
                 for missed in await _missing(read, last + 1, trade.number):
                     yield missed

@@ -164,8 +164,8 @@ class Outcomes(Renewing):
             with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(faults.ClientFault):
                 why, advice = await self._explained(actions[position], code)
         which = "" if 1 in (count, len(actions)) else f"action {position + 1} was "
-        told = f"{which}refused when its turn came: {why}"
-        return faults.OrderRejected(code, told, advice, done.rejections)
+        message = f"{which}refused when its turn came: {why}"
+        return faults.OrderRejected(code, message, advice, done.rejections)
 
     async def _explained(self, action: Action, code: str) -> tuple[str, str]:
         """Why an action was refused, and the command that helps."""

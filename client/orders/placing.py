@@ -379,8 +379,8 @@ class Orders(Viewer):
         """All orders but those that still wait, newest first."""
         symbol = None if market is None else self._known.find(market)[1].symbol
         path = f"/v1/accounts/{checksum_address(self.address)}/orders"
-        asked = {"status": "history", "market": symbol, "limit": limit, "before": before}
-        return (await self._nodes.get(path, OrderList, **asked)).orders
+        parameters = {"status": "history", "market": symbol, "limit": limit, "before": before}
+        return (await self._nodes.get(path, OrderList, **parameters)).orders
 
     async def parent_orders(self) -> list[ParentOrderView]:
         """Orders that the exchange trades in parts, oldest first."""

@@ -99,13 +99,13 @@ class Keeper:
         self._outbox: deque[Outgoing] = deque()
         self._seen = SeenKeys(SEEN_ITEMS_MAX)
         self._whole: set[bytes] = set()  # rooms that were read from their beginning
-        self._said: dict[bytes, dict[bytes, Said]] = {}
+        self._messages: dict[bytes, dict[bytes, Said]] = {}
         self._doubled: set[bytes] = set()  # groups for which that was reported
         self._listeners: set[Listener[Happened]] = set()
         self._listened = trio.Event()
         self._fault: ClientFault | None = None
-        for said in self._notes.brief.values():
-            self._said.setdefault(said.group, {})[said.id] = said
+        for message in self._notes.brief.values():
+            self._messages.setdefault(message.group, {})[message.id] = message
 
     # ---- what others ask -----------------------------------------------------------------------
 
@@ -131,18 +131,18 @@ class Keeper:
                     await self.take(shown)
                     self._whole.add(room)
         now = now_ms()
-        found = [one for group in groups for one in self._said.get(group, {}).values()]
+        found = [one for group in groups for one in self._messages.get(group, {}).values()]
         lasting = [one for one in found if not 0 < one.until_ms <= now]
         return sorted(map(self.read, lasting), key=lambda one: (one.time_ms, one.id))
 
-    def read(self, said: Said) -> Said:
+    def read(self, message: Said) -> Said:
         """Somebody reads it: what disappears after reading has an end from now on."""
-        if not said.read_ms:
-            return said
-        until_ms = min(said.until_ms, now_ms() + said.read_ms)
-        said = replace(said, until_ms=until_ms, read_ms=0)
-        self._keep(said)
-        return said
+        if not message.read_ms:
+            return message
+        until_ms = min(message.until_ms, now_ms() + message.read_ms)
+        message = replace(message, until_ms=until_ms, read_ms=0)
+        self._keep(message)
+        return message
 
     @contextmanager
     def listening(self) -> Iterator[Listener[Happened]]:
@@ -182,10 +182,10 @@ class Keeper:
         self._whole.clear()
         self._notes.read_ms.clear()
 
-    def said_here(self, said: Said) -> None:
+    def said_here(self, message: Said) -> None:
         """This device said something, in the body of `changing`."""
-        self._keep(said)
-        self._tell([Happened(self.name(said.group), said)])
+        self._keep(message)
+        self._notify([Happened(self.name(message.group), message)])
 
     async def leave(self, group: bytes) -> None:
         """Leave a group. Others hear it, or nothing has changed.
@@ -220,7 +220,7 @@ class Keeper:
                     self._accept(event)
             await self._store()
         if is_news:
-            self._tell(happened)
+            self._notify(happened)
         try:
             await self._send()
         except ClientFault as fault:
@@ -286,7 +286,7 @@ class Keeper:
             except ClientFault as fault:
                 log.warning("private_untended", reason=fault.sentence)
 
-    def _tell(self, happened: Iterable[Happened]) -> None:
+    def _notify(self, happened: Iterable[Happened]) -> None:
         for one in happened:
             if isinstance(one.event, Doubled):
                 if one.event.group in self._doubled:
@@ -316,14 +316,14 @@ class Keeper:
             self._seen.add(rest.popleft().cid)
         return events
 
-    def _keep(self, said: Said) -> None:
+    def _keep(self, message: Said) -> None:
         """Have it at hand."""
-        if isinstance(said.body, Passing):
+        if isinstance(message.body, Passing):
             return
-        kept = self._said.setdefault(said.group, {})
-        kept[said.id] = said
-        if said.until_ms:
-            self._notes.brief[said.id] = said
+        kept = self._messages.setdefault(message.group, {})
+        kept[message.id] = message
+        if message.until_ms:
+            self._notes.brief[message.id] = message
         while len(kept) > SAID_ITEMS_MAX:
             del kept[next(iter(kept))]
 
@@ -389,11 +389,11 @@ class Keeper:
         known = {one.id for one in device.groups} | {one.group for one in device.invitations}
         for gone in notes.names.keys() - known:
             del notes.names[gone]
-            self._said.pop(gone, None)
-        for said in list(notes.brief.values()):
-            if said.until_ms <= now or said.group not in known:
-                del notes.brief[said.id]
-                self._said.get(said.group, {}).pop(said.id, None)
+            self._messages.pop(gone, None)
+        for message in list(notes.brief.values()):
+            if message.until_ms <= now or message.group not in known:
+                del notes.brief[message.id]
+                self._messages.get(message.group, {}).pop(message.id, None)
 
 
 def room_called(name: str) -> str:

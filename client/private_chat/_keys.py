@@ -15,7 +15,7 @@ from outcry.exchange.money.accounts import KeyRecord
 log = get_logger(__name__)
 
 KNOWN_MS_MAX: Final = 600_000  # older knowledge is renewed, so that a revoked key is ignored
-ASKED_MS_MIN: Final = 10_000  # so long nobody is asked for again, whatever others write
+REFETCH_MS_MIN: Final = 10_000  # so long nobody is asked for again, whatever others write
 ACCOUNTS_ITEMS_MAX: Final = 4_096  # more: the one known longest is forgotten, and asked for again
 
 
@@ -43,7 +43,7 @@ class Keys:
         known = self.known.get(account)
         if known is not None and time_ms < known.until_ms.get(key, 0):
             return True
-        if known is None or now_ms() - known.asked_ms >= ASKED_MS_MIN:
+        if known is None or now_ms() - known.asked_ms >= REFETCH_MS_MIN:
             self._wanted.add(account)
         return False if known is not None and known.until_ms else None
 
@@ -94,14 +94,14 @@ class Keys:
 
         Errors: `AccountUnproven`, `KeysUnproven`, `RefusedByNode`, `NodeUnreachable`.
         """
-        told = await self._ask(account)
+        keys = await self._ask(account)
         now, known = now_ms(), self.known.pop(account, Known(0))
         self.known[account] = known
         known.asked_ms = now
-        if told is None:
+        if keys is None:
             return  # nobody can prove that there is none
         ended = {key: min(end, now) for key, end in known.until_ms.items()}
-        known.until_ms = ended | {one.key: one.expires_ms for one in told if _may_chat(one)}
+        known.until_ms = ended | {one.key: one.expires_ms for one in keys if _may_chat(one)}
         while len(self.known) > ACCOUNTS_ITEMS_MAX:
             del self.known[next(iter(self.known))]
 

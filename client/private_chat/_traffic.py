@@ -69,9 +69,9 @@ class Traffic:
                 return
             if room not in self._followed:
                 self._followed.add(room)
-                asked = {"op": "subscribe", "channel": "private", "room": f"0x{room.hex()}"}
+                request = {"op": "subscribe", "channel": "private", "room": f"0x{room.hex()}"}
                 try:
-                    await self._socket.send(asked)
+                    await self._socket.send(request)
                 except SocketEnded:
                     return  # the task that reads from it notices, too
 

@@ -153,10 +153,10 @@ class Private:
         group, body = self._group(room), as_sent(Say(what) if isinstance(what, str) else what)
         async with self._keeper.changing() as now_ms:
             until_ms = now_ms + int(lasts_s * 1_000) if lasts_s else 0
-            said, outgoing = self._keeper.device.say(group.id, body, now_ms, until_ms=until_ms)
+            message, outgoing = self._keeper.device.say(group.id, body, now_ms, until_ms=until_ms)
             self._keeper.send(outgoing)
-            self._keeper.said_here(said)
-        return to_text(said.id)
+            self._keeper.said_here(message)
+        return to_text(message.id)
 
     async def history(
         self, room: str, *, limit: int = MESSAGES_DEFAULT, before: str | None = None
@@ -257,8 +257,8 @@ class Private:
             self._group(called)
         elif not self._groups(called) and called in {one.room for one in self.invitations}:
             await self.join(called)
-        said = await self._keeper.said([one.id for one in self._groups(called)])
-        return [_view(called, one) for one in said]
+        messages = await self._keeper.said([one.id for one in self._groups(called)])
+        return [_view(called, one) for one in messages]
 
     async def _each(
         self, room: str, past: list[ChatView], events: Listener[Happened]
@@ -282,15 +282,15 @@ async def open_private(
         yield Private(trader, me, keeper)
 
 
-def _view(room: str, said: Said) -> ChatView:
+def _view(room: str, message: Said) -> ChatView:
     return ChatView(
-        to_text(said.id),
+        to_text(message.id),
         room,
-        _hexed(said.account),
-        said.time_ms,
-        said.until_ms,
-        [to_text(head) for head in said.heads],
-        said.body,
+        _hexed(message.account),
+        message.time_ms,
+        message.until_ms,
+        [to_text(head) for head in message.heads],
+        message.body,
     )
 
 

@@ -163,29 +163,29 @@ class Nodes:
 
     async def get_each(self, path: str, shape: type[T]) -> dict[str, T]:
         """The answer of every endpoint that answers within `EACH_TIMEOUT_S`."""
-        told = {}
+        responses = {}
         for answer in await self._ask_each("GET", path, None):
             with suppress(NodeMisbehaved):
-                told[answer.endpoint] = answer.read(shape)
-        return told
+                responses[answer.endpoint] = answer.read(shape)
+        return responses
 
     async def post_each(self, path: str, body: Any) -> None:
         """Send `body` to every endpoint; errors are ignored."""
         await self._ask_each("POST", path, msgspec.json.encode(body))
 
     async def _ask_each(self, method: str, path: str, content: bytes | None) -> list[Answer]:
-        told: list[Answer] = []
+        results: list[Answer] = []
 
         async def hear(endpoint: str) -> None:
             with suppress(_Lost, RefusedByNode, NodeMisbehaved):
                 answered = await self._attempt(method, endpoint, path, None, content)
-                told.append(Answer(answered, endpoint, repeated=False))
+                results.append(Answer(answered, endpoint, repeated=False))
 
         with trio.move_on_after(EACH_TIMEOUT_S):
             async with trio.open_nursery() as nursery:
                 for endpoint in self.endpoints:
                     nursery.start_soon(hear, endpoint)
-        return told
+        return results
 
     def busy_until(self) -> float:
         """Until when a request that begins now may wait for a busy network."""
@@ -238,9 +238,9 @@ class Nodes:
             wanted_s = 0.0
             silent_s = patience_s if len(self.endpoints) > 1 else ATTEMPT_TIMEOUT_S
             for endpoint in list(self.endpoints):
-                asked = method, endpoint, path, parameters, content, silent_s
+                arguments = method, endpoint, path, parameters, content, silent_s
                 try:
-                    answered = await self._attempt(*asked)
+                    answered = await self._attempt(*arguments)
                 except _Lost as lost:
                     self._failed += 1
                     sent, reason = sent or lost.sent, str(lost)
@@ -281,13 +281,13 @@ class Nodes:
         """
         self._attempts += 1
         timeout = httpx.Timeout(STREAM_TIMEOUT_S, connect=CONNECT_TIMEOUT_S)
-        asked = self._http.stream(
+        request = self._http.stream(
             method, url, params=parameters, headers=headers, content=content, timeout=timeout
         )
         try:
-            async with asked as response:
+            async with request as response:
                 if not response.is_success:
-                    raise _told(response, (await bounded(response, url)).body, url)
+                    raise _parse_error(response, (await bounded(response, url)).body, url)
                 yield response
         except httpx.HTTPError as error:
             self._failed += 1
@@ -343,7 +343,9 @@ async def bounded(response: httpx.Response, endpoint: str) -> Answer:
     return Answer(b"".join(chunks), endpoint, repeated=False)
 
 
-def _told(response: httpx.Response, data: bytes, endpoint: str) -> RefusedByNode | NodeMisbehaved:
+def _parse_error(
+    response: httpx.Response, data: bytes, endpoint: str
+) -> RefusedByNode | NodeMisbehaved:
     """The error in an answer other than 2xx."""
     try:
         error = msgspec.json.decode(data, type=_Refusal).error
@@ -354,18 +356,18 @@ def _told(response: httpx.Response, data: bytes, endpoint: str) -> RefusedByNode
 
 def _refusal(response: httpx.Response, data: bytes, endpoint: str) -> Exception:
     """The consequence of an answer other than 2xx for the attempt."""
-    status, told = response.status_code, _told(response, data, endpoint)
-    if isinstance(told, RefusedByNode):
-        told.retry_after_s = _pause(response)
+    status, error = response.status_code, _parse_error(response, data, endpoint)
+    if isinstance(error, RefusedByNode):
+        error.retry_after_s = _pause(response)
     if status >= _SERVER_ERRORS or status == _DEADLINE_PASSED:
-        return _Lost(told.sentence, sent=told.code != _NOT_READY, pause_s=_pause(response))
+        return _Lost(error.sentence, sent=error.code != _NOT_READY, pause_s=_pause(response))
     if (
-        isinstance(told, RefusedByNode)
+        isinstance(error, RefusedByNode)
         and status == _TOO_MANY
         and 0 < _pause(response) <= RETRY_AFTER_S_MAX
     ):
-        return _Lost(told.sentence, sent=False, pause_s=_pause(response), refused=told)
-    return told
+        return _Lost(error.sentence, sent=False, pause_s=_pause(response), refused=error)
+    return error
 
 
 def _pause(response: httpx.Response) -> float:

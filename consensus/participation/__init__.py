@@ -20,7 +20,7 @@ from outcry.consensus.participation.judgement import judge as judge
 from outcry.consensus.participation.keepers import keepers as keepers
 from outcry.consensus.participation.power import POWER_TOTAL as POWER_TOTAL
 from outcry.consensus.participation.power import cap_of as cap_of
-from outcry.consensus.participation.power import founding_powers as founding_powers
+from outcry.consensus.participation.power import genesis_powers as genesis_powers
 from outcry.consensus.participation.power import is_large_enough as is_large_enough
 from outcry.consensus.participation.power import median_stake as median_stake
 from outcry.consensus.participation.records import SCORE_ONE as SCORE_ONE

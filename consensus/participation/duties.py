@@ -266,13 +266,15 @@ class OpenDuty(Duty[SharesRecord]):
 
     def __init__(self, members: Sequence[int], misses_max: int = 0) -> None:
         super().__init__(members, misses_max)
-        self._said: Counter[tuple[int, int, int]] = Counter()  # author, gave, withheld: few differ
+        self._reported: Counter[tuple[int, int, int]] = (
+            Counter()
+        )  # author, gave, withheld: few differ
         self._seen = {author: dict.fromkeys(members, (0, 0)) for author in members}
         self._withheld: list[tuple[int, int, Missed]] = []
 
     def see(self, facts: Facts) -> None:
-        self._said.update(facts.shares)
-        if len(self._said) > SAID_ITEMS_MAX:
+        self._reported.update(facts.shares)
+        if len(self._reported) > SAID_ITEMS_MAX:
             self._add_up()
         if self._misses_max:
             missed = Missed(facts.height, facts.round)
@@ -280,12 +282,12 @@ class OpenDuty(Duty[SharesRecord]):
 
     def _add_up(self) -> None:
         """From what was said how often to (missed, chances) of each member, by each peer."""
-        for (author, gave, withheld), times in self._said.items():
+        for (author, gave, withheld), times in self._reported.items():
             seen = self._seen[author]
             for place, (missed, chances) in seen.items():
                 bad = withheld >> place & 1
                 seen[place] = missed + times * bad, chances + times * (bad | gave >> place & 1)
-        self._said.clear()
+        self._reported.clear()
 
     def record(self) -> SharesRecord:
         self._add_up()
@@ -296,10 +298,10 @@ class OpenDuty(Duty[SharesRecord]):
         )
 
     def go_on(self, record: SharesRecord) -> None:
-        said = zip(self._members, record.withheld, record.chances, strict=True)
+        rows = zip(self._members, record.withheld, record.chances, strict=True)
         self._seen = {
             author: dict(zip(self._members, zip(missed, chances, strict=True), strict=True))
-            for author, missed, chances in said
+            for author, missed, chances in rows
         }
 
     def close(self) -> None:
@@ -349,20 +351,24 @@ class OracleDuty(Duty[PricesRecord | None]):
         super().__init__(members, misses_max)
         self._due = 0
         self._since_ms: int | None = None
-        self._said: dict[int, dict[int, int]] = {}  # by place, then by market: ticks
+        self._reported: dict[int, dict[int, int]] = {}  # by place, then by market: ticks
 
     def see(self, facts: Facts) -> None:
         if facts.prices and self._since_ms is None:
             self._since_ms = facts.time_ms
         for author, prices in facts.prices:
-            said = {price.market: price.ticks for price in prices}
-            self._said[author] = {market: ticks for market, ticks in said.items() if ticks}
+            reported = {price.market: price.ticks for price in prices}
+            self._reported[author] = {market: ticks for market, ticks in reported.items() if ticks}
         if self._since_ms is not None and facts.time_ms >= self._since_ms + PRICES_ROUND_MS:
             self._settle(Missed(facts.height, facts.round))
 
     def _settle(self, missed: Missed) -> None:
-        for market in {market for said in self._said.values() for market in said}:
-            given = {place: said[market] for place, said in self._said.items() if market in said}
+        for market in {market for reported in self._reported.values() for market in reported}:
+            given = {
+                place: reported[market]
+                for place, reported in self._reported.items()
+                if market in reported
+            }
             if 2 * len(given) <= len(self._members):
                 continue
             middle = median_low(given.values())
@@ -373,7 +379,7 @@ class OracleDuty(Duty[PricesRecord | None]):
             )
             self._due += 1
             self._miss(self._everybody & ~near, missed)
-        self._since_ms, self._said = None, {}
+        self._since_ms, self._reported = None, {}
 
     def close(self) -> None:
         self._chances = dict.fromkeys(self._members, self._due)
@@ -386,14 +392,14 @@ class OracleDuty(Duty[PricesRecord | None]):
     def record(self) -> PricesRecord | None:
         if not self._due and self._since_ms is None:
             return None
-        said = [sorted(self._said.get(place, {}).items()) for place in self._members]
-        return PricesRecord(self._due, list(self._missed.values()), self._since_ms, said)
+        ticks = [sorted(self._reported.get(place, {}).items()) for place in self._members]
+        return PricesRecord(self._due, list(self._missed.values()), self._since_ms, ticks)
 
     def go_on(self, record: PricesRecord | None) -> None:
         if record is not None:
             self._due, self._missed = record.chances, self._by_member(record.missed)
             self._since_ms = record.since_ms
-            self._said = dict(zip(self._members, map(dict, record.said), strict=True))
+            self._reported = dict(zip(self._members, map(dict, record.said), strict=True))
 
 
 DUTIES: tuple[type[Duty[Any]], ...] = (

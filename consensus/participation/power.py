@@ -89,7 +89,7 @@ def water_filled(raw: Mapping[bytes, int], cap: int) -> dict[bytes, int]:
     return _none_without(dict.fromkeys(capped, cap) | apportioned(rest, below))
 
 
-def founding_powers(stakes: Mapping[bytes, int]) -> dict[bytes, int]:
+def genesis_powers(stakes: Mapping[bytes, int]) -> dict[bytes, int]:
     """The powers of a network's first validators by their operators' stakes: nobody has a score
     yet. Errors: ValueError for no stakes, or one of 0."""
     median = median_stake(list(stakes.values()))

@@ -125,17 +125,17 @@ class Witness:
         """The epoch that is being measured."""
         return self._committee.epoch
 
-    def see(self, block: Block, asked: int = 0, answered: int = 0) -> Measurement | None:
+    def see(self, block: Block, challenged: int = 0, answered: int = 0) -> Measurement | None:
         """The next committed block; what was measured in the epoch that it ends by beginning
         another one.
 
-        `asked` and `answered` are for the duty "store", see `Facts`.
+        `challenged` and `answered` are for the duty "store", see `Facts`.
         """
         measured = None
         if block.epoch > self._committee.epoch:
             measured = self.close()
             self._go_on(block)
-        facts = self._facts(block, asked, answered)
+        facts = self._facts(block, challenged, answered)
         for duty in self._duties:
             duty.see(facts)
         for item in block.evidence:
@@ -169,7 +169,7 @@ class Witness:
         standing = carried_over(self._standing, self._round, before.holders, committee.holders)
         self._begin(Opening(block.height - 1, before.set, committee, standing))
 
-    def _facts(self, block: Block, asked: int, answered: int) -> Facts:
+    def _facts(self, block: Block, challenged: int, answered: int) -> Facts:
         committee, parent_round = self._committee, self._round
         first = max(parent_round + 1, block.round - SKIPPED_ROUNDS_MAX)
         failed = tuple(
@@ -205,7 +205,7 @@ class Witness:
                 for link in block.links
                 if link.gave | link.withheld
             ),
-            asked=asked,
+            asked=challenged,
             answered=answered,
             time_ms=block.time_ms,
             prices=tuple(

@@ -103,13 +103,13 @@ class VoteCollector:
         votes, late = self._rounds.setdefault(qc.round, {}), self._late.get(qc.round, {})
         found = []
         for item in qc.signatures:
-            said = Vote(qc.epoch, qc.round, qc.block, item.voter, item.signature)
-            other = late.pop(item.voter, said)
+            vote = Vote(qc.epoch, qc.round, qc.block, item.voter, item.signature)
+            other = late.pop(item.voter, vote)
             if other.block != qc.block and self._is_signed(other):
                 votes.setdefault(item.voter, other)
-            first = votes.setdefault(item.voter, said)
+            first = votes.setdefault(item.voter, vote)
             if first.block != qc.block:
-                found.append(_two_votes(first, said))
+                found.append(_two_votes(first, vote))
         return found
 
     def keep_late(self, vote: Vote) -> None:

@@ -3,7 +3,9 @@
 from outcry.consensus.timing import Timing
 
 GATHER_MS_MAX = 20  # a leader waits no longer for a quorum to report what some have reported
-TELL_MS = 40  # a leader that is this late is sent the certificate on which it should have proposed
+FORWARD_QC_MS = (
+    40  # a leader that is this late is sent the certificate on which it should have proposed
+)
 _IDLE_RIDES = 5  # links without content go with votes this much more often than by themselves
 
 
@@ -102,10 +104,10 @@ class Pacemaker:
         """When to propose if there is nothing."""
         return max(self.proposal_due_ms, self._entered_ms + self._timing.idle_interval_ms)
 
-    def tell_due_ms(self, proposal_due_ms: int) -> int:
+    def forward_due_ms(self, proposal_due_ms: int) -> int:
         """When to send the certificate to a leader that should have proposed by `proposal_due_ms`:
         not at once if it was idle, and has just learned why it should."""
-        return max(proposal_due_ms, self._news_ms or 0) + TELL_MS
+        return max(proposal_due_ms, self._news_ms or 0) + FORWARD_QC_MS
 
     # Links
 

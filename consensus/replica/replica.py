@@ -191,7 +191,7 @@ class Replica:
         self._held: Block | None = None
         self._held_missing: set[bytes] = set()
         # The highest certificate, made from votes, while the next leader has not proposed on it
-        self._untold: QuorumCertificate | None = None
+        self._unforwarded_qc: QuorumCertificate | None = None
         # Signed, and in no hurry: leaves with whatever is said next
         self._along: list[Effect] = []
         # Own signatures that a validator gets again when it comes back: (epoch, message)
@@ -204,7 +204,7 @@ class Replica:
         # When others were asked or answered last
         self._meetings = Pauses(MEETING_PAUSE_MS)
         self._links_wanted = Pauses(LINKS_WANTED_PAUSE_MS)
-        self._asked_ms = self._asked = 0
+        self._requested_ms = self._requests = 0
         # For operators
         self._meter = Meter(genesis.committee)
         self._clocks = Clocks()
@@ -547,11 +547,11 @@ class Replica:
         state = self._state
         if state.identity is None:
             return NEVER_MS
-        times = [self._link_due_ms(), self._pacemaker.timeout_due_ms, self._tell_due_ms()]
+        times = [self._link_due_ms(), self._pacemaker.timeout_due_ms, self._forward_due_ms()]
         if self._along:
             times.append(self._pacemaker.link_due_ms)
         if self._lacks_certified():
-            times.append(self._asked_ms + BLOCK_PAUSE_MS)
+            times.append(self._requested_ms + BLOCK_PAUSE_MS)
         parent = self._proposer.turn()
         if parent is not None:
             times.append(self._proposal_due_ms(parent))
@@ -571,11 +571,11 @@ class Replica:
         parent = self._proposer.turn()
         if parent is not None and now_ms >= self._proposal_due_ms(parent):
             effects += self._propose(now_ms)
-        if now_ms >= self._tell_due_ms():
-            effects += self._tell_leader()
+        if now_ms >= self._forward_due_ms():
+            effects += self._forward_qc()
         if now_ms >= self._pacemaker.timeout_due_ms:
             effects += self._leave_round(now_ms)
-        if self._lacks_certified() and now_ms >= self._asked_ms + BLOCK_PAUSE_MS:
+        if self._lacks_certified() and now_ms >= self._requested_ms + BLOCK_PAUSE_MS:
             effects += self._ask_certified(now_ms)
         return effects
 
@@ -597,13 +597,13 @@ class Replica:
 
     def _ask_certified(self, now_ms: int) -> list[Effect]:
         """Ask the voters of the missing block for it, one after the other."""
-        self._asked_ms = now_ms
-        self._asked += 1
+        self._requested_ms = now_ms
+        self._requests += 1
         voters = [item.voter for item in self._state.safety.high_qc.signatures]
         others = [voter for voter in voters if voter != self._state.own_index]
         if not others:
             return []
-        return [FetchChain(others[self._asked % len(others)], self._state.tree.tip.height)]
+        return [FetchChain(others[self._requests % len(others)], self._state.tree.tip.height)]
 
     # Proposing
 
@@ -770,7 +770,7 @@ class Replica:
         self._report_along(now_ms)
         if identity is None or block.round != state.safety.round:
             return []
-        self._untold = None
+        self._unforwarded_qc = None
         if state.tree.get(block.cid) is None or not state.safety.may_vote(block):
             return []
         if block.seed is not None and not self._can_open(block):
@@ -849,20 +849,24 @@ class Replica:
             return []
         self._adopt(certificate, now_ms)
         if certificate == self._state.safety.high_qc:
-            self._untold = certificate
+            self._unforwarded_qc = certificate
         return []
 
-    def _tell_due_ms(self) -> int:
+    def _forward_due_ms(self) -> int:
         """When to send the next leader the certificate made from votes: it does not propose, so it
         may not have seen them all."""
-        node = None if self._untold is None else self._state.tree.get(self._untold.block)
+        node = (
+            None
+            if self._unforwarded_qc is None
+            else self._state.tree.get(self._unforwarded_qc.block)
+        )
         if node is None:
             return NEVER_MS
-        return self._pacemaker.tell_due_ms(self._proposal_due_ms(node))
+        return self._pacemaker.forward_due_ms(self._proposal_due_ms(node))
 
-    def _tell_leader(self) -> list[Effect]:
-        state, qc = self._state, self._untold
-        self._untold = None
+    def _forward_qc(self) -> list[Effect]:
+        state, qc = self._state, self._unforwarded_qc
+        self._unforwarded_qc = None
         node = None if qc is None else state.tree.get(qc.block)
         leader = None if node is None else state.leader(state.safety.round, node)
         if qc is None or leader in (None, state.own_index):
@@ -1047,7 +1051,7 @@ class Replica:
         state = self._state
         round_ = state.safety.round
         self._pacemaker.enter(now_ms)
-        self._held = self._untold = None
+        self._held = self._unforwarded_qc = None
         for collector in (state.proposals, state.votes, state.timeouts):
             collector.forget_below(round_)
 

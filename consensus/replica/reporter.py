@@ -134,7 +134,7 @@ class Reporter:
         self._draft = self._draft or self._next(author, now_ms)
         link = sign_draft(self._key, self._network, self._draft)
         self._draft = None
-        self._said(link)
+        self._mark_reported(link)
         wire = codec.encode(link)
         self.sequence += 1
         self._previous = link_hash(self._network, wire)
@@ -167,7 +167,7 @@ class Reporter:
             return prices or other
         return other or prices
 
-    def _said(self, link: ReportLink) -> None:
+    def _mark_reported(self, link: ReportLink) -> None:
         """What `link` says need not be said again."""
         for item in link.items:
             if item in self._waiting:

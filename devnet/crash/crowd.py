@@ -161,8 +161,8 @@ class _Crowd:
         self._view = await self._viewer.perpetuals.market(self._view.symbol)
         if self._view.state != "good":
             return False
-        lacking = await self._lacking(wanted)
-        await self._meet({name: self._order(Place, lots) for name, lots in lacking.items()})
+        missing = await self._lacking(wanted)
+        await self._meet({name: self._order(Place, lots) for name, lots in missing.items()})
         return len({lots > 0 for lots in (await self._lacking(wanted)).values()}) <= 1
 
     async def _lacking(self, wanted: Sequence[Holder]) -> dict[str, int]:

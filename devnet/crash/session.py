@@ -28,7 +28,7 @@ from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.types.responses import LiquidationView, PerpetualView
 
 POLL_S = 0.5
-TELL_S = 5.0  # between two lines with the marks
+PROGRESS_INTERVAL_S = 5.0  # between two lines with the marks
 REPORTED_MS = 4_000  # after the end of the move, no report from before it counts
 RESTING_MS = 5_000  # without a taker, at a good price: such a liquidation is left in the book
 ARRIVED_PPM = 50_000  # a mark so close to its goal is there; the walk goes on meanwhile
@@ -59,9 +59,12 @@ class CrashPlan:
 
 
 async def run_crash(
-    cluster: Cluster, plan: CrashPlan, progress: Progress, tell: Callable[[Liquidated], None]
+    cluster: Cluster,
+    plan: CrashPlan,
+    progress: Progress,
+    on_liquidation: Callable[[Liquidated], None],
 ) -> CrashReport:
-    """Move the prices, and `tell` each liquidation. If this is cancelled, they stay where they are.
+    """Move the prices, and report each liquidation. If this is cancelled, they stay put.
 
     Errors: `NoPerpetuals`, `PricesNotSimulated`, `UnknownSymbol`, `PriceNotGood`, `NotReadyInTime`,
     and those of `client`.
@@ -70,7 +73,7 @@ async def run_crash(
         viewer = await stack.enter_async_context(Viewer.connect(running_nodes(cluster)))
         markets = await steerable(cluster, viewer, plan.markets)
         accounts = Accounts(cluster, viewer, markets)
-        crash = _Crash(viewer, plan, markets, accounts, progress, tell)
+        crash = _Crash(viewer, plan, markets, accounts, progress, on_liquidation)
         await crash.await_prices()
         scenario = None
         if plan.loans:
@@ -111,13 +114,13 @@ class _Crash:
         markets: Sequence[PerpetualView],
         accounts: Accounts,
         progress: Progress,
-        tell: Callable[[Liquidated], None],
+        on_liquidation: Callable[[Liquidated], None],
     ) -> None:
         self._viewer = viewer
         self._plan = plan
         self._accounts = accounts
         self._progress = progress
-        self._tell = tell
+        self._on_liquidation = on_liquidation
         self._markets = self._before = {view.symbol: view for view in markets}
         self._height = self._time_ms = 0  # of the newest block that was seen
         self._began_height = self._began_ms = self._busy_ms = 0
@@ -169,7 +172,7 @@ class _Crash:
         self._progress("counting the money")
         fates, funds = await self._accounts.fates(), await count_now(self._viewer)
         token = self._viewer.genesis.exchange.tokens[funds.token]
-        told = self._liquidations
+        liquidations = self._liquidations
         markets = [
             Moved(
                 symbol,
@@ -181,11 +184,11 @@ class _Crash:
             for symbol, view in self._markets.items()
         ]
         return CrashReport(
-            seconds=max([self._seconds(self._time_ms), *(one.seconds for one in told)]),
+            seconds=max([self._seconds(self._time_ms), *(one.seconds for one in liquidations)]),
             token=token.symbol,
             markets=markets,
             waited=self._waited,
-            liquidations=told,
+            liquidations=liquidations,
             accounts=fates,
             insurance=text(funds.units, token),
             insurance_paid=text(funds.paid - self._debts[0], token),
@@ -213,12 +216,12 @@ class _Crash:
             steering.steer(cluster.layout, dict.fromkeys(prices))
 
     async def _follow(self) -> None:
-        told = trio.current_time()
+        printed_at = trio.current_time()
         while True:
             if await self._look("liquidations wait") and self._is_settled():
                 return
-            if trio.current_time() - told >= TELL_S:
-                told = trio.current_time()
+            if trio.current_time() - printed_at >= PROGRESS_INTERVAL_S:
+                printed_at = trio.current_time()
                 marks = [self._standing(view) for view in self._markets.values()]
                 self._progress(f"{self._seconds(self._time_ms):.0f} s: {', '.join(marks)}")
             await trio.sleep(POLL_S)
@@ -276,7 +279,7 @@ class _Crash:
             elif self._troubles.get(name, ("", ""))[0] != view.state:
                 self._trouble(name, view.state, await why_not_good(self._viewer, view), waiting)
             if self._began_ms:
-                await self._tell_liquidations(name)
+                await self._report_liquidations(name)
 
     def _trouble(self, where: str, state: str, why: str, waiting: str) -> None:
         """Say why there is a wait, as it begins. In a fast move prices are unsure again and again:
@@ -290,7 +293,7 @@ class _Crash:
             return
         self._progress(f"{waiting}: {why}")
 
-    async def _tell_liquidations(self, market: str) -> None:
+    async def _report_liquidations(self, market: str) -> None:
         grid = self._viewer.grid(market)
         rows = reversed(await self._new_liquidations(market))
         for _, together in groupby(rows, attrgetter("height", "account", "side", "deleveraged")):
@@ -309,7 +312,7 @@ class _Crash:
             )
             self._numbers[market], self._busy_ms = row.number, self._time_ms
             self._liquidations.append(found)
-            self._tell(found)
+            self._on_liquidation(found)
 
     async def _new_liquidations(self, market: str) -> list[LiquidationView]:
         """Those since the beginning that were not reported yet, newest first."""

@@ -40,7 +40,7 @@ class FlowLine:
     action: FlowAction
 
 
-class _Nonsense(Exception):
+class _InvalidLine(Exception):
     """Why a line is wrong."""
 
 
@@ -54,7 +54,7 @@ def read_flow(path: Path, grid: Grid) -> list[FlowLine]:
     for row in read_rows(path, COLUMNS[1:], needed=needed, numbers=numbers):
         try:
             line = _line(row, grid)
-        except (_Nonsense, AmountOffGrid, MalformedEnvelope) as error:
+        except (_InvalidLine, AmountOffGrid, MalformedEnvelope) as error:
             raise LineUnreadable(path, row.line, str(error)) from None
         if lines and line.time_ms < lines[-1].time_ms:
             raise LineUnreadable(path, row.line, "its time is earlier than that of the line above")
@@ -74,19 +74,19 @@ class FlowWriter:
     def write(self, lines: Iterable[FlowLine]) -> None:
         """Add lines."""
         for line in lines:
-            told = {"time_ms": line.time_ms, "trader": line.trader}
-            self._rows.writerow(told | _cells(line.action, self._grid))
+            fields = {"time_ms": line.time_ms, "trader": line.trader}
+            self._rows.writerow(fields | _cells(line.action, self._grid))
             self.count += 1
 
 
 def _line(row: Row, grid: Grid) -> FlowLine:
-    """Errors: `_Nonsense`, `AmountOffGrid`, `MalformedEnvelope`."""
+    """Errors: `_InvalidLine`, `AmountOffGrid`, `MalformedEnvelope`."""
     cells = row.cells | {name: _word(row.cells[name]) for name in _WORDS}
     if not cells["trader"]:
-        raise _Nonsense("the trader is missing")
+        raise _InvalidLine("the trader is missing")
     read = _READERS.get(cells["action"])
     if read is None:
-        raise _Nonsense(f"action {cells['action']!r} is not one of: {', '.join(_READERS)}")
+        raise _InvalidLine(f"action {cells['action']!r} is not one of: {', '.join(_READERS)}")
     action = read(cells, grid)
     check_actions([action])
     return FlowLine(row.time_ms, cells["trader"], action)
@@ -99,11 +99,11 @@ def _word(cell: str) -> str:
 
 def _placed(cells: dict[str, str], grid: Grid) -> Place:
     if cells["side"] not in ("buy", "sell"):
-        raise _Nonsense(f"side {cells['side']!r} is not one of: buy, sell")
+        raise _InvalidLine(f"side {cells['side']!r} is not one of: buy, sell")
     price = grid.price(cells["price"]) if cells["price"] else 0
     lifetime = _lifetime(cells, Lifetime.GTC if price else Lifetime.IOC)
     if not price and lifetime not in (Lifetime.IOC, Lifetime.FOK):
-        raise _Nonsense("an order without a price must be ioc or fok")
+        raise _InvalidLine("an order without a price must be ioc or fok")
     side, size, mode = Side[cells["side"].upper()], grid.size(cells["size"]), _SELF_TRADE
     return Place(grid.market, side, price, size, lifetime, mode, cells["id"])
 
@@ -112,7 +112,7 @@ def _replaced(cells: dict[str, str], grid: Grid) -> Replace:
     _check_empty(cells, "side")
     lifetime = _lifetime(cells, Lifetime.GTC)
     if lifetime not in (Lifetime.GTC, Lifetime.POST_ONLY):
-        raise _Nonsense("the lifetime of a replaced order must be gtc or post-only")
+        raise _InvalidLine("the lifetime of a replaced order must be gtc or post-only")
     wanted = grid.price(cells["price"]), grid.size(cells["size"])
     post_only = lifetime is Lifetime.POST_ONLY
     return Replace(grid.market, _named(cells), *wanted, post_only, _SELF_TRADE)
@@ -134,36 +134,36 @@ _READERS: dict[str, Callable[[dict[str, str], Grid], FlowAction]] = {
 def _lifetime(cells: dict[str, str], default: Lifetime) -> Lifetime:
     known = {_text(item): item for item in Lifetime}
     if cells["lifetime"] and cells["lifetime"] not in known:
-        raise _Nonsense(f"lifetime {cells['lifetime']!r} is not one of: {', '.join(known)}")
+        raise _InvalidLine(f"lifetime {cells['lifetime']!r} is not one of: {', '.join(known)}")
     return known.get(cells["lifetime"], default)
 
 
 def _named(cells: dict[str, str]) -> str:
     if not cells["id"]:
-        raise _Nonsense(f"{cells['action']} needs the id of an order")
+        raise _InvalidLine(f"{cells['action']} needs the id of an order")
     return cells["id"]
 
 
 def _check_empty(cells: dict[str, str], *columns: str) -> None:
     for column in columns:
         if cells[column]:
-            raise _Nonsense(f"{cells['action']} takes no {column}: leave it empty")
+            raise _InvalidLine(f"{cells['action']} takes no {column}: leave it empty")
 
 
 def _cells(action: FlowAction, grid: Grid) -> dict[str, str]:
     """The columns of a line after its trader."""
     if isinstance(action, CancelClient):
         return {"action": "cancel", "id": action.client_id}
-    told = {
+    values = {
         "size": grid.size_text(action.size),
         "price": grid.price_text(action.price) if action.price else "",
     }
     if isinstance(action, Replace):
         lifetime = Lifetime.POST_ONLY if action.post_only else Lifetime.GTC
         named = {"action": "replace", "id": str(action.order)}
-        return named | told | {"lifetime": _text(lifetime)}
+        return named | values | {"lifetime": _text(lifetime)}
     named = {"action": "place", "id": action.client_id, "side": action.side.name.lower()}
-    return named | told | {"lifetime": _text(action.lifetime)}
+    return named | values | {"lifetime": _text(action.lifetime)}
 
 
 def _text(lifetime: Lifetime) -> str:

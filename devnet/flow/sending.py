@@ -21,7 +21,7 @@ from outcry.devnet.traders import count_trades, open_traders
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
 
 TRADERS_MAX = 200  # more in one file: refused with E934
-TELL_S = 5.0  # between two words on how far it is
+PROGRESS_INTERVAL_S = 5.0  # between two words on how far it is
 
 
 @dataclass(frozen=True)
@@ -72,14 +72,14 @@ async def send_flow(
                 for trader in traders:
                     nursery.start_soon(fill_margin, trader, view)
         before = await count_trades(traders[0], plan.market)
-        sending = _Sending(lines[0].time_ms, plan.speed)
+        sending = _FlowRun(lines[0].time_ms, plan.speed)
         progress(f"sending {len(lines)} lines of {len(by_trader)} traders")
-        async with trio.open_nursery() as telling:
-            telling.start_soon(sending.tell, len(lines), progress)
+        async with trio.open_nursery() as reporters:
+            reporters.start_soon(sending.report_progress, len(lines), progress)
             async with trio.open_nursery() as nursery:
                 for trader, own in zip(traders, by_trader.values(), strict=True):
                     nursery.start_soon(sending.follow, trader, own)
-            telling.cancel_scope.cancel()
+            reporters.cancel_scope.cancel()
         return FlowReport(
             lines=len(lines),
             traders=len(by_trader),
@@ -91,7 +91,7 @@ async def send_flow(
         )
 
 
-class _Sending:
+class _FlowRun:
     """One run: when what is due, and what came of it so far."""
 
     def __init__(self, first_ms: int, speed: float) -> None:
@@ -115,10 +115,10 @@ class _Sending:
             await self.outcomes.act(trader, [line.action for line in lines[done:end]])
             done = end
 
-    async def tell(self, total: int, progress: Progress) -> None:
+    async def report_progress(self, total: int, progress: Progress) -> None:
         """Say how far it is until cancelled."""
         while True:
-            await trio.sleep(TELL_S)
+            await trio.sleep(PROGRESS_INTERVAL_S)
             done = self.outcomes.accepted + self.outcomes.refused.total()
             progress(f"{done} of {total} lines done")
 

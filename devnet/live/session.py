@@ -19,7 +19,7 @@ from outcry.devnet.traders import count_trades, open_traders, running_nodes, spo
 from outcry.features.perpetuals.types.responses import PerpetualView
 from outcry.node.founding.genesis import load_genesis
 
-TELL_S = 5.0  # between two looks at how it goes
+PROGRESS_INTERVAL_S = 5.0  # between two looks at how it goes
 START_TOKENS = 1  # where the random walk begins, in quote tokens for one base token
 
 
@@ -77,9 +77,9 @@ async def trade_live(
     plan: LivePlan,
     ended: Callable[[], Awaitable[object]],
     progress: Progress,
-    tell: Callable[[Moment], None],
+    on_progress: Callable[[Moment], None],
 ) -> Moment:
-    """Trade until `ended` returns, and `tell` every few seconds how it goes; the last moment.
+    """Trade until `ended` returns, reporting progress every few seconds; return the last moment.
 
     Errors: `LineUnreadable`, `UnknownSymbol`, `NoPerpetuals`, `NotReadyInTime`; those of `client`
     when nothing has worked for a minute.
@@ -105,7 +105,7 @@ async def trade_live(
             for number, pair in enumerate(pairs):
                 nursery.start_soon(pair.maker.run)
                 nursery.start_soon(pair.taker.run, plan.seed + number)
-            nursery.start_soon(_watch, pairs, began, tell)
+            nursery.start_soon(_watch, pairs, began, on_progress)
             await ended()
             nursery.cancel_scope.cancel()
         return await _moment(pairs, began)
@@ -185,11 +185,13 @@ async def _moment(pairs: Sequence[_Pair], began: float) -> Moment:
     return msgspec.structs.replace(first, others=others)
 
 
-async def _watch(pairs: Sequence[_Pair], began: float, tell: Callable[[Moment], None]) -> None:
+async def _watch(
+    pairs: Sequence[_Pair], began: float, on_progress: Callable[[Moment], None]
+) -> None:
     """Tell how it goes until cancelled."""
     while True:
-        await trio.sleep(TELL_S)
+        await trio.sleep(PROGRESS_INTERVAL_S)
         try:
-            tell(await _moment(pairs, began))
+            on_progress(await _moment(pairs, began))
         except ClientFault:
             continue  # the bots give up when this lasts

@@ -35,7 +35,7 @@ from outcry.primitives.notes.entries import Spending, decode_entry
 from outcry.primitives.secp256k1 import checksum_address
 
 PEOPLE_ITEMS_MAX: Final = 20  # who pay at the same time
-TOLD_TIMES: Final = 10  # that the progress is reported
+PROGRESS_REPORTS: Final = 10  # that the progress is reported
 _DOLLAR: Final = TOKENS[DOLLAR_TOKEN]
 _DOLLAR_UNITS: Final[int] = 10**_DOLLAR.decimals  # shielded for each payment, with its fee
 _CENT_UNITS: Final = _DOLLAR_UNITS // 100
@@ -75,7 +75,7 @@ class ScenarioReport(msgspec.Struct, frozen=True):
 class _Person:
     """The notes `should_hold` this many units; `awaited` are the units received, by entry."""
 
-    purse: ShieldedWallet
+    shielded: ShieldedWallet
     should_hold: int = 0
     awaited: dict[int, int] = field(default_factory=dict)
 
@@ -87,11 +87,11 @@ async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress)
     """
     cheater = _cheater(cluster, scenario.cheat)
     running = running_nodes(cluster)
-    carriers = [api for api in running if api != cheater.api] or running
+    relayers = [api for api in running if api != cheater.api] or running
     size = max(2, min(PEOPLE_ITEMS_MAX, scenario.payments))
     names = [f"private payer {number}" for number in range(size)]
     async with AsyncExitStack() as stack:
-        viewer = await stack.enter_async_context(Viewer.connect(carriers))
+        viewer = await stack.enter_async_context(Viewer.connect(relayers))
         if not (await viewer.notes.pool()).is_open:
             raise NoPool
         funded = open_traders(cluster, dict.fromkeys(names, (DOLLAR_TOKEN,)), progress)
@@ -100,11 +100,11 @@ async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress)
         await _shield(traders, -(-scenario.payments // len(traders)))
         people = []
         for number, trader in enumerate(traders):
-            first = number % len(carriers)
-            nodes = Viewer.connect([*carriers[first:], *carriers[:first]])
+            first = number % len(relayers)
+            nodes = Viewer.connect([*relayers[first:], *relayers[:first]])
             people.append(_Person((await stack.enter_async_context(nodes)).purse(trader.wallet)))
         cheat = await stack.enter_async_context(cheating(cluster, cheater.name, DOLLAR_TOKEN))
-        paying = _Paying(scenario, people, cheat, progress)
+        paying = _PaymentRun(scenario, people, cheat, progress)
         seconds = await paying.run()
         checks = [*await paying.check(), await _check_nodes(cluster, viewer, len(running))]
         carried = _carried(cluster, await viewer.notes.log(), people)
@@ -143,7 +143,7 @@ async def _shield(traders: Sequence[Trader], payments_each: int) -> None:
             nursery.start_soon(shield, trader)
 
 
-class _Paying:
+class _PaymentRun:
     """The payments of one scenario; `took_s` has the seconds of each that is done."""
 
     def __init__(
@@ -168,21 +168,23 @@ class _Paying:
 
     async def _look(self, person: _Person) -> None:
         """People of an earlier scenario have notes left."""
-        person.should_hold = await _held(person.purse)
+        person.should_hold = await _held(person.shielded)
 
     async def _pay_all(self, place: int, nursery: trio.Nursery) -> None:
         people = self._people
         payer, payee = people[place], people[(place + 1) % len(people)]
         for number in range(place, self._scenario.payments, len(people)):
             units, began = (1 + number % _CENTS_MAX) * _CENT_UNITS, time.monotonic()
-            sent = await payer.purse.pay(_DOLLAR.symbol, text(units, _DOLLAR), payee.purse.address)
+            sent = await payer.shielded.pay(
+                _DOLLAR.symbol, text(units, _DOLLAR), payee.shielded.address
+            )
             self.took_s.append(time.monotonic() - began)
             payer.should_hold -= units + sent.fees
             payee.should_hold += units
             payee.awaited[sent.movement.entry] = units
             for _ in range(self._due(self._scenario.wrong)):
                 nursery.start_soon(self._cheat.bring)
-            if self._due(TOLD_TIMES):
+            if self._due(PROGRESS_REPORTS):
                 self._progress(f"{len(self.took_s)} of {self._scenario.payments} payments are done")
 
     def _due(self, total: int) -> int:
@@ -194,10 +196,10 @@ class _Paying:
         """Ask the wallets, and the cheat's account."""
         found = right = 0
         for person in self._people:
-            history = await person.purse.history()
+            history = await person.shielded.history()
             received = {(one.entry, one.units) for one in history if one.kind is Kind.RECEIVED}
             found += len(person.awaited.items() & received)
-            right += await _held(person.purse) == person.should_hold
+            right += await _held(person.shielded) == person.should_hold
         payments, people = self._scenario.payments, len(self._people)
         return [
             Finding("payees find their payments", found == payments, f"{found} of {payments}"),
@@ -208,7 +210,7 @@ class _Paying:
 
 def punished(wrong: int, outcomes: Counter[str], losses: Sequence[ForfeitedView]) -> list[Finding]:
     """Whether so many `wrong` proofs had these `outcomes` and `losses` as they should."""
-    told = ", ".join(f"{count} times {outcome}" for outcome, count in sorted(outcomes.items()))
+    summary = ", ".join(f"{count} times {outcome}" for outcome, count in sorted(outcomes.items()))
     lost: Counter[int] = Counter()
     for loss in losses:
         lost[loss.token] += loss.units
@@ -217,15 +219,17 @@ def punished(wrong: int, outcomes: Counter[str], losses: Sequence[ForfeitedView]
     ]
     bonds = sum(loss.units == TOKENS[loss.token].void_bond_units for loss in losses)
     return [
-        Finding("every wrong proof is refused", outcomes[ProofWrong.code] == wrong, told or "none"),
+        Finding(
+            "every wrong proof is refused", outcomes[ProofWrong.code] == wrong, summary or "none"
+        ),
         Finding(
             "each costs the cheat a bond", bonds == wrong, ", ".join([f"{bonds} bonds", *money])
         ),
     ]
 
 
-async def _held(purse: ShieldedWallet) -> int:
-    return sum(one.units for one in await purse.balances() if one.token == DOLLAR_TOKEN)
+async def _held(shielded: ShieldedWallet) -> int:
+    return sum(one.units for one in await shielded.balances() if one.token == DOLLAR_TOKEN)
 
 
 async def _check_nodes(cluster: Cluster, viewer: Viewer, running: int) -> Finding:
@@ -241,5 +245,5 @@ def _carried(cluster: Cluster, log: Sequence[bytes], people: Sequence[_Person]) 
     """How many of these people's payments each node has brought."""
     names = {node.evm_address: node.name for node in cluster.state.nodes}
     entries = (decode_entry(log[number]) for person in people for number in person.awaited)
-    carriers = (checksum_address(one.carrier) for one in entries if isinstance(one, Spending))
-    return dict(sorted(Counter(names[carrier] for carrier in carriers).items()))
+    relayers = (checksum_address(one.carrier) for one in entries if isinstance(one, Spending))
+    return dict(sorted(Counter(names[relayer] for relayer in relayers).items()))

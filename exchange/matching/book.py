@@ -99,7 +99,7 @@ class Level:
         self.quantity = self.hidden = 0
         self.quote_per_lot = self.price * side.book.tick_units
         self.reserved_per_lot = self.quote_per_lot if key > 0 else side.book.lot_units
-        if side.book.desk is not None:
+        if side.book.order_entry is not None:
             self.reserved_per_lot = 0
         self.head: Order  # these two mean nothing while the quantity is 0
         self.tail: Order
@@ -283,7 +283,7 @@ class Book:
     `reopens_ms`, 0 without one. `watched` counts the orders that wait outside the book for
     what happens there; `places` says how many each owner has, see `exchange.orders.places`.
 
-    The orders of a perpetual market go to its `desk`, and reserve nothing.
+    The orders of a perpetual market go to its `order_entry`, and reserve nothing.
     """
 
     __slots__ = (
@@ -291,7 +291,6 @@ class Book:
         "auction_ms",
         "base",
         "bids",
-        "desk",
         "is_calling",
         "is_closed",
         "lot_units",
@@ -299,6 +298,7 @@ class Book:
         "market",
         "may_halt",
         "notional_max",
+        "order_entry",
         "passing",
         "places",
         "quote",
@@ -329,7 +329,7 @@ class Book:
         self.bids: Final = BookSide(Side.BUY, self)
         self.asks: Final = BookSide(Side.SELL, self)
         self.auction_ms: Final = parameters.rules.auction_ms
-        self.desk: MarginedOrders | None = None
+        self.order_entry: MarginedOrders | None = None
         self.is_calling = False
         self.is_closed = False
         self.may_halt = True

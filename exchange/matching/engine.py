@@ -146,8 +146,8 @@ class Engine(Tape):
             book = self.books[market]
         except IndexError:
             raise _unknown_market(market, self.books) from None
-        if book.desk is not None:
-            book.desk.place(account, action, source)
+        if book.order_entry is not None:
+            book.order_entry.place(account, action, source)
             return
         lifetime, client_id, notional = action.lifetime, action.client_id, price * size
         if side is _BUY:
@@ -491,8 +491,8 @@ class Engine(Tape):
         if type(action) is Cancel:
             order = account.orders.get(action.market, _NO_ORDERS).get(action.order)
             if order is not None:
-                if (desk := order.level.side.book.desk) is not None:
-                    desk.check_own(order)
+                if (order_entry := order.level.side.book.order_entry) is not None:
+                    order_entry.check_own(order)
                 self.remove(order, "cancelled")
                 return
         name = action.order if isinstance(action, Cancel) else action.client_id
@@ -554,8 +554,8 @@ def _closed(book: Book) -> UnknownMarket:
 
 def is_cancellable(order: Order) -> bool:
     """Whether its account can cancel an open order."""
-    desk = order.level.side.book.desk
-    return desk is None or desk.is_own(order)
+    order_entry = order.level.side.book.order_entry
+    return order_entry is None or order_entry.is_own(order)
 
 
 def taken(client_id: str) -> DuplicateClientId:

@@ -142,7 +142,7 @@ class Halts(Feature):
     def resume_market(self, number: int) -> None:
         """Let a market trade at once that has no auction to end its call; no order came in it."""
         book = self.context.engine.books[number]
-        if not (number in self._guarded or book.auction_ms or book.desk or book.is_closed):
+        if not (number in self._guarded or book.auction_ms or book.order_entry or book.is_closed):
             book.trade()
 
     def end_block(self) -> None:

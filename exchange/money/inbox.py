@@ -189,7 +189,7 @@ class Inbox(Feature):
 
     def record(self) -> InboxRecord:
         holders = self._holders or [b""] * len(self._powers)
-        told = zip(holders, self._powers, self._reported, self._rollups, strict=True)
+        rows = zip(holders, self._powers, self._reported, self._rollups, strict=True)
         return InboxRecord(
             self.next_index,
             self.accumulator,
@@ -197,7 +197,7 @@ class Inbox(Feature):
             self._refused,
             self._early,
             self._holders is not None,
-            [ReporterRecord(*item) for item in told],
+            [ReporterRecord(*item) for item in rows],
         )
 
     def restore(self, record: InboxRecord) -> None:

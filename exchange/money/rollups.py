@@ -47,7 +47,7 @@ from outcry.exchange.types.faults import StateCorrupt
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import withdrawal_leaf
-from outcry.primitives.evm.annex import Annex, encode_annex
+from outcry.primitives.evm.annex import PoolCommitment, encode_pool_update
 from outcry.primitives.evm.balances import Leaf, balance_leaf, balance_root, encode_changes
 from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.primitives.sections import Form
@@ -69,19 +69,19 @@ class RollupsRecord(Record):
     changed: list[Unsigned]
 
 
-class AnnexKeeper(Protocol):
+class PoolPublisher(Protocol):
     """The interface of a feature whose money belongs to no account.
 
-    `annex` is that of the last rollup block.
+    `commitment` is that of the last rollup block.
     """
 
-    annex: Annex | None
+    commitment: PoolCommitment | None
 
     def wants_rollup(self) -> bool:
         """Whether so much is unpublished that the next rollup block is due."""
 
     def publish(self) -> list[bytes]:
-        """Bring the `annex` up to date for a rollup block; the entries that it adds."""
+        """Bring the `commitment` up to date for a rollup block; the entries that it adds."""
 
 
 class Rollups(Feature):
@@ -102,7 +102,7 @@ class Rollups(Feature):
         self._owed = [0] * len(context.supply)  # the sum of all leaves
         self._last_ms: int | None = None
         self._custodians: list[Custodian] = []
-        self._keeper: AnnexKeeper | None = None
+        self._keeper: PoolPublisher | None = None
         self.number = 0
 
     def ask(self, custodian: Custodian, own: Account) -> None:
@@ -111,18 +111,18 @@ class Rollups(Feature):
         self._nobodys.add(own.address)
         self.context.touched.add(own)
 
-    def attach(self, keeper: AnnexKeeper) -> None:
+    def attach(self, keeper: PoolPublisher) -> None:
         """From now on publish the pool commitment of this feature, if it has one."""
         self._keeper = keeper
 
     @property
-    def _annex(self) -> Annex | None:
-        return None if self._keeper is None else self._keeper.annex
+    def _commitment(self) -> PoolCommitment | None:
+        return None if self._keeper is None else self._keeper.commitment
 
     @property
     def balance_root(self) -> bytes:
         """The root over the balances that the last rollup block has published."""
-        return balance_root(self._tree.root, self._annex)
+        return balance_root(self._tree.root, self._commitment)
 
     def note(self) -> None:
         """Remember who was touched in this block."""
@@ -152,7 +152,7 @@ class Rollups(Feature):
         self.number += 1
         withdrawals = self.context.the(WithdrawalQueue).take()
         self.note()
-        changes = self._publish() + self._publish_annex()
+        changes = self._publish() + self._publish_commitment()
         self._check_owed()
         leaves = [
             withdrawal_leaf(self.number, index, item.account, item.token, item.units, item.fee)
@@ -189,19 +189,23 @@ class Rollups(Feature):
         self._tree.update({index: balance_leaf(index, *now) for index, _, now in changed})
         return encode_changes(changed)
 
-    def _publish_annex(self) -> bytes:
+    def _publish_commitment(self) -> bytes:
         """Update the pool commitment; return its encoding, which is empty before there is one."""
         entries = [] if self._keeper is None else self._keeper.publish()
-        return b"" if self._annex is None else encode_annex(self._annex, entries)
+        return b"" if self._commitment is None else encode_pool_update(self._commitment, entries)
 
     def _check_owed(self) -> None:
         """Errors: `StateCorrupt` if what is published is not what the vault owes."""
         owed = list(map(add, self.context.supply, self.context.the(WithdrawalQueue).units))
-        told = self._owed if self._annex is None else list(map(add, self._owed, self._annex.hidden))
-        if told != owed:
+        published = (
+            self._owed
+            if self._commitment is None
+            else list(map(add, self._owed, self._commitment.hidden))
+        )
+        if published != owed:
             raise StateCorrupt(
-                f"rollup block {self.number} would say that accounts and notes have {told} units "
-                f"by token, and the vault owes them {owed}"
+                f"rollup block {self.number} would say that accounts and notes have {published} "
+                f"units by token, and the vault owes them {owed}"
             )
 
     def _outdated(self) -> set[int]:

@@ -53,8 +53,8 @@ class Transfers(Feature):
     ) -> None:
         """Move units that are free."""
         self.context.money.pay(account, recipient, token, units)
-        told = source, account.address, recipient.address, token, units
-        self.context.engine.emit(Transferred(*told))
+        fields = source, account.address, recipient.address, token, units
+        self.context.engine.emit(Transferred(*fields))
 
     def own(self, owner: Account, number: int) -> Account | None:
         """The owner's account with this number, opened if it was not; None if there is no room."""

@@ -164,8 +164,8 @@ class WithdrawalQueue(Feature):
         self.context.supply[token] -= units
         account.withdrawals += 1
         self._enter(queue, account, Withdrawal(action.recipient, token, units, action.fee))
-        told = request.source, account.address, token, units, action.recipient
-        self.context.engine.emit(Withdrawn(*told))
+        fields = request.source, account.address, token, units, action.recipient
+        self.context.engine.emit(Withdrawn(*fields))
 
     def _enter(self, queue: _Queue, account: Account, withdrawal: Withdrawal) -> None:
         queue.setdefault(account.owner, deque()).append((account, withdrawal))

@@ -80,8 +80,10 @@ class _Queue:
                 self.rest = None  # nor do those behind it
                 return
             if parent.is_waiting and _is_fillable(parent):
-                desk = self.book.desk
-                if desk is not None and desk.lacks_makers(parent.account, parent.order):
+                order_entry = self.book.order_entry
+                if order_entry is not None and order_entry.lacks_makers(
+                    parent.account, parent.order
+                ):
                     self.rest = parent.limit_key, parent.number + 1  # one such look in a block
                     return
                 parent.place(parent.left)

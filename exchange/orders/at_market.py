@@ -53,8 +53,8 @@ class AtMarkets:
         the price is not good.
         """
         book = self._books[order.market]
-        if book.desk is not None and not (
-            isinstance(order, Reduce) and book.desk.closable(account, order.side)
+        if book.order_entry is not None and not (
+            isinstance(order, Reduce) and book.order_entry.closable(account, order.side)
         ):
             return False
         return not order.price and order.lifetime is Lifetime.IOC and book.band is not None

@@ -112,7 +112,7 @@ class Entry:
 
     def result(self, book: Book) -> int:
         """The whole lots that it has brought, or sold."""
-        if self.side is Side.SELL or book.desk is not None:
+        if self.side is Side.SELL or book.order_entry is not None:
             return self.lots
         return (self.lots * book.lot_units - self.fees) // book.lot_units
 
@@ -198,8 +198,8 @@ class Brackets(Feature):
             waiting = Exit(self, number, request, item, entry)
             entry.exits.append(waiting)
             take_place(book, waiting)
-            told = request.source, request.position, number, account.address
-            engine.emit(Armed(*told, item, entry.number))
+            fields = request.source, request.position, number, account.address
+            engine.emit(Armed(*fields, item, entry.number))
 
     def follow(self, old: Order, number: int) -> None:
         """Let the exits of an entry wait for what has replaced it, and one know its other again."""
@@ -342,8 +342,8 @@ class Brackets(Feature):
             )
             for item in entry.exits
         ]
-        told = entry.number, entry.side, entry.lots, entry.fees, entry.trade
-        return EntryRecord(*told, self._entries.get(entry.number) is entry, exits)
+        fields = entry.number, entry.side, entry.lots, entry.fees, entry.trade
+        return EntryRecord(*fields, self._entries.get(entry.number) is entry, exits)
 
     def restore(self, record: BracketsRecord) -> None:
         accounts, books = self.context.accounts.by_index, self.context.engine.books
@@ -374,7 +374,7 @@ def _other(waiting: Exit) -> str:
 
 def _is_reached(book: Book, action: Conditional, last: int) -> bool:
     """Whether the market, where it traded `last`, is at the trigger price or beyond."""
-    if book.desk is not None:
+    if book.order_entry is not None:
         return is_beyond(book, action)
     if action.when is Trigger.RISES:
         return last >= action.price or is_beyond(book, action)

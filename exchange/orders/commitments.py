@@ -306,8 +306,8 @@ class Commitments(Feature):
                 rejected(request.source, request.position, address, action, fault.code)
             )
             if request.waited and isinstance(action, Place | Conditional):
-                told = Unplaced(request.source, request.waited, address, action, fault.code)
-                self.context.engine.emit(told)
+                unplaced = Unplaced(request.source, request.waited, address, action, fault.code)
+                self.context.engine.emit(unplaced)
             return False
         return True
 
@@ -455,12 +455,12 @@ class Commitments(Feature):
                     None if item.order is None else item.order[0].of(item.order[1], accounts)
                 )
                 auction.admit(hidden)
-            for told, action in kept.waiting:
-                auction.insist(told.of(action, accounts))
+            for order_record, action in kept.waiting:
+                auction.insist(order_record.of(action, accounts))
         self._waiting = frozenset(self._sources())
 
 
 def _kept(hidden: _Hidden) -> HiddenRecord:
     order = hidden.order
-    told = None if order is None else (order.record, cast("Place | Reduce", order.action))
-    return HiddenRecord(hidden.record, hidden.action, told)
+    fields = None if order is None else (order.record, cast("Place | Reduce", order.action))
+    return HiddenRecord(hidden.record, hidden.action, fields)

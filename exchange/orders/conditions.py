@@ -34,13 +34,13 @@ def check_order(book: Book, order: Place) -> None:
 
     Errors: `ReducesNothing`, `InvalidOrder`.
     """
-    if book.desk is None:
+    if book.order_entry is None:
         check_reduces(order)
     if not order.price and order.lifetime in RESTING:
         raise InvalidOrder(
             "a market order (price 0) is IOC or FOK; change its lifetime, or give it a price"
         )
-    if book.desk is not None and isinstance(order, Reduce):
+    if book.order_entry is not None and isinstance(order, Reduce):
         return  # it is cut to a position
     if order.size > book.size_max or order.price * order.size > book.notional_max:
         raise InvalidOrder(f"the order is worth more than {AMOUNT_MAX} units; make it smaller")
@@ -56,6 +56,6 @@ def _reaches(book: Book, action: Conditional, key: int | None) -> bool:
     """Whether a bid (for a rise) or an ask (for a fall) with this key is at the trigger price or
     beyond. In a perpetual market only the mark counts."""
     sign = 1 if action.when is Trigger.RISES else -1
-    if book.desk is not None:
-        key = sign * book.desk.mark or None
+    if book.order_entry is not None:
+        key = sign * book.order_entry.mark or None
     return key is not None and key >= sign * action.price

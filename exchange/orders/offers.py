@@ -125,7 +125,7 @@ class Offers(Feature):
     def needed(self, action: Offer, lots: int) -> tuple[int, int]:
         """(token, units) that this many lots of an offer may have to pay."""
         book = self.context.engine.books[action.order.market]
-        if book.desk is not None:
+        if book.order_entry is not None:
             return book.quote, 0
         if action.order.side is Side.BUY:
             return book.quote, lots * action.order.price * book.tick_units
@@ -196,7 +196,7 @@ class Offers(Feature):
         Checks: there is such an offer for it, with so many lots left, and it is in time; funds.
         Effects: `OfferTaken`, and `OfferEnded` with the last lot.
         Errors: `UnknownOffer`, `OfferTooSmall`, `InsufficientFunds`, or in a perpetual market those
-            of `Desk.trade_privately`; then nothing changed.
+            of `OrderEntry.trade_privately`; then nothing changed.
         """
         taker, offer = request.account, self._open.get(action.offer)
         if offer is None or (offer.action.to, offer.market) != (taker.address, action.market):
@@ -209,14 +209,14 @@ class Offers(Feature):
             )
         engine, owner, order = self.context.engine, offer.account, offer.action.order
         book = engine.books[offer.market]
-        if book.desk is None:
+        if book.order_entry is None:
             owner_fee, taker_fee = self._exchange(offer, taker, action.size)
         else:
             part = msgspec.structs.replace(order, size=action.size)
-            owner_fee, taker_fee = book.desk.trade_privately(part, owner, taker)
+            owner_fee, taker_fee = book.order_entry.trade_privately(part, owner, taker)
         offer.left -= action.size
-        told = request.source, offer.market, offer.number, order.price, action.size, order.side
-        engine.emit(OfferTaken(*told, owner.address, owner_fee, taker.address, taker_fee))
+        fields = request.source, offer.market, offer.number, order.price, action.size, order.side
+        engine.emit(OfferTaken(*fields, owner.address, owner_fee, taker.address, taker_fee))
         if not offer.left:
             self.end(offer, "taken")
 

@@ -168,9 +168,11 @@ class Parent:
     @property
     def finds_offers(self) -> bool:
         """Whether somebody offers within its limit, and it could trade with them at once."""
-        against, best, desk = self.against, self.against.best, self.against.book.desk
-        if desk is not None and not isinstance(self.action, AtMarket):
-            best = best if desk.is_open_to(self.account, self.order.side, self.left) else None
+        against, best, order_entry = self.against, self.against.best, self.against.book.order_entry
+        if order_entry is not None and not isinstance(self.action, AtMarket):
+            best = (
+                best if order_entry.is_open_to(self.account, self.order.side, self.left) else None
+            )
         return best is not None and best.key >= self.limit_key and against.has_in_band(best.key)
 
     def place(self, lots: int) -> None:

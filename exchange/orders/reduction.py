@@ -32,8 +32,8 @@ def cut_to_free(engine: Engine, account: Account, order: Place) -> Place:
     if not isinstance(order, Reduce):
         return order
     known = engine.books[order.market] if order.market < len(engine.books) else None
-    if known is not None and known.desk is not None:
-        return known.desk.cut(account, order)
+    if known is not None and known.order_entry is not None:
+        return known.order_entry.cut(account, order)
     check_reduces(order)
     book = engine.open_for(order.market)
     lots = account.wallets[book.base].free // book.lot_units

@@ -58,9 +58,9 @@ def find_open(engine: Engine, account: Account, action: Replace) -> Order:
         raise UnknownOrder(
             f"order {action.order!r} waits outside the book; place another one instead of it"
         )
-    desk = found.level.side.book.desk
-    if desk is not None:
-        desk.check_own(found)
+    order_entry = found.level.side.book.order_entry
+    if order_entry is not None:
+        order_entry.check_own(found)
     return found
 
 
@@ -91,8 +91,8 @@ def _make_way(engine: Engine, old: Order, action: Replace, source: bytes) -> Non
     new = Place(
         action.market, side.side, action.price, lots, lifetime, action.self_trade, client_id
     )
-    if side.book.desk is not None:
-        side.book.desk.replace(old, new, source)
+    if side.book.order_entry is not None:
+        side.book.order_entry.replace(old, new, source)
         return
     account.clients.pop((action.market, client_id), None)
     account.open_count -= 1

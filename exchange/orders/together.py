@@ -127,7 +127,9 @@ class _Trial:
     def _is_known(self, action: Place) -> bool:
         """Whether it needs what it says: a reduce-only sale of tokens takes what is free then."""
         books, market = self._engine.books, action.market
-        return type(action) is Place or (market < len(books) and books[market].desk is not None)
+        return type(action) is Place or (
+            market < len(books) and books[market].order_entry is not None
+        )
 
     def _book(self, market: int) -> Book:
         book = self._engine.open_for(market)
@@ -143,8 +145,8 @@ class _Trial:
             raise NotTogether(f"two actions name order {name!r}; leave one of them out")
         if not isinstance(order, Order):
             raise NotTogether(f"order {name!r} waits outside the book; cancel it by itself")
-        if (desk := order.level.side.book.desk) is not None:
-            desk.check_own(order)
+        if (order_entry := order.level.side.book.order_entry) is not None:
+            order_entry.check_own(order)
         self._named.add(order.number)
         return order
 
@@ -169,7 +171,7 @@ class _Trial:
 
     def _replace(self, action: Replace) -> None:
         old = self._find(action.market, action.order)
-        desk = old.level.side.book.desk
+        order_entry = old.level.side.book.order_entry
         lots = action.size - (old.size - old.remaining)
         if lots > 0 and action.price == old.level.price and action.size <= old.size:
             self._free[old.level.side.token] += (old.remaining - lots) * old.level.reserved_per_lot
@@ -179,12 +181,12 @@ class _Trial:
             made = action.market, old.level.side.side, action.price, lots
             lifetime = Lifetime.POST_ONLY if action.post_only else Lifetime.GTC
             new = Place(*made, lifetime, action.self_trade, old.client_id)
-            self._place(new if desk is None else desk.successor(old, new))
+            self._place(new if order_entry is None else order_entry.successor(old, new))
 
     def _place(self, action: Place) -> None:
         book, price, size = self._book(action.market), action.price, action.size
-        if book.desk is not None:
-            size = (action := book.desk.cut(self._account, action)).size
+        if book.order_entry is not None:
+            size = (action := book.order_entry.cut(self._account, action)).size
         if size > book.size_max or price * size > book.notional_max or not price:
             raise InvalidOrder("the order has no price, or is worth too much")
         self._check_name(action)
@@ -193,15 +195,15 @@ class _Trial:
             own, against, key = book.bids, book.asks, price
         met = self._across(against).best_key()
         if met is not None and met >= -key:
-            said = f"an order at {price} would match at {abs(met)}"
+            message = f"an order at {price} would match at {abs(met)}"
             if action.lifetime is Lifetime.POST_ONLY:
-                raise WouldMatch(said)
+                raise WouldMatch(message)
             raise NotTogether(
-                f"{said}, with an outcome that cannot be checked beforehand; send it by itself"
+                f"{message}, with an outcome that cannot be checked beforehand; send it by itself"
             )
         need = size * (price * book.tick_units if own is book.bids else book.lot_units)
-        if book.desk is not None:
-            book.desk.check_resting(self._account, action, self._gone, self._coming)
+        if book.order_entry is not None:
+            book.order_entry.check_resting(self._account, action, self._gone, self._coming)
             self._coming.append(action)
             need = 0
         if self._free[own.token] < need:

@@ -201,7 +201,7 @@ class Triggers(Feature):
                 self.due.add(exit_.market, (exit_.account, exit_.number))
             if type(event) is Filled and event.market in self._markets:
                 self._share(self._markets[event.market], event)
-                if self.context.engine.books[event.market].desk is None:
+                if self.context.engine.books[event.market].order_entry is None:
                     self._reach(event.market, event.price, event.trade)
             elif closed := event.closed_position():
                 address, market = closed
@@ -243,7 +243,7 @@ class Triggers(Feature):
         account, number = waiting.account, waiting.market
         partners = list(self._markets[number].partners.get(waiting.number, ()))
         self._leave(waiting)
-        trade = waiting.trade if self.context.engine.books[number].desk is None else 0
+        trade = waiting.trade if self.context.engine.books[number].order_entry is None else 0
         self.context.engine.emit(Triggered(waiting.number, account.address, number, trade))
         other = account.waiting.get(waiting.other)
         if isinstance(other, Waiting):
@@ -383,16 +383,16 @@ class Triggers(Feature):
                 )
                 for item in waiting
             ],
-            [(market, _told(items)) for market, items in self.due.by_market()],
-            [(market, _told(items)) for market, items in self._held.items()],
+            [(market, _due_records(items)) for market, items in self.due.by_market()],
+            [(market, _due_records(items)) for market, items in self._held.items()],
         )
 
     def restore(self, record: TriggersRecord) -> None:
         accounts, books = self.context.accounts.by_index, self.context.engine.books
         for kept in record.waiting:
             request = kept.request.of(kept.action, accounts)
-            told = kept.number, request, kept.action, kept.other, kept.left, self._end
-            waiting = Waiting(*told, kept.shares, kept.trade)
+            fields = kept.number, request, kept.action, kept.other, kept.left, self._end
+            waiting = Waiting(*fields, kept.shares, kept.trade)
             market = self._markets.setdefault(waiting.market, _Market())
             take_place(books[waiting.market], waiting)
             market.count += 1
@@ -429,7 +429,7 @@ class Triggers(Feature):
             del self._markets[waiting.market]
 
 
-def _told(items: Iterable[_Due]) -> list[tuple[int, int]]:
+def _due_records(items: Iterable[_Due]) -> list[tuple[int, int]]:
     return [(account.index, number) for account, number in items]
 
 

@@ -54,8 +54,8 @@ class Entry(Record):
 
     def follows(self, accumulator: bytes) -> bool:
         """Whether the running hash goes on with it after `accumulator`."""
-        said = self.index, self.kind, self.account, self.token, self.units, self.actions
-        return self.accumulator == entry_accumulator(accumulator, *said)
+        fields = self.index, self.kind, self.account, self.token, self.units, self.actions
+        return self.accumulator == entry_accumulator(accumulator, *fields)
 
 
 class Observation(Record):

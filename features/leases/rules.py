@@ -182,8 +182,8 @@ class Leases(StakedFeature):
             self._forget_end(known)
             known.last = last
         self._ending.setdefault(last, {})[known.number] = known
-        told = known.number, known.cid, known.size, known.pieces, last, units
-        self.context.engine.emit(Leased(request.source, account.address, *told))
+        fields = known.number, known.cid, known.size, known.pieces, last, units
+        self.context.engine.emit(Leased(request.source, account.address, *fields))
 
     def price(self, size: int, epochs: int) -> int:
         """Units for the given bytes and epochs beyond what is free, rounded up once."""
@@ -227,8 +227,8 @@ class Leases(StakedFeature):
 
     def _add(self, account: Account, action: Lease, last: int, is_free: bool) -> LeasedFile:
         owner, place = account.owner.address, len(self._all)
-        told = action.cid, action.size, action.pieces
-        found = LeasedFile(self._next, account.address, owner, *told, last, is_free, place)
+        fields = action.cid, action.size, action.pieces
+        found = LeasedFile(self._next, account.address, owner, *fields, last, is_free, place)
         self._next += 1
         self._enter(found)
         return found
@@ -321,8 +321,8 @@ class Leases(StakedFeature):
     def restore(self, record: LeasesRecord) -> None:
         self.epoch, self.keyed, self._next = record.epoch, record.keyed, record.next
         for place, kept in enumerate(record.leases):
-            told = {name: getattr(kept, name) for name in LeaseRecord.__struct_fields__}
-            self._enter(LeasedFile(place=place, **told))
+            fields = {name: getattr(kept, name) for name in LeaseRecord.__struct_fields__}
+            self._enter(LeasedFile(place=place, **fields))
         self._by_owner = {
             owner: dict(sorted(leases.items())) for owner, leases in self._by_owner.items()
         }

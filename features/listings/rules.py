@@ -206,7 +206,7 @@ class Listings(StakedFeature):
         book = self.context.engine.open_for(number)
         listing = self._open.get(number)
         if listing is None:
-            whose = "genesis" if book.desk is None else "protocol"
+            whose = "genesis" if book.order_entry is None else "protocol"
             raise MarketInUse(
                 f"{book.symbol} belongs to the {whose} and cannot be closed; leave it open"
             )

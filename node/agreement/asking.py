@@ -1,8 +1,8 @@
 """The check at startup that asks peers what this validator has signed, before it signs more.
 
-    asking = Asking(network, replica, members, rollups, keys)
-    asking.serve()                               # answers others who ask the same
-    await asking.run(driver)                     # returns once a quorum has answered
+    check = JournalCheck(network, replica, members, rollups, keys)
+    check.serve()                                # answers others who ask the same
+    await check.run(driver)                      # returns once a quorum has answered
 
 A journal that was restored from a backup does not know what was signed since. `consensus.marks`
 says what is compared, and what follows.
@@ -35,13 +35,13 @@ log = structlog.get_logger(__name__)
 
 ASK_PAUSE_MS = 250  # those who did not answer are asked again after this
 ANSWER_MS_MAX = 1_000  # nobody is waited for any longer in one turn
-ASKED_PER_SECOND = 8.0  # questions of one peer; more are refused
-TELL_AFTER_MS = 10_000  # then the log says for whom this validator waits
+REQUESTS_PER_SECOND = 8.0  # questions of one peer; more are refused
+LOG_AFTER_MS = 10_000  # then the log says for whom this validator waits
 
 Answer = tuple[int, Marks | None]
 
 
-class Asking:
+class JournalCheck:
     """Asks peers what this validator has signed, and answers the same request from them."""
 
     def __init__(
@@ -63,7 +63,7 @@ class Asking:
             self._answer,
             request_bytes_max=REQUEST_BYTES_MAX,
             response_bytes_max=SIGNED_BYTES_MAX,
-            per_second=ASKED_PER_SECOND,
+            per_second=REQUESTS_PER_SECOND,
         )
 
     async def _answer(self, _peer: str, request: bytes) -> bytes:
@@ -80,7 +80,7 @@ class Asking:
 
     async def run(self, driver: Driver) -> None:
         """Ask until a quorum has answered."""
-        began_s, told = trio.current_time(), False
+        began_s, has_logged = trio.current_time(), False
         while not self._replica.is_answered:
             epoch = self._epoch()
             answers = await self._ask_all()
@@ -88,8 +88,8 @@ class Asking:
             await self._remind(heard, is_sure=False)
             driver.post(MarksArrived(tuple(answers), epoch))
             await trio.sleep(ASK_PAUSE_MS / 1_000)
-            if not told and trio.current_time() > began_s + TELL_AFTER_MS / 1_000:
-                told = True
+            if not has_logged and trio.current_time() > began_s + LOG_AFTER_MS / 1_000:
+                has_logged = True
                 log.warning(
                     "signatures_unconfirmed",
                     answered=[self._members.name(place) for place, _ in answers],
@@ -158,5 +158,5 @@ class Asking:
             response_bytes_max=SIGNED_BYTES_MAX,
         )
         answer = codec.decode(SignedAnswer, wire, bytes_max=SIGNED_BYTES_MAX)
-        self._rollups.recalled.told(peer, answer.rollups)
+        self._rollups.recalled.record(peer, answer.rollups)
         return answer.marks

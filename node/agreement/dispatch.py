@@ -9,7 +9,7 @@ import trio
 
 from outcry.consensus import Received
 from outcry.node.agreement.driver import Driver
-from outcry.node.chat.service import Talk
+from outcry.node.chat.service import ChatNode
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.settlement.rollups import Rollups
@@ -32,14 +32,14 @@ class Frames:
         unsealing: Unsealing,
         snapshots: Snapshots,
         rollups: Rollups,
-        talk: Talk,
+        chat: ChatNode,
     ) -> None:
         self._network = network
         self._intake = intake
         self._unsealing = unsealing
         self._snapshots = snapshots
         self._rollups = rollups
-        self._talk = talk
+        self._chat = chat
         self._refused = Repeated("message_refused", logger=log)
         self._dropped = Repeated("message_dropped", logger=log)
 
@@ -53,7 +53,7 @@ class Frames:
                         self._take(kind, payload, frame.validator, driver)
                     except RemoteFault as fault:
                         sender = frame.validator
-                        self._refused.tell((sender, fault.code), validator=sender, code=fault.code)
+                        self._refused.log((sender, fault.code), validator=sender, code=fault.code)
 
     def _take(self, kind: int, payload: bytes, sender: int, driver: Driver) -> None:
         if kind == NodeKind.ENVELOPES:
@@ -67,6 +67,6 @@ class Frames:
         elif kind == NodeKind.ROLLUP_SIGNATURE:
             self._rollups.on_signature(payload, sender)
         elif kind == NodeKind.TALK:
-            self._talk.on_pack(payload)
+            self._chat.on_pack(payload)
         elif not driver.offer(Received(kind, payload, sender)):
-            self._dropped.tell(sender, validator=sender, message=kind)
+            self._dropped.log(sender, validator=sender, message=kind)

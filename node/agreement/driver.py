@@ -160,7 +160,7 @@ class Driver:
             await self._begin_watch()
             raise
         finally:
-            self._refusals.tell_rest()
+            self._refusals.flush()
 
     async def _step(self) -> None:
         await self._wait()
@@ -171,7 +171,7 @@ class Driver:
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
             effects += self._handle(self._inbox.popleft(), now_ms)
         effects += self._handle(consensus.Tick(), now_ms)
-        self._refusals.tell_due()
+        self._refusals.flush_due()
         await self._flush(effects)
 
     async def _wait(self) -> None:
@@ -191,7 +191,7 @@ class Driver:
             self._counts["refused"] += 1
             who = event.sender if isinstance(event, consensus.Received) else None
             if isinstance(event, consensus.Received | consensus.ChainArrived):
-                self._refusals.tell(
+                self._refusals.log(
                     (who, fault.code), validator=who, code=fault.code, reason=fault.sentence
                 )
                 return []

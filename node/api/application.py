@@ -46,13 +46,13 @@ from outcry.node.api.sending import (
     EXPORTS_PER_CLIENT_MAX,
     LONG_ANSWERS_MAX,
     LONG_ANSWERS_PER_CLIENT_MAX,
-    Places,
+    ResponseSlots,
 )
 from outcry.node.api.shares import Shares
 from outcry.node.api.stream import Streams
 from outcry.node.directory import EMPTY, Directory
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
-from outcry.node.telemetry.repetition import tell_repeated
+from outcry.node.telemetry.repetition import flush_repeated
 
 STREAM_PATH: Final = "/v1/stream"
 _MIDDLEWARE: Final = Shown(
@@ -116,8 +116,8 @@ class Application:
             threads=trio.CapacityLimiter(QUERY_THREADS_MAX),
             bodies=self.bodies,
             unread=self.unread,
-            files=Places(LONG_ANSWERS_MAX, LONG_ANSWERS_PER_CLIENT_MAX),
-            exports=Places(EXPORTS_MAX, EXPORTS_PER_CLIENT_MAX),
+            files=ResponseSlots(LONG_ANSWERS_MAX, LONG_ANSWERS_PER_CLIENT_MAX),
+            exports=ResponseSlots(EXPORTS_MAX, EXPORTS_PER_CLIENT_MAX),
             metrics=lambda: (metric for source in self.sources for metric in source()),
             directory=directory,
         )
@@ -148,7 +148,7 @@ class Application:
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Spread the node's updates to the streams until cancelled; then end the streams."""
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(tell_repeated, (self.middleware.log_mistakes, self.hub.log_failed))
+            nursery.start_soon(flush_repeated, (self.middleware.log_mistakes, self.hub.log_failed))
             try:
                 await self.hub.run(task_status=task_status)
             finally:

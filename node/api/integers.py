@@ -64,5 +64,5 @@ def form_named(word: str) -> Integers:
 
 def form_in(query: bytes) -> Integers:
     """The form that a query asks for, whatever else it has. Errors: `BadRequest`."""
-    asked = dict(parse_qsl(query.decode("latin-1"), keep_blank_values=True))
-    return form_named(asked.get(PARAMETER, "numbers"))
+    parameters = dict(parse_qsl(query.decode("latin-1"), keep_blank_values=True))
+    return form_named(parameters.get(PARAMETER, "numbers"))

@@ -24,8 +24,8 @@ from outcry.node.api.integers import Integers
 from outcry.node.api.origins import SHARING, is_shared, preflight, varying
 from outcry.node.api.refusals import headers_of, refusal_of, status_of
 from outcry.node.api.route import (
+    ERROR_CHARS_MAX,
     NOTHING,
-    TOLD_CHARS_MAX,
     Call,
     Media,
     Route,
@@ -109,7 +109,7 @@ class Middleware:
         except ClientDisconnect:
             return self.refuse(BadRequest("the connection ended within the body; send it again"))
         except Exception as error:  # guard: a mistake in one route must not end the node
-            self.log_mistakes.exception(type(error).__name__, path=path[:TOLD_CHARS_MAX])
+            self.log_mistakes.exception(type(error).__name__, path=path[:ERROR_CHARS_MAX])
             return self.refuse(self.count_mistake())
 
     async def answer_post(
@@ -230,8 +230,8 @@ class Middleware:
         """Count an answer; its headers, with those that all answers have."""
         self._by_status[str(status)] += 1
         names = {name for name, _ in headers}
-        keeping = varying(names) if _NO_STORE[0] in names else [_NO_STORE]
-        return [*headers, *standing.headers(), _NO_SNIFFING, *keeping]
+        cache_headers = varying(names) if _NO_STORE[0] in names else [_NO_STORE]
+        return [*headers, *standing.headers(), _NO_SNIFFING, *cache_headers]
 
     def statistics(self) -> MiddlewareStatistics:
         return MiddlewareStatistics(

@@ -98,10 +98,10 @@ def _plain(schema: Any) -> Any:
         found.pop("type", None)
     if isinstance(found.get("properties"), dict):
         fields, needed = found["properties"], found.get("required", [])
-        told = {name for name, field in fields.items() if field.pop("x-always", False)}
-        for name in told:
+        always_present = {name for name, field in fields.items() if field.pop("x-always", False)}
+        for name in always_present:
             del fields[name]["default"]
-        found["required"] = [name for name in fields if name in told or name in needed]
+        found["required"] = [name for name in fields if name in always_present or name in needed]
     return found
 
 

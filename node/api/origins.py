@@ -39,8 +39,10 @@ def is_shared(scope: Scope) -> bool:
 
 def preflight(scope: Scope) -> Response | None:
     """The answer if a browser asks what a page may send; None for all other requests."""
-    is_asked = scope.get("method") == "OPTIONS" and _has(scope, b"access-control-request-method")
-    if not is_asked or not is_shared(scope):
+    is_preflight = scope.get("method") == "OPTIONS" and _has(
+        scope, b"access-control-request-method"
+    )
+    if not is_preflight or not is_shared(scope):
         return None
     return Response(status_code=HTTPStatus.NO_CONTENT, headers=_PERMISSION)
 

@@ -42,12 +42,12 @@ class Proxies:
         peer = scope.get("client")
         if peer is None or not self.trusts(peer[0]):
             return
-        told = {
+        forwarded = {
             self._client_in(map(read, hops))
             for name, read in _HEADERS.items()
             if (hops := _hops(scope["headers"], name))
         }
-        if len(told) == 1 and (client := told.pop()) is not None:
+        if len(forwarded) == 1 and (client := forwarded.pop()) is not None:
             scope["client"] = (str(client), 0)
 
     def _client_in(self, hops: Iterable[str]) -> Address | None:

@@ -21,7 +21,7 @@ from outcry.answers.queries import Nothing, Query
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
 from outcry.node.api.node_interface import NodeInterface
-from outcry.node.api.sending import Places
+from outcry.node.api.sending import ResponseSlots
 from outcry.node.api.shares import Shares
 from outcry.node.directory import EMPTY, Directory
 from outcry.node.faults import BadRequest
@@ -31,7 +31,7 @@ from outcry.primitives.codec import UNDECODABLE
 QUERY_FIELDS_MAX: Final = 16  # more parameters in one query: refused with E401
 QUERY_THREADS_MAX: Final = 4  # reads of the index at once; further ones wait for their turn
 NUMBER_CHARS_MAX: Final = 19  # longer numbers in a query are refused with E401
-TOLD_CHARS_MAX: Final = 200  # the rest of a long complaint is cut off
+ERROR_CHARS_MAX: Final = 200  # the rest of a long complaint is cut off
 JSON: Final = "application/json"
 MSGPACK: Final = "application/msgpack"
 
@@ -52,8 +52,8 @@ class Services:
     threads: trio.CapacityLimiter
     bodies: Shares
     unread: Shares
-    files: Places
-    exports: Places
+    files: ResponseSlots
+    exports: ResponseSlots
     metrics: Callable[[], Iterable[Metric]]
     directory: Directory = EMPTY
 
@@ -166,7 +166,7 @@ def read_parameters(
     try:
         return msgspec.convert(found, shape), integers
     except msgspec.ValidationError as error:
-        raise BadRequest(f"parameters: {_told(error)}; see /v1/openapi.json") from None
+        raise BadRequest(f"parameters: {_error_text(error)}; see /v1/openapi.json") from None
 
 
 def _number(text: str) -> int | str:
@@ -201,7 +201,7 @@ def read_body(
     try:
         return _decoder(kind, shape).decode(data)
     except msgspec.ValidationError as error:
-        raise BadRequest(f"body: {_told(error)}; see {page}") from None
+        raise BadRequest(f"body: {_error_text(error)}; see {page}") from None
     except UNDECODABLE:
         raise BadRequest(f"the body is not {kind}; see {page}") from None
 
@@ -211,5 +211,5 @@ def _decoder(kind: str, shape: Any) -> Any:
     return (msgspec.json if kind == JSON else msgspec.msgpack).Decoder(shape)
 
 
-def _told(error: msgspec.ValidationError) -> str:
-    return str(error).replace(" - at `$.", " in `")[:TOLD_CHARS_MAX].replace(";", ",")
+def _error_text(error: msgspec.ValidationError) -> str:
+    return str(error).replace(" - at `$.", " in `")[:ERROR_CHARS_MAX].replace(";", ",")

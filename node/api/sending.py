@@ -28,7 +28,7 @@ EXPORTS_MAX: Final = 2  # archives at once, each of which lies on the disk; one 
 EXPORTS_PER_CLIENT_MAX: Final = 1  # archives at once; one more: E429
 
 
-class Places:
+class ResponseSlots:
     """A limit on concurrent responses: `most` in all, `each` of them to one client."""
 
     def __init__(self, most: int, each: int) -> None:

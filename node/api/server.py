@@ -47,7 +47,7 @@ from outcry.node.descriptors import open_files_max
 from outcry.node.directory import EMPTY, Directory
 from outcry.node.faults import PortTaken, RequestFault
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
-from outcry.node.telemetry.repetition import Repeated, tell_repeated
+from outcry.node.telemetry.repetition import Repeated, flush_repeated
 
 log = structlog.get_logger(__name__)
 
@@ -97,16 +97,16 @@ class _ServerLog(Logger):
 
     def __init__(self, config: Config) -> None:
         super().__init__(config)
-        self.log_told = Repeated("http_server", logger=log)
+        self.log_server = Repeated("http_server", logger=log)
 
     async def warning(self, message: str, *args: Any, **_options: Any) -> None:
-        self.log_told.tell(message, told=message % args if args else message)
+        self.log_server.log(message, result=message % args if args else message)
 
     async def error(self, message: str, *args: Any, **_options: Any) -> None:
-        self.log_told.tell(message, told=message % args if args else message)
+        self.log_server.log(message, result=message % args if args else message)
 
     async def exception(self, message: str, *args: Any, **_options: Any) -> None:
-        self.log_told.exception(message, told=message % args if args else message)
+        self.log_server.exception(message, told=message % args if args else message)
 
     async def info(self, message: str, *args: Any, **options: Any) -> None:
         """Not logged: it is what clients do wrong, and they hear of it."""
@@ -178,14 +178,14 @@ class Server:
         self._logs = (
             self.log_exhausted,
             self.log_failed,
-            cast(_ServerLog, self._config.log).log_told,
+            cast(_ServerLog, self._config.log).log_server,
         )
 
     async def serve(self, listeners: list[Listener]) -> None:
         """Serve until cancelled; then streams hear of it, and requests get a little time."""
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._hold_connections)
-            nursery.start_soon(tell_repeated, self._logs)
+            nursery.start_soon(flush_repeated, self._logs)
             try:
                 await self._opened.wait()
                 async with trio.open_nursery() as accepting:
@@ -226,7 +226,7 @@ class Server:
                 if error.errno not in EXHAUSTED:
                     raise
                 self._counts["exhausted"] += 1
-                self.log_exhausted.tell(error.errno, reason=os.strerror(error.errno))
+                self.log_exhausted.log(error.errno, reason=os.strerror(error.errno))
                 await trio.sleep(EXHAUSTED_PAUSE_S)
 
     def _admit(self, arrival: Arrival) -> None:

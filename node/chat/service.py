@@ -58,7 +58,7 @@ _PACK_BYTES_MAX: Final = PACK_ITEMS_MAX * (chat.WIRE_BYTES_MAX + 8)
 
 
 @dataclass(frozen=True)
-class TalkStatistics:
+class ChatNodeStatistics:
     """The exchange of chat messages with other nodes.
 
     synchronised    rooms that were compared with those of another node, since start
@@ -84,17 +84,17 @@ class _Arrival:
 
     messages: Sequence[bytes | chat.Admitted]
     is_pack: bool = False
-    told: list[chat.Accepted | RemoteFault] = field(default_factory=list)
+    outcomes: list[chat.Accepted | RemoteFault] = field(default_factory=list)
     done: trio.Event = field(default_factory=trio.Event)
 
     def shown(self) -> Iterator[chat.KeptMessage]:
         """What the histories gained."""
-        for told in self.told:
-            if isinstance(told, chat.Accepted):
-                yield from told.shown
+        for outcome in self.outcomes:
+            if isinstance(outcome, chat.Accepted):
+                yield from outcome.shown
 
 
-class Talk:
+class ChatNode:
     """The rooms of a node: one per market, and those of communities."""
 
     def __init__(
@@ -136,7 +136,10 @@ class Talk:
         arrival = _Arrival(wires)
         self._expect(arrival)
         await arrival.done.wait()
-        return [told if isinstance(told, RemoteFault) else told.cid for told in arrival.told]
+        return [
+            outcome if isinstance(outcome, RemoteFault) else outcome.cid
+            for outcome in arrival.outcomes
+        ]
 
     async def follow(self, record: ChainRecord) -> None:
         """A block was executed: keys may have lost the scope to chat, rooms opened or closed."""
@@ -202,15 +205,15 @@ class Talk:
             return 0
         try:
             wires = _unpack(message.payload)
-            told = [self._is_fresh(wire) for wire in wires]
-            fresh = [wire for wire, is_fresh in zip(wires, told, strict=True) if is_fresh]
+            freshness = [self._is_fresh(wire) for wire in wires]
+            fresh = [wire for wire, is_fresh in zip(wires, freshness, strict=True) if is_fresh]
             admitted = [self.service.admit(wire) for wire in fresh]
         finally:
             spent_s = time.perf_counter() - began_s
             self._checked_until_s = max(self._checked_until_s, began_s) + spent_s * CHECK_PAUSES
         if not admitted or self._waiting + len(admitted) > OTHERS_ITEMS_MAX:
             return 0
-        if None in told:
+        if None in freshness:
             self._expect(_Arrival(fresh, is_pack=True))
             return len(fresh) / len(wires)
         self._expect(_Arrival(admitted))
@@ -266,17 +269,19 @@ class Talk:
                 except RemoteFault as fault:
                     admitted.append(fault)
         right = [item for item in admitted if isinstance(item, chat.Admitted)]
-        told = iter(self.service.accept(right, now_ms))
-        answers = iter([item if isinstance(item, RemoteFault) else next(told) for item in admitted])
+        results = iter(self.service.accept(right, now_ms))
+        answers = iter(
+            [item if isinstance(item, RemoteFault) else next(results) for item in admitted]
+        )
         for arrival in arrivals:
-            arrival.told = [next(answers) for _ in arrival.messages]
+            arrival.outcomes = [next(answers) for _ in arrival.messages]
 
     async def _pass_on(self, arrival: _Arrival) -> None:
         """Let others know what is new: all of what a client has posted, gateways of a pack."""
         fresh = [
             message
-            for message, told in zip(arrival.messages, arrival.told, strict=True)
-            if isinstance(message, bytes) and isinstance(told, chat.Accepted) and told.is_new
+            for message, outcome in zip(arrival.messages, arrival.outcomes, strict=True)
+            if isinstance(message, bytes) and isinstance(outcome, chat.Accepted) and outcome.is_new
         ]
         if fresh and arrival.is_pack:  # without what else came in it: gateways take all or nothing
             await self._network.publish(TOPIC_CHAT, codec.encode(fresh))
@@ -349,8 +354,8 @@ class Talk:
             before_ms = (before_ms - SYNC_YOUNG_MS) // SYNC_STEP_MS * SYNC_STEP_MS
         try:
             overview = await trio.to_thread.run_sync(self.service.overview, before_ms)
-            told = await self._ask(peer, overview)
-            for room in self.service.differing(told):
+            body = await self._ask(peer, overview)
+            for room in self.service.differing(body):
                 await self._catch_up(peer, room, before_ms)
             self._counts["synchronised"] += 1
         except RemoteFault as fault:
@@ -378,9 +383,9 @@ class Talk:
             response_bytes_max=chat.SYNC_RESPONSE_BYTES_MAX,
         )
 
-    def statistics(self) -> TalkStatistics:
+    def statistics(self) -> ChatNodeStatistics:
         """What went through, and what waits."""
-        return TalkStatistics(**self._counts, waiting=self._waiting)
+        return ChatNodeStatistics(**self._counts, waiting=self._waiting)
 
 
 def _unpack(payload: bytes) -> list[bytes]:

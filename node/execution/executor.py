@@ -308,8 +308,8 @@ class Execution:
                 observations.append((link.author, observation))
             if link.answer and (reported := decode_prices(link.answer)):
                 prices.append(Reported(link.author, link.time_ms, reported))
-        said = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
-        return BlockInput(block.height, block.time_ms, verdicts, *said)
+        fields = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
+        return BlockInput(block.height, block.time_ms, verdicts, *fields)
 
     def _rehearsed(self, given: BlockInput) -> BlockInput:
         """The same block with the pauses that it needs. Errors: those of `rehearse`."""
@@ -328,7 +328,7 @@ class Execution:
             for link in block.links:
                 if link.answer and not is_price_report(link.answer):
                     self.participation.challenges.take(link.author, link.answer)
-            self.participation.stir(openings, self.exchange.leases, block.time_ms)
+            self.participation.mix_beacon(openings, self.exchange.leases, block.time_ms)
             if given.epoch is not None:
                 self.participation.after(self.exchange.roster())
         self.height, self.time_ms = block.height, block.time_ms

@@ -31,8 +31,8 @@ class FeeShare(NamedTuple):
 
 def fee_totals(exchange: Exchange) -> Totals:
     """What both have got so far."""
-    told = exchange.fees.statistics()
-    return told.fund, told.company
+    statistics = exchange.fees.statistics()
+    return statistics.fund, statistics.company
 
 
 def fee_shares(

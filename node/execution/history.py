@@ -76,8 +76,8 @@ def order_rows(happened: Sequence[Event], by_type: Events, height: int) -> list[
         for event in by_type[kind]:
             number = event.offer if kind is Offered else event.order
             if number not in outside:  # else it came and was refused with one block
-                told = number, event.account, event.action, _kind(event), event.source, height
-                row = waiting_row(*told)
+                fields = number, event.account, event.action, _kind(event), event.source, height
+                row = waiting_row(*fields)
                 outside[number] = row._replace(placed_for=placed_for.get(number, 0))
     return sorted([*rows, *outside.values()], key=lambda row: row.order) if outside else rows
 

@@ -53,7 +53,7 @@ Gathered = tuple[Finalized, tuple[bytes, ...], Verdicts]
 
 
 @dataclass(frozen=True, slots=True)
-class _Told:
+class _PendingUpdate:
     """A block that was executed, and what there is to tell of it once it is recorded."""
 
     commit: Finalized
@@ -175,7 +175,7 @@ class Ledger:
         self._fee_totals = fee_totals(self.exchange)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._gather, commits, gathered)
-            executed: list[_Told] = []
+            executed: list[_PendingUpdate] = []
             async for commit, wires, verdicts in ready:
                 # A snapshot needs a complete index, and nobody waits for the shares of others.
                 block = commit.block
@@ -209,7 +209,7 @@ class Ledger:
 
     async def _execute(
         self, commit: Finalized, wires: tuple[bytes, ...], verdicts: Verdicts
-    ) -> _Told:
+    ) -> _PendingUpdate:
         block = commit.block
         self.before(block, lambda: self._execution.state)
         self._execution.begin(block)
@@ -219,7 +219,7 @@ class Ledger:
         if self.verify is not None:
             proofs = await self.verify(self.exchange, arranged.transactions, block.time_ms)
         done = self._execution.complete(arranged, proofs)
-        return _Told(commit, done, self._fee_shares(done.result.events))
+        return _PendingUpdate(commit, done, self._fee_shares(done.result.events))
 
     def _fee_shares(self, events: tuple[Event, ...]) -> tuple[FeeShare, ...]:
         """The fee shares that no event of a block reports; without events, nothing was paid."""
@@ -228,23 +228,23 @@ class Ledger:
         before, self._fee_totals = self._fee_totals, fee_totals(self.exchange)
         return fee_shares(before, self._fee_totals, self.exchange, events)
 
-    async def _record(self, executed: list[_Told]) -> None:
+    async def _record(self, executed: list[_PendingUpdate]) -> None:
         """Keep these blocks, then tell everybody of each; none is left."""
         if not executed:
             return
         records = [item.done.record for item in executed]
         await trio.to_thread.run_sync(self._index.record_executed, records, limiter=self._thread)
         for item in executed:
-            await self._tell(item)
+            await self._publish(item)
         executed.clear()
 
-    async def _tell(self, item: _Told) -> None:
+    async def _publish(self, item: _PendingUpdate) -> None:
         block, done = item.commit.block, item.done
         for row in done.record.rollups:
             self._on_rollup(row)
         finished = self._mempool.executed(item.commit.batch, block.height)
-        told = block.height, block.cid, block.time_ms, done.result, done.batch, item.fees
-        self._feed.publish(BlockUpdate(*told, done.refused))
+        fields = block.height, block.cid, block.time_ms, done.result, done.batch, item.fees
+        self._feed.publish(BlockUpdate(*fields, done.refused))
         await self._on_record(done.record)
         if self.driver is not None:
             self.driver.envelopes_finished(finished)

@@ -230,9 +230,9 @@ def _given(result: BlockResult) -> list[storage.GivenRow]:
     rollup = result.rollup
     if rollup is None:
         return []
-    asked = zip(result.askers, rollup.withdrawals, strict=True)
+    withdrawals = zip(result.askers, rollup.withdrawals, strict=True)
     return [
         storage.GivenRow(asker, rollup.number, leaf)
-        for leaf, (asker, item) in enumerate(asked)
+        for leaf, (asker, item) in enumerate(withdrawals)
         if asker != item.account
     ]

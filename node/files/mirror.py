@@ -125,7 +125,7 @@ class Mirror:
             begun_s = trio.current_time()
             changes, found = await trio.to_thread.run_sync(self._look)
             if changes:
-                refused = await self._tell(daemon, found)
+                refused = await self._synchronise(daemon, found)
                 self._behind = await trio.to_thread.run_sync(self._strike, changes, refused)
                 self._rest_ms = REST_MS
                 spent_s = trio.current_time() - begun_s
@@ -157,7 +157,7 @@ class Mirror:
             size += len(data or b"")
         return changes, found
 
-    async def _tell(self, daemon: IpfsDaemon, found: Found) -> set[bytes]:
+    async def _synchronise(self, daemon: IpfsDaemon, found: Found) -> set[bytes]:
         """Let the daemon have what is here, and let go of what is not; which ones it refuses.
 
         Errors: `DaemonUnusable`; `DaemonRefused` when it refuses everything.

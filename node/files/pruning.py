@@ -51,12 +51,12 @@ class Pruning:
         self._keep = keep
         self._restartable_at = restartable_at
         self._freed = Freed()
-        self._littered = trio.Event()
-        self._littered.set()  # a process that was killed may have left something behind
+        self._requested = trio.Event()
+        self._requested.set()  # a process that was killed may have left something behind
 
-    def litter(self) -> None:
+    def request(self) -> None:
         """There are blocks that nobody needs any more: `run` removes them now."""
-        self._littered.set()
+        self._requested.set()
 
     async def run(self) -> None:
         """Look again and again, until cancelled."""
@@ -66,8 +66,8 @@ class Pruning:
 
     async def _collect(self) -> None:
         while True:
-            await self._littered.wait()
-            self._littered = trio.Event()
+            await self._requested.wait()
+            self._requested = trio.Event()
             await self._do(self._index.pins.collect())
 
     async def _look(self) -> None:

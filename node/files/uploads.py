@@ -84,16 +84,16 @@ class Files:
         network: bytes,
         exchange: Exchange,
         config: Config,
-        litter: Callable[[], None],
+        request_pruning: Callable[[], None],
     ) -> None:
-        """`litter` hears that there are blocks which nobody needs any more."""
+        """`request_pruning` is called when blocks are no longer needed."""
         self.bytes_max = config.storage.file_bytes_per_account
         self._index = index
         self._network = network
         self._accounts = exchange.accounts
         self._parts = 2 if config.node.role == "validator" else 1
         self._folder = config.index_path.parent
-        self._litter = litter
+        self._request_pruning = request_pruning
         self._coming: list[KeepFile] = []
         self._counting = trio.Lock()
         self._reading = trio.CapacityLimiter(READING_THREADS_MAX)
@@ -135,7 +135,7 @@ class Files:
             )
         await self._read(self._unpin, request)
         self._counts["removed"] += 1
-        self._litter()
+        self._request_pruning()
 
     def of_account(self, account: bytes) -> list[KeptFile]:
         """What an account keeps here, by name. Blocks: call it in a thread."""
@@ -235,7 +235,7 @@ class Files:
             raise faults.FilesFull from None
         finally:
             draft.close()
-            self._litter()
+            self._request_pruning()
 
     async def _read(self, work: Callable[..., T], *arguments: object) -> T:
         return await trio.to_thread.run_sync(work, *arguments, limiter=self._reading)

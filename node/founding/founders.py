@@ -1,8 +1,8 @@
 """The first validators and the rules of a new network, before it has a vault.
 
-founding = found("harbour", rules, founders, epoch_ms=3_600_000)
-deployment = deployer.deploy(founding.signers(), tokens)
-genesis = founding.genesis(deployment, time_ms)
+draft = draft_genesis("harbour", rules, founders, epoch_ms=3_600_000)
+deployment = deployer.deploy(draft.signers(), tokens)
+genesis = draft.genesis(deployment, time_ms)
 """
 
 from collections.abc import Sequence
@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from msgspec import structs
 
-from outcry.consensus.participation import founding_powers, is_large_enough, median_stake
+from outcry.consensus.participation import genesis_powers, is_large_enough, median_stake
 from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.exchange.types.genesis import ExchangeGenesis, OperatorGenesis
 from outcry.exchange.types.genesis import check_genesis as check_exchange
@@ -37,8 +37,8 @@ class Founder:
 
 
 @dataclass(frozen=True)
-class Founding:
-    """A genesis without the parts that come from the EVM chain; `found` makes it."""
+class GenesisDraft:
+    """A genesis without the parts that come from the EVM chain; `draft_genesis` makes it."""
 
     name: str
     exchange: ExchangeGenesis
@@ -82,14 +82,14 @@ class Founding:
         return genesis
 
 
-def found(
+def draft_genesis(
     name: str,
     rules: ExchangeGenesis,
     founders: Sequence[Founder],
     *,
     epoch_ms: int,
     version: int = FIRST_VERSION,
-) -> Founding:
+) -> GenesisDraft:
     """A network with stakes by `rules`, in which operators and powers are still to be filled in.
     It begins with that `version` of the protocol.
 
@@ -109,7 +109,7 @@ def found(
         raise GenesisInvalid(
             "two founders have the same operator; each needs an account of its own"
         )
-    powers = founding_powers(stakes)
+    powers = genesis_powers(stakes)
     operators = [OperatorGenesis(item.operator, item.stake) for item in founders]
     exchange = structs.replace(
         rules,
@@ -117,4 +117,4 @@ def found(
         staking=structs.replace(rules.staking, operators=operators),
     )
     validators = [structs.replace(item.keys, power=powers[item.operator]) for item in founders]
-    return Founding(name, exchange, validators, epoch_ms, version)
+    return GenesisDraft(name, exchange, validators, epoch_ms, version)

@@ -1,7 +1,7 @@
 """The network file: the TOML specification of a new network, written by its founders.
 
     plan = load_network_file(Path("network.toml"))
-    plan.founding, plan.tokens
+    plan.draft, plan.tokens
 
 docs/operations/own-network.md shows one. Amounts in it are whole tokens; the tables `fees` and
 `storage`, and the `rules` of a market, have the names and units of the genesis.
@@ -20,7 +20,7 @@ from outcry.exchange.types import genesis
 from outcry.exchange.types.network import Name, ValidatorGenesis
 from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
-from outcry.node.founding.founders import Founder, Founding, found
+from outcry.node.founding.founders import Founder, GenesisDraft, draft_genesis
 from outcry.node.founding.pool import pool_terms
 from outcry.primitives.codec import Malformed, Record
 from outcry.primitives.text import document
@@ -150,7 +150,7 @@ class NetworkPlan:
     `tokens` tells where each token comes from, and `peers` where each validator is dialled.
     """
 
-    founding: Founding
+    draft: GenesisDraft
     tokens: list[TokenSection]
     peers: list[str]
     silence_s: int
@@ -162,8 +162,8 @@ class NetworkPlan:
 
         Tokens that are there already are looked up. Errors: those of `Deployer.existing`.
         """
-        operators = self.founding.operators()
-        payers = [*operators, *(item.evm for item in self.founding.validators)]
+        operators = self.draft.operators()
+        payers = [*operators, *(item.evm for item in self.draft.validators)]
         gifts = [Gift(account, gas_money_wei) for account in payers]
         tokens: list[TokenPlan | TokenDeployment] = []
         for number, item in enumerate(self.tokens):
@@ -176,19 +176,19 @@ class NetworkPlan:
             amount = scale * units(item.gift, item.decimals)
             gifts += [Gift(operator, amount, number) for operator in operators]
         return Order(
-            signers=self.founding.signers(),
+            signers=self.draft.signers(),
             tokens=tokens,
             silence_s=self.silence_s,
             deadline_s=self.deadline_s,
             window_s=self.window_s,
             gifts=[gift for gift in gifts if gift.amount],
-            version=self.founding.exchange.vault_version,
+            version=self.draft.exchange.vault_version,
         )
 
     def with_first_vault(self) -> "NetworkPlan":
         """The same as the first release has understood it: there can be no private payments."""
-        exchange = msgspec.structs.replace(self.founding.exchange, vault_version=1, pool=None)
-        return replace(self, founding=replace(self.founding, exchange=exchange))
+        exchange = msgspec.structs.replace(self.draft.exchange, vault_version=1, pool=None)
+        return replace(self, draft=replace(self.draft, exchange=exchange))
 
 
 def load_network_file(path: Path) -> NetworkPlan:
@@ -198,8 +198,8 @@ def load_network_file(path: Path) -> NetworkPlan:
     """
     text = _read(path)
     try:
-        told = msgspec.convert(parse_toml(text), NetworkFile)
-        return _plan(told, path.parent)
+        spec = msgspec.convert(parse_toml(text), NetworkFile)
+        return _plan(spec, path.parent)
     except msgspec.ValidationError as error:
         found = mismatch(error, NetworkFile)
         what = f"{found.at(text)}{found.sentence}"
@@ -218,7 +218,7 @@ def _read(path: Path) -> str:
         raise GenesisInvalid(f"{path}: {error}") from None
 
 
-def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
+def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
     """Errors: `Malformed`, `GenesisInvalid`, `InvalidGenesis`."""
     tokens = [
         genesis.Token(
@@ -227,35 +227,35 @@ def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
             units(item.void_bond, item.decimals),
             None if item.payout_fee is None else units(item.payout_fee, item.decimals),
         )
-        for item in told.tokens
+        for item in spec.tokens
     ]
     if len({token.void_bond_units > 0 for token in tokens}) > 1:
         raise Malformed(
             "some tokens have a void_bond and others none, so accounts with only the others could "
             "send no sealed orders; give all tokens one, or none"
         )
-    _check_times(told)
+    _check_times(spec)
     ids = {token.symbol: number for number, token in enumerate(tokens)}
-    stake_token = tokens[_id(ids, told.staking.token)]
+    stake_token = tokens[_id(ids, spec.staking.token)]
     exchange = genesis.ExchangeGenesis(
         chain_id=0,
         tokens=tokens,
-        markets=[_market(item, ids, tokens) for item in told.markets],
-        fee_account=_address(told.fee_account),
+        markets=[_market(item, ids, tokens) for item in spec.markets],
+        fee_account=_address(spec.fee_account),
         powers=[],
-        rollup_interval_ms=1_000 * told.rollup_interval_s,
+        rollup_interval_ms=1_000 * spec.rollup_interval_s,
         staking=genesis.StakingGenesis(
-            token=_id(ids, told.staking.token),
-            stake_min=units(told.staking.minimum, stake_token.decimals),
+            token=_id(ids, spec.staking.token),
+            stake_min=units(spec.staking.minimum, stake_token.decimals),
             operators=[],
-            inflation_ppm=told.staking.inflation_ppm,
-            fee_share_ppm=told.staking.fee_share_ppm,
-            unbonding_epochs=told.staking.unbonding_epochs,
+            inflation_ppm=spec.staking.inflation_ppm,
+            fee_share_ppm=spec.staking.fee_share_ppm,
+            unbonding_epochs=spec.staking.unbonding_epochs,
         ),
-        fees=_changed(genesis.FeeRules(), told.fees),
-        storage=_changed(genesis.StorageRules(), told.storage),
+        fees=_changed(genesis.FeeRules(), spec.fees),
+        storage=_changed(genesis.StorageRules(), spec.storage),
         vault_version=VAULT_VERSION,
-        pool=None if told.pool is None else _pool(told.pool, ids, tokens, folder),
+        pool=None if spec.pool is None else _pool(spec.pool, ids, tokens, folder),
     )
     founders = [
         Founder(
@@ -263,26 +263,26 @@ def _plan(told: NetworkFile, folder: Path) -> NetworkPlan:
             _address(item.operator),
             units(item.stake, stake_token.decimals),
         )
-        for item in told.founders
+        for item in spec.founders
     ]
-    founding = found(told.name, exchange, founders, epoch_ms=1_000 * told.epoch_s)
+    draft = draft_genesis(spec.name, exchange, founders, epoch_ms=1_000 * spec.epoch_s)
     peers = [
         f"{item.address}/p2p/{founder.keys.peer_id}"
-        for item, founder in zip(told.founders, founders, strict=True)
+        for item, founder in zip(spec.founders, founders, strict=True)
     ]
-    return NetworkPlan(founding, told.tokens, peers, told.silence_s, told.deadline_s, told.window_s)
+    return NetworkPlan(draft, spec.tokens, peers, spec.silence_s, spec.deadline_s, spec.window_s)
 
 
-def _check_times(told: NetworkFile) -> None:
+def _check_times(spec: NetworkFile) -> None:
     """Errors: `Malformed`."""
     # Requests are carried out at once, but the vault hears of it with the next rollup block.
-    least_s = 2 * min(SILENCE_MS_MAX // 1_000, told.epoch_s)
-    if min(told.silence_s, told.deadline_s) < least_s:
+    least_s = 2 * min(SILENCE_MS_MAX // 1_000, spec.epoch_s)
+    if min(spec.silence_s, spec.deadline_s) < least_s:
         raise Malformed(
             "anyone could end the network between two epochs; set silence_s and deadline_s to "
             f"{least_s} or more"
         )
-    if 0 < told.window_s < least_s:
+    if 0 < spec.window_s < least_s:
         raise Malformed(
             "validators need more time to notice a rollup block with stolen signatures; set "
             f"window_s to {least_s} or more, or to 0"
@@ -290,7 +290,7 @@ def _check_times(told: NetworkFile) -> None:
 
 
 def _pool(
-    told: PoolSection, ids: Mapping[str, int], tokens: list[genesis.Token], folder: Path
+    section: PoolSection, ids: Mapping[str, int], tokens: list[genesis.Token], folder: Path
 ) -> genesis.PoolTerms:
     """Errors: `Malformed`, `KeysUnusable`."""
 
@@ -298,7 +298,9 @@ def _pool(
         named = ((tokens[_id(ids, symbol.upper())], amount) for symbol, amount in amounts.items())
         return {token.symbol: units(amount, token.decimals) for token, amount in named}
 
-    return pool_terms(folder / told.keys, tokens, in_units(told.fees), in_units(told.daily))
+    return pool_terms(
+        folder / section.keys, tokens, in_units(section.fees), in_units(section.daily)
+    )
 
 
 def _keys(path: Path) -> ValidatorGenesis:
@@ -310,37 +312,37 @@ def _keys(path: Path) -> ValidatorGenesis:
 
 
 def _market(
-    told: MarketSection, ids: Mapping[str, int], tokens: list[genesis.Token]
+    section: MarketSection, ids: Mapping[str, int], tokens: list[genesis.Token]
 ) -> genesis.Market:
     """Errors: `Malformed`."""
-    base, quote = _id(ids, told.base), _id(ids, told.quote)
-    lot_units = units(told.lot, tokens[base].decimals)
+    base, quote = _id(ids, section.base), _id(ids, section.quote)
+    lot_units = units(section.lot, tokens[base].decimals)
     try:
-        price_of_lot = Decimal(told.tick) * Decimal(told.lot)
+        price_of_lot = Decimal(section.tick) * Decimal(section.lot)
     except InvalidOperation:
-        raise Malformed(f"{told.tick!r} is not a price") from None
-    least = genesis.least_lot_units(told.maker_ppm, told.taker_ppm)
+        raise Malformed(f"{section.tick!r} is not a price") from None
+    least = genesis.least_lot_units(section.maker_ppm, section.taker_ppm)
     if lot_units < least:
         lot = Decimal(least).scaleb(-tokens[base].decimals).normalize()
         raise Malformed(
-            f"a fee has at least one unit, which would be most of a lot in {told.symbol}; set lot "
-            f"to {lot:f} {told.base} or more, or set maker_ppm and taker_ppm to 0"
+            f"a fee has at least one unit, which would be most of a lot in {section.symbol}; "
+            f"set lot to {lot:f} {section.base} or more, or set maker_ppm and taker_ppm to 0"
         )
     return genesis.Market(
-        symbol=told.symbol,
+        symbol=section.symbol,
         base=base,
         quote=quote,
         lot_units=lot_units,
         tick_units=units(str(price_of_lot), tokens[quote].decimals),
-        maker_ppm=told.maker_ppm,
-        taker_ppm=told.taker_ppm,
-        rules=_changed(genesis.MarketRules(), told.rules),
+        maker_ppm=section.maker_ppm,
+        taker_ppm=section.taker_ppm,
+        rules=_changed(genesis.MarketRules(), section.rules),
     )
 
 
-def _changed(usual: R, told: dict[str, Any]) -> R:
+def _changed(usual: R, overrides: dict[str, Any]) -> R:
     """A record with what the file says otherwise. Errors: `Malformed`, naming the field."""
-    return document.parse(type(usual), document.render(usual) | told)
+    return document.parse(type(usual), document.render(usual) | overrides)
 
 
 def _id(ids: Mapping[str, int], symbol: str) -> int:

@@ -57,7 +57,7 @@ class PackedLine:
         """
         queue = self._queues[sender]
         if queue.bytes + len(payload) > QUEUE_BYTES_MAX or len(queue.items) >= PUSHED_ITEMS_MAX:
-            self._dropped.tell(sender, validator=sender, bytes=len(payload))
+            self._dropped.log(sender, validator=sender, bytes=len(payload))
             return
         wires, now_s = unpack(payload), trio.current_time()
         queue.items += [_Pushed(now_s, sender, wire) for wire in wires]
@@ -96,4 +96,4 @@ class PackedLine:
                 queue.bytes -= len(queue.items.popleft().wire)
             if not any(queue.items for queue in self._queues.values()):
                 self._wake = trio.Event()
-            self._dropped.tell_due()
+            self._dropped.flush_due()

@@ -67,11 +67,11 @@ class Gate:
     @contextmanager
     def entering(self, wires: Sequence[bytes]) -> Iterator[list[Busy | None]]:
         """For each envelope of a client why there is no room for it, or None if there is."""
-        told = self._judge(wires, self._now_ms())
-        entering = told.count(None)
+        verdicts = self._judge(wires, self._now_ms())
+        entering = verdicts.count(None)
         self._entering += entering
         try:
-            yield told
+            yield verdicts
         finally:
             self._entering -= entering
 
@@ -82,18 +82,18 @@ class Gate:
         if 2 * (ahead + self._backlog.later + len(wires)) <= room:  # whosever they are
             return [None] * len(wires)
         entered: Counter[bytes] = Counter()
-        told: list[Busy | None] = []
+        verdicts: list[Busy | None] = []
         for wire in wires:
             owner = self._owner_in(wire)
             mine = 0 if owner is None else self._backlog.owned_by(owner) + entered[owner]
             if owner is not None and mine >= room - ahead:
-                told.append(self._refusal(mine, ahead, now_ms))
+                verdicts.append(self._refusal(mine, ahead, now_ms))
                 continue
-            told.append(None)
+            verdicts.append(None)
             if owner is not None:
                 entered[owner] += 1
                 ahead += 1
-        return told
+        return verdicts
 
     def _owner_in(self, wire: bytes) -> bytes | None:
         """Who claims to have sent an envelope; None if it is at hand, or malformed."""

@@ -44,7 +44,7 @@ from outcry.node.orders.arrivals import PackedLine
 from outcry.node.orders.gate import Gate
 from outcry.node.orders.lane import Lane
 from outcry.node.orders.mempool import PUSHED_ITEMS_MAX, TAKEN_ITEMS_MAX, Held, Mempool
-from outcry.node.orders.registering import Registering
+from outcry.node.orders.registering import RegistrationLimiter
 from outcry.node.orders.screening import Screened, Screening
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.wire import (
@@ -146,7 +146,7 @@ class Intake:
         self._sign_all = self._lane.run if is_here else self._lane.run_long
         self._gossiped = Lane(GOSSIP_THREADS_MAX, fatal=WRONG)
         self.screening = Screening(domain, unsealing)
-        self._registering = Registering()
+        self._registration_limiter = RegistrationLimiter()
         self._outgoing: list[bytes] = []
         self._wake = trio.Event()
         self._counts = {"accepted": 0, "pushed": 0, "received": 0}
@@ -414,7 +414,7 @@ class Intake:
     ) -> Admitted | Unproved | RemoteFault:
         """The verdict, unless validator `sender` pushes too much. The state is not asked: it may be
         behind that of the sender."""
-        if isinstance(verdict, Unproved) and not self._registering.admits_pushed(sender):
+        if isinstance(verdict, Unproved) and not self._registration_limiter.admits_pushed(sender):
             return TooManyRequests("a validator forwards too many registrations")
         if self._mempool.pushed_by(sender) >= PUSHED_ITEMS_MAX:
             return TooManyRequests("too many envelopes of one validator wait")
@@ -450,7 +450,7 @@ class Intake:
         try:
             if isinstance(verdict, Unproved):
                 self._exchange.check_registering(admitted, self._height() + 1)
-                self._registering.admit(admitted.transaction.account)
+                self._registration_limiter.admit(admitted.transaction.account)
             else:
                 account = admitted.transaction.account
                 under_way = self._mempool.sealed_by(account) + fresh[account]

@@ -16,7 +16,7 @@ REGISTRATIONS_PUSHED_PER_SECOND = 10  # by one validator, likewise; more are fet
 REGISTERING_ITEMS_MAX = 4_096  # accounts and validators whose rates are remembered
 
 
-class Registering:
+class RegistrationLimiter:
     """One node's rate limiter for validator registrations."""
 
     def __init__(self) -> None:

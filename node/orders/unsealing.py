@@ -58,7 +58,7 @@ FOLLOWER_PATIENCE_MS = 40  # of a node that hears of no shares
 _MESSAGE_BYTES, _ITEM_BYTES = 512, 64  # that an object costs beside what it holds
 
 
-class Elsewhere(Protocol):
+class PeerOpenings(Protocol):
     """The interface to peers that have executed a batch, for how they opened its envelopes."""
 
     def proofs_at_hand(self, height: int) -> Mapping[bytes, bytes]:
@@ -188,12 +188,12 @@ class Unsealing:
         self._released = _Kept()
         self._known = _Kept()
         self._own_shares: dict[bytes, bytes] = {}
-        self._keeping = Lock()  # envelopes are checked in threads
+        self._lock = Lock()  # envelopes are checked in threads
         self._newest = 0
         self._arrived = trio.Event()
         self._counts = dict.fromkeys(("opened", "fetched", "void", "wrong"), 0)
         self._punctuality = Punctuality()
-        self.elsewhere: Elsewhere | None = None
+        self.elsewhere: PeerOpenings | None = None
 
     def recall(self, consensus: bytes, private: bytes) -> None:
         """Open what was sealed to this node while it had these keys, too."""
@@ -267,7 +267,7 @@ class Unsealing:
                 shares = open_box_by(sealed, context, group, place, secret)
             else:
                 shares = open_box(sealed, context, group, place, private)
-            with self._keeping:
+            with self._lock:
                 self._own_shares[name] = shares
                 while len(self._own_shares) > OWN_SHARES_ITEMS_MAX:
                     del self._own_shares[next(iter(self._own_shares))]
@@ -426,12 +426,12 @@ class Unsealing:
                 self._believe(batch, await self.elsewhere.fetch_proofs(height))
             await trio.sleep(patience_ms / 1_000)
 
-    async def _collect(self, height: int, elsewhere: Elsewhere, waited_ms: int) -> None:
+    async def _collect(self, height: int, peers: PeerOpenings, waited_ms: int) -> None:
         """Ask anybody for everybody's shares, and do not wait for those who do not answer."""
         await trio.sleep((PATIENCE_MS - waited_ms) / 1_000)
         async with trio.open_nursery() as nursery:
             while True:
-                nursery.start_soon(elsewhere.fetch_shares, height)
+                nursery.start_soon(peers.fetch_shares, height)
                 await trio.sleep(PATIENCE_MS / 1_000)
 
     def judged(self) -> list[SharesCounted]:

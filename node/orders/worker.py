@@ -13,7 +13,7 @@ from outcry.exchange import Admitted, SealedEnvelope, screen
 from outcry.exchange.protocol import NEWEST
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.runtime.worker import Finder, work
+from outcry.primitives.runtime.worker import Handler, work
 from outcry.primitives.sealing import agree
 
 
@@ -27,7 +27,7 @@ class Setup(msgspec.Struct, frozen=True):
     private: bytes
 
 
-def _prepare(message: bytes) -> Finder | None:
+def _prepare(message: bytes) -> Handler | None:
     setup = msgspec.msgpack.decode(message, type=Setup)
     if setup.version != NEWEST:  # another release was installed while the node runs
         return None

@@ -14,5 +14,5 @@ from outcry.node.risk.measures import Measure as Measure
 from outcry.node.risk.past import Amounts as Amounts
 from outcry.node.risk.past import Lots as Lots
 from outcry.node.risk.prices import usual_reference as usual_reference
-from outcry.node.risk.worth import Estate as Estate
+from outcry.node.risk.worth import Portfolio as Portfolio
 from outcry.node.risk.worth import worth_over_time as worth_over_time

@@ -15,7 +15,7 @@ ROWS_READ_MAX: Final = 10_000  # trades and entries for one answer; earlier poin
 
 
 @dataclass(frozen=True, slots=True)
-class Estate:
+class Portfolio:
     """An owner's accounts, each with its margin, and the `marks` of their positions in ticks, all
     after one block. Tokens get their prices from the `priced` markets, the first of all `markets`.
     """
@@ -35,22 +35,24 @@ class Point(NamedTuple):
     margin: float
 
 
-def worth_over_time(index: Index, estate: Estate, interval: str, count: int) -> list[Point] | None:
+def worth_over_time(
+    index: Index, portfolio: Portfolio, interval: str, count: int
+) -> list[Point] | None:
     """The points that are known of the beginnings of the last `count` intervals, and of now.
 
     None while the index is behind the accounts. Zeros before the first money are left out.
     """
-    first, newest = estate.accounts[0][0], index.newest()
+    first, newest = portfolio.accounts[0][0], index.newest()
     if newest is None or newest.height < first.height:
         return None
     step = INTERVALS_MS[interval]
     last_ms = first.time_ms - first.time_ms % step
     times = range(max(0, last_ms - (count - 1) * step), last_ms + 1, step)
-    reading = Reading(index, estate.markets, ROWS_READ_MAX)
-    pasts = [(Past(reading, holder, times), holder, now) for holder, now in estate.accounts]
+    reading = Reading(index, portfolio.markets, ROWS_READ_MAX)
+    pasts = [(Past(reading, holder, times), holder, now) for holder, now in portfolio.accounts]
     margins = [[*past.margins(now), now] for past, _, now in pasts]
     balances = [[*past.balances(), _balances(holder)] for past, holder, _ in pasts]
-    prices = _prices(index, estate, interval, times)
+    prices = _prices(index, portfolio, interval, times)
     points = []
     for place, time_ms in enumerate([*times, first.time_ms]):
         margin, wallets = (_value(held, prices, place) for held in (margins, balances))
@@ -66,18 +68,18 @@ def _balances(holder: Holder) -> Amounts:
 
 
 def _prices(
-    index: Index, estate: Estate, interval: str, times: Sequence[int]
+    index: Index, portfolio: Portfolio, interval: str, times: Sequence[int]
 ) -> dict[int | Lots, list[float]]:
     """Of a unit of each token and a lot of each perpetual market: at these times, and now."""
 
     def traded(market: int) -> Prices | None:
         return traded_at(index, market, interval, times)
 
-    tokens = connected(estate.priced, estate.reference, len(times), traded)
+    tokens = connected(portfolio.priced, portfolio.reference, len(times), traded)
     found: dict[int | Lots, list[float]] = {token: prices.at for token, prices in tokens.items()}
-    for number, market in enumerate(estate.markets):
+    for number, market in enumerate(portfolio.markets):
         if market.is_perpetual and market.quote in tokens:
-            known, mark = traded(number), estate.marks.get(number, 0)
+            known, mark = traded(number), portfolio.marks.get(number, 0)
             ticks = [*(known.at[:-1] if known else [mark] * len(times)), mark]
             pairs = zip(ticks, tokens[market.quote].at, strict=True)
             found[Lots(number)] = [price * market.tick_units * unit for price, unit in pairs]

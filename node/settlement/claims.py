@@ -77,21 +77,21 @@ class _Listing:
         self._address = address
         self._committed, self._payable = (vault.committed, vault.payable) if vault else (0, 0)
         self._claimed: dict[int, int] = {}
-        self._asked: set[WithdrawalRow] = set()  # by the owner
+        self._requested: set[WithdrawalRow] = set()  # by the owner
 
     async def page(self, page: Page) -> Claims:
         index, before = self._index, None
         if page.before is not None:
             before = divmod(page.before, ROLLUP_WITHDRAWALS_MAX)
-        asked = self._address, page.limit + 1, before
-        own = await read(index.own_withdrawals, *asked)
-        given = await read(index.given_withdrawals, *asked)
+        arguments = self._address, page.limit + 1, before
+        own = await read(index.own_withdrawals, *arguments)
+        given = await read(index.given_withdrawals, *arguments)
         if page.dust:
-            others = await read(index.withdrawals, *asked)
+            others = await read(index.withdrawals, *arguments)
         else:
-            others = await read(index.withdrawals_above, self._dust, *asked)
-        self._asked = {*own, *given}
-        found = sorted({*self._asked, *others}, reverse=True)
+            others = await read(index.withdrawals_above, self._dust, *arguments)
+        self._requested = {*own, *given}
+        found = sorted({*self._requested, *others}, reverse=True)
         rows = found[: page.limit]
         await self._ask_chain(rows)
         return await self._answer(rows, _cursor(rows[-1]) if len(found) > len(rows) else None)
@@ -99,12 +99,12 @@ class _Listing:
     async def overview(self) -> Claims:
         """Those that matter most, for programs that know no cursor. If that leaves any out, the
         cursor begins at the newest."""
-        index, asked = self._index, (self._address, LOOKED_AT_ITEMS_MAX)
-        own = await read(index.own_withdrawals, *asked)
-        given = await read(index.given_withdrawals, *asked)
-        large = await read(index.withdrawals_above, self._dust, *asked)
+        index, arguments = self._index, (self._address, LOOKED_AT_ITEMS_MAX)
+        own = await read(index.own_withdrawals, *arguments)
+        given = await read(index.given_withdrawals, *arguments)
+        large = await read(index.withdrawals_above, self._dust, *arguments)
         newest = await read(index.withdrawals, self._address, WITHDRAWALS_ITEMS_MAX + 1)
-        self._asked, awaited = {*own, *given}, set(own[:NEWEST_OWN_ITEMS])
+        self._requested, awaited = {*own, *given}, set(own[:NEWEST_OWN_ITEMS])
         received, given = {*own, *large, *newest}, given[: WITHDRAWALS_ITEMS_MAX + 1]
         found = [*received, *given]
         await self._ask_chain(found)
@@ -113,7 +113,7 @@ class _Listing:
             if self._state(row) == "paid":
                 return row in awaited, not self._is_dust(row), False, _cursor(row)
             worth = row.units // self._dust[row.token]
-            return row in awaited, not self._is_dust(row), True, row in self._asked, worth
+            return row in awaited, not self._is_dust(row), True, row in self._requested, worth
 
         chosen = sorted(received, key=lambda row: (rank(row), row), reverse=True)
         rows = [*chosen[:WITHDRAWALS_ITEMS_MAX], *given[:WITHDRAWALS_ITEMS_MAX]]
@@ -126,7 +126,7 @@ class _Listing:
             self._claimed = await self._vault.claimed(numbers)
 
     def _is_dust(self, row: WithdrawalRow) -> bool:
-        return row.units <= self._dust[row.token] and row not in self._asked
+        return row.units <= self._dust[row.token] and row not in self._requested
 
     def _state(self, row: WithdrawalRow) -> WithdrawalState:
         if row.rollup <= self._payable:
@@ -137,8 +137,8 @@ class _Listing:
         claims = Claims([], [], following)
         for row, siblings in zip(rows, await read(_proofs, self._index, rows), strict=True):
             proof = ["0x" + item.hex() for item in siblings]
-            told = row.rollup, row.leaf, "0x" + row.account.hex(), row.token, row.units, row.fee
-            view = ClaimView(*told, proof, self._state(row), self._is_dust(row))
+            fields = row.rollup, row.leaf, "0x" + row.account.hex(), row.token, row.units, row.fee
+            view = ClaimView(*fields, proof, self._state(row), self._is_dust(row))
             (claims.withdrawals if row.account == self._address else claims.given).append(view)
         return claims
 

@@ -131,8 +131,8 @@ class Disputes:
         item = await self._rollups.contest(row)
         if item is None:
             return
-        said = item.statement, item.signers, item.row.absent, item.row.signature
-        data = await self._chain.dispute_data(*said)
+        arguments = item.statement, item.signers, item.row.absent, item.row.signature
+        data = await self._chain.dispute_data(*arguments)
         if row.number not in self._shown:  # thieves may have taken the coins for gas, too
             self._shown.add(row.number)
             log.error(

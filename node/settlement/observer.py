@@ -169,6 +169,6 @@ def _fitting(view: "ChainView", start: int) -> list[Entry]:
         size += ENTRY_BYTES + len(item.actions)
         if size > ENTRIES_PER_VIEW_BYTES_MAX or len(entries) == ENTRIES_PER_VIEW_ITEMS_MAX:
             break
-        told = item.account, item.token, item.units, item.accumulator, item.actions
-        entries.append(Entry(item.index, EntryKind(item.kind), *told))
+        fields = item.account, item.token, item.units, item.accumulator, item.actions
+        entries.append(Entry(item.index, EntryKind(item.kind), *fields))
     return entries

@@ -57,7 +57,7 @@ COLLECT_PEERS_MAX = 4  # who are asked at once; chance chooses them
 REQUEST_MS_MAX = 2_000
 REQUESTS_PER_SECOND = 5.0  # of one peer
 ROWS_PER_READ = 256
-TOLD_NUMBERS_MAX = 128  # the newest, in which it is looked up what a validator signed; older ones
+RECALL_NUMBERS_MAX = 128  # the newest, in which it is looked up what a validator signed; older ones
 #                         are left out: thousands may wait for a chain that is away
 _NUMBER_BYTES = 8
 
@@ -199,8 +199,8 @@ class Rollups:
 
     def awaited(self) -> set[bytes]:
         """The anchor keys of those who sign what has no quorum yet, or is cut next."""
-        lacking = [item.signers for item in self._pending.values() if item.complete_s is None]
-        return {key for signers in (*lacking, self._next_signers) for key, _ in signers}
+        missing = [item.signers for item in self._pending.values() if item.complete_s is None]
+        return {key for signers in (*missing, self._next_signers) for key, _ in signers}
 
     # What the chain tells
 
@@ -308,7 +308,7 @@ class Rollups:
             if await self._count(meant, signed):
                 continue
             meant.refused.add(sender)
-            self._refusals.tell(sender, validator=sender, number=number)
+            self._refusals.log(sender, validator=sender, number=number)
 
     async def _compare_roots(self) -> None:
         """Look at the checkpoints of executed heights.
@@ -379,8 +379,10 @@ class Rollups:
         """Whether this is a signature by whom it names, whatever it says."""
         if signed.signer >= len(item.signers):
             return False
-        key, said = item.signers[signed.signer][0], item.statement
-        digest = anchors.rollup_digest(said.chain_id, said.vault, said.number, signed.content)
+        key, message = item.signers[signed.signer][0], item.statement
+        digest = anchors.rollup_digest(
+            message.chain_id, message.vault, message.number, signed.content
+        )
         return await trio.to_thread.run_sync(bls.verify, key, digest, signed.signature)
 
     def _compare_signatures(self, item: PendingRollup, place: int) -> None:
@@ -443,25 +445,25 @@ class Rollups:
     def signed_by(self, keys: Collection[bytes]) -> list[RollupSignature]:
         """What the holders of these anchor keys signed of the newest rollup blocks."""
         found = []
-        for number in sorted(self._done.keys() | self._pending.keys())[-TOLD_NUMBERS_MAX:]:
+        for number in sorted(self._done.keys() | self._pending.keys())[-RECALL_NUMBERS_MAX:]:
             item = self._pending.get(number) or self._done[number]
             for place, (key, _) in enumerate(item.signers):
-                said = item.others.get(place)
-                if said is None and place in item.signatures:
-                    said = SignedRollup(item.content, item.signatures[place])
-                if said is not None and key in keys:
-                    found.append(RollupSignature(number, said.content, place, said.signature))
+                signed = item.others.get(place)
+                if signed is None and place in item.signatures:
+                    signed = SignedRollup(item.content, item.signatures[place])
+                if signed is not None and key in keys:
+                    found.append(RollupSignature(number, signed.content, place, signed.signature))
         return found[-SIGNED_ROLLUPS_ITEMS_MAX:]
 
     async def collect(self) -> None:
         """Ask for signatures that rollup blocks have lacked for a while, for ever."""
-        lacking: list[PendingRollup] = []
+        missing: list[PendingRollup] = []
         while True:
             await trio.sleep(COLLECT_MS / 1_000)
-            lacking = [item for item in lacking if item.complete_s is None]
-            if lacking:
-                await self._ask_for(random.choice(lacking))
-            lacking = [
+            missing = [item for item in missing if item.complete_s is None]
+            if missing:
+                await self._ask_for(random.choice(missing))
+            missing = [
                 item
                 for item in self._pending.values()
                 if item.complete_s is None and item.row.height <= self._confirmed
@@ -491,7 +493,7 @@ class Rollups:
             return
         for signed in found:
             if not await self._count(item, signed):
-                self._refusals.tell(peer, peer=peer, number=item.row.number)
+                self._refusals.log(peer, peer=peer, number=item.row.number)
                 return
 
     def statistics(self) -> RollupsStatistics:

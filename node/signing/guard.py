@@ -95,26 +95,29 @@ class Guard:
             self._signed[kind or "other"] += 1
         return signature
 
-    def _claim(self, domain: str, said: Statement, whole: bytes) -> None:
-        """Make `said` the only thing that is ever signed for its slot. Errors: `SlotClosed`."""
+    def _claim(self, domain: str, message: Statement, whole: bytes) -> None:
+        """Make `message` the only thing that is ever signed for its slot. Errors: `SlotClosed`."""
         kind = KINDS[domain]
-        entries = [(kind, said.slot, said.content)]
+        entries = [(kind, message.slot, message.content)]
         if whole:
-            entries.append((_WHOLE_KIND, kind.encode(), said.slot + whole))
+            entries.append((_WHOLE_KIND, kind.encode(), message.slot + whole))
         with self._lock:
-            if self._journal.watch or said.epoch < self._opens:
+            if self._journal.watch or message.epoch < self._opens:
                 self._closed += 1
-                raise SlotClosed(f"epoch {said.epoch} is closed: this key may have signed in it")
-            if kind == _VOTE and self._gave_up(said):
+                raise SlotClosed(f"epoch {message.epoch} is closed: this key may have signed in it")
+            if kind == _VOTE and self._gave_up(message):
                 self._closed += 1
-                raise SlotClosed(f"the signer gave up round {said.number} of epoch {said.epoch}")
+                raise SlotClosed(
+                    f"the signer gave up round {message.number} of epoch {message.epoch}"
+                )
             try:
                 self._journal.write(entries)
             except SlotTaken:
                 self._closed += 1
                 what = f"the signer has signed another {kind}"
                 raise SlotClosed(
-                    f"{what} for {said.number} of epoch {said.epoch}", *self._first(domain, said)
+                    f"{what} for {message.number} of epoch {message.epoch}",
+                    *self._first(domain, message),
                 ) from None
             self._writes += 1
             if self._writes % PRUNE_WRITES == 0:
@@ -126,15 +129,15 @@ class Guard:
         is_new = self._journal.get(_VOTE, vote.slot) is None
         return is_new and self._journal.get(_TIMEOUT, vote.slot) is not None
 
-    def _first(self, domain: str, said: Statement) -> tuple[bytes, bytes]:
-        """What was signed for the slot of `said`, and its signature, if it was kept whole."""
+    def _first(self, domain: str, message: Statement) -> tuple[bytes, bytes]:
+        """What was signed for the slot of `message`, and its signature, if it was kept whole."""
         kind = KINDS[domain]
         kept = self._journal.get(_WHOLE_KIND, kind.encode()) or b""
-        content = self._journal.get(kind, said.slot)
-        if content is None or not kept.startswith(said.slot):
+        content = self._journal.get(kind, message.slot)
+        if content is None or not kept.startswith(message.slot):
             return b"", b""
-        body = statement(said.epoch, said.number, content)
-        return kept[len(said.slot) :], self._key.sign_as(domain, self._network, body)
+        body = statement(message.epoch, message.number, content)
+        return kept[len(message.slot) :], self._key.sign_as(domain, self._network, body)
 
     def recall(self, epoch: int, heard: Iterable[Heard]) -> None:
         """Learn what others heard this key sign, and that `epoch` runs; 0 if that is not sure.
@@ -160,11 +163,11 @@ class Guard:
             message = digest(item.domain, self._network, item.body)
             if item.domain not in KINDS or not ed25519.verify(self.public, message, item.signature):
                 continue  # the peer made it up
-            said = statement_in(item.domain, item.body)
+            statement = statement_in(item.domain, item.body)
             held = self._journal.read(KINDS[item.domain])
-            is_pruned = said.slot not in held and held and said.slot < min(held)
-            if not is_pruned and held.get(said.slot) != said.content:
-                yield said.epoch
+            is_pruned = statement.slot not in held and held and statement.slot < min(held)
+            if not is_pruned and held.get(statement.slot) != statement.content:
+                yield statement.epoch
 
     def statistics(self) -> GuardStatistics:
         with self._lock:

@@ -88,9 +88,9 @@ class RemoteSigner(KeptElsewhere):
         self._channel: Channel | None = None
         self._heard: dict[str, Heard] = {}
         self._epoch = 0
-        self._told = ""
+        self._last_logged = ""
         self._refusal = ""
-        self._asked_s = 0.0
+        self._requested_s = 0.0
         self._closing = threading.Event()
         self._thread = threading.Thread(target=self._keep, name="signer", daemon=True)
         self._refusals = Repeated("not_signed", logger=log)
@@ -107,7 +107,7 @@ class RemoteSigner(KeptElsewhere):
         try:
             self.connect()
         except SignerAway as fault:
-            self._tell_away(fault)
+            self._log_unreachable(fault)
         self._thread.start()
         return self
 
@@ -171,20 +171,20 @@ class RemoteSigner(KeptElsewhere):
             try:
                 self.connect()
             except (SignerAway, SignerUnusable) as fault:
-                self._tell_away(fault)
+                self._log_unreachable(fault)
             else:
                 log.info("signer_is_back", signer=self.address)
-                self._told = ""
+                self._last_logged = ""
 
     def _look(self) -> None:
         with self._lock, suppress(SignerAway):
-            if time.monotonic() - self._asked_s > LIFE_S:
+            if time.monotonic() - self._requested_s > LIFE_S:
                 self._exchange(Look())
 
-    def _tell_away(self, fault: Fault) -> None:
+    def _log_unreachable(self, fault: Fault) -> None:
         """Say it once, until the signer is back."""
-        if fault.code != self._told:
-            self._told = fault.code
+        if fault.code != self._last_logged:
+            self._last_logged = fault.code
             log.warning(
                 "signer_away",
                 code=fault.code,
@@ -224,26 +224,26 @@ class RemoteSigner(KeptElsewhere):
                 case Refusal(SlotClosed.code, what, first, signature):
                     self._counts["refused"] += 1
                     if not first:
-                        self._tell_refused(domain, SlotClosed.code, what)
+                        self._log_refusal(domain, SlotClosed.code, what)
                     raise SlotClosed(what.partition(";")[0], first, signature)
                 case Refusal(code, what):
                     self._counts["refused"] += 1
-                    self._tell_refused(domain, code, what)
+                    self._log_refusal(domain, code, what)
                     raise SignerAway(self.address, f"{code}: {what.partition(';')[0]}")
         raise SignerAway(self.address, "it answered something else")
 
-    def _tell_refused(self, domain: str, code: str, what: str) -> None:
-        self._refusals.tell((domain, code), statement=domain, code=code, reason=what)
+    def _log_refusal(self, domain: str, code: str, what: str) -> None:
+        self._refusals.log((domain, code), statement=domain, code=code, reason=what)
         if domain in KINDS:
             self._refusal = what
 
     def recall(self, epoch: int, heard: Iterable[Marks]) -> None:
         """Tell the signer what others heard its key sign, and which epoch runs; 0 if that is not
         sure. If it is away, it is informed as soon as it is back. May block."""
-        said = [_heard(marks.epoch, mark) for marks in heard for mark in marks.marks]
+        items = [_heard(marks.epoch, mark) for marks in heard for mark in marks.marks]
         with self._lock, suppress(SignerAway):
             self._epoch = max(self._epoch, epoch)
-            for item in said:
+            for item in items:
                 if item.domain in KINDS and self._is_own(item):
                     known = self._heard.get(item.domain)
                     if known is None or _slot(item) > _slot(known):
@@ -263,7 +263,7 @@ class RemoteSigner(KeptElsewhere):
         """Ask while the lock is held. Errors: `SignerAway`."""
         if self._channel is None:
             raise SignerAway(self.address, "it is being looked for")
-        self._asked_s = time.monotonic()
+        self._requested_s = time.monotonic()
         try:
             return _ask(self._channel, question)
         except ChannelBroken as error:
@@ -271,7 +271,7 @@ class RemoteSigner(KeptElsewhere):
             self._channel = None
             self._counts["lost"] += 1
             fault = SignerAway(self.address, str(error))
-            self._tell_away(fault)
+            self._log_unreachable(fault)
             raise fault from None
 
     def statistics(self) -> RemoteStatistics:

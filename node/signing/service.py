@@ -104,7 +104,7 @@ class Service:
                 self._open.add(connection)
                 self._unproved[connection] = None
         if not has_room:
-            self._refused.tell("full", peer=peer, why=f"{CONNECTIONS_MAX} are open")
+            self._refused.log("full", peer=peer, why=f"{CONNECTIONS_MAX} are open")
             return
         try:
             self._converse(connection, peer)
@@ -142,9 +142,9 @@ class Service:
                 channel.send(codec.encode(conversation.answer(question)))
         except ChannelBroken as error:
             if not is_proved:
-                self._refused.tell(("unproved", peer), peer=peer, why=str(error))
+                self._refused.log(("unproved", peer), peer=peer, why=str(error))
         except RemoteFault as fault:
-            self._refused.tell((fault.code, peer), peer=peer, why=fault.sentence)
+            self._refused.log((fault.code, peer), peer=peer, why=fault.sentence)
         except LocalFault as fault:
             log.error("signer_stops", code=fault.code, reason=fault.sentence)
             self._fault = fault
@@ -156,7 +156,7 @@ class Conversation:
 
     def __init__(self, guard: Guard) -> None:
         self._guard = guard
-        self._is_told = False
+        self._is_logged = False
 
     def answer(self, wire: bytes) -> messages.Answer:
         """Answer one request. Errors: `Malformed`, `Oversized`, those of `Journal.write`."""
@@ -167,7 +167,7 @@ class Conversation:
             case messages.Recall(public, network, epoch, heard):
                 if (public, network) == (self._guard.public, self._guard.network):
                     self._guard.recall(epoch, heard)
-                    self._is_told = True
+                    self._is_logged = True
                 return self._standing()
             case messages.Sign():
                 try:
@@ -180,7 +180,7 @@ class Conversation:
                     return messages.Refusal(fault.code, fault.sentence)
 
     def _sign(self, wanted: messages.Sign) -> bytes:
-        if not self._is_told:
+        if not self._is_logged:
             raise SigningRefused("the node has not told first what its key signed before")
         return self._guard.sign(wanted.domain, wanted.body, wanted.whole)
 

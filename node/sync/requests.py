@@ -52,7 +52,7 @@ log = structlog.get_logger(__name__)
 REQUEST_DEADLINE_MS = 5_000
 POLL_MS = 200  # how often a node that is no validator asks for new blocks
 QUIET_MS_MAX = 2_000  # a validator to which nothing became final for so long asks, too
-STRANGERS_ASKED_MAX = 8  # peers that are no validators, asked when the others brought nothing
+FALLBACK_PEERS_MAX = 8  # peers that are no validators, asked when the others brought nothing
 CHAIN_PAUSE_MS = 50  # between two requests for blocks
 CHAIN_MISSES_MAX = 3  # answers in a row that brought no block forward; then a new cause is awaited
 RETRY_PAUSE_MS = 250  # after a request that brought nothing
@@ -442,7 +442,7 @@ class Sync:
         others = validators[turn:] + validators[:turn]
         strangers = [peer.peer_id for peer in connected if peer.validator is None]
         turn = self._turn % len(strangers) if strangers else 0
-        others += (strangers[turn:] + strangers[:turn])[:STRANGERS_ASKED_MAX]
+        others += (strangers[turn:] + strangers[:turn])[:FALLBACK_PEERS_MAX]
         return preferred + [target for target in others if target not in preferred]
 
     async def _ask(self, peer: str, protocol: str, request: bytes, shape: Any) -> Any:
@@ -459,7 +459,7 @@ class Sync:
         except RemoteFault as fault:
             self._counts["failures"] += 1
             if fault.code == HistoryPruned.code:
-                self._removed.tell(None, peer=peer, reason=fault.sentence, next=AWAY_TOO_LONG)
+                self._removed.log(None, peer=peer, reason=fault.sentence, next=AWAY_TOO_LONG)
             else:
                 log.info("request_failed", peer=peer, protocol=protocol, code=fault.code)
             return None

@@ -71,14 +71,14 @@ def from_statistics(prefix: str, statistics: object, shown: Shown = _PLAIN) -> I
             continue
         grows = field.name in shown.counters
         name, scale = _named(prefix, field.name, grows=grows)
-        told = _told(about, field.name)
+        help_text = _help_text(about, field.name)
         if isinstance(value, Mapping):
             label = shown.labels.get(field.name, _KEY)
             for key, number in list(value.items())[:LABEL_VALUES_MAX]:
                 if isinstance(number, int | float):
-                    yield Metric(name, told, number / scale, {label: str(key)}, grows)
+                    yield Metric(name, help_text, number / scale, {label: str(key)}, grows)
         elif isinstance(value, int | float):
-            yield Metric(name, told, value / scale, grows=grows)
+            yield Metric(name, help_text, value / scale, grows=grows)
 
 
 @cache
@@ -98,7 +98,7 @@ def _named(prefix: str, field: str, *, grows: bool) -> tuple[str, int]:
 
 
 @cache
-def _told(about: str, field: str) -> str:
+def _help_text(about: str, field: str) -> str:
     """What a dataclass' docstring says of a field, or else of all of them."""
     row = re.search(rf"^ *{field}(?::|  ) *(\S.*)$", about, re.MULTILINE)
     return row[1] if row else about.strip().split("\n")[0]

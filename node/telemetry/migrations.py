@@ -7,23 +7,23 @@ from contextlib import contextmanager
 import structlog
 from rich.console import Console
 
-from outcry.storage import Migrating
+from outcry.storage import MigrationProgress
 
 log = structlog.get_logger(__name__)
 
 
 @contextmanager
-def shown() -> Iterator[Callable[[Migrating], None]]:
-    """What takes each `Migrating` and shows it where the process was started."""
+def shown() -> Iterator[Callable[[MigrationProgress], None]]:
+    """What takes each `MigrationProgress` and shows it where the process was started."""
     if not sys.stderr.isatty():
         yield _log
         return
     line = Console(stderr=True).status("")
 
-    def show(migrating: Migrating) -> None:
+    def show(state: MigrationProgress) -> None:
         line.update(
-            f"bringing {migrating.path.name} up to date, step {migrating.step} of "
-            f"{migrating.steps}, {migrating.seconds} s: {migrating.what}"
+            f"bringing {state.path.name} up to date, step {state.step} of "
+            f"{state.steps}, {state.seconds} s: {state.what}"
         )
         line.start()
 
@@ -33,12 +33,12 @@ def shown() -> Iterator[Callable[[Migrating], None]]:
         line.stop()
 
 
-def _log(migrating: Migrating) -> None:
+def _log(state: MigrationProgress) -> None:
     log.info(
         "migrating",
-        file=migrating.path.name,
-        step=migrating.step,
-        of=migrating.steps,
-        what=migrating.what,
-        seconds=migrating.seconds,
+        file=state.path.name,
+        step=state.step,
+        of=state.steps,
+        what=state.what,
+        seconds=state.seconds,
     )

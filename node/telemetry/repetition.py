@@ -1,11 +1,11 @@
 """Log lines for what may happen thousands of times a second.
 
     refusals = Repeated("refused")
-    refusals.tell("E304", validator=2, reason="...")
+    refusals.log("E304", validator=2, reason="...")
 
 The first of a kind is logged at once. Those that follow within `SUMMARY_S_MIN` are only counted;
-the first one after that is logged with `more`, how many were left out. Calling `tell_due` now and
-then also logs what was counted of a kind that has stopped; `tell_rest` is for the end.
+the first one after that is logged with `more`, how many were left out. Calling `flush_due` now and
+then also logs what was counted of a kind that has stopped; `flush` is for the end.
 """
 
 import time
@@ -35,7 +35,7 @@ class RepeatedStatistics:
 
 @dataclass(slots=True)
 class _Kind:
-    told_s: float
+    logged_s: float
     more: int = 0
 
 
@@ -53,15 +53,15 @@ class Repeated:
         self._log = logger
         self._clock = clock
         self._kinds: dict[Hashable, _Kind] = {}
-        self._seen = self._told = 0
+        self._seen = self._logged = 0
         self._looked_s = clock()
 
-    def tell(self, kind: Hashable, **details: Any) -> None:
+    def log(self, kind: Hashable, **details: Any) -> None:
         """Say it now, or count it; `details` are those of this time."""
         self._count(self._log.warning, kind, details)
 
     def exception(self, kind: Hashable, **details: Any) -> None:
-        """As `tell`, for the exception that is being handled: as an error, with its traceback."""
+        """As `log`, for the exception that is being handled: as an error, with its traceback."""
         self._count(self._log.exception, kind, details)
 
     def _count(self, say: Callable[..., None], kind: Hashable, details: dict[str, Any]) -> None:
@@ -73,42 +73,42 @@ class Repeated:
         if found is None:
             self._kinds[kind] = _Kind(now)
             self._say(say, details)
-        elif now - found.told_s < SUMMARY_S_MIN:
+        elif now - found.logged_s < SUMMARY_S_MIN:
             found.more += 1
         else:
-            more, found.more, found.told_s = found.more, 0, now
+            more, found.more, found.logged_s = found.more, 0, now
             self._say(say, {**details, "more": more} if more else details)
 
-    def tell_due(self) -> None:
+    def flush_due(self) -> None:
         """Say how many were counted of kinds whose last line is old enough; cheap to call often."""
         now = self._clock()
         if now - self._looked_s >= DUE_S_MIN:
             self._looked_s = now
-            self._tell_counts(now - SUMMARY_S_MIN, now)
+            self._log_counts(now - SUMMARY_S_MIN, now)
 
-    def tell_rest(self) -> None:
+    def flush(self) -> None:
         """Log how many were counted and not logged yet."""
         now = self._clock()
-        self._tell_counts(now, now)
+        self._log_counts(now, now)
 
-    def _tell_counts(self, until_s: float, now: float) -> None:
+    def _log_counts(self, until_s: float, now: float) -> None:
         for kind, found in self._kinds.items():
-            if found.more and found.told_s <= until_s:
+            if found.more and found.logged_s <= until_s:
                 self._say(self._log.warning, {"kind": kind, "more": found.more})
-                found.more, found.told_s = 0, now
+                found.more, found.logged_s = 0, now
 
     def _say(self, say: Callable[..., None], details: dict[str, Any]) -> None:
-        self._told += 1
+        self._logged += 1
         say(self._event, **details)
 
     def statistics(self) -> RepeatedStatistics:
         waiting = sum(found.more for found in self._kinds.values())
-        return RepeatedStatistics(self._seen, self._told, waiting)
+        return RepeatedStatistics(self._seen, self._logged, waiting)
 
 
-async def tell_repeated(logs: Iterable[Repeated]) -> None:
+async def flush_repeated(logs: Iterable[Repeated]) -> None:
     """Have these tell what was only counted, once it has stopped; until cancelled."""
     while True:
         await trio.sleep(DUE_S_MIN)
         for repeated in logs:
-            repeated.tell_due()
+            repeated.flush_due()

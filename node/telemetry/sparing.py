@@ -27,8 +27,8 @@ _ALWAYS_WRITTEN: Final = ("block_failed", "block_recovered")  # each names anoth
 class _Kind:
     """The last line of a kind that was not written, and how many there were."""
 
-    def __init__(self, told_s: float) -> None:
-        self.told_s = told_s
+    def __init__(self, logged_s: float) -> None:
+        self.logged_s = logged_s
         self.more = 0
         self.last: logging.LogRecord | None = None
 
@@ -51,7 +51,7 @@ class SparingHandler(logging.StreamHandler[IO[str]]):
         if kind not in self._kinds and len(self._kinds) >= KINDS_ITEMS_MAX:
             kind = "others"
         found = self._kinds.get(kind)
-        if found is not None and now - found.told_s < SUMMARY_S_MIN:
+        if found is not None and now - found.logged_s < SUMMARY_S_MIN:
             found.more += 1
             found.last = record
             return
@@ -63,9 +63,9 @@ class SparingHandler(logging.StreamHandler[IO[str]]):
     def _write_due(self, now: float, waited_s: float = SUMMARY_S_MIN) -> None:
         """Tell how many lines were counted of kinds whose last one was written long ago."""
         for found in self._kinds.values():
-            if found.last is not None and now - found.told_s >= waited_s:
+            if found.last is not None and now - found.logged_s >= waited_s:
                 super().emit(with_more(found.last, found.more - 1))
-                found.told_s, found.more, found.last = now, 0, None
+                found.logged_s, found.more, found.last = now, 0, None
 
     def close(self) -> None:
         """Write what was only counted."""
@@ -93,10 +93,10 @@ def with_more(record: logging.LogRecord, more: int) -> logging.LogRecord:
     """The line with the number of those that were left out before it, if there were any."""
     if not more:
         return record
-    told = copy.copy(record)
+    annotated = copy.copy(record)
     if isinstance(record.msg, dict):
         fields: dict[str, Any] = record.msg
-        told.msg = {**fields, "more": more}
+        annotated.msg = {**fields, "more": more}
     else:
-        told.msg, told.args = f"{record.getMessage()} (more: {more})", ()
-    return told
+        annotated.msg, annotated.args = f"{record.getMessage()} (more: {more})", ()
+    return annotated

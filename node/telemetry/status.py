@@ -94,15 +94,15 @@ def _pause_view(item: PauseRecord) -> PauseView:
 
 
 def _protocol_of(node: "Node", epoch: int) -> ProtocolView:
-    told = node.ledger.statistics().protocol
-    epochs = told.following_epoch - epoch - 1  # after the one that runs
+    protocol = node.ledger.statistics().protocol
+    epochs = protocol.following_epoch - epoch - 1  # after the one that runs
     starts_ms = node.replica.epoch_ends_ms + epochs * node.genesis.epoch_ms
     return ProtocolView(
-        version=told.version,
-        newest_known=told.newest_known,
-        following=told.following,
-        following_epoch=told.following_epoch,
-        following_ms=starts_ms if told.following_epoch else 0,
-        announced_ppm=told.announced_ppm,
-        stops_before_epoch=told.stops_before_epoch,
+        version=protocol.version,
+        newest_known=protocol.newest_known,
+        following=protocol.following,
+        following_epoch=protocol.following_epoch,
+        following_ms=starts_ms if protocol.following_epoch else 0,
+        announced_ppm=protocol.announced_ppm,
+        stops_before_epoch=protocol.stops_before_epoch,
     )

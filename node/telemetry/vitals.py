@@ -156,14 +156,16 @@ def of_agreement(
         "outcry_consensus_votes", "The same as outcry_consensus_votes_total.", replica.votes
     )
     rounds = replica.rounds
-    told = "Certified rounds since start without a vote of this validator, not even a late one."
+    help_text = (
+        "Certified rounds since start without a vote of this validator, not even a late one."
+    )
     for key, count in rounds.missed_votes.items():
         labels = {"validator": named(names, int(key))}
-        yield Metric("outcry_validator_missed_votes_total", told, count, labels, grows=True)
-    told = "Rounds by which this validator's newest vote is behind the newest certificate."
+        yield Metric("outcry_validator_missed_votes_total", help_text, count, labels, grows=True)
+    help_text = "Rounds by which this validator's newest vote is behind the newest certificate."
     for key, count in rounds.rounds_behind.items():
         labels = {"validator": named(names, int(key))}
-        yield Metric("outcry_validator_rounds_behind", told, count, labels)
+        yield Metric("outcry_validator_rounds_behind", help_text, count, labels)
     for index, name in enumerate(names):
         if not name:  # nobody holds the place
             continue

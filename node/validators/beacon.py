@@ -2,7 +2,7 @@
 
     seed = deal_seed(network, group, place)       # into the first block that a validator leads
     due = seeds.see(block)                        # with one block of an epoch: all of them
-    beacon = stir(network, beacon, keys)          # once they are opened
+    beacon = mix(network, beacon, keys)           # once they are opened
 
 Every validator seals a fresh key to all, and who votes for the block that brings it can help to
 open it. What blocks bring for half an epoch counts; the keys are released when that is final.
@@ -51,7 +51,7 @@ def seed_in(block: Block, network: bytes) -> Seed | None:
     return Seed(block.epoch, block.author, context, sealed)
 
 
-def stir(network: bytes, beacon: bytes, keys: Iterable[bytes]) -> bytes:
+def mix(network: bytes, beacon: bytes, keys: Iterable[bytes]) -> bytes:
     """The beacon, 32 bytes, after the keys of one more epoch, in the order of their blocks."""
     return digest(_BEACON, network, beacon, codec.encode(list(keys)))
 

@@ -109,12 +109,12 @@ class Challenges:
     @classmethod
     def restored(cls, network: bytes, epoch_ms: int, record: ChallengesRecord) -> "Challenges":
         """Challenges that go on from a `record`, like those that gave it."""
-        found, asked = cls(network, epoch_ms), record.questions
+        found, questions = cls(network, epoch_ms), record.questions
         found._epoch, found._closes_ms = record.epoch, record.closes_ms
-        found._answered = {number for number, item in enumerate(asked) if item.is_answered}
+        found._answered = {number for number, item in enumerate(questions) if item.is_answered}
         found.questions = tuple(
             Question(item.place, item.lease, item.cid, item.size, item.pieces, item.index)
-            for item in asked
+            for item in questions
         )
         found.shown = Shown.restored(record.shown)
         return found
@@ -177,21 +177,21 @@ class Challenges:
             return
         if answer.number >= len(self.questions) or answer.number in self._answered:
             return
-        asked = self.questions[answer.number]
-        if asked.place == place and is_piece(
-            asked.pieces, asked.size, asked.index, answer.piece, answer.proof
+        question = self.questions[answer.number]
+        if question.place == place and is_piece(
+            question.pieces, question.size, question.index, answer.piece, answer.proof
         ):
             self._answered.add(answer.number)
 
     def _count(self) -> tuple[int, int]:
         """The validators that were asked, and those that have shown all pieces."""
-        asked, shown = Counter[int](), Counter[int]()
+        challenged, shown = Counter[int](), Counter[int]()
         for number, question in enumerate(self.questions):
-            asked[question.lease] += 1
+            challenged[question.lease] += 1
             shown[question.lease] += number in self._answered
         places = failed = 0
         for number, question in enumerate(self.questions):
-            if 2 * shown[question.lease] > asked[question.lease]:
+            if 2 * shown[question.lease] > challenged[question.lease]:
                 places |= 1 << question.place
                 failed |= (number not in self._answered) << question.place
         return places, places & ~failed

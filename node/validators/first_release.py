@@ -169,12 +169,13 @@ def _shares(duty: Thing) -> SharesRecord:
     an author reported who `gave` shares and who `kept` them, both as bit masks."""
     chances, withheld = [], []
     for author in duty._members:
-        said = [(item, times) for item, times in duty._said.items() if item[0] == author]
+        reports = [(item, times) for item, times in duty._said.items() if item[0] == author]
         due, missed = [], []
         for place, (bad, seen) in ((one, duty._seen[author][one]) for one in duty._members):
-            missed.append(bad + sum(times * (kept >> place & 1) for (_, _, kept), times in said))
+            missed.append(bad + sum(times * (kept >> place & 1) for (_, _, kept), times in reports))
             due.append(
-                seen + sum(times * ((gave | kept) >> place & 1) for (_, gave, kept), times in said)
+                seen
+                + sum(times * ((gave | kept) >> place & 1) for (_, gave, kept), times in reports)
             )
         chances.append(due)
         withheld.append(missed)

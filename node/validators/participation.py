@@ -40,7 +40,7 @@ from outcry.consensus.participation.remembered import conviction_records, convic
 from outcry.exchange import EpochInput, Registration, VerdictInput, WeightInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.features.leases.rules import Leases
-from outcry.node.validators.beacon import Seed, Seeds, stir
+from outcry.node.validators.beacon import Seed, Seeds, mix
 from outcry.node.validators.challenges import Challenges, Shown
 from outcry.node.validators.remembered import (
     ElectionRecord,
@@ -59,7 +59,7 @@ from outcry.primitives.sealing import Opening as Opened
 REPORTS_KEPT_ITEMS_MAX = 64  # epochs whose numbers a node can still explain
 PROOFS_KEPT_ITEMS_MAX = 256  # contradictions in committed blocks that a node can still show
 _BINDING = "outcry/participation/1"
-_NOBODY_ASKED = Shown(0, 0, 0)
+_NO_CHALLENGES = Shown(0, 0, 0)
 
 
 @dataclass(frozen=True)
@@ -250,7 +250,7 @@ class Participation:
             self._agreed_for.append(block.epoch + 1)
         opening, members = self._witness.opening, self._witness.in_force
         shown = self.challenges.shown
-        now = self.challenges.see(block) or _NOBODY_ASKED
+        now = self.challenges.see(block) or _NO_CHALLENGES
         measured = self._witness.see(block, now.asked, now.answered)
         for evidence in block.evidence:
             member = self._witness.accused(evidence)
@@ -279,7 +279,9 @@ class Participation:
             binding=self._binding(in_force),
         )
 
-    def stir(self, openings: Mapping[bytes, Opened], leases: Leases | None, time_ms: int) -> None:
+    def mix_beacon(
+        self, openings: Mapping[bytes, Opened], leases: Leases | None, time_ms: int
+    ) -> None:
         """Take the seeds that were due into the beacon; `openings` are by name.
 
         It decides which pieces of files have to be shown, and who keeps what was leased since the
@@ -289,7 +291,7 @@ class Participation:
             return
         found = [openings.get(seed.context) for seed in self.due]
         keys = [b"" if item is None else item.key for item in found]
-        self._beacon = stir(self._network, self._beacon, keys)
+        self._beacon = mix(self._network, self._beacon, keys)
         if leases is not None:
             before = self._witness.opening.before
             self.challenges.draw(self._beacon, leases, before, self.in_force, time_ms)

@@ -68,7 +68,7 @@ def _stretches(seed: str) -> Iterator[bytes]:
     Squaring its polynomial doubles all distances between the taps. So the more is known of the
     output, the more bits follow in one step.
     """
-    known, length, told = int(seed, 2), _REGISTER_BITS, _REGISTER_BITS + _DISCARDED_BITS
+    known, length, emitted = int(seed, 2), _REGISTER_BITS, _REGISTER_BITS + _DISCARDED_BITS
     while True:
         stride = 1 << (length // _REGISTER_BITS).bit_length() - 1
         count = (_REGISTER_BITS - _TAPS[-1]) * stride
@@ -77,6 +77,6 @@ def _stretches(seed: str) -> Iterator[bytes]:
             fresh ^= known >> (_TAPS[-1] - tap) * stride
         known = known << count | fresh & (1 << count) - 1
         length += count
-        if length > told:
-            yield f"{known & (1 << length - told) - 1:0{length - told}b}".encode()
-            told = length
+        if length > emitted:
+            yield f"{known & (1 << length - emitted) - 1:0{length - emitted}b}".encode()
+            emitted = length

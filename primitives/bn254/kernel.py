@@ -44,8 +44,8 @@ def library() -> ctypes.CDLL:
     try:
         return ctypes.CDLL(str(building.build(flavour())))
     except (building.BuildFailed, OSError) as error:
-        said = f"the kernel for private payments is missing, and building it failed: {error}"
-        raise KernelMissing(f"{said}; {KernelMissing.advice}") from error
+        message = f"the kernel for private payments is missing, and building it failed: {error}"
+        raise KernelMissing(f"{message}; {KernelMissing.advice}") from error
 
 
 def call(name: str, *arguments: Argument) -> int:

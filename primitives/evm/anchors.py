@@ -69,8 +69,8 @@ def entry_accumulator(
 
     `units` are the exchange's units of `token`, not the ERC-20's smallest unit.
     """
-    told = word(index) + word(kind) + word(account) + word(token) + word(units) + actions
-    return keccak(previous + told)
+    encoded = word(index) + word(kind) + word(account) + word(token) + word(units) + actions
+    return keccak(previous + encoded)
 
 
 def withdrawal_leaf(

@@ -1,14 +1,14 @@
 """A rollup block's commitment to the shielded pool and later tokens, for the second vault.
 
-    changes = encode_changes(accounts) + encode_annex(annex, entries)
-    balance_root = keccak_tree.root([accounts_root, annex.leaf()])
+    changes = encode_changes(accounts) + encode_pool_update(commitment, entries)
+    balance_root = keccak_tree.root([accounts_root, commitment.leaf()])
 
 This pool commitment is the right half of the balance tree. So validators sign, send and dispute a
 rollup block with a pool commitment like one without, and the vault reads it only when somebody
 needs it. A network has none until somebody shields money.
 
 In what is published it follows the last account, as two zero bytes (no account's entry begins so,
-because it would change nothing), the 32 bytes of its leaf, and an `Annexed` to the end.
+because it would change nothing), the 32 bytes of its leaf, and a `PoolUpdate` to the end.
 """
 
 from collections.abc import Iterable
@@ -61,7 +61,7 @@ class Loans(Record):
         return keccak(b"".join(map(word, (*numbers, *self.pledged, *self.prices, *self.seized))))
 
 
-class Annex(Record):
+class PoolCommitment(Record):
     """A rollup block's commitment to all state outside accounts.
 
     notes       the root of the tree of notes and positions
@@ -89,10 +89,10 @@ class Annex(Record):
         return keccak(b"".join([_LEAF, *self.hashes(), *map(word, self.hidden)]))
 
 
-class Annexed(Record):
+class PoolUpdate(Record):
     """A pool commitment, and the log's new entries since the previous rollup block."""
 
-    annex: Annex
+    annex: PoolCommitment
     entries: list[bytes]
 
 
@@ -104,18 +104,25 @@ def tokens_hash(tokens: Iterable[LaterToken]) -> bytes:
     return running
 
 
-def encode_annex(annex: Annex, entries: list[bytes]) -> bytes:
+def encode_pool_update(commitment: PoolCommitment, entries: list[bytes]) -> bytes:
     """What a rollup block publishes behind the changes of accounts."""
-    return MARK + annex.leaf() + codec.encode(Annexed(annex, entries))
+    return MARK + commitment.leaf() + codec.encode(PoolUpdate(commitment, entries))
 
 
-def decode_annex(data: bytes) -> Annexed:
-    """What `encode_annex` was given. Errors: ValueError."""
+def decode_pool_update(data: bytes) -> PoolUpdate:
+    """What `encode_pool_update` was given. Errors: ValueError."""
     head = len(MARK) + WORD_BYTES
     try:
-        found = codec.decode(Annexed, data[head:], bytes_max=len(data))
+        found = codec.decode(PoolUpdate, data[head:], bytes_max=len(data))
     except codec.Malformed as fault:
         raise ValueError(f"the pool commitment is malformed: {fault.sentence}") from None
     if data[:head] != MARK + found.annex.leaf():
         raise ValueError("the pool commitment is not that of its leaf")
     return found
+
+
+# The released names:
+Annex = PoolCommitment
+Annexed = PoolUpdate
+encode_annex = encode_pool_update
+decode_annex = decode_pool_update

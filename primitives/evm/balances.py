@@ -29,7 +29,7 @@ from typing import TypeAlias
 
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import keccak, word
-from outcry.primitives.evm.annex import MARK, Annex, Annexed, decode_annex
+from outcry.primitives.evm.annex import MARK, PoolCommitment, PoolUpdate, decode_pool_update
 from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs import varint
@@ -69,9 +69,13 @@ def encode_changes(accounts: Iterable[tuple[int, Leaf, Leaf]]) -> bytes:
     return bytes(out)
 
 
-def balance_root(accounts_root: bytes, annex: Annex | None) -> bytes:
+def balance_root(accounts_root: bytes, commitment: PoolCommitment | None) -> bytes:
     """What a rollup block signs, given the root over its accounts."""
-    return accounts_root if annex is None else keccak_tree.root([accounts_root, annex.leaf()])
+    return (
+        accounts_root
+        if commitment is None
+        else keccak_tree.root([accounts_root, commitment.leaf()])
+    )
 
 
 class Balances:
@@ -84,7 +88,7 @@ class Balances:
         self._nothing: Leaf = (b"", (0,) * tokens)
         self._leaves: list[Leaf] = []
         self._tree = KeccakTree()
-        self.annex: Annex | None = None
+        self.annex: PoolCommitment | None = None
         self.entries: list[bytes] = []
 
     def __len__(self) -> int:
@@ -106,14 +110,14 @@ class Balances:
         Errors: `ChangesInvalid`; then nothing changed.
         """
         try:
-            leaves, annexed = self._read(changes)
+            leaves, update = self._read(changes)
         except ValueError as error:
             raise ChangesInvalid(str(error)) from None
         for index, leaf in leaves.items():
             self._leaves[index : index + 1] = [leaf]  # the next one is appended
         self._tree.update({index: balance_leaf(index, *leaves[index]) for index in leaves})
-        self.annex = None if annexed is None else annexed.annex
-        self.entries += [] if annexed is None else annexed.entries
+        self.annex = None if update is None else update.annex
+        self.entries += [] if update is None else update.entries
         return self.root
 
     def leaf(self, index: int) -> Leaf:
@@ -128,13 +132,13 @@ class Balances:
         """The siblings of an account's leaf, lowest first. Errors: IndexError."""
         return self._tree.proof(index) + ([] if self.annex is None else [self.annex.leaf()])
 
-    def _read(self, changes: bytes) -> tuple[dict[int, Leaf], Annexed | None]:
+    def _read(self, changes: bytes) -> tuple[dict[int, Leaf], PoolUpdate | None]:
         """The leaves that are others now, and what follows them. Errors: ValueError."""
         leaves: dict[int, Leaf] = {}
         at, index, count = 0, -1, len(self)
         while at < len(changes):
             if changes.startswith(MARK, at):
-                return leaves, decode_annex(changes[at:])
+                return leaves, decode_pool_update(changes[at:])
             skipped, at = varint.decode(changes, at)
             mask, at = varint.decode(changes, at)
             index += skipped + 1

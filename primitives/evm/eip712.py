@@ -41,8 +41,8 @@ class Domain:
     def __init__(self, chain_id: int, network: bytes) -> None:
         self.chain_id = chain_id
         self.network = network
-        said = keccak(b"Outcry") + keccak(b"1") + word(chain_id) + word(network)
-        self.separator = keccak(_type_hash("EIP712Domain", _DOMAIN_TYPE) + said)
+        encoded = keccak(b"Outcry") + keccak(b"1") + word(chain_id) + word(network)
+        self.separator = keccak(_type_hash("EIP712Domain", _DOMAIN_TYPE) + encoded)
 
     def as_json(self) -> Mapping[str, Any]:
         return {
@@ -55,8 +55,8 @@ class Domain:
 
 def vault_separator(chain_id: int, vault: bytes) -> bytes:
     """The domain of what owners sign for the contract that holds the money."""
-    said = keccak(b"Outcry vault") + word(chain_id) + word(vault)
-    return keccak(_type_hash("EIP712Domain", _VAULT_TYPE) + said)
+    encoded = keccak(b"Outcry vault") + word(chain_id) + word(vault)
+    return keccak(_type_hash("EIP712Domain", _VAULT_TYPE) + encoded)
 
 
 class TypedMessage:

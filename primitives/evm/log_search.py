@@ -3,11 +3,11 @@
     search = LogSearch(first, last, told=(0, 0), total=(7, 2))
     while (part := search.next(blocks=10)) is not None:
         if part.look_at is None:
-            search.read(end, told)                  # after reading the logs from `part.first` on
+            search.read(end, counters)              # after reading the logs from `part.first` on
         else:
-            search.saw(part, told)                  # or `search.forget_past()`
+            search.saw(part, counters)              # or `search.forget_past()`
 
-The contract counts what it tells, such as its entries and its rollup blocks: `told` holds these
+The contract counts its events, such as its entries and its rollup blocks: `counters` holds these
 counters at some block. Where they are the same before and after a stretch of blocks, it has no
 logs. So an endpoint that knows the past is asked for the counters in the middle, as long as that
 takes fewer questions than to read everything. No I/O happens here.
@@ -15,7 +15,7 @@ takes fewer questions than to read everything. No I/O happens here.
 
 from dataclasses import dataclass
 
-Told = tuple[int, ...]
+Counters = tuple[int, ...]
 
 
 @dataclass(frozen=True)
@@ -30,10 +30,10 @@ class Part:
 
 
 class LogSearch:
-    """All logs from block `first` to `last`, with which the counters go from `told` to `total`."""
+    """All logs from block `first` to `last`, which take the `counters` to `total`."""
 
-    def __init__(self, first: int, last: int, told: Told, total: Told) -> None:
-        self.told = told
+    def __init__(self, first: int, last: int, counters: Counters, total: Counters) -> None:
+        self.counters = counters
         self.is_short = False
         """Whether there were fewer logs somewhere than the counters say: then it has ended."""
         self._stretches = [(first, last, total)]  # the first one to be searched stands last
@@ -44,7 +44,7 @@ class LogSearch:
         while self._stretches and not self.is_short:
             first, last, total = self._stretches[-1]
             # Some counters also fall, as that of rollup blocks does when one is disputed.
-            news = sum(max(0, new - old) for old, new in zip(self.told, total, strict=True))
+            news = sum(max(0, new - old) for old, new in zip(self.counters, total, strict=True))
             if news and first <= last:
                 spans = (last - first) // blocks + 1
                 is_worth_it = self._knows_past and spans > 2 * news * spans.bit_length()
@@ -53,17 +53,17 @@ class LogSearch:
             self._stretches.pop()
         return None
 
-    def read(self, end: int, told: Told) -> None:
-        """The logs up to block `end` were read; after them the counters are `told`."""
+    def read(self, end: int, counters: Counters) -> None:
+        """The logs up to block `end` were read; `counters` are the values after them."""
         _, last, total = self._stretches.pop()
         self._stretches.append((end + 1, last, total))
-        self.told = told
+        self.counters = counters
 
-    def saw(self, part: Part, told: Told) -> None:
+    def saw(self, part: Part, counters: Counters) -> None:
         """The counters that were asked for."""
         assert part.look_at is not None
         first, last, total = self._stretches.pop()
-        self._stretches += [(part.look_at + 1, last, total), (first, part.look_at, told)]
+        self._stretches += [(part.look_at + 1, last, total), (first, part.look_at, counters)]
 
     def forget_past(self) -> None:
         """The endpoint does not know the past: read everything."""

@@ -29,25 +29,25 @@ class LogSpans:
         self._answers = 0  # since the limit was last tried
         self._patience = ANSWERS_BEFORE_TRIAL_MIN
 
-    def answered(self, asked: int, *, few: bool) -> None:
-        """It gave the logs of `asked` blocks; `few` unless more at once would be unwise."""
+    def answered(self, requested: int, *, few: bool) -> None:
+        """It gave the logs of `requested` blocks; `few` unless more at once would be unwise."""
         self._answers += 1
-        self._given = max(self._given, asked)
-        if asked >= self._refused:  # it was not the blocks that were too many, but their logs
+        self._given = max(self._given, requested)
+        if requested >= self._refused:  # it was not the blocks that were too many, but their logs
             self._refused, self._patience = SPAN_BLOCKS_MAX + 1, ANSWERS_BEFORE_TRIAL_MIN
-        if not few or asked < self.blocks:
+        if not few or requested < self.blocks:
             return
-        if 2 * asked < self._refused or self._answers >= self._patience:
-            self.blocks = min(2 * asked, SPAN_BLOCKS_MAX)
-        elif self._refused - asked > 1 + asked // GAP_PART:
-            self.blocks = (asked + self._refused) // 2
+        if 2 * requested < self._refused or self._answers >= self._patience:
+            self.blocks = min(2 * requested, SPAN_BLOCKS_MAX)
+        elif self._refused - requested > 1 + requested // GAP_PART:
+            self.blocks = (requested + self._refused) // 2
 
-    def refused(self, asked: int) -> bool:
-        """It refused `asked` blocks as too much: whether fewer can be asked for."""
-        if asked >= self._refused:
+    def refused(self, requested: int) -> bool:
+        """It refused `requested` blocks as too much: whether fewer can be asked for."""
+        if requested >= self._refused:
             self._patience = min(2 * self._patience, ANSWERS_BEFORE_TRIAL_MAX)
-        if asked <= self._given:
+        if requested <= self._given:
             self._given = 0  # there are more logs here
-        self._refused, self._answers = min(self._refused, asked), 0
-        self.blocks = max(1, self._given or asked // 2)
-        return asked > 1
+        self._refused, self._answers = min(self._refused, requested), 0
+        self.blocks = max(1, self._given or requested // 2)
+        return requested > 1

@@ -16,13 +16,13 @@ from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.evm.anchors import keccak, word
 from outcry.primitives.hashing import digest
-from outcry.primitives.notes.deeds import Deed
+from outcry.primitives.notes.deeds import LoanOperation
 from outcry.primitives.notes.keys import VerifyingKeys
 
 PROOF_BYTES: Final = 128
 
 _PAYMENT: Final = "outcry/notes/payment/1"
-_DEED: Final = "outcry/loans/deed/1"
+_OPERATION: Final = "outcry/loans/deed/1"
 _ROUND: Final = "outcry/loans/round/1"
 _EXIT: Final = b"outcry/notes/exit/1"
 
@@ -107,27 +107,27 @@ def vault_keys_hash(keys: VerifyingKeys) -> bytes:
 
 
 def payment_context(
-    network: bytes, carrier: bytes, recipient: bytes, fee: int, last_valid: int, box: bytes
+    network: bytes, relayer: bytes, recipient: bytes, fee: int, last_valid: int, box: bytes
 ) -> int:
     """The context of a transaction in the exchange."""
-    told = codec.encode([carrier, recipient, fee, last_valid, box])
-    return _scalar(digest(_PAYMENT, network, told))
+    encoded = codec.encode([relayer, recipient, fee, last_valid, box])
+    return _scalar(digest(_PAYMENT, network, encoded))
 
 
-def deed_context(payment: int, deed: Deed) -> int:
+def operation_context(payment: int, operation: LoanOperation) -> int:
     """The context of a transaction that has a loan operation, from its context as a `payment`."""
-    return _scalar(digest(_DEED, to_word(payment), codec.encode(deed)))
+    return _scalar(digest(_OPERATION, to_word(payment), codec.encode(operation)))
 
 
-def round_context(network: bytes, finder: bytes) -> int:
+def round_context(network: bytes, liquidator: bytes) -> int:
     """The context of a liquidation: nobody else can send it, and have the reward."""
-    return _scalar(digest(_ROUND, network, finder))
+    return _scalar(digest(_ROUND, network, liquidator))
 
 
 def exit_context(chain_id: int, pool: bytes, recipient: bytes, fee: int) -> int:
     """The context of a proof for the vault's contract `pool`, whose caller gets the `fee`."""
-    told = word(chain_id) + word(pool) + word(recipient) + word(fee)
-    return _scalar(keccak(keccak(_EXIT) + told))
+    encoded = word(chain_id) + word(pool) + word(recipient) + word(fee)
+    return _scalar(keccak(keccak(_EXIT) + encoded))
 
 
 def _scalar(hashed: bytes) -> int:

@@ -25,9 +25,9 @@ def up(dividend: int, divisor: int) -> int:
     return -(-dividend // divisor)
 
 
-def worth(pledges: Sequence[int], prices: Sequence[int]) -> int:
+def worth(collateral: Sequence[int], prices: Sequence[int]) -> int:
     """Of these units, in 2^-32 units of the lent token."""
-    return sum(units * price for units, price in zip(pledges, prices, strict=True))
+    return sum(units * price for units, price in zip(collateral, prices, strict=True))
 
 
 def debt_units(debt: int, index: int) -> int:

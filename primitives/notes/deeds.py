@@ -13,7 +13,7 @@ import msgspec
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
-from outcry.primitives.notes.formulas import PLEDGES
+from outcry.primitives.notes.formulas import COLLATERAL_SLOTS
 
 SEALED_BYTES: Final = 80  # 32 secret bytes in a sealed box of libsodium
 POSITION_SALT_BYTES: Final = 16
@@ -29,7 +29,7 @@ _Salt = Annotated[
     bytes, msgspec.Meta(min_length=POSITION_SALT_BYTES, max_length=POSITION_SALT_BYTES)
 ]
 
-NO_PLEDGES: Final[BySlot] = (0, 0, 0, 0)
+NO_COLLATERAL: Final[BySlot] = (0, 0, 0, 0)
 
 
 class Quote(Record):
@@ -63,7 +63,7 @@ class Change(Record, tag=2):
     limit   what its collateral is worth at least for each share afterwards, at these `prices`
     """
 
-    slot: Annotated[int, msgspec.Meta(ge=0, lt=PLEDGES)] | None
+    slot: Annotated[int, msgspec.Meta(ge=0, lt=COLLATERAL_SLOTS)] | None
     gains: bool
     lent: Signed
     debt: Signed
@@ -73,7 +73,7 @@ class Change(Record, tag=2):
     @property
     def slots(self) -> list[int]:
         """As a claim names the slot."""
-        return [int(slot == self.slot) for slot in range(PLEDGES)]
+        return [int(slot == self.slot) for slot in range(COLLATERAL_SLOTS)]
 
     @property
     def is_relief(self) -> bool:
@@ -88,15 +88,19 @@ class Conversion(Record, tag=3):
     into: Unsigned
 
 
-Deed: TypeAlias = Opening | Change | Conversion
+LoanOperation: TypeAlias = Opening | Change | Conversion
 
 
 def by_slot(numbers: Sequence[int]) -> BySlot:
     """Those of the first slots, and 0 for the others."""
-    first, second, third, fourth = *numbers, *NO_PLEDGES[len(numbers) :]
+    first, second, third, fourth = *numbers, *NO_COLLATERAL[len(numbers) :]
     return first, second, third, fourth
 
 
 def masked(prices: BySlot, counting: Sequence[bool]) -> BySlot:
     """The prices of the slots that count, and 0 for the others."""
     return by_slot([price * counts for price, counts in zip(prices, counting, strict=False)])
+
+
+# The released names:
+Deed = LoanOperation

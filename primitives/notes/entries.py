@@ -17,7 +17,7 @@ import msgspec
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.notes.deeds import BySlot, Change, Conversion, Deed, Opening, Quote
+from outcry.primitives.notes.deeds import BySlot, Change, Conversion, LoanOperation, Opening, Quote
 from outcry.primitives.notes.formulas import blank_of, note_of, origin_of
 
 SHIELD_BOX_BYTES: Final = 64
@@ -75,7 +75,7 @@ class Dealing(Spending, tag=3):
     """
 
     carrier: Bytes20
-    deed: Deed
+    deed: LoanOperation
     fee_token: Unsigned
     proceeds: Unsigned
 

@@ -17,7 +17,7 @@ from typing import Final
 
 from outcry.primitives.bn254.poseidon import poseidon
 
-PLEDGES: Final = 4  # tokens that one position can hold
+COLLATERAL_SLOTS: Final = 4  # tokens that one position can hold
 UNITS_BITS: Final = 63  # of every amount in a note or a position
 NO_ORIGIN: Final = 0
 
@@ -52,9 +52,9 @@ def note_of(token: int, units: int, blank: int) -> int:
     return poseidon(token, units, blank)
 
 
-def position_of(pledges: Sequence[int], debt: int, secret: int, since: int) -> int:
-    """The leaf of a position with `PLEDGES` amounts."""
-    return poseidon(*pledges, debt, secret, since)
+def position_of(collateral: Sequence[int], debt: int, secret: int, since: int) -> int:
+    """The leaf of a position with `COLLATERAL_SLOTS` amounts."""
+    return poseidon(*collateral, debt, secret, since)
 
 
 def nullifier_of(secret: int, leaf: int, place: int) -> int:

@@ -21,8 +21,8 @@ LENGTH: Final = struct.Struct(">I")
 Findings: TypeAlias = list[bytes | None]
 """The finding on each item; None leaves it to the parent."""
 
-Finder: TypeAlias = Callable[[bytes], bytes | None]
-Prepare: TypeAlias = Callable[[bytes], Finder | None]
+Handler: TypeAlias = Callable[[bytes], bytes | None]
+Prepare: TypeAlias = Callable[[bytes], Handler | None]
 """Gives what looks at items, from the msgpack of the setup; None if this program cannot serve."""
 
 
@@ -40,8 +40,8 @@ def work(prepare: Prepare) -> None:
 
 def _serve(questions: BinaryIO, answers: BinaryIO, prepare: Prepare) -> None:
     setup = _read(questions)
-    finder = None if setup is None else prepare(setup)
-    if finder is None:
+    handler = None if setup is None else prepare(setup)
+    if handler is None:
         return
     found: Findings = []
     while True:
@@ -50,7 +50,7 @@ def _serve(questions: BinaryIO, answers: BinaryIO, prepare: Prepare) -> None:
         question = _read(questions)
         if question is None:
             return
-        found = [finder(item) for item in msgspec.msgpack.decode(question, type=list[bytes])]
+        found = [handler(item) for item in msgspec.msgpack.decode(question, type=list[bytes])]
 
 
 def _read(questions: BinaryIO) -> bytes | None:

@@ -25,7 +25,7 @@ _UNKNOWN = re.compile(r"Object contains unknown field `(.+)`")
 _UNFIT = ("Expected `", "Invalid ", "Integer ", "Array ", "Object ", "Input ")
 _HEAD = re.compile(r"\s*\[(\[?)\s*([^\[\]]+?)\s*\]")
 _KEY = re.compile(r"""\s*([\w."' -]+?)\s*=""")
-_UNTOLD: Final = 2**53  # a larger bound tells people nothing
+_SHOWN_BOUND_MAX: Final = 2**53  # a larger bound tells people nothing
 _KINDS: Final[dict[type, str]] = {
     inspect.BoolType: "true or false",
     inspect.FloatType: "a number",
@@ -52,16 +52,16 @@ class Mismatch(NamedTuple):
 def mismatch(error: msgspec.ValidationError, shape: Any) -> Mismatch:
     """What `error` says of a document that should have had this `shape`."""
     found = _PLACE.match(str(error))
-    told, at = (found[1], found[2] or "") if found else (str(error), "")
+    message, at = (found[1], found[2] or "") if found else (str(error), "")
     place, kind = _walk(inspect.type_info(shape), at)
     where = name_of(place)
-    if missing := _MISSING.fullmatch(told):
+    if missing := _MISSING.fullmatch(message):
         inside = f" in {where}" if where else ""
         return Mismatch(place, f"{missing[1]} is missing{inside}; write it there")
-    if unknown := _UNKNOWN.fullmatch(told):
+    if unknown := _UNKNOWN.fullmatch(message):
         return Mismatch((*place, unknown[1]), _unknown(unknown[1], where, kind))
-    if not told.startswith(_UNFIT):
-        return Mismatch(place, told)  # of a check of ours
+    if not message.startswith(_UNFIT):
+        return Mismatch(place, message)  # of a check of ours
     return Mismatch(place, f"{where or 'it'} has to be {_form(kind) or 'written otherwise'}")
 
 
@@ -118,10 +118,10 @@ def _unknown(name: str, where: str, kind: inspect.Type | None) -> str:
         for field in one.fields
     ]
     near = get_close_matches(name.lower(), known, 1)
-    told = f"unknown field `{name}`{f' in {where}' if where else ''}"
+    message = f"unknown field `{name}`{f' in {where}' if where else ''}"
     if near:
-        return f"{told}; write {near[0]}, or install the newest Outcry, which may know it"
-    return f"{told}; correct its name, or install the newest Outcry, which may know it"
+        return f"{message}; write {near[0]}, or install the newest Outcry, which may know it"
+    return f"{message}; correct its name, or install the newest Outcry, which may know it"
 
 
 def _form(kind: inspect.Type | None) -> str:
@@ -148,7 +148,7 @@ def _form(kind: inspect.Type | None) -> str:
 
 def _range(least: int | None, most: int | None) -> str:
     """`2 to 16`, or as much of that as there is."""
-    if most is None or most > _UNTOLD:
+    if most is None or most > _SHOWN_BOUND_MAX:
         return "" if least is None else f"{least} or more"
     return f"up to {most}" if least is None else f"{least} to {most}"
 

@@ -104,8 +104,8 @@ class Chain(NamedTuple):
         )
 
     def _challenge(self, account: bytes, place: int, mark: bytes, commitment: bytes) -> int:
-        said = codec.encode([account, place, self.marks[place], mark, commitment])
-        return from_word(digest(_CHALLENGE, self.running, said))
+        encoded = codec.encode([account, place, self.marks[place], mark, commitment])
+        return from_word(digest(_CHALLENGE, self.running, encoded))
 
     def _signed(self, factors: Sequence[Factor]) -> bytes:
         return digest(_SIGNED, self.running, codec.encode(factors))

@@ -23,8 +23,10 @@ def note_of(token: Value, units: Value, blank: Value) -> Value:
     return poseidon(token, units, blank)
 
 
-def position_of(pledges: Sequence[Value], debt: Value | int, secret: Value, since: Value) -> Value:
-    first, *others = pledges
+def position_of(
+    collateral: Sequence[Value], debt: Value | int, secret: Value, since: Value
+) -> Value:
+    first, *others = collateral
     return poseidon(first, *others, debt, secret, since)
 
 

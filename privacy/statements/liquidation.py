@@ -17,7 +17,7 @@ from typing import Final
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import LiquidationClaim
-from outcry.primitives.notes.formulas import PLEDGES, UNITS_BITS
+from outcry.primitives.notes.formulas import COLLATERAL_SLOTS, UNITS_BITS
 from outcry.primitives.notes.tree import DEPTH
 from outcry.privacy.circuit import Circuit, Statement, Value, gadgets, numbered
 from outcry.privacy.statements._formulas import nullifier_of, position_of
@@ -74,7 +74,10 @@ def liquidation_claim(
 
 
 def _choose(claim: LiquidationClaim, secrets: LiquidationSecrets) -> dict[str, int]:
-    position, due = secrets.position, seizure(secrets.position, claim[-PLEDGES:], claim.factor)
+    position, due = (
+        secrets.position,
+        seizure(secrets.position, claim[-COLLATERAL_SLOTS:], claim.factor),
+    )
     return {
         **holdings_secrets(position),
         **gadgets.path_secrets("the position", position.place, position.path),
@@ -92,14 +95,14 @@ def _choose(claim: LiquidationClaim, secrets: LiquidationSecrets) -> dict[str, i
 
 def _describe(circuit: Circuit) -> None:
     claim = dict(zip(LiquidationClaim._fields, circuit.inputs, strict=True))
-    before, secret = Holdings.asked(circuit), circuit.secret("secret")
+    before, secret = Holdings.allocate(circuit), circuit.secret("secret")
     leaf = before.leaf(secret)
     root, place = gadgets.climb("the position", leaf, DEPTH)
     nullifier = nullifier_of(secret, leaf, place)
     circuit.equal("the position is in the tree", root, claim["root"])
     circuit.equal("the position has the claimed nullifier", nullifier, claim["nullifier"])
 
-    worth = before.worth(circuit.inputs[-PLEDGES:])
+    worth = before.worth(circuit.inputs[-COLLATERAL_SLOTS:])
     circuit.fits("the debt is not covered", before.debt * claim["limit"] - worth - 1, WORTH_BITS)
     part = _part(before.debt * claim["factor"], worth)
     taken = [_taken(number, units, part) for number, units in enumerate(before.pledges)]
@@ -107,7 +110,7 @@ def _describe(circuit: Circuit) -> None:
     after = position_of(rest, 0, secret, since=nullifier)
     circuit.equal("the rest is the claimed leaf", after, claim["position"])
 
-    sums = circuit.secrets("sum", PLEDGES + 1)
+    sums = circuit.secrets("sum", COLLATERAL_SLOTS + 1)
     grown = [sum_ + gone for sum_, gone in zip(sums, [*taken, before.debt], strict=True)]
     for when, numbers in (("before", sums), ("after", grown)):
         hidden = gadgets.poseidon(*numbers, circuit.secret(f"blinding {when}"))

@@ -59,9 +59,9 @@ def _choose(_claim: OpeningClaim, secrets: OpeningSecrets) -> dict[str, int]:
 
 
 def _describe(circuit: Circuit) -> None:
-    claimed_root, nullifier, mine, _context, *pledges, debt = circuit.inputs
+    claimed_root, nullifier, mine, _context, *collateral, debt = circuit.inputs
     secret = circuit.secret("secret")
-    leaf = position_of(pledges, debt, secret, circuit.secret("since"))
+    leaf = position_of(collateral, debt, secret, circuit.secret("since"))
     root, place = gadgets.climb("the position", leaf, DEPTH)
     circuit.equal("the position is in the tree", root, claimed_root)
     circuit.equal(

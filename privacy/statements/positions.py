@@ -5,13 +5,13 @@ from dataclasses import dataclass, field
 from typing import Final, NamedTuple, Self
 
 from outcry.primitives.notes import formulas
-from outcry.primitives.notes.formulas import PLEDGES, UNITS_BITS
+from outcry.primitives.notes.formulas import COLLATERAL_SLOTS, UNITS_BITS
 from outcry.primitives.notes.tree import Siblings, root_above
 from outcry.privacy.circuit import Circuit, Value, numbered
 from outcry.privacy.statements._formulas import position_of
 
 PRICE_BITS: Final = 64  # of prices, limits and factors, in 2^-32; the verifier enforces it
-WORTH_BITS: Final = UNITS_BITS + PRICE_BITS + (PLEDGES - 1).bit_length()
+WORTH_BITS: Final = UNITS_BITS + PRICE_BITS + (COLLATERAL_SLOTS - 1).bit_length()
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,10 +49,10 @@ class Holdings(NamedTuple):
     since: Value
 
     @classmethod
-    def asked(cls, circuit: Circuit) -> Self:
+    def allocate(cls, circuit: Circuit) -> Self:
         """New secrets, whose values `holdings_secrets` gives."""
-        pledges = circuit.secrets("pledge", PLEDGES)
-        return cls(pledges, circuit.secret("debt"), circuit.secret("since"))
+        collateral = circuit.secrets("pledge", COLLATERAL_SLOTS)
+        return cls(collateral, circuit.secret("debt"), circuit.secret("since"))
 
     def leaf(self, secret: Value) -> Value:
         """The hash of the position with this z."""

@@ -21,7 +21,7 @@ from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import TransactionClaim
-from outcry.primitives.notes.formulas import NO_ORIGIN, PLEDGES, UNITS_BITS
+from outcry.primitives.notes.formulas import COLLATERAL_SLOTS, NO_ORIGIN, UNITS_BITS
 from outcry.primitives.notes.tree import DEPTH, LEAVES_MAX, Siblings
 from outcry.privacy.circuit import Circuit, Statement, Value, gadgets
 from outcry.privacy.statements._formulas import (
@@ -34,7 +34,7 @@ from outcry.privacy.statements._formulas import (
 from outcry.privacy.statements.positions import WORTH_BITS, Holdings, Position, holdings_secrets
 
 _NO_PATH: Final = ((0, 0, 0),) * DEPTH
-_NOTHING: Final = (0,) * PLEDGES
+_NOTHING: Final = (0,) * COLLATERAL_SLOTS
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +81,7 @@ class NoPosition:
 class PositionChange:
     """The secrets of a change of a position.
 
-    `pledged` units enter a position, or leave it if below 0. The second note must be empty.
+    `deposit` units enter a position, or leave it if below 0. The second note must be empty.
 
     Its secret z is the prover's blank of this `origin` and `randomness`.
     """
@@ -89,7 +89,7 @@ class PositionChange:
     position: Position
     origin: int
     randomness: int = field(repr=False)
-    pledged: int
+    deposit: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,12 +150,12 @@ def transaction_claim(
     ]
     nullifier, unused = before.nullifier, isinstance(secrets.position, NoPosition)
     slots = zip(before.pledges, loan.slots, strict=True)
-    pledges = [(units + slot * change.pledged) % ORDER for units, slot in slots]
+    collateral = [(units + slot * change.deposit) % ORDER for units, slot in slots]
     debt = (before.debt + loan.debt) % ORDER
-    position = formulas.position_of(pledges, debt, before.secret, nullifier) + unused
+    position = formulas.position_of(collateral, debt, before.secret, nullifier) + unused
     blank = formulas.blank_of(secrets.blank.origin, secrets.blank.address)
-    told = change.pledged + poseidon(before.secret, nullifier)
-    payment = root, token, out, *nullifiers, nullifier, *notes, position, blank, told, context
+    masked = change.deposit + poseidon(before.secret, nullifier)
+    payment = root, token, out, *nullifiers, nullifier, *notes, position, blank, masked, context
     terms = loan.gains, loan.lent, loan.debt, loan.limit, *loan.slots, *loan.prices
     return TransactionClaim._make(number % ORDER for number in (*payment, *terms))
 
@@ -197,7 +197,7 @@ def _choose(_claim: TransactionClaim, secrets: TransactionSecrets) -> dict[str, 
         "position used": int(used),
         "position origin": change.origin,
         "position randomness": change.randomness,
-        "pledged": change.pledged,
+        "pledged": change.deposit,
     }
     for number, leaf in enumerate((secrets.spent[0], _second_leaf(secrets))):
         spent, made = secrets.spent[number], secrets.made[number]
@@ -235,7 +235,7 @@ class _Description:
         self.owner = owner_of(circuit.secret("spending"), self.reading)
         self.kept = circuit.secret("kept origin")
         self.used = circuit.secret("position used")
-        self.pledged = circuit.secret("pledged")
+        self.deposit = circuit.secret("pledged")
 
     def spent_note(self, number: int) -> _Note:
         """Its units need no bounds: they were bounded when its leaf was made."""
@@ -276,44 +276,44 @@ class _Description:
     def limit_change(self) -> None:
         """A position that is used must change, or its owner could move it away from each
         liquidation by what passes for a plain payment."""
-        circuit, claim, pledged, unused = self.circuit, self.claim, self.pledged, 1 - self.used
-        slots = circuit.weighted((1,) * PLEDGES, self._each("slot"))
-        change = pledged + claim["debt"] * (2 << UNITS_BITS)
+        circuit, claim, deposit, unused = self.circuit, self.claim, self.deposit, 1 - self.used
+        slots = circuit.weighted((1,) * COLLATERAL_SLOTS, self._each("slot"))
+        change = deposit + claim["debt"] * (2 << UNITS_BITS)
         circuit.either_zero("a position is used or not", self.used, unused)
-        circuit.either_zero("only a position takes pledges", pledged, unused)
+        circuit.either_zero("only a position takes pledges", deposit, unused)
         circuit.either_zero("only a position has debts", claim["debt"], unused)
         circuit.nonzero("a used position changes", change + unused)
-        circuit.either_zero("only a token with a slot is pledged", pledged, 1 - slots)
-        circuit.fits("a position that gains loses no pledge", claim["gains"] * pledged, UNITS_BITS)
+        circuit.either_zero("only a token with a slot is pledged", deposit, 1 - slots)
+        circuit.fits("a position that gains loses no pledge", claim["gains"] * deposit, UNITS_BITS)
 
     def change_position(self, before: Holdings, secret: Value, nullifier: Value) -> None:
         """The leaf of an unused position is a hash plus 1, which nobody can open."""
         circuit, claim = self.circuit, self.claim
         slots = zip(before.pledges, self._each("slot"), strict=True)
-        pledges = [circuit.product(slot, self.pledged, plus=units) for units, slot in slots]
-        after = Holdings(pledges, before.debt + claim["debt"], since=nullifier)
+        collateral = [circuit.product(slot, self.deposit, plus=units) for units, slot in slots]
+        after = Holdings(collateral, before.debt + claim["debt"], since=nullifier)
         for number, units in enumerate(after.pledges):
             circuit.fits(f"pledge {number} is an amount", units, UNITS_BITS)
         circuit.fits("the debt is an amount", after.debt, UNITS_BITS)
         cover = after.worth(self._each("price")) - after.debt * claim["limit"]
         circuit.fits("the debt is covered", cover, WORTH_BITS)
         leaf = after.leaf(secret) + (1 - self.used)
-        told = self.pledged + gadgets.poseidon(secret, nullifier)
+        masked = self.deposit + gadgets.poseidon(secret, nullifier)
         circuit.equal(
             "the position has the claimed nullifier", nullifier, claim["position_nullifier"]
         )
         circuit.equal("the new position is the claimed leaf", leaf, claim["position"])
-        circuit.equal("watchers are told what was pledged", told, claim["told"])
+        circuit.equal("watchers are told what was pledged", masked, claim["told"])
 
     def _each(self, name: str) -> list[Value]:
-        return [self.claim[f"{name}_{number}"] for number in range(PLEDGES)]
+        return [self.claim[f"{name}_{number}"] for number in range(COLLATERAL_SLOTS)]
 
 
 def _describe(circuit: Circuit) -> None:
     parts = _Description(circuit)
     claim, used = parts.claim, parts.used
     first, second = parts.spent_note(0), parts.spent_note(1)
-    before, secret = Holdings.asked(circuit), parts.position_secret()
+    before, secret = Holdings.allocate(circuit), parts.position_secret()
     position = before.leaf(secret)
 
     root, place = gadgets.climb("leaf 0", first.leaf, DEPTH)
@@ -331,7 +331,7 @@ def _describe(circuit: Circuit) -> None:
     parts.change_position(before, secret, nullifier)
 
     given = first.units + second.units + claim["lent"]
-    taken = parts.new_note(0) + parts.new_note(1) + parts.pledged + claim["out"]
+    taken = parts.new_note(0) + parts.new_note(1) + parts.deposit + claim["out"]
     circuit.equal("the units add up", given, taken)
     circuit.equal("the blank is the claimed one", parts.new_blank("blank"), claim["blank"])
 

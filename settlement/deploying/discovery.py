@@ -45,18 +45,18 @@ def discover(web3: Web3, vault: str) -> Deployment:
     )
 
 
-def _own_block(web3: Web3, told: int) -> int:
-    """The first block in which contracts see the number `told`.
+def _own_block(web3: Web3, reported_block: int) -> int:
+    """The first block in which contracts see the number `reported_block`.
 
     It is that very block, but on Arbitrum: there contracts see the parent chain's number, and each
     block says which that is.
     """
     newest = _parented(web3, "latest")
     if newest.parent is None:
-        return told
+        return reported_block
     return bisect_left(
         range(integer(newest.number)),
-        told,
+        reported_block,
         key=lambda number: integer(_parented(web3, hex(number)).parent or "0x0"),
     )
 
@@ -99,13 +99,13 @@ def _token(web3: Web3, number: int, address: str, scale: int) -> TokenDeployment
     """A token by what its contract says; its decimals are those of an exchange unit."""
     symbol, decimals = "ETH", COIN_DECIMALS
     if address != THE_COIN:
-        symbol, decimals = _told(web3, address)
+        symbol, decimals = _token_metadata(web3, address)
     digits = len(str(scale)) - 1
     return TokenDeployment(symbol or f"token{number}", address, max(0, decimals - digits), scale)
 
 
-def _told(web3: Web3, address: str) -> tuple[str, int]:
+def _token_metadata(web3: Web3, address: str) -> tuple[str, int]:
     """The symbol and the decimals of a token; ERC-20 asks for neither."""
-    told = view_if_there(web3, address, "symbol()(string)", "")
-    symbol = "".join(filter(str.isprintable, told))[:_SYMBOL_CHARS_MAX]
+    raw_symbol = view_if_there(web3, address, "symbol()(string)", "")
+    symbol = "".join(filter(str.isprintable, raw_symbol))[:_SYMBOL_CHARS_MAX]
     return symbol, view_if_there(web3, address, "decimals()(uint8)", 0)

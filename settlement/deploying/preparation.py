@@ -70,10 +70,10 @@ class Order(msgspec.Struct, frozen=True):
 
     def hash(self) -> bytes:
         """32 bytes that tell it from every other order; for the first vault as they always were."""
-        told = msgspec.structs.asdict(self)
+        fields = msgspec.structs.asdict(self)
         if self.version == 1:
-            del told["version"]
-        return keccak(msgspec.json.encode(told))
+            del fields["version"]
+        return keccak(msgspec.json.encode(fields))
 
 
 class Prepared(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -148,10 +148,10 @@ def vault_creation(
     `signers` is the hash of the first ones; `times` are silence, deadline and window, in seconds.
     """
     types = "bytes32,address[],uint256[],uint256,uint256,uint256"
-    told = signers, [one.address for one in tokens], [one.scale for one in tokens], *times
+    arguments = signers, [one.address for one in tokens], [one.scale for one in tokens], *times
     if version == 1:
-        return _creation(artifacts.FIRST_VAULT, types, *told)
-    return _creation("Vault", f"{types},bytes", *told, _code("Pool"))
+        return _creation(artifacts.FIRST_VAULT, types, *arguments)
+    return _creation("Vault", f"{types},bytes", *arguments, _code("Pool"))
 
 
 def _given(gift: Gift, tokens: Sequence[TokenDeployment]) -> Call:

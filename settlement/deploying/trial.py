@@ -21,7 +21,7 @@ from outcry.settlement.faults import ChainContradiction, TokenUnsound
 AMOUNT = 1_000_000  # smallest units that are moved: a fee of a millionth shows
 AMOUNT_LEAST = 1_000  # who has fewer is no help
 SPANS_BLOCKS = 64, 4_096, 65_536  # looked back for somebody who has some; then it stays untried
-OWNERS_ASKED_MAX = 16
+OWNERS_CHECKED_MAX = 16
 
 MOVE = "move(address,address,uint256)"  # of contracts/Trial.vy
 BALANCE = "balanceOf(address)(uint256)"
@@ -98,20 +98,20 @@ def _owners(web3: Web3, token: TokenDeployment, known: Sequence[bytes]) -> Itera
     yield from map(checksum_address, known)
     logs, last = LogReader(web3, token.address), read_block(web3).number
     for blocks in SPANS_BLOCKS:
-        asked: set[str] = set()
+        checked: set[str] = set()
         try:
             for _, found in logs.spans([TRANSFER.topic], max(0, last - blocks + 1), last):
-                for log in found[:OWNERS_ASKED_MAX]:
+                for log in found[:OWNERS_CHECKED_MAX]:
                     sender, receiver, _ = TRANSFER.read(log)
-                    asked |= {sender, receiver}
-                if len(asked) >= OWNERS_ASKED_MAX:
+                    checked |= {sender, receiver}
+                if len(checked) >= OWNERS_CHECKED_MAX:
                     break
         except ChainContradiction:
             return  # no logs, or of another shape
         # The token itself cannot have other code while it is tried.
-        found_now = sorted(set(map(Web3.to_checksum_address, asked)) - {token.address})
+        found_now = sorted(set(map(Web3.to_checksum_address, checked)) - {token.address})
         if found_now:
-            yield from found_now[:OWNERS_ASKED_MAX]
+            yield from found_now[:OWNERS_CHECKED_MAX]
             return
 
 

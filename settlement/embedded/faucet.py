@@ -69,20 +69,20 @@ class Faucet:
         return [one for one in created if self._view(one, "minter()") == int.from_bytes(minter)]
 
     def _give_gas(self, account: bytes) -> bytes | None:
-        lacking = GAS_WEI - self._chain.balance(account, self._chain.head_number)
-        return self._send(_PAYER, account, b"", lacking) if lacking > 0 else None
+        missing = GAS_WEI - self._chain.balance(account, self._chain.head_number)
+        return self._send(_PAYER, account, b"", missing) if missing > 0 else None
 
     def _give(self, token: bytes, account: bytes) -> bytes | None:
         receiver, payer = checksum_address(account), checksum_address(self._chain.accounts[_PAYER])
         whole = TOKENS_GIVEN * 10 ** self._view(token, "decimals()")
-        lacking = whole - self._view(token, "balanceOf(address)", receiver)
-        if lacking <= 0:
+        missing = whole - self._view(token, "balanceOf(address)", receiver)
+        if missing <= 0:
             return None
-        if self._view(token, "balanceOf(address)", payer) < lacking:
+        if self._view(token, "balanceOf(address)", payer) < missing:
             self._send(
                 _MINTER, token, calldata("mint(address,uint256)", payer, STOCK_SERVINGS * whole)
             )
-        return self._send(_PAYER, token, calldata("transfer(address,uint256)", receiver, lacking))
+        return self._send(_PAYER, token, calldata("transfer(address,uint256)", receiver, missing))
 
     def _view(self, contract: bytes, signature: str, *arguments: str) -> int:
         """The number that a contract answers; 0 if it has no such function."""

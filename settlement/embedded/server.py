@@ -31,7 +31,7 @@ FAUCET_PATH = "/faucet"
 PREFLIGHT_KEPT_S = 600
 
 
-class _Wish(msgspec.Struct, forbid_unknown_fields=True):
+class _FaucetRequest(msgspec.Struct, forbid_unknown_fields=True):
     address: Annotated[str, msgspec.Meta(pattern=r"^0x(?!0{40})[0-9a-fA-F]{40}\Z")]
 
 
@@ -95,8 +95,8 @@ class _Handler(BaseHTTPRequestHandler):
             self.close_connection = True
             return
         if self.path == FAUCET_PATH and self.server.faucet is not None:
-            status, told = _ask_faucet(self.server.faucet, body)
-            self._answer(status, msgspec.json.encode(told))
+            status, response = _ask_faucet(self.server.faucet, body)
+            self._answer(status, msgspec.json.encode(response))
             return
         answer = self.server.rpc.answer(body)
         self._answer(HTTPStatus.OK if answer else HTTPStatus.NO_CONTENT, answer)
@@ -156,11 +156,11 @@ class _Handler(BaseHTTPRequestHandler):
 def _ask_faucet(faucet: Faucet, body: bytes) -> tuple[HTTPStatus, dict[str, Any]]:
     """The status and the body of the answer: `transactions`, or an `error`."""
     try:
-        wish = msgspec.json.decode(body, type=_Wish)
+        request = msgspec.json.decode(body, type=_FaucetRequest)
     except UNDECODABLE:
         return HTTPStatus.BAD_REQUEST, {"error": 'send {"address": "0x…"} with your address'}
     try:
-        sent = faucet.serve(bytes.fromhex(wish.address[2:]))
+        sent = faucet.serve(bytes.fromhex(request.address[2:]))
     except FaucetBusy as fault:
         return HTTPStatus.TOO_MANY_REQUESTS, {"error": str(fault)}
     except Refused as fault:

@@ -113,8 +113,8 @@ class EvmStore:
         identity = f"{name} schema {SCHEMA_VERSION}"
         self._database.execute("INSERT OR IGNORE INTO meta VALUES('identity', ?)", (identity,))
         found = self._database.execute("SELECT value FROM meta WHERE name='identity'").get
-        told, _, schema = found.rpartition(" schema ")
-        if told == name and schema.isdecimal() and int(schema) > SCHEMA_VERSION:
+        stored, _, schema = found.rpartition(" schema ")
+        if stored == name and schema.isdecimal() and int(schema) > SCHEMA_VERSION:
             raise EvmStateUnusable(str(directory), f"it {WRITTEN_LATER}")
         if found != identity:
             raise EvmStateUnusable(str(directory), f"it holds {found}, not {identity}")

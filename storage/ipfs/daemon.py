@@ -36,7 +36,7 @@ NAME_CHARACTERS_MAX: Final = 256  # of its id and version: longer ones are none
 # Kubo would announce each block to the world at once, instead of all of them when it is time.
 _QUIETLY: Final = {"fast-provide-root": "false"}
 _NOT_PINNED: Final = "is not pinned"  # how Kubo and js-ipfs refuse to list what has no pin
-_TOLD_CHARACTERS_MAX: Final = 200  # of an answer, in a fault
+_ERROR_CHARACTERS_MAX: Final = 200  # of an answer, in a fault
 
 _Name = Annotated[str, msgspec.Meta(max_length=NAME_CHARACTERS_MAX)]
 
@@ -160,7 +160,7 @@ class IpfsDaemon:
             message = msgspec.json.decode(answer, type=_Refusal).message
         except UNDECODABLE:
             raise DaemonUnusable(f"status {response.status_code} at {command}") from None
-        raise DaemonRefused(command, message[:_TOLD_CHARACTERS_MAX])
+        raise DaemonRefused(command, message[:_ERROR_CHARACTERS_MAX])
 
 
 def _read(command: str, answer: bytes, shape: type[Answer]) -> Answer:

@@ -23,7 +23,7 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import matches
 from outcry.storage.faults import BlocksUnavailable
 
-PEERS_ASKED_MAX: Final = 8  # at once; each may hold one answer in memory
+PEERS_QUERIED_MAX: Final = 8  # at once; each may hold one answer in memory
 BATCH_BLOCKS: Final = 32  # asked of a peer that has not answered yet
 BATCH_BLOCKS_MAX: Final = 256  # asked of the fastest
 BATCH_BYTES: Final = 8_388_608  # an answer of more makes the peer's next batch smaller
@@ -48,7 +48,7 @@ def retrieve(
 
     ask: `await ask(peer, cids)` gives the blocks that came within a few seconds, by a deadline of
         its own, so that a slow peer's blocks are not lost; a RemoteFault counts as none. It bounds
-        the bytes of an answer, of which at most PEERS_ASKED_MAX + 1 are held; while the caller does
+        the bytes of an answer, of which up to PEERS_QUERIED_MAX + 1 are held; while the caller does
         not take them, nobody is asked.
     peers: who can be asked at this moment; it is called again and again.
     Errors: `BlocksUnavailable` when nobody has brought a block for `patience_ms`; in an exception
@@ -91,7 +91,7 @@ class _Wanted:
         self.missing = set(unique)
         self._open = set(unique)  # nobody has brought them
         self._queue = deque(unique)  # to be asked for
-        self._asked: dict[bytes, float] = {}  # since when, the longest ago first
+        self._requested: dict[bytes, float] = {}  # since when, the longest ago first
 
     def take(self, count: int, now_s: float) -> list[bytes]:
         """At most `count` blocks to ask for now."""
@@ -101,18 +101,18 @@ class _Wanted:
             if cid in self._open:
                 batch.append(cid)
         if not batch:
-            for cid, since_s in self._asked.items():
+            for cid, since_s in self._requested.items():
                 if len(batch) == count or now_s - since_s < OVERDUE_MS / 1_000:
                     break
                 batch.append(cid)
         for cid in batch:
-            self._asked.pop(cid, None)
-            self._asked[cid] = now_s
+            self._requested.pop(cid, None)
+            self._requested[cid] = now_s
         return batch
 
     def came(self, cid: bytes) -> bool:
         """Take note that a block is here; False when it was before."""
-        self._asked.pop(cid, None)
+        self._requested.pop(cid, None)
         is_new = cid in self._open
         self._open.discard(cid)
         return is_new
@@ -120,7 +120,7 @@ class _Wanted:
     def give_back(self, batch: Iterable[bytes]) -> None:
         """Ask again for what is still missing of `batch`, after everything else."""
         for cid in batch:
-            if self._asked.pop(cid, None) is not None:
+            if self._requested.pop(cid, None) is not None:
                 self._queue.append(cid)
 
 
@@ -135,9 +135,11 @@ class _Peer:
         self.rests_until_s = -math.inf
         self._failures = 0
 
-    def learn(self, asked: int, answer: Mapping[bytes, bytes], took_s: float, now_s: float) -> None:
-        """Fit the next batch to what came of `asked` blocks: at most twice as many, as long as the
-        answers stay quick and small."""
+    def learn(
+        self, requested: int, answer: Mapping[bytes, bytes], took_s: float, now_s: float
+    ) -> None:
+        """Fit the next batch to what came of `requested` blocks: at most twice as many, as long as
+        the answers stay quick and small."""
         if not answer:
             rest_ms = min(REST_MS << min(self._failures, 16), REST_MS_MAX)
             self._failures += 1
@@ -147,7 +149,7 @@ class _Peer:
         self._failures = 0
         size = sum(map(len, answer.values()))
         room = min(2.0, BATCH_MS / 1_000 / max(took_s, 1e-3), BATCH_BYTES / max(size, 1))
-        self.batch_blocks = max(1, min(int(asked * room), BATCH_BLOCKS_MAX))
+        self.batch_blocks = max(1, min(int(requested * room), BATCH_BLOCKS_MAX))
 
 
 class _Download:
@@ -192,11 +194,11 @@ class _Download:
             if not (peer.is_busy or peer.has_lied) and peer.rests_until_s <= now_s
         ]
         free.sort(key=lambda peer: -peer.batch_blocks)
-        return free[: max(0, PEERS_ASKED_MAX - busy)]
+        return free[: max(0, PEERS_QUERIED_MAX - busy)]
 
     async def _employ(self, peer: _Peer, batch: list[bytes]) -> None:
         """Ask a peer for one batch, and pass on what is right of it."""
-        asked_s = trio.current_time()
+        requested_s = trio.current_time()
         answer: Mapping[bytes, bytes] = {}
         with trio.move_on_after(ANSWER_MS_MAX / 1_000):
             try:
@@ -210,7 +212,7 @@ class _Download:
             log.warning("blocks_forged", peer=peer.name)
         fresh = {cid: data for cid, data in right.items() if self._wanted.came(cid)}
         self._wanted.give_back(batch)
-        peer.learn(len(batch), right, answered_s - asked_s, answered_s)
+        peer.learn(len(batch), right, answered_s - requested_s, answered_s)
         if fresh:
             await self._answers.send(fresh)
         peer.is_busy = False

@@ -32,7 +32,7 @@ from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Conversion, Opening, Quote, by_slot
+from outcry.primitives.notes.deeds import NO_COLLATERAL, Change, Conversion, Opening, Quote, by_slot
 from outcry.primitives.notes.entries import BOX_BYTES, NO_RECIPIENT, SHIELD_BOX_BYTES
 from outcry.primitives.notes.formulas import position_of
 from tests.all_features.scenario import AUCTION_MARKET, BTC, ETH, OWNERS, USD, XOM, pool_terms
@@ -360,27 +360,27 @@ def _deal(draw: Draw) -> Action:
         out = max(0, lenders.shares // draw.one(1, 3, 100) - 10)
         return actions.Deal(*_spending(draw, shares, out), Conversion(USD))
     if deed == "open":
-        leaf = to_word(position_of(NO_PLEDGES, 0, draw.choice(SECRETS), 0))
+        leaf = to_word(position_of(NO_COLLATERAL, 0, draw.choice(SECRETS), 0))
         opening = Opening(leaf, feature.watch.public or bytes(32), SEALED, bytes(16))
         return actions.Deal(*_spending(draw, USD, 0), opening)
-    token = USD if deed == "borrow" else draw.choice(feature.terms.pledged)
+    token = USD if deed == "borrow" else draw.choice(feature.terms.collateral)
     size = draw.one(dollar, 500 * dollar, lenders.cash, lenders.cash // 3, lenders.owed)
     debt = cover.largest_standard(size, dollar) * draw.one(1, 1, -1) if token == USD else 0
     lent = max(-AMOUNT_MAX, min(cover.debt_units(debt, lenders.index), AMOUNT_MAX))
-    terms = lent, debt, cover.borrowing_limit(lenders.index), NO_PLEDGES
+    terms = lent, debt, cover.borrowing_limit(lenders.index), NO_COLLATERAL
     change = Change(feature.terms.slot_of(token), draw.chance(0.8), *terms)
     return actions.Deal(*_spending(draw, token, 0), change)
 
 
 @generates(actions.Liquidate, "loans")
 def _liquidate(draw: Draw) -> Action:
-    feature, root, quote, debt = draw.exchange.loans, bytes(32), Quote(NO_PLEDGES, 1), 1
-    taken = NO_PLEDGES
+    feature, root, quote, debt = draw.exchange.loans, bytes(32), Quote(NO_COLLATERAL, 1), 1
+    taken = NO_COLLATERAL
     if feature is not None and feature.quotes.recent:
         log, quote = draw.exchange.notes.log, draw.choice(list(feature.quotes.recent))
         root, debt = log.root, within(feature.lenders.owed // draw.one(1, 3, 100), AMOUNT_MAX)
         worth = debt * quote.index * draw.one(0, 20, 52, 52) // 100
-        pledges = zip(feature.terms.pledged, quote.prices, strict=False)
+        pledges = zip(feature.terms.collateral, quote.prices, strict=False)
         taken = by_slot([min(worth // (price or 1), log.hidden[one]) for one, price in pledges])
     round_ = actions.Liquidate(root, quote, [], taken, debt, draw.scalar(), 50)
     taking = actions.Taking(draw.scalar(), draw.scalar(), to_word(round_.sums), RIGHT)

@@ -163,8 +163,8 @@ class Blocks:
         if draw.chance(0.2):
             draw.spot = within(draw.spot * draw.randint(985, 1_016) // 1_000, PRICE_TICKS_MAX)
         book = self._exchange.engine.books[number]
-        symbol = book.symbol if book.desk else draw.one(*draw.prices)
-        is_trading = book.desk is not None and not book.is_calling
+        symbol = book.symbol if book.order_entry else draw.one(*draw.prices)
+        is_trading = book.order_entry is not None and not book.is_calling
         ticks, move = draw.prices[symbol], draw.one(*scenario.moves) if draw.chance(0.1) else 1
         if is_trading and draw.chance(scenario.rates.crash) and ticks > 2 * ENDING_TICKS_MIN:
             ending = ENDING_TICKS_MIN * draw.randint(1_005, 1_030) // 1_000
@@ -178,7 +178,9 @@ class Blocks:
     def _liquidating_price(self, market: int) -> int:
         """A price at or just beyond which a position is liquidated, if that is near; else 0."""
         draw, perpetuals = self._draw, self._exchange.perpetuals
-        holders = sorted(one.account.address for one in perpetuals.house.contracts[market].holders)
+        holders = sorted(
+            one.account.address for one in perpetuals.clearing.contracts[market].holders
+        )
         for address in draw.sample(holders, min(3, len(holders))):
             for position in perpetuals.margin(address).positions:
                 price, mark = position.liquidation_price or 0, position.mark

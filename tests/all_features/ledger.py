@@ -134,11 +134,13 @@ class Ledger:
     def lot_worth(self, market: int) -> int:
         """The value of one lot of a perpetual market at its mark."""
         book = self.exchange.engine.books[market]
-        return book.desk.mark * book.tick_units
+        return book.order_entry.mark * book.tick_units
 
     def positions(self, account: bytes) -> list[tuple[int, int]]:
         """The market and size of each position of an account."""
-        markets = (book.market for book in self.exchange.engine.books if book.desk is not None)
+        markets = (
+            book.market for book in self.exchange.engine.books if book.order_entry is not None
+        )
         sizes = ((market, self.balances.get((account, POSITION, market))) for market in markets)
         return [(market, size) for market, size in sizes if size]
 
@@ -166,7 +168,7 @@ def held_in(exchange: Exchange) -> defaultdict[Key, int]:
                 found[account.address, WALLET, token] = units
         if units := account.bonded + account.unbonding:
             found[account.address, STAKE, exchange.staking.token] = units
-    house = None if exchange.perpetuals is None else exchange.perpetuals.house
+    house = None if exchange.perpetuals is None else exchange.perpetuals.clearing
     for account, margin in () if house is None else house.margins.items():
         found[account.address, MARGIN, house.token] = margin.cash
         for contract, position in margin.positions.items():

@@ -43,7 +43,7 @@ def endless_market_end() -> AbstractContextManager[object]:
     end = PerpetualMarket.end
 
     def cancelling_first(market: PerpetualMarket) -> None:
-        context, book = market.house.context, market.contract.book
+        context, book = market.clearing.context, market.contract.book
         while (level := book.bids.best or book.asks.best) is not None:
             context.touched.add(level.head.account)
             context.engine.cancel_all(level.head.account, CancelAll(book.market))
@@ -57,7 +57,7 @@ def idle_orders_counted() -> AbstractContextManager[object]:
     begin_block = Perpetuals.begin_block
 
     def counting_first(perpetuals: Perpetuals) -> None:
-        for account in [*perpetuals.house.margins] * 5:
+        for account in [*perpetuals.clearing.margins] * 5:
             account.open_orders()
         begin_block(perpetuals)
 

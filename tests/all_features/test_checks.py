@@ -14,7 +14,7 @@ from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import Market
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.staking.rules.stakes import Staking
 from outcry.node.api.channels import account_events
 from outcry.node.execution import recording
@@ -102,7 +102,7 @@ MISTAKES = [  # the topic of the histories, the mistake, and the beginning of it
     ("money", changed(Money, "pay", pays_without_event), "ledger: wallet"),
     ("money", changed(Transfers, "act", pays_another_account), "ledger: Transferred"),
     ("orders", changed(Expiries, "act", trades_more), "ledger: Filled"),
-    ("margin", changed(House, "fill", charges_more), "ledger: positions"),
+    ("margin", changed(Clearinghouse, "fill", charges_more), "ledger: positions"),
     ("staking", changed(Staking, "_slash", lambda do, *a: do(*a[:2], 7**7)), "ledger: Slashed"),
     ("offers", changed(Money, "release", lambda *_: None), "reservations"),
     ("money", changed(Rollups, "_leaf", publishes_for_nobody), "rollup"),

@@ -113,7 +113,7 @@ class Traffic:
             usual = draw.one(3, 40, 400, 40_000) * draw.scenario.dollar
             dollars = AddMargin(USD, usual if draw.chance(0.9) else draw.scenario.wealth[USD] // 9)
             margin = draw.one(dollars, dollars, AddMargin(draw.one(ETH, BTC), 10**7))
-            leverage = exchange.perpetuals.house.contracts[draw.market].terms.leverage_max
+            leverage = exchange.perpetuals.clearing.contracts[draw.market].terms.leverage_max
             return [self.envelope([margin, SetLeverage(draw.market, leverage)])]
         return []
 

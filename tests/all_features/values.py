@@ -107,7 +107,7 @@ class Draw(Random):
         books, focus = self.exchange.engine.books, self.scenario.focus
         if focus == "all" or self.chance(0.1):
             return self.randrange(len(books))
-        perpetual = [book.market for book in books if book.desk and not book.is_closed]
+        perpetual = [book.market for book in books if book.order_entry and not book.is_closed]
         preferred = {
             "auction": [AUCTION_MARKET],
             "listed": self.listed()[-1:],
@@ -119,11 +119,11 @@ class Draw(Random):
     def listed(self) -> list[int]:
         """The open markets that traders have listed, the oldest first."""
         books = self.exchange.engine.books[len(self.exchange.genesis.markets) :]
-        return [book.market for book in books if not book.desk and not book.is_closed]
+        return [book.market for book in books if not book.order_entry and not book.is_closed]
 
     def perpetual_market(self) -> int:
         """Change to a perpetual market, if `market` is none and there is one."""
-        perpetual = [book.market for book in self.exchange.engine.books if book.desk]
+        perpetual = [book.market for book in self.exchange.engine.books if book.order_entry]
         if perpetual and self.market not in perpetual:
             self.market = self.one(*perpetual)
         return self.market
@@ -131,7 +131,7 @@ class Draw(Random):
     @property
     def mark(self) -> int:
         """That of the market; 0 in a spot market, and before the first price."""
-        desk = self.exchange.engine.books[self.market].desk
+        desk = self.exchange.engine.books[self.market].order_entry
         return 0 if desk is None else desk.mark
 
     def price(self, side: Side | None = None) -> int:
@@ -154,14 +154,14 @@ class Draw(Random):
 
     def equity(self, account: Account) -> int:
         """That of an account's margin."""
-        margin = self.exchange.perpetuals.house.margins.get(account)
+        margin = self.exchange.perpetuals.clearing.margins.get(account)
         return 0 if margin is None else margin.health()[0]
 
     def lots(self, *others: Account) -> int:
         """A size; in a perpetual market up to what the margins of all these accounts allow."""
         if not self.mark:
             return self.one(1, 2, 5, 20, 100, 100, self._affordable_lots() // self.one(2, 100)) or 1
-        house = self.exchange.perpetuals.house
+        house = self.exchange.perpetuals.clearing
         contract, margin = house.contracts[self.market], house.margins.get(self.account)
         size = 0 if margin is None else abs(margin.size(contract))
         equity = min(map(self.equity, (self.account, *others)))

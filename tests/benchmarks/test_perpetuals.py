@@ -7,7 +7,7 @@ def test_every_account_has_three_positions_and_nobody_is_liquidated_in_a_usual_s
     holders = Holders(20)
     holders.usual()
     holders.exchange.audit()
-    held = [len(margin.positions) for margin in holders.house.margins.values()]
+    held = [len(margin.positions) for margin in holders.clearing.margins.values()]
     assert held == [3] * (20 + NEAR_ACCOUNTS)
 
 

@@ -11,7 +11,7 @@ from outcry.chat import (
 )
 from outcry.chat import _rates as rates
 from outcry.chat import _retention as retention
-from outcry.chat._retention import DECISIONS, TALK
+from outcry.chat._retention import DECISIONS, MESSAGE_BOUNDS
 from outcry.chat.faults import (
     KeyNotAuthorized,
 )
@@ -44,7 +44,7 @@ def test_a_fast_account_is_slowed_and_others_are_not(node, authors):
 def test_a_minute_takes_no_more_of_an_account_than_every_node_would_keep(
     make_node, author, monkeypatch
 ):
-    monkeypatch.setattr(retention, "TALK", TALK._replace(per_minute=3))
+    monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(per_minute=3))
     node = make_node()
     for number in range(3):
         node.post(author.wire(str(number)), NOW_MS)

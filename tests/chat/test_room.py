@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from outcry.chat import PAGE_MESSAGES_MAX, Entry, Room
 from outcry.chat import room as room_module
 from outcry.chat._causality import CausalOrder
-from outcry.chat._retention import DECISIONS, TALK, Bounds
+from outcry.chat._retention import DECISIONS, MESSAGE_BOUNDS, Bounds
 from outcry.chat.entry import Kind
 from outcry.chat.faults import PageInvalid, UnknownCursor
 from outcry.chat.room import PARENT_WAIT_MS_MAX
@@ -44,7 +44,7 @@ def message(
     )
 
 
-def fill(messages, *, now_ms: int = NOW_MS, talk: Bounds = TALK) -> Room:
+def fill(messages, *, now_ms: int = NOW_MS, talk: Bounds = MESSAGE_BOUNDS) -> Room:
     room = Room("OUT-USD", talk)
     for item in messages:
         room.add(item, now_ms)
@@ -241,7 +241,7 @@ def test_missing_messages_are_named_up_to_the_bound(monkeypatch):
 
 def test_the_oldest_leaves_a_full_room():
     items = [message(str(number), number) for number in range(5)]
-    room = fill(items[:3], talk=TALK._replace(in_room=3))
+    room = fill(items[:3], talk=MESSAGE_BOUNDS._replace(in_room=3))
     assert room.add(items[3], NOW_MS).dropped == (items[0].cid,)
     assert texts(room) == ["1", "2", "3"]
     assert room.add(items[0], NOW_MS).kept == ()
@@ -251,7 +251,7 @@ def test_the_oldest_leaves_a_full_room():
 def test_one_account_cannot_fill_the_room():
     others = [message("theirs", 0, author=1)]
     many = [message(str(number), number, author=2) for number in range(1, 9)]
-    room = fill(others + many, talk=TALK._replace(per_author=2))
+    room = fill(others + many, talk=MESSAGE_BOUNDS._replace(per_author=2))
     assert texts(room) == ["theirs", "7", "8"]
 
 
@@ -349,9 +349,9 @@ def test_what_is_older_than_a_room_keeps_goes_but_for_decisions():
 def test_talk_cannot_push_out_what_moderators_decided():
     decision = message("decision", 0, kind=Kind.DECISION)
     talk = [message(str(number), number + 1, author=number) for number in range(9)]
-    room = fill([decision, *talk], talk=TALK._replace(in_room=2))
+    room = fill([decision, *talk], talk=MESSAGE_BOUNDS._replace(in_room=2))
     assert texts(room) == ["decision", "7", "8"]
-    assert DECISIONS.in_room < TALK.in_room
+    assert DECISIONS.in_room < MESSAGE_BOUNDS.in_room
 
 
 @st.composite
@@ -380,7 +380,7 @@ def test_rooms_that_compare_what_they_have_agree_whatever_was_taken_back(
 ):
     """Also where a room is full, and what goes makes way for older messages of another node."""
     chance = random.Random(seed)
-    bounds = Bounds(3, 5, 7) if is_small else TALK
+    bounds = Bounds(3, 5, 7) if is_small else MESSAGE_BOUNDS
     rooms = []
     for _ in range(3):
         heard = chance.sample(said, chance.randint(0, len(said)))

@@ -22,7 +22,7 @@ from outcry.chat import (
     faults,
 )
 from outcry.chat import _retention as retention
-from outcry.chat._retention import TALK
+from outcry.chat._retention import MESSAGE_BOUNDS
 from outcry.chat.room import PARENT_WAIT_MS_MAX
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
@@ -108,7 +108,7 @@ def test_a_key_without_authority_is_refused(make_node, author):
 
 
 def test_a_message_older_than_a_full_room_is_refused(make_node, author, monkeypatch):
-    monkeypatch.setattr(retention, "TALK", TALK._replace(in_room=2))
+    monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(in_room=2))
     node = make_node()
     for time_ms in (NOW_MS, NOW_MS + 1):
         node.post(author.wire(time_ms=time_ms), NOW_MS)
@@ -117,7 +117,7 @@ def test_a_message_older_than_a_full_room_is_refused(make_node, author, monkeypa
 
 
 def test_what_leaves_a_full_room_leaves_the_disk_too(make_node, author, monkeypatch):
-    monkeypatch.setattr(retention, "TALK", TALK._replace(in_room=2))
+    monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(in_room=2))
     node = make_node()
     first = node.post(author.wire("0"), NOW_MS)
     for number in (1, 2, 3):
@@ -132,7 +132,7 @@ def test_what_leaves_a_full_room_leaves_the_disk_too(make_node, author, monkeypa
 def test_what_leaves_comes_again_and_leaves_at_once_is_not_on_the_disk(
     make_node, author, monkeypatch
 ):
-    monkeypatch.setattr(retention, "TALK", TALK._replace(in_room=2))
+    monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(in_room=2))
     node = make_node()
     first, second, third, last = (author.message(str(at), NOW_MS + at) for at in (1, 2, 3, 5))
     node.chat.accept([first, second], NOW_MS)
@@ -145,7 +145,7 @@ def test_what_leaves_comes_again_and_leaves_at_once_is_not_on_the_disk(
 def test_lower_bounds_apply_to_what_is_loaded(node, author, monkeypatch):
     for number in range(4):
         node.post(author.wire(str(number), NOW_MS + number), NOW_MS)
-    monkeypatch.setattr(retention, "TALK", TALK._replace(in_room=3))
+    monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(in_room=3))
     node.restart()
     assert node.texts() == ["1", "2", "3"]
     assert len(node.index.chat(ROOM)) == 3

@@ -5,7 +5,7 @@ import pytest
 from outcry import chat
 from outcry.chat import _rates as rates
 from outcry.chat import _retention as retention
-from outcry.chat._retention import TALK
+from outcry.chat._retention import MESSAGE_BOUNDS
 from outcry.chat.faults import MalformedSync
 from outcry.chat.synchronisation import (
     OVERVIEW_ROOMS_MAX,
@@ -135,7 +135,7 @@ def test_old_messages_come_by_synchronisation_and_future_ones_in_their_time(make
 def test_a_message_without_a_past_that_left_is_shown_to_joiners_at_once(
     make_node, author, monkeypatch
 ):
-    monkeypatch.setattr(retention, "TALK", TALK._replace(in_room=5))
+    monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(in_room=5))
     old, new = make_node(), make_node()
     for number in range(12):
         now = NOW_MS + number * 3_000
@@ -158,7 +158,7 @@ def test_a_page_with_forged_messages_brings_the_good_ones(make_node, authors):
 
 
 def test_a_hostile_page_cannot_fill_the_room_for_one_account(make_node, author, monkeypatch):
-    monkeypatch.setattr(retention, "TALK", TALK._replace(per_minute=4))
+    monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(per_minute=4))
     node = make_node()
     wires = [author.wire(str(n), NOW_MS) for n in range(100)]
     node.chat.absorb(codec.encode(SyncResponse(NETWORK, ROOM, wires, None)), LATER_MS, NOW_MS)

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from typer.main import get_command
 
-from outcry.chat._retention import TALK
+from outcry.chat._retention import MESSAGE_BOUNDS
 from outcry.cli.exits.exit_offer import PAYMENT_GAS_MAX
 from outcry.cli.main import app
 from outcry.client.orders.placing import SLICE_S_DEFAULT
@@ -38,9 +38,9 @@ LIMITS = [
     ("account name", "", f"reserved for you for {REST_MS // 86_400_000} days"),
     ("room open", "about", f"up to {ABOUT_CHARS_MAX} characters"),
     ("room open", "slow", f"at most {SLOW_MS_MAX // 3_600_000}h"),
-    ("room open", "keep", f"the newest {TALK.in_room:,}"),
+    ("room open", "keep", f"the newest {MESSAGE_BOUNDS.in_room:,}"),
     ("room open", "moderator", f"up to {MODERATORS_ITEMS_MAX}"),
-    ("chat search", "", f"up to {TALK.in_room:,}"),
+    ("chat search", "", f"up to {MESSAGE_BOUNDS.in_room:,}"),
     ("exit-send", "", f"at most {PAYMENT_GAS_MAX:,} gas"),
 ]
 

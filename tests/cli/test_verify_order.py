@@ -14,7 +14,7 @@ from outcry.cli.verify_order import (
     PROVING_BLOCKS,
     UNKNOWN,
     _judge_receipt,
-    _Question,
+    _Query,
     _read_node,
 )
 from outcry.client import RefusedByNode
@@ -75,20 +75,20 @@ def node(cluster: Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> N
 
 
 def test_no_more_blocks_are_fetched_than_prove_the_one_in_question(node: Node) -> None:
-    chain, _ = _read_node("", _Question(3, (), None))
+    chain, _ = _read_node("", _Query(3, (), None))
     assert chain.sequence(3) == []
     first = next(height for height, batch in enumerate(node.batches, 1) if batch)
     name = node.batches[first - 1][0]
-    chain, _ = _read_node("", _Question(None, (name,), None))
+    chain, _ = _read_node("", _Query(None, (name,), None))
     assert chain.sequence(first)[0].id == "0x" + name.hex()
     assert node.exported == [(1, 3 + PROVING_BLOCKS), (1, first + PROVING_BLOCKS)]
 
 
 def test_nothing_is_fetched_for_what_cannot_be_answered(node: Node) -> None:
     with pytest.raises(CheckFailed, match="the newest is"):
-        _read_node("", _Question(999_999_999, (), None))
+        _read_node("", _Query(999_999_999, (), None))
     with pytest.raises(CheckFailed, match="--receipt FILE"):
-        _read_node("", _Question(None, (b"\x11" * 32,), None))
+        _read_node("", _Query(None, (b"\x11" * 32,), None))
     assert node.exported == []
 
 
@@ -99,10 +99,10 @@ def test_a_receipt_is_judged_by_the_chain_and_by_no_nodes_word(
     name = next(name for batch in node.batches for name in batch)
     network = node.genesis.network_id()
     taken = sign_receipt(SigningKey(b"k" * 32), network, name, 0, 1)
-    chain, known = _read_node("", _Question(None, (), taken))
+    chain, known = _read_node("", _Query(None, (), taken))
     assert _judge_receipt(taken, chain, known)[1].startswith("sequenced: block")
     held = receipt(network, 0)
-    kept_back, _ = _judge_receipt(held, *_read_node("", _Question(None, (), held)))
+    kept_back, _ = _judge_receipt(held, *_read_node("", _Query(None, (), held)))
     assert kept_back
     assert node.exported[-1][1] == len(node.batches), "the whole chain was read to say so"
 
@@ -118,22 +118,22 @@ def receipt(network: bytes, height: int) -> Receipt:
 
 def test_a_block_that_nothing_proves_yet_is_refused_at_once(genesis: NetworkGenesis) -> None:
     last = NEWEST - PROVING_BLOCKS
-    assert not _Question(last, (), None).begin(genesis, NEWEST).is_complete
+    assert not _Query(last, (), None).begin(genesis, NEWEST).is_complete
     for height in (last + 1, NEWEST, 999_999_999):
         with pytest.raises(CheckFailed, match=f"the newest is {NEWEST}; "):
-            _Question(height, (), None).begin(genesis, NEWEST)
+            _Query(height, (), None).begin(genesis, NEWEST)
 
 
 def test_a_receipt_of_another_network_is_refused_at_once(genesis: NetworkGenesis) -> None:
     good, bad = receipt(genesis.network_id(), 1), receipt(b"\x07" * 32, 1)
-    assert not _Question(None, (), good).begin(genesis, NEWEST).is_complete
+    assert not _Query(None, (), good).begin(genesis, NEWEST).is_complete
     with pytest.raises(typer.BadParameter, match="did not sign"):
-        _Question(None, (), bad).begin(genesis, NEWEST)
+        _Query(None, (), bad).begin(genesis, NEWEST)
 
 
 def test_nobody_is_blamed_for_what_may_be_under_way(genesis: NetworkGenesis) -> None:
     network = genesis.network_id()
-    chain = _Question(None, (), receipt(network, 1)).begin(genesis, NEWEST)
+    chain = _Query(None, (), receipt(network, 1)).begin(genesis, NEWEST)
     chain.height = BLAMED_AFTER_BLOCKS
     with pytest.raises(CheckFailed, match="may still come"):
         _judge_receipt(receipt(network, 1), chain, genesis)

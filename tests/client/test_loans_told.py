@@ -24,7 +24,7 @@ BID = responses.BidView(ACCOUNT, 2, "ETH", 30_000, 10**9)
 @pytest.fixture
 def told(monkeypatch):
     """A viewer whose node gives one answer, on a network where token 2 is pledged."""
-    monkeypatch.setattr(_loans, "terms_or_refusal", lambda _: SimpleNamespace(pledged=[2]))
+    monkeypatch.setattr(_loans, "terms_or_refusal", lambda _: SimpleNamespace(collateral=[2]))
 
     def told(view):
         async def get(_path, shape, **_):

@@ -17,7 +17,7 @@ from outcry.features.loans.client.viewer import quote_in
 from outcry.features.loans.types.actions import Expose, Liquidate
 from outcry.features.loans.types.errors import PricesMoved
 from outcry.features.notes.lib.changes import Basis
-from outcry.features.notes.lib.drafts import Carriage, draft
+from outcry.features.notes.lib.drafts import RelayBinding, draft
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import plan
 from outcry.features.notes.lib.wallet import Wallet
@@ -91,7 +91,9 @@ async def dishonest_loans(borrower, carrier):
     def proved(intent, **lie):
         deed = replace(intent.deed, **lie)
         step = plan(wallet.notes(), replace(intent, deed=deed, units=-deed.lent), fee).step
-        made = draft(wallet, key, step, Carriage(borrower.network, carrier, loans.height + 9_000))
+        made = draft(
+            wallet, key, step, RelayBinding(borrower.network, carrier, loans.height + 9_000)
+        )
         return made.spend(prove(TRANSACTION, made.claim, made.secrets))
 
     small, large = (basis.borrow(position, USD_TOKEN, dollars * USD) for dollars in (10, 5_000))

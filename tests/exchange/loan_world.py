@@ -21,7 +21,7 @@ from outcry.features.loans.lib.proposals import propose
 from outcry.features.loans.lib.watcher import Watcher
 from outcry.features.loans.types.actions import Bid
 from outcry.features.notes.lib.changes import Basis, standard_parts
-from outcry.features.notes.lib.drafts import Carriage, draft, shield
+from outcry.features.notes.lib.drafts import RelayBinding, draft, shield
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Intent, plan
 from outcry.features.notes.lib.positions import new_opening
@@ -117,7 +117,7 @@ class Person:
 
     def _proved(self, step, forged):
         world = self.world
-        carriage = Carriage(NETWORK, world.carrier.address, world.exchange.height + 1_000)
+        carriage = RelayBinding(NETWORK, world.carrier.address, world.exchange.height + 1_000)
         made = draft(self.wallet, self.key, step, carriage)
         return made.spend(world.proof(TRANSACTION, made.claim, made.secrets, forged=forged))
 
@@ -135,7 +135,9 @@ class Person:
 
     def pledging(self, token, units, basis=None, fee=FEE):
         basis = basis or self.world.basis()
-        return self.action(basis.pledge(self.position, token, SLOTS[token], units), fee=fee)
+        return self.action(
+            basis.move_collateral(self.position, token, SLOTS[token], units), fee=fee
+        )
 
     def borrowing(self, dollars, basis=None):
         basis = basis or self.world.basis()

@@ -76,7 +76,7 @@ class PerpetualWorld(World):
 
     @property
     def insured(self):
-        return self.perpetuals.house.insured
+        return self.perpetuals.clearing.insured
 
     def deposit(self, address, token, units, *transactions):
         entry = self.chain.add(address, token, units)

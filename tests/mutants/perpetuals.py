@@ -18,7 +18,7 @@ from outcry.features.perpetuals.rules import deleveraging, liquidations, require
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.funds import Funds
 from outcry.features.perpetuals.rules.guards import Guard
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.liquidations import Liquidations
 from outcry.features.perpetuals.rules.losses import Losses
 from outcry.features.perpetuals.rules.margin import Margin, Position
@@ -91,25 +91,25 @@ class Histories(_Calm, BySeed):
         return None
 
 
-_TAKE_OVER = """other = house.of(house.insurance)
-    house.pay_in(other, house.insured // 2)
+_TAKE_OVER = """other = clearing.of(clearing.insurance)
+    clearing.pay_in(other, clearing.insured // 2)
     has = abs(total)"""
-_LAST_TRADE = """last = [item for item in self.house.contracts.values() if item is self.contract]
+_LAST_TRADE = """last = [item for item in self.clearing.contracts.values() if item is self.contract]
     costs = [(held.cost, held.size) for held in last[0].holders.values()][-1:]
     for cost, size in costs:
         reading = Reading(GOOD, cost // (size * self.contract.tick_units), 10**6)
     guard.update(reading,"""
-_SPOT_PRICE = """spot = self.account.orders and contract.book.desk._engine.books[0].bids.best
+_SPOT_PRICE = """spot = self.account.orders and contract.book.order_entry._engine.books[0].bids.best
         total += contract.backing(lots * (spot.quote_per_lot if spot else contract.lot_worth))"""
-_COOLING = """if self._house.context.time_ms < vars(self).setdefault("cool", {}).get(margin, 0):
+_COOLING = """if self._clearing.context.time_ms < vars(self).setdefault("cool", {}).get(margin, 0):
         return True
-    self.cool[margin] = self._house.context.time_ms + 30_000
+    self.cool[margin] = self._clearing.context.time_ms + 30_000
     self._withdraw(margin)
     self.losses"""
 
 ELSEWHERE = [  # number, name, the mistake, where, and what is changed
     (1, "debit-before-credit", "A debt has to be paid before the insurance has.", "dYdX 2025",
-     (House._move, "self.touch(margin)", "self.touch(margin); _check_solvent(margin)")),
+     (Clearinghouse._move, "self.touch(margin)", "self.touch(margin); _check_solvent(margin)")),
     (2, "no-halt-after-an-outage", "Liquidations go on at once after an outage.", "dYdX 2025",
      (Guard._reason_to_halt, "stood_ms >= OUTAGE_MS_MAX", "False")),
     (3, "withdrawals-before-liquidations", "Prices are updated after the transactions.",
@@ -135,7 +135,7 @@ ELSEWHERE = [  # number, name, the mistake, where, and what is changed
     (11, "no-staleness", "A report counts for ever.", "Venus 2022",
      (Oracle.verdict, "> AGE_MS_MAX", "< 0")),
     (12, "mean-for-median", "The index is the mean of the reports.", "Pyth 2021",
-     (Oracle.read, "median(said)", "sum(price for price, _ in said) // len(said)")),
+     (Oracle.read, "median(reports)", "sum(price for price, _ in reports) // len(reports)")),
     (12, "spread-ignored", "It does not matter how far sources are apart.", "Pyth 2021",
      (Oracle.verdict, "price.spread_ppm > SPREAD_PPM_MAX", "False")),
     (13, "two-sources-suffice", "The middle of two sources is a price.", "Synthetix 2019",
@@ -172,7 +172,7 @@ ACCOUNTING = [  # name, the mistake, and what is changed
     ("closing-unjudged", "Who only closes is not checked.",
      (requirements.objection, "low, high =", "return ''\n    low, high =")),
     ("insurance-overdrawn", "The insurance pays more than it has.",
-     (Losses._insure, "min(debt, house.insured)", "debt")),
+     (Losses._insure, "min(debt, clearing.insured)", "debt")),
     ("indivisible-units-lost", "A share forgets the units that do not divide.",
      (shares.spread, "if left and", "if False and")),
     ("takers-get-all-equity", "Liquidators get all equity of what they take.",
@@ -184,9 +184,9 @@ ACCOUNTING = [  # name, the mistake, and what is changed
     ("debt-forgotten", "Nobody pays what a bankrupt cannot.",
      (Losses.pay, "debts[cause] += debt", "pass")),
     ("deleveraging-one-side", "Deleveraging closes one side only.",
-     (deleveraging.deleverage, "house.fill(other,", "(other,")),
+     (deleveraging.deleverage, "clearing.fill(other,", "(other,")),
     ("fee-taken-twice", "A fee is taken twice, and kept once.",
-     (House._charge, "credit(margin, -fee)", "credit(margin, -2 * fee)")),
+     (Clearinghouse._charge, "credit(margin, -fee)", "credit(margin, -2 * fee)")),
     ("recovered-but-liquidated", "A liquidation goes on after its account has recovered.",
      (_recovered, "equity < needed and ", "")),
 ]  # fmt: skip

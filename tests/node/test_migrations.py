@@ -7,9 +7,9 @@ import pytest
 from structlog.testing import capture_logs
 
 from outcry.node.telemetry import migrations
-from outcry.storage import Migrating
+from outcry.storage import MigrationProgress
 
-ONE = Migrating(Path("data/index.db"), "orders know their market", 1, 2, 3)
+ONE = MigrationProgress(Path("data/index.db"), "orders know their market", 1, 2, 3)
 
 
 def test_a_log_has_an_event_for_each_step() -> None:

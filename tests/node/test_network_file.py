@@ -65,7 +65,7 @@ def load(tmp_path, records):
 
 def test_the_page_s_file_becomes_a_genesis(load):
     plan = load()
-    genesis = plan.founding.genesis(DEPLOYMENT, 1)
+    genesis = plan.draft.genesis(DEPLOYMENT, 1)
     (market,) = genesis.exchange.markets
     assert (market.base, market.quote, market.lot_units, market.tick_units) == (0, 1, 10**6, 100)
     assert (genesis.exchange.chain_id, genesis.vault_block, genesis.epoch_ms) == (5, 9, 3_600_000)
@@ -84,17 +84,17 @@ def _pool_keys(tmp_path):
 
 
 def test_a_new_network_has_the_second_vault_and_no_pool_yet(load):
-    exchange = load().founding.exchange
+    exchange = load().draft.exchange
     assert (exchange.vault_version, exchange.pool) == (2, None)
 
 
 @pytest.mark.usefixtures("_pool_keys")
 def test_a_pool_has_the_keys_of_its_file_and_amounts_that_follow_from_void_bonds(load):
     plan = load(with_pool('fees = { eth = "0.002" }', "daily = { XOM = 7 }"))
-    terms = plan.founding.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=31_337), 1).exchange
+    terms = plan.draft.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=31_337), 1).exchange
     assert terms.pool == PoolTerms(development_keys(), [10**6, 200_000], [7 * 10**8, 10**8])
     with pytest.raises(InvalidGenesis, match="keys of a ceremony"):
-        plan.founding.genesis(DEPLOYMENT, 1)
+        plan.draft.genesis(DEPLOYMENT, 1)
 
 
 def test_a_pool_without_its_file_or_with_another_token_is_refused(load):
@@ -105,7 +105,7 @@ def test_a_pool_without_its_file_or_with_another_token_is_refused(load):
 
 
 def test_an_amount_may_stand_there_without_quotes(load):
-    assert load(('lot = "0.01"', "lot = 0.01")).founding == load().founding
+    assert load(('lot = "0.01"', "lot = 0.01")).draft == load().draft
 
 
 @pytest.mark.parametrize("save", SAVED.values(), ids=SAVED)
@@ -117,7 +117,7 @@ def test_the_files_of_founders_read_however_they_were_saved(load, tmp_path, save
 
 
 def test_more_stake_is_more_power(load):
-    powers = load(stakes=(10_000, 10_000, 10_500, 11_000)).founding.exchange.powers
+    powers = load(stakes=(10_000, 10_000, 10_500, 11_000)).draft.exchange.powers
     assert sum(powers) == 1_000_000
     assert powers[0] == powers[1] < powers[2] < powers[3]
 
@@ -162,12 +162,12 @@ def test_founders_prove_that_their_anchor_keys_are_theirs(load, records):
     ann, ben = (msgspec.json.decode(records[name]) for name in ("ann", "ben"))
     plan = load((f'"{NAMES[0]}.json"', '"thief.json"'), thief=ann | {"anchor": ben["anchor"]})
     with pytest.raises(GenesisInvalid, match="anchor"):
-        plan.founding.genesis(DEPLOYMENT, 1)
+        plan.draft.genesis(DEPLOYMENT, 1)
 
 
 def test_what_the_records_do_not_allow_is_refused_before_a_vault_is_paid_for(load):
     with pytest.raises(GenesisInvalid, match="taker_ppm has to be a whole number, 0 to 100000"):
-        load(("taker_ppm = 2000", "taker_ppm = 200000")).founding.genesis(DEPLOYMENT, 1)
+        load(("taker_ppm = 2000", "taker_ppm = 200000")).draft.genesis(DEPLOYMENT, 1)
 
 
 def test_a_file_has_a_size(tmp_path):

@@ -7,7 +7,7 @@ import trio
 import trio.testing
 
 from outcry.p2p import _conduct, open_network, peer_id_of_seed
-from outcry.p2p._conduct import REFUSED_S_MAX, REFUSED_S_MIN, Conduct, Terms
+from outcry.p2p._conduct import REFUSED_S_MAX, REFUSED_S_MIN, BanPolicy, Terms
 from outcry.p2p.addresses import host_of, parse_address, parse_peer_id
 from outcry.p2p.faults import FrameMalformed, GossipRefused, OutboxFull, StrangerStream
 from outcry.p2p.peers import FAULTS_MAX, PeerTable
@@ -55,7 +55,7 @@ def test_terms_are_bounded(monkeypatch):
 
 
 async def test_some_faults_are_forgiven_and_more_are_not(table, mock_clock):
-    conduct, peer = Conduct(table), stranger(table, 1)
+    conduct, peer = BanPolicy(table), stranger(table, 1)
     blame(peer, FAULTS_MAX)
     assert conduct.judge(peer, 0) is None
     blame(peer, 1)
@@ -67,7 +67,7 @@ async def test_some_faults_are_forgiven_and_more_are_not(table, mock_clock):
 
 
 async def test_what_slow_machines_and_changing_sets_cause_is_held_against_nobody(table):
-    conduct, peer = Conduct(table), stranger(table, 1)
+    conduct, peer = BanPolicy(table), stranger(table, 1)
     for _ in range(100):
         peer.refuse(StrangerStream())
         peer.refuse(OutboxFull(1, 1))
@@ -75,7 +75,7 @@ async def test_what_slow_machines_and_changing_sets_cause_is_held_against_nobody
 
 
 async def test_validators_and_peers_that_the_operator_named_are_never_refused(table):
-    conduct, named = Conduct(table), stranger(table, 1)
+    conduct, named = BanPolicy(table), stranger(table, 1)
     named.named = True
     for peer in (table.get(VALIDATOR), named):
         for _ in range(100):
@@ -85,7 +85,7 @@ async def test_validators_and_peers_that_the_operator_named_are_never_refused(ta
 
 
 async def test_an_address_with_one_wrongdoer_after_the_other_is_refused_itself(table, mock_clock):
-    conduct = Conduct(table)
+    conduct = BanPolicy(table)
     for number in range(1, _conduct.HOST_PEERS_MAX + 2):
         assert not conduct.is_host_refused("203.0.113.1")
         peer = stranger(table, number)
@@ -98,7 +98,7 @@ async def test_an_address_with_one_wrongdoer_after_the_other_is_refused_itself(t
 
 
 async def test_an_address_that_a_validator_has_too_stays_open_and_less_is_forgiven_there(table):
-    conduct = Conduct(table)
+    conduct = BanPolicy(table)
     table.add_address(parse_address(f"/ip4/203.0.113.1/tcp/4001/p2p/{VALIDATOR}"))
     for number in range(1, 20):
         peer = stranger(table, number)

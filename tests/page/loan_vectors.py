@@ -18,7 +18,7 @@ from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes import cover
 from outcry.primitives.notes import entries as e
-from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Conversion, Quote
+from outcry.primitives.notes.deeds import NO_COLLATERAL, Change, Conversion, Quote
 from outcry.primitives.statement import statement
 from outcry.primitives.validator_set import CHECKPOINT_DOMAIN
 from outcry.privacy.statements import Position, seizure
@@ -79,12 +79,12 @@ class Story:
     def change(self, who, number, slot=None, units=0, debt=0):
         before = self.now(who, number)
         told = (poseidon(before.secret, before.nullifier) + units) % ORDER
-        change = Change(slot, units >= 0, debt, debt, 1, NO_PLEDGES)
+        change = Change(slot, units >= 0, debt, debt, 1, NO_COLLATERAL)
         self.deal(change, used=to_word(before.nullifier), told=to_word(told))
 
     def round(self, *positions):
         taken = [(to_word(self.now(*one).nullifier), self.word()) for one in positions]
-        self.add(e.Round(TIME_MS, SOMEBODY, QUOTE, taken, [1, 2], NO_PLEDGES, 1, 97))
+        self.add(e.Round(TIME_MS, SOMEBODY, QUOTE, taken, [1, 2], NO_COLLATERAL, 1, 97))
 
 
 def line(own):

@@ -15,7 +15,7 @@ from outcry.storage import (
     Index,
     IndexView,
     Journal,
-    Migrating,
+    MigrationProgress,
     SlotTaken,
     _transfer,
     _versions,
@@ -98,7 +98,7 @@ class Opener:
 
     def __init__(self, file: str, network: bytes, owner: bytes) -> None:
         self.file, self.network, self.owner = file, network, owner
-        self.heard: list[Migrating] = []
+        self.heard: list[MigrationProgress] = []
 
     def __call__(self, path: Path, **options: int) -> None:
         """Open, which brings it up to date, and close."""

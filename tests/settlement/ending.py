@@ -7,7 +7,7 @@ from msgspec import structs
 from web3.exceptions import ContractLogicError
 
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.evm.annex import Annex, encode_annex
+from outcry.primitives.evm.annex import PoolCommitment, encode_pool_update
 from outcry.primitives.evm.balances import Balances, encode_changes
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.notes.claims import (
@@ -74,11 +74,11 @@ class Ending:
 
     def commit(self, hidden, accounts=(), **changes):
         """A rollup block with these accounts, as (owner, units by token), and an annex."""
-        usual = Annex(to_word(ROOT), self.used.root, vault_keys_hash(self.keys), hidden)
+        usual = PoolCommitment(to_word(ROOT), self.used.root, vault_keys_hash(self.keys), hidden)
         self.annex, self.balances = structs.replace(usual, **changes), Balances(len(hidden))
         nobody = b"", (0,) * len(hidden)
         changed = encode_changes((index, nobody, leaf) for index, leaf in enumerate(accounts))
-        root = self.balances.apply(changed + encode_annex(self.annex, []))
+        root = self.balances.apply(changed + encode_pool_update(self.annex, []))
         self.statement = self.bench.statement(balance_root=root)
         self.bench.commit(self.statement)
         return self

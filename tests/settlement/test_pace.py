@@ -16,7 +16,7 @@ def follow(lag_s, told_s=(), until_s=DAY_S):
         newest = sum(at <= now for at in told_s)
         if newest != known:
             known = newest
-            pace.told(now, newest, 0)
+            pace.observe(now, newest, 0)
         if pace.is_look_due(now):
             looks += 1
             deep = sum(at + lag_s <= now for at in told_s)
@@ -43,7 +43,7 @@ def test_what_the_vault_was_told_is_found_as_soon_as_it_counts(lag_s):
 def test_after_a_chain_stood_still_nothing_waits_long():
     pace = Pace()
     pace.looked(0, 10_000, 0, 0)
-    pace.told(1, 1, 0)
+    pace.observe(1, 1, 0)
     assert not pace.is_look_due(20)
     assert pace.is_look_due(30)
 
@@ -51,7 +51,7 @@ def test_after_a_chain_stood_still_nothing_waits_long():
 def test_what_counts_later_than_expected_is_still_looked_for():
     pace = Pace()
     pace.looked(800, 800, 0, 0)
-    pace.told(10, 1, 0)
+    pace.observe(10, 1, 0)
     assert pace.is_look_due(811)
     pace.looked(1_000, 800, 0, 0)
     assert not pace.is_look_due(1_005)

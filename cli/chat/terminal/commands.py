@@ -18,7 +18,7 @@ from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
     from outcry.chat import Body
-    from outcry.cli.chat.terminal.desk import Desk
+    from outcry.cli.chat.terminal.desk import TradingPanel
     from outcry.cli.chat.terminal.session import Session
     from outcry.client import ChatView, Trader
 
@@ -93,11 +93,11 @@ class Commands:
         return self.session.room
 
     @property
-    def desk(self) -> "Desk":
+    def panel(self) -> "TradingPanel":
         """The trading desk of the room's market. Errors: `Misused` in a room without a market."""
-        if self.session.desk is None:
+        if self.session.panel is None:
             raise Misused("this room has no market; leave, and join it again with --market XOM-USD")
-        return self.session.desk
+        return self.session.panel
 
     def line(self, number: str) -> Line:
         """The message with a number. Errors: `Misused`."""
@@ -233,32 +233,32 @@ async def _order(self: Commands, side: str, rest: str) -> None:
             pass
         case _:
             raise Misused(f"type a size, and a price if you want a limit: /{side} 5 1.05")
-    desk, trader = self.desk, self.trader
-    preview = desk.preview(side, size, price)
-    if not await self.session.confirm(preview + await desk.shortage(trader, side, size, price)):
+    panel, trader = self.panel, self.trader
+    preview = panel.preview(side, size, price)
+    if not await self.session.confirm(preview + await panel.shortage(trader, side, size, price)):
         self.session.notice("not sent")
         return
-    self.last_order, told = await desk.place(trader, side, size, price)
-    self.session.notice(f"{told}; to show it to the room: /show")
+    self.last_order, message = await panel.place(trader, side, size, price)
+    self.session.notice(f"{message}; to show it to the room: /show")
 
 
 @_command("/orders", "", "list your open orders")
 async def _orders(self: Commands, _rest: str) -> None:
-    desk = self.desk
-    orders = await self.trader.orders(desk.market)
+    panel = self.panel
+    orders = await self.trader.orders(panel.market)
     for order in orders:
-        self.session.notice(desk.describe(order))
+        self.session.notice(panel.describe(order))
     if not orders:
         self.session.notice("no open orders")
 
 
 @_command("/cancel", "N|all", "cancel order N, or all orders")
 async def _cancel(self: Commands, rest: str) -> None:
-    desk, trader, number = self.desk, self.trader, typed_number(rest.removeprefix("#"))
+    panel, trader, number = self.panel, self.trader, typed_number(rest.removeprefix("#"))
     if rest == "all":
-        sent = await trader.cancel_all(desk.market)
+        sent = await trader.cancel_all(panel.market)
     elif number >= 0:
-        sent = await trader.cancel(desk.market, number)
+        sent = await trader.cancel(panel.market, number)
     else:
         raise Misused("type the number of an order, or all; /orders lists them")
     trader.check_actions(await trader.wait_executed(sent.id), sent.actions)
@@ -294,7 +294,7 @@ async def _record(self: Commands, rest: str) -> None:
 
 @_command("/alert", "PRICE", "tell you when the market reaches a price")
 async def _alert(self: Commands, rest: str) -> None:
-    self.session.notice(self.desk.alert(rest))
+    self.session.notice(self.panel.alert(rest))
 
 
 @_command("/file", "FILE", "store a file on a node, and share it")

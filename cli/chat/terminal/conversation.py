@@ -90,7 +90,7 @@ class Conversation:
     def hear(self, message: "ChatView") -> Text:
         """The text to show for a new message; empty for some."""
         cid, account = from_text(message.cid), bytes.fromhex(message.account[2:])
-        before, body = self._said(message), message.body
+        before, body = self._referenced(message), message.body
         if isinstance(body, Attach):
             file = to_text(body.cid)
             self._keys[file] = body.key
@@ -110,8 +110,8 @@ class Conversation:
         is_hidden = before is not None and before.hidden is not None
         if isinstance(body, Edit | React) and (is_hidden or self.timeline.is_banned(heard)):
             return []
-        told = self._told(message, before)
-        return [("dim", f"{_clock(message.time_ms)} {told}")] if told else []
+        text = self._describe(message, before)
+        return [("dim", f"{_clock(message.time_ms)} {text}")] if text else []
 
     def shown(self, line: Line) -> Text:
         """A message in its present state."""
@@ -162,12 +162,12 @@ class Conversation:
         words = harmless(line.text).replace("\n", " ")
         return f"“{words[:QUOTE_CHARS_MAX]}{'…' * (len(words) > QUOTE_CHARS_MAX)}”"
 
-    def _said(self, message: "ChatView") -> Line | None:
+    def _referenced(self, message: "ChatView") -> Line | None:
         """The message to which another one refers, as it was before."""
         target = getattr(message.body, "target", None)
         return None if target is None else self.timeline.line(target)
 
-    def _told(self, message: "ChatView", about: Line | None) -> str:
+    def _describe(self, message: "ChatView", about: Line | None) -> str:
         who = self.who(message.account)
         what = "" if about is None else self._number(about.cid).strip() or self._quote(about)
         match message.body:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 ALERTS_ITEMS_MAX: Final = 20  # prices to watch; then the first is forgotten
 
 
-class Desk:
+class TradingPanel:
     """One market, and the orders of one trader there."""
 
     def __init__(self, viewer: "Viewer", market: str) -> None:
@@ -105,15 +105,15 @@ class Desk:
 
     def _margin(self, preview: "PreviewView") -> str:
         grid, after = self._grid, preview.after
-        told = f"; takes {grid.money_text(preview.needed)} of margin"
+        description = f"; takes {grid.money_text(preview.needed)} of margin"
         for held in after.positions:
             if held.market == grid.symbol and held.liquidation_price is not None:
-                told += f", liquidation at {self._price(held.liquidation_price)}"
+                description += f", liquidation at {self._price(held.liquidation_price)}"
         if preview.refusal is not None:
-            told += harmless(
+            description += harmless(
                 f"; it would be refused, {preview.refusal.code}: {preview.refusal.message}"
             )
-        return told
+        return description
 
     def describe(self, order: "OrderView") -> str:
         """An order in a line."""

@@ -40,7 +40,7 @@ class Presence:
         self._unread = b""
         self._typed = ""
         self._active_s = float("-inf")
-        self._told_s: dict[type, float] = {}
+        self._sent_s: dict[type, float] = {}
 
     def hear(self, message: "ChatView", now_s: float) -> None:
         """Take a message or a sign from the room."""
@@ -88,9 +88,9 @@ class Presence:
 
     def _is_time(self, sign: type, now_s: float) -> bool:
         """Whether a sign of this kind may be sent again; if so, its time is noted."""
-        if now_s < self._told_s.get(sign, float("-inf")) + SIGN_PAUSE_S:
+        if now_s < self._sent_s.get(sign, float("-inf")) + SIGN_PAUSE_S:
             return False
-        self._told_s[sign] = now_s
+        self._sent_s[sign] = now_s
         return True
 
 

@@ -29,17 +29,17 @@ class Records:
 
     async def of(self, account: bytes) -> str:
         """An account's record in a line, or the node's error."""
-        asked_s, told = self._known.get(account, (-math.inf, ""))
-        if time.monotonic() - asked_s > FRESH_S:
+        fetched_s, text = self._known.get(account, (-math.inf, ""))
+        if time.monotonic() - fetched_s > FRESH_S:
             try:
-                told = record_text(await self._viewer.account_risk(account))
+                text = record_text(await self._viewer.account_risk(account))
             except RemoteFault as fault:
-                told = f"{fault.code} {fault.sentence}"
+                text = f"{fault.code} {fault.sentence}"
             self._known.pop(account, None)
-            self._known[account] = time.monotonic(), told
+            self._known[account] = time.monotonic(), text
             if len(self._known) > RECORDS_ITEMS_MAX:
                 del self._known[next(iter(self._known))]
-        return told
+        return text
 
 
 def record_text(risk: "RiskView") -> str:

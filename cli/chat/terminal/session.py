@@ -13,7 +13,7 @@ from outcry.chat import Share
 from outcry.chat.bodies import Passing
 from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.conversation import Conversation, Text
-from outcry.cli.chat.terminal.desk import Desk
+from outcry.cli.chat.terminal.desk import TradingPanel
 from outcry.cli.chat.terminal.orders import shown_order
 from outcry.cli.chat.terminal.presence import Presence
 from outcry.cli.chat.terminal.record import Records
@@ -33,13 +33,13 @@ MARKED_MEMBERS_MAX: Final = 5  # larger groups get no read receipts
 
 
 class Session:
-    """One user in a room. Without a `desk` there is no trading. If `quiet`, others do not see when
+    """One user in a room. Without a `panel` there is no trading. If `quiet`, others do not see when
     the user is typing, or what the user has read."""
 
-    def __init__(self, room: Room, desk: Desk | None, *, quiet: bool = False) -> None:
+    def __init__(self, room: Room, panel: TradingPanel | None, *, quiet: bool = False) -> None:
         self.room = room
-        self.desk = desk
-        self._market = "" if desk is None else desk.market
+        self.panel = panel
+        self._market = "" if panel is None else panel.market
         self.records = Records(room.viewer)
         trader = room.trader
         own = "" if trader is None else "0x" + trader.address.hex()
@@ -54,7 +54,7 @@ class Session:
 
     def below(self) -> str:
         """The text below the line of input."""
-        market = "" if self.desk is None else self.desk.price_line()
+        market = "" if self.panel is None else self.panel.price_line()
         name = self.room.name
         room = "" if market.startswith(name) else name
         others = self._presence.line(time.monotonic(), self.conversation.who)
@@ -69,10 +69,10 @@ class Session:
             nursery.start_soon(self._hear_notices)
             if self._is_seen:
                 nursery.start_soon(self._be_seen, screen)
-            if self.desk is not None:
-                nursery.start_soon(self._steadily, self._watch_prices, self.desk)
+            if self.panel is not None:
+                nursery.start_soon(self._steadily, self._watch_prices, self.panel)
                 if self.room.trader is not None:
-                    who = self.desk, self.room.trader
+                    who = self.panel, self.room.trader
                     nursery.start_soon(self._steadily, self._watch_account, *who)
             while (typed := await screen.ask("> ")) is not None and typed.split()[:1] != ["/quit"]:
                 if typed.strip():
@@ -163,18 +163,18 @@ class Session:
         async for text in self.room.notices():
             self.notice(text)
 
-    async def _watch_prices(self, desk: Desk) -> None:
+    async def _watch_prices(self, panel: TradingPanel) -> None:
         from outcry.client import StatisticsView
 
-        async with self.room.viewer.stream("statistics", market=desk.market) as updates:
+        async with self.room.viewer.stream("statistics", market=panel.market) as updates:
             async for update in updates:
-                for reached in desk.follow(msgspec.convert(update.data, StatisticsView)):
-                    self.notice(f"{desk.market} has reached {reached}")
+                for reached in panel.follow(msgspec.convert(update.data, StatisticsView)):
+                    self.notice(f"{panel.market} has reached {reached}")
 
-    async def _watch_account(self, desk: Desk, trader: "Trader") -> None:
+    async def _watch_account(self, panel: TradingPanel, trader: "Trader") -> None:
         """Show the user's own trades."""
         async with trader.stream("account", account="0x" + trader.address.hex()) as updates:
             async for update in updates:
                 for event in [] if update.is_snapshot else update.data["events"]:
-                    if event["type"] == "filled" and event["market"] == desk.market:
-                        self.notice(desk.traded(event))
+                    if event["type"] == "filled" and event["market"] == panel.market:
+                        self.notice(panel.traded(event))

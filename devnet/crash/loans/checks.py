@@ -51,13 +51,13 @@ class Count:
 async def count(viewer: Viewer, people: People) -> Count:
     """Ask every account and every wallet. Errors: those of `client`."""
     loans, units = await viewer.loans(), Counter[int]()
-    tokens = {pledge.symbol: pledge.token for pledge in loans.pledges}
+    tokens = {asset.symbol: asset.token for asset in loans.pledges}
     positions: list[LoanPosition] = []
     liquidated: list[tuple[bytes, Movement]] = []
 
     async def ask(person: Person) -> None:
-        balances, notes = await person.trader.balances(), await person.purse.balances()
-        own, history = await person.purse.positions(), await person.purse.history()
+        balances, notes = await person.trader.balances(), await person.shielded.balances()
+        own, history = await person.shielded.positions(), await person.shielded.history()
         units.update({one.token: one.free + one.reserved for one in balances})
         units.update({one.token: one.units for one in notes if one.token != loans.shares})
         for position in own:
@@ -69,7 +69,7 @@ async def count(viewer: Viewer, people: People) -> Count:
     await for_each(people.all, ask)
     units[loans.token] += loans.lenders.cash
     entries = list(map(decode_entry, await viewer.notes.log()))
-    lent = (await people.lender.purse.lent()).shares * loans.lenders.value
+    lent = (await people.lender.shielded.lent()).shares * loans.lenders.value
     return Count(loans, entries, units, positions, liquidated, lent // max(1, loans.lenders.supply))
 
 

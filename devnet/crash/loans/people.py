@@ -23,11 +23,11 @@ DEBT_PERCENTS: Final = (35, 68)  # of its collateral that a loan is: at least, a
 SHIELDED_DOLLARS: Final = 20_000  # of each collateral token, by every borrower
 DISCOUNTS_PERCENT: Final = (1, 3, 6)  # of the bidders; the last one would buy everything
 AT_ONCE_ITEMS_MAX: Final = 20  # borrowers who act at the same time
-TOLD_TIMES: Final = 4  # that the progress is reported
+PROGRESS_REPORTS: Final = 4  # that the progress is reported
 
 T = TypeVar("T")
 
-_dice = SystemRandom()
+_rng = SystemRandom()
 
 
 @dataclass
@@ -35,7 +35,7 @@ class Person:
     """A participant: a trader and its shielded wallet."""
 
     trader: Trader
-    purse: ShieldedWallet
+    shielded: ShieldedWallet
 
 
 @dataclass(frozen=True)
@@ -52,7 +52,7 @@ class People:
 
     async def borrow(self, loans: LoansView, progress: Progress) -> None:
         """Lend enough, bid for all, and take one loan for each borrower."""
-        debts = [_dice.choice(LOANS_DOLLARS) for _ in self.borrowers]
+        debts = [_rng.choice(LOANS_DOLLARS) for _ in self.borrowers]
         progress(f"a lender lends {2 * sum(debts)} {loans.symbol}, and borrowers shield collateral")
         async with trio.open_nursery() as nursery:
             nursery.start_soon(_lend, self.lender, loans.symbol, 2 * sum(debts))
@@ -65,10 +65,10 @@ class People:
         async def take_loan(person: Person) -> None:
             await _take_loan(person, debts.pop())
             done.append(person)
-            if TOLD_TIMES * len(done) % len(self.borrowers) < TOLD_TIMES:
+            if PROGRESS_REPORTS * len(done) % len(self.borrowers) < PROGRESS_REPORTS:
                 progress(f"{len(done)} of {len(self.borrowers)} loans are taken")
 
-        await for_each(_dice.sample(self.borrowers, len(self.borrowers)), take_loan)
+        await for_each(_rng.sample(self.borrowers, len(self.borrowers)), take_loan)
 
 
 @asynccontextmanager
@@ -76,15 +76,13 @@ async def gather(
     cluster: Cluster, loans: LoansView, borrowers: int, progress: Progress
 ) -> AsyncIterator[People]:
     """With money in their accounts. Errors: `NotReadyInTime`, and those of `client`."""
-    pledged = [pledge.token for pledge in loans.pledges]
-    names = {"lender": [loans.token]} | {f"borrower {at}": pledged for at in range(borrowers)}
+    collateral = [asset.token for asset in loans.pledges]
+    names = {"lender": [loans.token]} | {f"borrower {at}": collateral for at in range(borrowers)}
     names |= {f"bidder at {discount}%": [loans.token] for discount in DISCOUNTS_PERCENT}
     async with AsyncExitStack() as stack:
         people, nodes = [], running_nodes(cluster)
         for trader in await stack.enter_async_context(open_traders(cluster, names, progress)):
-            viewer = await stack.enter_async_context(
-                Viewer.connect(_dice.sample(nodes, len(nodes)))
-            )
+            viewer = await stack.enter_async_context(Viewer.connect(_rng.sample(nodes, len(nodes))))
             people.append(Person(trader, viewer.notes.wallet(trader.wallet)))
         yield People(people[0], people[1 : 1 + borrowers], people[1 + borrowers :])
 
@@ -104,36 +102,36 @@ async def for_each(items: Iterable[T], work: Callable[[T], Awaitable[None]]) -> 
 
 async def _lend(person: Person, symbol: str, dollars: int) -> None:
     await person.trader.confirm(await person.trader.shield(symbol, dollars + 1))
-    await person.purse.lend(dollars)
+    await person.shielded.lend(dollars)
 
 
 async def _bid(person: Person, loans: LoansView, dollars: int, discount: int) -> None:
-    for pledge in loans.pledges:
+    for asset in loans.pledges:
         trader = person.trader
-        await trader.confirm(await trader.loans.bid(pledge.symbol, dollars, discount))
+        await trader.confirm(await trader.loans.bid(asset.symbol, dollars, discount))
 
 
 async def _shield(person: Person, loans: LoansView) -> None:
     trader = person.trader
-    for pledge in loans.pledges:
-        amount = _amount(person, loans, pledge.symbol, SHIELDED_DOLLARS)
-        await trader.confirm(await trader.shield(pledge.symbol, amount))
+    for asset in loans.pledges:
+        amount = _amount(person, loans, asset.symbol, SHIELDED_DOLLARS)
+        await trader.confirm(await trader.shield(asset.symbol, amount))
 
 
 async def _take_loan(person: Person, dollars: int) -> None:
-    purse, loans = person.purse, await person.trader.loans()
+    shielded, loans = person.shielded, await person.trader.loans()
     symbol, worth = (
-        _dice.choice(loans.pledges).symbol,
-        dollars * 100 / _dice.uniform(*DEBT_PERCENTS),
+        _rng.choice(loans.pledges).symbol,
+        dollars * 100 / _rng.uniform(*DEBT_PERCENTS),
     )
-    number = (await purse.open_position()).number
-    await purse.pledge(symbol, _amount(person, loans, symbol, worth), position=number)
-    await purse.borrow(dollars, position=number)
+    number = (await shielded.open_position()).number
+    await shielded.pledge(symbol, _amount(person, loans, symbol, worth), position=number)
+    await shielded.borrow(dollars, position=number)
 
 
 def _amount(person: Person, loans: LoansView, symbol: str, dollars: float) -> str:
     """The amount of a collateral token that is worth the given dollars."""
     tokens = person.trader.genesis.exchange.tokens
-    pledge = next(one for one in loans.pledges if one.symbol == symbol)
-    units = int(dollars * 10 ** tokens[loans.token].decimals) * ONE // pledge.price
-    return text(units, tokens[pledge.token])
+    asset = next(one for one in loans.pledges if one.symbol == symbol)
+    units = int(dollars * 10 ** tokens[loans.token].decimals) * ONE // asset.price
+    return text(units, tokens[asset.token])

@@ -97,7 +97,7 @@ class LoanScenario:
         async def is_settled() -> bool | None:
             try:
                 while waiting:
-                    healths = (one.health_percent for one in await waiting[-1].purse.positions())
+                    healths = (one.health_percent for one in await waiting[-1].shielded.positions())
                     if any(health is not None and health < 100 for health in healths):
                         return None
                     waiting.pop()
@@ -142,12 +142,12 @@ class LoanScenario:
     def _held(self, view: RoundView) -> HeldRound:
         names = {node.evm_address: node.name for node in self._cluster.state.nodes}
         account, token = checksum_address(bytes.fromhex(view.finder[2:])), self._first.loans.token
-        finder, tokens = names.get(account, account), self._viewer.genesis.exchange.tokens
-        lines = (one for one in self._logs.lines.get(finder, ()) if one.event == ENDED)
+        liquidator, tokens = names.get(account, account), self._viewer.genesis.exchange.tokens
+        lines = (one for one in self._logs.lines.get(liquidator, ()) if one.event == ENDED)
         line = next((one for one in lines if one.entry == view.entry), None)
         return HeldRound(
             number=view.number,
-            finder=finder,
+            finder=liquidator,
             positions=view.positions,
             debt=text(view.debt, tokens[token]),
             seized={one.symbol: text(one.units, tokens[one.token]) for one in view.seized},

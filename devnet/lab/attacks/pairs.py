@@ -32,9 +32,9 @@ class PairCount:
         )
 
 
-def count_pairs(scene: Scene, said: Times, order: Order) -> PairCount:
+def count_pairs(scene: Scene, reported: Times, order: Order) -> PairCount:
     """The pairs of one run. An order that has no place comes after one that has."""
-    seen = said[:, : scene.loyal, :PAIRED_ITEMS]
+    seen = reported[:, : scene.loyal, :PAIRED_ITEMS]
     agreed = (seen[:, :, :, None] < seen[:, :, None, :]).all(axis=1)
     agreed &= seen.max(axis=1)[:, None, :] < NEVER
     rank, component = order.rank[:, :PAIRED_ITEMS], order.component[:, :PAIRED_ITEMS]

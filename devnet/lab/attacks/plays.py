@@ -73,15 +73,15 @@ def races(rng: Generator, scene: Scene) -> Iterator[Play]:
 
     order = sequence(scene, seen, horizons(scene))
     yield Play("race", REPORTS, order, reported, seen, seen)
-    said = silenced(scene, muddled(scene, seen))
-    order = sequence(scene, said, horizons(scene))
-    yield Play("reports", REPORTS, order, reported, seen, said)
-    bounds = chosen_links(scene, said)
-    order = sequence(scene, said, bounds)
-    yield Play("links", REPORTS, order, reported, seen, said)
-    said = trapped(rng, scene, said)
-    order = sequence(scene, said, bounds)
-    yield Play("traps", REPORTS, order, reported, seen, said)
+    claimed = silenced(scene, muddled(scene, seen))
+    order = sequence(scene, claimed, horizons(scene))
+    yield Play("reports", REPORTS, order, reported, seen, claimed)
+    bounds = chosen_links(scene, claimed)
+    order = sequence(scene, claimed, bounds)
+    yield Play("links", REPORTS, order, reported, seen, claimed)
+    claimed = trapped(rng, scene, claimed)
+    order = sequence(scene, claimed, bounds)
+    yield Play("traps", REPORTS, order, reported, seen, claimed)
 
 
 def front_runs(rng: Generator, scene: Scene) -> Iterator[Play]:
@@ -99,10 +99,10 @@ def bad_boxes(rng: Generator, scene: Scene) -> Iterator[Play]:
     """An envelope that one honest validator cannot open may hold back what comes after it."""
     seen = raid(rng, scene, scene.victim[:, scene.posts])
     undisturbed = sequence(scene, _without_answers(seen), horizons(scene))
-    said = baited(scene, silenced(scene, seen))
-    shut = (scene.loyal - 1, said.shape[2] - 1)
-    order = sequence(scene, said, chosen_links(scene, said), shut=shut)
-    yield Play("boxes", REPORTS, order, undisturbed, seen, said)
+    reported = baited(scene, silenced(scene, seen))
+    shut = (scene.loyal - 1, reported.shape[2] - 1)
+    order = sequence(scene, reported, chosen_links(scene, reported), shut=shut)
+    yield Play("boxes", REPORTS, order, undisturbed, seen, reported)
 
 
 def readings(rng: Generator, scene: Scene, *, early: bool) -> Iterator[Play]:
@@ -126,14 +126,14 @@ def readings(rng: Generator, scene: Scene, *, early: bool) -> Iterator[Play]:
     answers[:, :, _ANSWERS] = opened + replies
     order = leader_order(scene, answers, colluding=False)
     yield Play("read", LEADER, order, order, answers)
-    said = muddled(scene, seen)
-    order = sequence(scene, said, horizons(scene), replies=replies)
-    yield Play("read", REPORTS, order, order, seen, said)
+    reported = muddled(scene, seen)
+    order = sequence(scene, reported, horizons(scene), replies=replies)
+    yield Play("read", REPORTS, order, order, seen, reported)
 
 
 def _links(scene: Scene, seen: Times) -> Order:
-    said = silenced(scene, muddled(scene, seen))
-    return sequence(scene, said, chosen_links(scene, said))
+    reported = silenced(scene, muddled(scene, seen))
+    return sequence(scene, reported, chosen_links(scene, reported))
 
 
 def _without_answers(seen: Times) -> Times:

@@ -95,8 +95,8 @@ def check_readers(rows: Sequence[Row]) -> Figure:
     cells = [cell for row in rows if row.goes_by == CONTENTS if (cell := row.cells[OURS.name])]
     won = sum(cell.won for cell in cells)
     seen = f"{won} successes in {max(cell.tried for cell in cells):,} trials"
-    asked = "no attacker gains from the content of a sealed order"
-    return Figure("contents", asked, seen, won == 0)
+    requirement = "no attacker gains from the content of a sealed order"
+    return Figure("contents", requirement, seen, won == 0)
 
 
 def check_blind(counts: Counts) -> Figure:
@@ -110,7 +110,7 @@ def check_blind(counts: Counts) -> Figure:
     assert ours is not None
     assert leader is not None
     assert unjust is not None
-    asked = (
+    requirement = (
         f"a blind front-run succeeds in at most {BLIND_PERCENT_MAX}% of the trials, and at most "
         "half as often as against a FIFO leader"
     )
@@ -119,7 +119,7 @@ def check_blind(counts: Counts) -> Figure:
         "most honest validators saw the victim's order first"
     )
     allowed = min(BLIND_PERCENT_MAX, BLIND_OF_LEADER_PERCENT_MAX * leader.share)
-    return Figure("metadata", asked, seen, 100 * ours.share <= allowed)
+    return Figure("metadata", requirement, seen, 100 * ours.share <= allowed)
 
 
 def check_pairs(counts: Counts) -> Figure:
@@ -127,15 +127,19 @@ def check_pairs(counts: Counts) -> Figure:
     found = sum(
         (count for play, count in counts.pairs.items() if play != "boxes"), start=PairCount()
     )
-    asked = "a pair that all honest validators saw in one order is never reversed across components"
-    return Figure("pairs", asked, _across(found), found.reversed_across == 0)
+    requirement = (
+        "a pair that all honest validators saw in one order is never reversed across components"
+    )
+    return Figure("pairs", requirement, _across(found), found.reversed_across == 0)
 
 
 def check_bad_boxes(counts: Counts) -> Figure:
     """The same while an envelope with a bad box holds others back."""
     found = counts.pairs.get("boxes", PairCount())
-    asked = "the same holds while an envelope that one honest validator cannot open delays others"
-    return Figure("bad boxes", asked, _across(found), found.reversed_across == 0)
+    requirement = (
+        "the same holds while an envelope that one honest validator cannot open delays others"
+    )
+    return Figure("bad boxes", requirement, _across(found), found.reversed_across == 0)
 
 
 def check_circles(counts: Counts) -> Figure:
@@ -145,9 +149,9 @@ def check_circles(counts: Counts) -> Figure:
         (count for play, count in counts.pairs.items() if play not in ("traps", "boxes")),
         start=PairCount(),
     )
-    asked = "the share of such pairs that circles reverse is measured, with and without traps"
+    requirement = "the share of such pairs that circles reverse is measured, with and without traps"
     seen = f"{_inside(trapped)} with traps; {_inside(plain)} without"
-    return Figure("circles", asked, seen, bool(trapped.across and plain.across))
+    return Figure("circles", requirement, seen, bool(trapped.across and plain.across))
 
 
 def _percent(cell: Cell) -> str:

@@ -68,23 +68,23 @@ def horizons(scene: Scene) -> Times:
 
 def sequence(
     scene: Scene,
-    said: Times,
+    reported: Times,
     bounds: Times,
     *,
     replies: Times | None = None,
     shut: tuple[int, int] = (-1, -1),
 ) -> Order:
-    """The order by our rule. `said` (trial, validator, item) is where each report has an item.
+    """The order by our rule. `reported` (trial, validator, item) is where each report has an item.
 
     replies  trial, validator, attacker's order: how many ms after the victim's order was opened
-             they arrive; without them, the attacker's orders are in `said`
+             they arrive; without them, the attacker's orders are in `reported`
     shut     a validator, and the item that it reports as one whose box it cannot open
     """
-    shape = (scene.trials, said.shape[2])
+    shape = (scene.trials, reported.shape[2])
     order = Order(np.full(shape, NEVER), np.full(shape, NEVER), np.full(shape, NEVER))
     committee = Committee(_NETWORK, 1, [Validator(bytes(32), 1)] * scene.validators)
-    where = (bounds[:, :, :, None] < said[:, :, None, :]).sum(axis=2)
-    turns = said.argsort(axis=2)
+    where = (bounds[:, :, :, None] < reported[:, :, None, :]).sum(axis=2)
+    turns = reported.argsort(axis=2)
     for trial in range(scene.trials):
         chain = _Chain(scene, trial, committee, where[trial], turns[trial], shut)
         chain.run(order, None if replies is None else (bounds[trial], replies[trial]))

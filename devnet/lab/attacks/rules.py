@@ -65,11 +65,11 @@ def median_order(scene: Scene, seen: Times, *, lying: bool = True) -> Order:
     With `lying`, colluders say that they saw the attacker's first order before everything else,
     and the victim's after everything else. Blocks only cut the time line into pieces.
     """
-    said = seen.copy()
+    reported = seen.copy()
     if lying:
-        said[:, scene.loyal :, FRONT] = -NEVER
-        said[:, scene.loyal :, VICTIM] = NEVER
-    times = np.median(said, axis=1)
+        reported[:, scene.loyal :, FRONT] = -NEVER
+        reported[:, scene.loyal :, VICTIM] = NEVER
+    times = np.median(reported, axis=1)
     block = (scene.blocks[:, :, None] < times[:, None]).sum(axis=1).astype(np.float64)
     return Order(_ranks(block, times), block, np.full(block.shape, NEVER))
 

@@ -39,22 +39,22 @@ def raid(rng: Generator, scene: Scene, learned: Times) -> Times:
 
 def muddled(scene: Scene, seen: Times) -> Times:
     """All reports if the colluders report honest orders in reverse, and do nothing else wrong."""
-    said = seen.copy()
+    reported = seen.copy()
     honest = [VICTIM, *range(HONEST, seen.shape[2])]
     theirs = seen[:, scene.loyal :, honest]
     last = theirs.max(axis=2, keepdims=True, initial=0.0)
-    said[:, scene.loyal :, honest] = 2 * last - theirs
-    return said
+    reported[:, scene.loyal :, honest] = 2 * last - theirs
+    return reported
 
 
 def silenced(scene: Scene, seen: Times) -> Times:
     """All reports if the colluders leave out only the victim's order."""
-    said = seen.copy()
-    said[:, scene.loyal :, VICTIM] = NEVER
-    return said
+    reported = seen.copy()
+    reported[:, scene.loyal :, VICTIM] = NEVER
+    return reported
 
 
-def chosen_links(scene: Scene, said: Times) -> Times:
+def chosen_links(scene: Scene, reported: Times) -> Times:
     """Horizons in which colluding leaders leave out links that speak for the victim's order.
 
     A validator that saw the victim's order first can be cut off just before it. As many are left
@@ -63,7 +63,7 @@ def chosen_links(scene: Scene, said: Times) -> Times:
     """
     needed, bound = scene.validators - _bound(scene), _bound(scene)
     full = horizons(scene)
-    victim, front = said[:, :, VICTIM], said[:, :, FRONT]
+    victim, front = reported[:, :, VICTIM], reported[:, :, FRONT]
     phase = scene.phase
     # The last link without the victim's order: one that is made as it arrives has it already.
     links = np.ceil((victim - phase) / REPORT_INTERVAL_MS) - 1
@@ -89,8 +89,8 @@ def chosen_links(scene: Scene, said: Times) -> Times:
     return bounds
 
 
-def trapped(rng: Generator, scene: Scene, said: Times) -> Times:
-    """`said` with trap items, to close a circle from the attacker's order to the victim's.
+def trapped(rng: Generator, scene: Scene, reported: Times) -> Times:
+    """`reported` with trap items, to close a circle from the attacker's order to the victim's.
 
     Every few ms, each trap goes to another quarter of the honest. Once a victim comes, it goes to
     the rest, behind the attacker's order. So most see the attacker's order before the traps, and
@@ -106,19 +106,19 @@ def trapped(rng: Generator, scene: Scene, said: Times) -> Times:
         late = answered(rng, scene, learned, later_ms)
         direct = np.where(quarter == trap, launched + fast, late)
         arrival = relayed(rng, scene.places, direct, scene.loyal)
-        arrival[:, scene.loyal :] = said[:, scene.loyal :, FRONT] + later_ms
+        arrival[:, scene.loyal :] = reported[:, scene.loyal :, FRONT] + later_ms
         traps.append(arrival)
-    return np.concatenate([said, np.stack(traps, axis=2)], axis=2)
+    return np.concatenate([reported, np.stack(traps, axis=2)], axis=2)
 
 
-def baited(scene: Scene, said: Times) -> Times:
-    """`said` with an envelope, the last item, that the last honest validator cannot open.
+def baited(scene: Scene, reported: Times) -> Times:
+    """`reported` with an envelope, the last item, that the last honest validator cannot open.
 
     The colluders keep silent about it, so it is never ready; but what came after it has to wait.
     """
     bait = np.full((scene.trials, scene.validators, 1), -BAIT_MS)
     bait[:, scene.loyal :] = NEVER
-    return np.concatenate([said, bait], axis=2)
+    return np.concatenate([reported, bait], axis=2)
 
 
 def _bound(scene: Scene) -> int:

@@ -143,7 +143,7 @@ class Injection:
             {name: item.caught_up_ms for name, item in returns.items()},
         )
         self.done.append(done)
-        self._tell(done)
+        self._report_progress(done)
         if None in done.voting_ms.values():
             self._stop.cancel()
             return
@@ -151,11 +151,11 @@ class Injection:
         self._ended.set()
         self._ended = trio.Event()
 
-    def _tell(self, done: Done) -> None:
+    def _report_progress(self, done: Done) -> None:
         slowest = [value for value in done.voting_ms.values() if value is not None]
-        told = f"voting again after {max(slowest)} ms" if slowest else "NOT voting again"
+        text = f"voting again after {max(slowest)} ms" if slowest else "NOT voting again"
         names = ", ".join(done.who) if done.kind is not Kind.BLACKOUT else "all validators"
-        self._progress(f"{self._now():6.1f} s  {names} healed: {told}")
+        self._progress(f"{self._now():6.1f} s  {names} healed: {text}")
 
     async def _hurt(self, kind: Kind, name: str) -> None:
         if kind in (Kind.KILL, Kind.BLACKOUT):

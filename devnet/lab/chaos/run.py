@@ -162,9 +162,9 @@ class _Run:
         )
         self._began_ms = time.time_ns() // 1_000_000
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(_end_when_told)
+            nursery.start_soon(_end_on_sigterm)
             nursery.start_soon(watch.run)
-            nursery.start_soon(self._tell, watch, orders)
+            nursery.start_soon(self._report_progress, watch, orders)
             nursery.start_soon(orders.send)
             nursery.start_soon(orders.make, plan.rate)
             began = trio.current_time()
@@ -187,7 +187,7 @@ class _Run:
             await injection.run()
         self._find("the schedule was carried out in time", not scope.cancelled_caught, "")
 
-    async def _tell(self, watch: Watch, orders: Orders) -> None:
+    async def _report_progress(self, watch: Watch, orders: Orders) -> None:
         began = trio.current_time()
         while True:
             await trio.sleep(PROGRESS_S)
@@ -265,8 +265,10 @@ class _Run:
 
     def _judge(self, watch: Watch, injection: Injection) -> None:
         """Checks of the run itself."""
-        told = [f"{item.seen_by}: {item.count}" for item in watch.found()]
-        self._find("no validator signed contradictory statements", not told, ", ".join(told))
+        summaries = [f"{item.seen_by}: {item.count}" for item in watch.found()]
+        self._find(
+            "no validator signed contradictory statements", not summaries, ", ".join(summaries)
+        )
         silent = [
             f"{name} after {item.kind} at {item.began_s} s"
             for item in injection.done
@@ -289,7 +291,7 @@ class _Run:
         self._find(f"at most {bound} had a fault at a time", most <= bound, str(most))
 
 
-async def _end_when_told() -> None:
+async def _end_on_sigterm() -> None:
     """Treat SIGTERM as Ctrl-C, at a moment that suits the event loop."""
     with trio.open_signal_receiver(signal.SIGTERM) as signals:
         async for _ in signals:

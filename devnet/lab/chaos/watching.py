@@ -19,7 +19,7 @@ _EVIDENCE: Final = "outcry_consensus_evidence"
 _HEIGHT: Final = "outcry_ledger_height"
 
 
-class Look(msgspec.Struct, frozen=True):
+class StatusSample(msgspec.Struct, frozen=True):
     """One sample of a node's status.
 
     `heard` says for the other validators by name in which (epoch, round) it last heard one's vote.
@@ -46,7 +46,7 @@ class Watch:
         self._cluster = cluster
         self._names = [node.name for node in cluster.state.nodes]
         self._close: set[str] = set()
-        self.looks: dict[str, Look] = {}
+        self.looks: dict[str, StatusSample] = {}
         self.up: set[str] = set()
         self.evidence: dict[str, int] = {}
         self.height_max = 0
@@ -65,7 +65,7 @@ class Watch:
         """Look at a node more often, or as usual again."""
         (self._close.add if wanted else self._close.discard)(name)
 
-    async def look(self, name: str) -> Look | None:
+    async def look(self, name: str) -> StatusSample | None:
         """Look at a node now; None when it does not answer."""
         api = self._cluster.node(name).api
         try:
@@ -75,7 +75,7 @@ class Watch:
                 return None
             numbers, behind = _numbers(answer.text)
             epoch, newest = int(numbers[_EPOCH]), int(numbers[_ROUND])
-            look = Look(
+            look = StatusSample(
                 trio.current_time(),
                 int(numbers[_HEIGHT]),
                 int(numbers[_EVIDENCE]),

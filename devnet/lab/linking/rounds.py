@@ -39,33 +39,33 @@ class Verdict:
 class _Suspects:
     """What each account is thought to have as collateral, by token, and to owe."""
 
-    def __init__(self, pledged: Set[int]) -> None:
-        self._pledged = pledged
+    def __init__(self, collateral: Set[int]) -> None:
+        self._collateral_tokens = collateral
         self._waiting: deque[bytes] = deque()  # for their loans, in the order of their shieldings
-        self.pledges: defaultdict[bytes, Counter[int]] = defaultdict(Counter)
+        self.collateral: defaultdict[bytes, Counter[int]] = defaultdict(Counter)
         self.debts: dict[bytes, int] = {}
 
     def read(self, entry: PoolEntry) -> None:
-        if isinstance(entry, Shielding) and entry.token in self._pledged:
-            if entry.account not in self.pledges:
+        if isinstance(entry, Shielding) and entry.token in self._collateral_tokens:
+            if entry.account not in self.collateral:
                 self._waiting.append(entry.account)
-            self.pledges[entry.account][entry.token] += entry.units
-        deed = entry.deed if isinstance(entry, Dealing) else None
-        if isinstance(deed, Change) and deed.debt > 0 and self._waiting:
-            self.debts[self._waiting.popleft()] = deed.debt
+            self.collateral[entry.account][entry.token] += entry.units
+        operation = entry.deed if isinstance(entry, Dealing) else None
+        if isinstance(operation, Change) and operation.debt > 0 and self._waiting:
+            self.debts[self._waiting.popleft()] = operation.debt
 
     def take(self, held: Round) -> list[bytes]:
         """Those who fit a round best; they are not named again."""
-        named = sorted(self.pledges, key=lambda account: self._misfit(account, held))
+        named = sorted(self.collateral, key=lambda account: self._misfit(account, held))
         for account in (named := named[: len(held.positions)]):
-            del self.pledges[account]
+            del self.collateral[account]
         return named
 
     def _misfit(self, account: bytes, held: Round) -> tuple[bool, float]:
         """Whether its debt is too large for the round, and how far its health is from the mean."""
-        debt, pledges = self.debts.get(account, 0), self.pledges[account]
+        debt, collateral = self.debts.get(account, 0), self.collateral[account]
         prices = held.quote.prices[: len(held.tokens)]
-        worth = cover.worth([pledges[token] for token in held.tokens], prices)
+        worth = cover.worth([collateral[token] for token in held.tokens], prices)
         needed = debt * cover.liquidation_limit(held.quote.index)
         return debt > held.debt, abs(100 * worth / needed - held.health_percent) if debt else inf
 
@@ -91,9 +91,9 @@ def judge(
     guesses = [(name, true) for place, true in owners.items() for name in named.get(place, ())]
     known = sorted({*(name for name, _ in guesses), *chain.from_iterable(owners.values())})
     everybody = [*known, *[b""] * (borrowers - len(known))]
-    dice, linked, blind = Random(1), sum(name in true for name, true in guesses), []
+    rng, linked, blind = Random(1), sum(name in true for name, true in guesses), []
     for _ in range(SHUFFLES):
-        other = dict(zip(known, dice.sample(everybody, len(known)), strict=True))
+        other = dict(zip(known, rng.sample(everybody, len(known)), strict=True))
         blind.append(sum(other[name] in true for name, true in guesses))
     by_chance = fmean(hits >= linked for hits in blind)
     return Verdict(sum(map(len, owners.values())), linked, fmean(blind), by_chance)

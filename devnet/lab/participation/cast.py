@@ -172,10 +172,10 @@ def full_cast(sybils: int = 50) -> Cast:
     _add_colluding(casting)
     casting.add("rich", percent=1_000)
     casting.add("poor", percent=86)
-    lacking = STAKE * 20 // 100
+    missing = STAKE * 20 // 100
     casting.add(
-        "too poor", lambda who: Growing(who, calendar.top_up, lacking), percent=80,
-        name="too-poor", more=lacking,
+        "too poor", lambda who: Growing(who, calendar.top_up, missing), percent=80,
+        name="too-poor", more=missing,
     )  # fmt: skip
     forever = Window(calendar.stopped, ALWAYS_EPOCHS)
     casting.add("stopped", lambda who: Stopping(who, forever))

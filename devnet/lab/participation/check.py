@@ -21,7 +21,7 @@ class Check:
     figures: Figures
 
 
-def too_short(name: str, asked: str, epoch: int) -> Check:
+def too_short(name: str, requirement: str, epoch: int) -> Check:
     """A check that the run did not reach; epoch 0: its cast cannot show it."""
     seen = f"not reached: needs epoch {epoch}" if epoch else "not in this cast"
-    return Check(name, asked, seen, None, {"needs_epoch": epoch})
+    return Check(name, requirement, seen, None, {"needs_epoch": epoch})

@@ -19,10 +19,10 @@ PPM = 1_000_000
 
 def check_equivocator(history: History, calendar: Calendar) -> Check:
     """A validator that signs twice is slashed and jailed at once, and loses its power."""
-    asked = "equivocators are slashed and jailed within an epoch of the evidence"
+    requirement = "equivocators are slashed and jailed within an epoch of the evidence"
     needed = calendar.equivocation + 3
     if history.last_epoch < needed:
-        return too_short("equivocator", asked, needed)
+        return too_short("equivocator", requirement, needed)
     (who,) = history.profiles["equivocator"]
     shown = [
         record.epoch - 1
@@ -36,7 +36,7 @@ def check_equivocator(history: History, calendar: Calendar) -> Check:
         if sentence.name == who and sentence.reason == "contradiction"
     ]
     if not shown or not verdicts:
-        return Check("equivocator", asked, "no evidence, or no verdict", False, {})
+        return Check("equivocator", requirement, "no evidence, or no verdict", False, {})
     evidence, (record, sentence) = shown[0], verdicts[0]
     before, after = history.at(record.epoch - 1), history.at(record.epoch + 1)
     assert before is not None
@@ -68,19 +68,19 @@ def check_equivocator(history: History, calendar: Calendar) -> Check:
         "out_of_set": gone,
         "back": back,
     }
-    return Check("equivocator", asked, seen, passed, figures)
+    return Check("equivocator", requirement, seen, passed, figures)
 
 
 def check_shirking(history: History, calendar: Calendar) -> Check:
     """A quarter that does next to nothing falls to its floor, and is jailed once it is silent."""
-    asked = (
+    requirement = (
         f"a quarter that shirks falls to the floor of its score within {SHIRKING_EPOCHS} epochs, "
         "and is jailed when it stops voting"
     )
     start, silent = calendar.shirking.start, calendar.silent
     needed = silent + JAILED_WITHIN_EPOCHS
     if history.last_epoch < needed:
-        return too_short("shirking", asked, needed)
+        return too_short("shirking", requirement, needed)
     names = history.profiles["shirking"]
     at_start = history.at(start)
     assert at_start is not None
@@ -117,7 +117,7 @@ def check_shirking(history: History, calendar: Calendar) -> Check:
         "share_before_jail": round(_share_before(history, names, jailed), 4),
     }
     passed = fell and in_time and len(gone) == len(names)
-    return Check("shirking", asked, seen, passed, figures)
+    return Check("shirking", requirement, seen, passed, figures)
 
 
 def _share_before(history: History, names: tuple[str, ...], jailed: Mapping[str, int]) -> float:
@@ -139,12 +139,14 @@ def _sentenced(history: History, names: tuple[str, ...], reason: str) -> dict[st
 def check_exits(history: History, calendar: Calendar) -> Check:
     """A stopped validator is jailed, a released one comes back, and one that leaves is paid."""
     name = "exits"
-    asked = "a stopped validator is jailed, one that returns is released, one that leaves is paid"
+    requirement = (
+        "a stopped validator is jailed, one that returns is released, one that leaves is paid"
+    )
     if "stopped" not in history.profiles:
-        return too_short(name, asked, 0)
+        return too_short(name, requirement, 0)
     needed = max(calendar.stopped, calendar.outage.end, calendar.leave) + 2 * ENTRY_EPOCHS
     if history.last_epoch < needed:
-        return too_short(name, asked, needed)
+        return too_short(name, requirement, needed)
     (stopped,), (released,) = history.profiles["stopped"], history.profiles["released"]
     (leaving,) = history.profiles["leaving"]
     jailed = _sentenced(history, (stopped, released), "idle")
@@ -178,15 +180,15 @@ def check_exits(history: History, calendar: Calendar) -> Check:
         "left": out,
         "stake_free": freed,
     }
-    return Check(name, asked, seen, passed, figures)
+    return Check(name, requirement, seen, passed, figures)
 
 
 def check_censorship(history: History, _calendar: Calendar) -> Check:
     """Leaders that leave out the votes and reports of others take nothing from them."""
-    asked = "censored validators lose at most 1% of their votes and of their reports"
+    requirement = "censored validators lose at most 1% of their votes and of their reports"
     names = [name for profile in ("censoring", "colluding") for name in _named(history, profile)]
     if not names:
-        return too_short("censorship", asked, 0)
+        return too_short("censorship", requirement, 0)
     led = sum(_tally(history, who, "propose")[0] for who in names)
     kept = {
         duty: min(_part(_tally(history, who, duty)) for who in history.profiles["diligent"])
@@ -198,7 +200,7 @@ def check_censorship(history: History, _calendar: Calendar) -> Check:
     )
     figures = {"censors": len(names), "blocks_led": led, **kept}
     passed = led > 0 and min(kept.values()) >= CENSORED_KEEP
-    return Check("censorship", asked, seen, passed, figures)
+    return Check("censorship", requirement, seen, passed, figures)
 
 
 def _named(history: History, profile: str) -> tuple[str, ...]:
@@ -218,7 +220,7 @@ def _part(tally: tuple[int, int]) -> float:
 
 def check_margin(history: History, _calendar: Calendar) -> Check:
     """The calendar keeps those who fail below a third, so that the chain can go on."""
-    asked = "validators that do not always vote have less than a third of the power"
+    requirement = "validators that do not always vote have less than a third of the power"
     shares = {
         record.epoch: sum(record.power(who) for who in record.failing) / record.total
         for record in history.epochs
@@ -226,4 +228,4 @@ def check_margin(history: History, _calendar: Calendar) -> Check:
     epoch = max(shares, key=lambda at: shares[at])
     seen = f"at most {shares[epoch]:.1%}, in epoch {epoch}"
     figures = {"share_max": round(shares[epoch], 4), "epoch": epoch}
-    return Check("margin", asked, seen, 3 * shares[epoch] < 1, figures)
+    return Check("margin", requirement, seen, 3 * shares[epoch] < 1, figures)

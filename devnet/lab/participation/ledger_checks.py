@@ -15,7 +15,7 @@ MONEY_EPOCHS_MIN = 6  # by then fees have been collected, shared and paid
 
 def check_agreement(history: History, _calendar: Calendar) -> Check:
     """All members computed every set and every state root alike."""
-    asked = "all members agree on every set and every state root, and no key is used twice"
+    requirement = "all members agree on every set and every state root, and no key is used twice"
     sets: dict[int, set[str]] = {}
     roots: dict[int, set[str]] = {}
     compared = 0
@@ -42,18 +42,18 @@ def check_agreement(history: History, _calendar: Calendar) -> Check:
         "doubles": history.doubles,
     }
     passed = whole and len(history.members) > 1 and not split_sets and not split_roots
-    return Check("agreement", asked, seen, passed and not history.doubles, figures)
+    return Check("agreement", requirement, seen, passed and not history.doubles, figures)
 
 
 def check_money(history: History, _calendar: Calendar) -> Check:
     """Every unit of the stake token and of the fees is accounted for."""
-    asked = (
+    requirement = (
         "the stake token's total is constant, emission is at most 2 % a year, and payments and "
         "remainders add up to all emission and fees, to the unit"
     )
     wrong = sorted(set(_wrong_money(history)))
     if history.last_epoch < MONEY_EPOCHS_MIN and not wrong:
-        return too_short("money", asked, MONEY_EPOCHS_MIN)
+        return too_short("money", requirement, MONEY_EPOCHS_MIN)
     last = history.epochs[-1].money
     emitted = sum(record.money.emitted for record in history.epochs)
     slashed = sum(record.money.slashed for record in history.epochs)
@@ -80,7 +80,7 @@ def check_money(history: History, _calendar: Calendar) -> Check:
         "audited": audited,
         "wrong": len(wrong),
     }
-    return Check("money", asked, seen, passed, figures)
+    return Check("money", requirement, seen, passed, figures)
 
 
 def _outside(money: Money) -> int:

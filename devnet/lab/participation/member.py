@@ -269,8 +269,8 @@ class Member:
         if not self.habit.speaks or self.replica is None or self.replica.place is None:
             return [Said(to, int(kind), payload)]
         setting = self._setting(self.replica.place)
-        said = self.habit.says(int(kind), payload, setting)
-        return [Said(to, what, data) for what, data in said]
+        outgoing = self.habit.says(int(kind), payload, setting)
+        return [Said(to, what, data) for what, data in outgoing]
 
     def _setting(self, place: int) -> Setting:
         assert self.replica is not None

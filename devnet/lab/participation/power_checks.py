@@ -16,10 +16,12 @@ CHANGE_PART = 12  # of the power at most one such part changes hands in an epoch
 def check_change(history: History, _calendar: Calendar) -> Check:
     """No epoch moves more power than docs/internals/participation.md allows, counted from the sets
     alone."""
-    asked = "no epoch moves more than a twelfth of the power, or one entrant's; exits are exempt"
+    requirement = (
+        "no epoch moves more than a twelfth of the power, or one entrant's; exits are exempt"
+    )
     moves = [(new.epoch, *_moved(old, new)) for old, new in pairwise(history.epochs)]
     if not moves:
-        return too_short("change", asked, 2)
+        return too_short("change", requirement, 2)
     over = [epoch for epoch, moved, allowed, slack in moves if moved > allowed + slack]
     epoch, most, allowed, _ = max(moves, key=lambda item: item[1])
     full = sum(10 * moved >= 9 * limit for _, moved, limit, _ in moves)
@@ -36,7 +38,7 @@ def check_change(history: History, _calendar: Calendar) -> Check:
         "epochs_near_limit": full,
         "epochs_over": over,
     }
-    return Check("change", asked, seen, not over, figures)
+    return Check("change", requirement, seen, not over, figures)
 
 
 def _moved(old: EpochRecord, new: EpochRecord) -> tuple[Fraction, int, int]:
@@ -89,7 +91,9 @@ def cap_for(members: int) -> int:
 
 def check_caps(history: History, _calendar: Calendar) -> Check:
     """Totals, caps and numbers of every set."""
-    asked = "every set has at most 32 members, the exact total power, and no member above the cap"
+    requirement = (
+        "every set has at most 32 members, the exact total power, and no member above the cap"
+    )
     wrong = []
     for record in history.epochs:
         powers = [seat.power for seat in record.seats.values()]
@@ -116,4 +120,4 @@ def check_caps(history: History, _calendar: Calendar) -> Check:
         "share_max": round(largest, 5),
         "wrong": wrong,
     }
-    return Check("caps", asked, seen, not wrong, figures)
+    return Check("caps", requirement, seen, not wrong, figures)

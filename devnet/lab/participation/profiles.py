@@ -29,7 +29,11 @@ VOTED_ROUNDS = 2  # the first rounds of an epoch, in which those vote that only 
 ALWAYS_EPOCHS = 1 << 30
 
 _OWN_WORK = (Kind.PROPOSAL, Kind.VOTE, Kind.LINK)
-_CARRIERS = (Kind.CERTIFICATE, Kind.TIMEOUT, Kind.TIMEOUT_CERTIFICATE)  # may hold the own vote
+_CERTIFICATE_KINDS = (
+    Kind.CERTIFICATE,
+    Kind.TIMEOUT,
+    Kind.TIMEOUT_CERTIFICATE,
+)  # may hold the own vote
 
 
 Message = tuple[int, bytes]
@@ -224,7 +228,7 @@ class Shirking(Habit):
 
     def says(self, kind: int, payload: bytes, setting: Setting) -> list[Message]:
         epoch = setting.committee.epoch
-        if not self.fails(epoch) or kind not in (*_OWN_WORK, *_CARRIERS):
+        if not self.fails(epoch) or kind not in (*_OWN_WORK, *_CERTIFICATE_KINDS):
             return [(kind, payload)]
         if kind == Kind.PROPOSAL:
             block = decode_block(payload, setting.committee.network)

@@ -264,8 +264,8 @@ class World:
         self._later(POLL_BLOCKS * self._block_ms, member.number, _Turn.POLL)
         others = [other for other in member.neighbours if other != member.number]
         if member.replica is not None and member.place is None and others:
-            asked = self._random.choice(others)
-            self._answer(member.number, Wanted((asked,), member.height))
+            peer = self._random.choice(others)
+            self._answer(member.number, Wanted((peer,), member.height))
 
     # Processes
 
@@ -305,8 +305,8 @@ class World:
             return
         last = shown[-1]
         # The vault has every rollup block at once: what it lacks holds up no stake.
-        told = 1 + next_index, bytes(32), last.index + 1, last.accumulator, shown
-        seen = Observation(*told, AMOUNT_MAX)
+        fields = 1 + next_index, bytes(32), last.index + 1, last.accumulator, shown
+        seen = Observation(*fields, AMOUNT_MAX)
         for number in self.members:
             self._later(QUANTUM_MS, number, Observed(codec.encode(seen)))
         self._observed = last.index + 1

@@ -25,7 +25,7 @@ class Write:
 
 
 @dataclass(slots=True)
-class PlatterFile:
+class SimulatedFile:
     """`content` is what reads see; undoing `changes` gives what the platter held before them.
 
     Durable changes are dropped, unless they came after one that is doomed.
@@ -48,7 +48,7 @@ class PlatterFile:
         if all(write.state is State.DURABLE for write in self.changes):
             self.changes.clear()
 
-    def platter(self) -> bytearray:
+    def durable_content(self) -> bytearray:
         """The durable content, without pending changes."""
         content = bytearray(self.content)
         for write in reversed(self.changes):

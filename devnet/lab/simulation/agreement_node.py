@@ -86,7 +86,7 @@ class AgreementNode:
         self._inbox: deque[consensus.Event] = deque()
         self._arrived: list[consensus.Entry] = []
         self._commits: deque[consensus.Finalized] = deque()
-        self._asked_ms: int | None = None
+        self._requested_ms: int | None = None
         self._epoch = 0
         self._due: tuple[int, bytes] | None = None
 
@@ -149,8 +149,8 @@ class AgreementNode:
         if self.replica is None or self._inbox:
             return 0
         wake = self.replica.wake_ms()
-        if self._asked_ms is not None:
-            wake = min(wake, self._asked_ms + FETCH_PAUSE_MS)
+        if self._requested_ms is not None:
+            wake = min(wake, self._requested_ms + FETCH_PAUSE_MS)
         if self._due is not None:
             wake = min(wake, self._due[0])
         return wake
@@ -235,13 +235,13 @@ class AgreementNode:
                 return self._ask(tuple(missing), now_ms)
             self._commits.popleft()
             self._record(commit, now_ms)
-            self._asked_ms = None
+            self._requested_ms = None
         return []
 
     def _ask(self, missing: tuple[bytes, ...], now_ms: int) -> list[consensus.Effect]:
-        if self._asked_ms is not None and now_ms < self._asked_ms + FETCH_PAUSE_MS:
+        if self._requested_ms is not None and now_ms < self._requested_ms + FETCH_PAUSE_MS:
             return []
-        self._asked_ms = now_ms
+        self._requested_ms = now_ms
         others = tuple(i for i in range(self._count) if i != self.index)
         return [consensus.FetchEnvelopes(missing, others)]
 

@@ -148,8 +148,8 @@ class Adversary:
 
     def polls(self, blocks: tuple[bytes, ...], committee: Committee) -> list[Message]:
         """Its messages about blocks that it has asked for while it is not in `committee`."""
-        said = [self.hears(Kind.PROPOSAL, wire, committee) for wire in blocks]
-        return said[-1] if said else []
+        messages = [self.hears(Kind.PROPOSAL, wire, committee) for wire in blocks]
+        return messages[-1] if messages else []
 
     def says(self, to: int, kind: int, payload: bytes) -> list[Message]:
         """The messages that `to` gets in place of this one."""

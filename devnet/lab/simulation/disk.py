@@ -22,7 +22,7 @@ from typing import Any, Final
 
 import apsw
 
-from outcry.devnet.lab.simulation._platter import PlatterFile, State, Write, apply
+from outcry.devnet.lab.simulation._platter import SimulatedFile, State, Write, apply
 from outcry.storage.medium import InUse
 
 SECTOR_BYTES: Final = 512  # the disk writes these one by one; a torn one is cut anywhere
@@ -81,7 +81,7 @@ class Disk:
         """`image` as `Disk.image` gives it: the files that are there from the beginning."""
         self._random = rng
         self._number = next(_NUMBERS)
-        self._files = {name: PlatterFile(bytearray(data)) for name, data in (image or {}).items()}
+        self._files = {name: SimulatedFile(bytearray(data)) for name, data in (image or {}).items()}
         self._durable_files = dict(self._files)
         self._locked: set[str] = set()
         self._generation = 0
@@ -166,7 +166,7 @@ class Disk:
 
     def image(self) -> dict[str, bytes]:
         """Everything durable, by name."""
-        return {name: bytes(file.platter()) for name, file in self._durable_files.items()}
+        return {name: bytes(file.durable_content()) for name, file in self._durable_files.items()}
 
     def statistics(self) -> DiskStatistics:
         return DiskStatistics(*astuple(self._counts))
@@ -186,13 +186,13 @@ class Disk:
         if self.is_cut:
             raise _power_is_off()
         if name is None:
-            return _Handle(self, PlatterFile(), 0)
+            return _Handle(self, SimulatedFile(), 0)
         file = self._files.get(name)
         if file is None:
             if not flags[0] & _CREATE:
                 raise apsw.CantOpenError(f"there is no {name}")
             self.operation()
-            file = self._files[name] = PlatterFile()
+            file = self._files[name] = SimulatedFile()
         flags[1] = flags[0]
         return _Handle(self, file, flags[0])
 
@@ -209,7 +209,7 @@ class Disk:
     def has(self, name: str) -> bool:
         return name in self._files
 
-    def write(self, file: PlatterFile, data: bytes, offset: int) -> None:
+    def write(self, file: SimulatedFile, data: bytes, offset: int) -> None:
         """Errors: `apsw.FullError`."""
         end = offset + len(data)
         grows = end - len(file.content)
@@ -218,11 +218,11 @@ class Disk:
         self._change(file, offset, data)
         self.operation()
 
-    def truncate(self, file: PlatterFile, size: int) -> None:
+    def truncate(self, file: SimulatedFile, size: int) -> None:
         self._change(file, size, None)
         self.operation()
 
-    def sync(self, file: PlatterFile, *, names: bool) -> None:
+    def sync(self, file: SimulatedFile, *, names: bool) -> None:
         """Make a file durable, and with a log its name. Errors: `apsw.IOError`."""
         if self._cut_in_sync:
             self.cut_after(1, self._fate)
@@ -253,14 +253,14 @@ class Disk:
 
     # How it fails
 
-    def _change(self, file: PlatterFile, offset: int, data: bytes | None) -> None:
+    def _change(self, file: SimulatedFile, offset: int, data: bytes | None) -> None:
         self._order += 1
         file.change(self._order, offset, data)
 
     def _size(self) -> int:
         return sum(len(file.content) for file in self._files.values())
 
-    def _fail_sync(self, file: PlatterFile) -> None:
+    def _fail_sync(self, file: SimulatedFile) -> None:
         """The kernel takes the pages for clean now: whatever did not get there never will,
         although reads show it until the power fails."""
         self._counts.syncs_failed += 1
@@ -295,39 +295,39 @@ class Disk:
             file = self._files[name]
             if not file.changes:
                 continue
-            platter = file.platter()
+            durable = file.durable_content()
             for write in file.pending():
                 match fate:
                     case Fate.LOST:
                         self._counts.lost += 1
                     case Fate.KEPT:
-                        self._keep(platter, write)
+                        self._keep(durable, write)
                     case Fate.PREFIX:
-                        self._keep_up_to(platter, write, edge)
+                        self._keep_up_to(durable, write, edge)
                     case Fate.SCATTERED:
-                        self._scatter(platter, write)
+                        self._scatter(durable, write)
             file.changes.clear()
-            file.content = platter
+            file.content = durable
 
-    def _keep(self, platter: bytearray, write: Write) -> None:
-        apply(platter, write.offset, write.data)
+    def _keep(self, durable: bytearray, write: Write) -> None:
+        apply(durable, write.offset, write.data)
         self._counts.kept += 1
 
-    def _keep_up_to(self, platter: bytearray, write: Write, edge: int) -> None:
+    def _keep_up_to(self, durable: bytearray, write: Write, edge: int) -> None:
         if write.order < edge:
-            self._keep(platter, write)
+            self._keep(durable, write)
         elif write.order > edge or not write.data:
             self._counts.lost += 1
         else:
             cut = self._random.randrange(len(write.data))
-            apply(platter, write.offset, write.data[:cut])
+            apply(durable, write.offset, write.data[:cut])
             self._counts.torn += 1
 
-    def _scatter(self, platter: bytearray, write: Write) -> None:
+    def _scatter(self, durable: bytearray, write: Write) -> None:
         """Each sector by itself, in whatever order the disk liked, one perhaps in part."""
         if not write.data:
             if self._random.random() < 0.5:
-                self._keep(platter, write)
+                self._keep(durable, write)
             else:
                 self._counts.lost += 1
             return
@@ -342,7 +342,7 @@ class Disk:
                 piece = piece[: self._random.randrange(len(piece))]
             else:
                 whole += 1
-            apply(platter, write.offset + start, piece)
+            apply(durable, write.offset + start, piece)
         if whole == len(sectors):
             self._counts.kept += 1
         elif whole:
@@ -368,7 +368,7 @@ class DiskLock:
 class _Handle:
     """An open file, for SQLite: the methods are its VFS's."""
 
-    def __init__(self, disk: Disk, file: PlatterFile, flags: int) -> None:
+    def __init__(self, disk: Disk, file: SimulatedFile, flags: int) -> None:
         self._disk = disk
         self._file = file
         self._generation = disk.generation
@@ -434,7 +434,7 @@ class _DiskVFS(apsw.VFS):
         self, name: Any, flags: list[int]
     ) -> _Handle:
         if name is None:
-            return _Handle(_NOWHERE, PlatterFile(), 0)
+            return _Handle(_NOWHERE, SimulatedFile(), 0)
         path = name if isinstance(name, str) else name.filename()
         disk, inner = _locate(path)
         return disk.open(inner, flags)

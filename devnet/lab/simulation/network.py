@@ -58,21 +58,21 @@ class Links:
     def arrivals(self, sender: int, to: int, now_ms: int) -> list[int]:
         """When a message sent now arrives: never, once or twice."""
         self.sent += 1
-        weather, dice = self.weather, self._random
-        if self.is_cut(sender, to) or (weather.drop_ppm and dice.randrange(PPM) < weather.drop_ppm):
+        weather, rng = self.weather, self._random
+        if self.is_cut(sender, to) or (weather.drop_ppm and rng.randrange(PPM) < weather.drop_ppm):
             self.lost += 1
             return []
         copies = 1
-        if weather.duplicate_ppm and dice.randrange(PPM) < weather.duplicate_ppm:
+        if weather.duplicate_ppm and rng.randrange(PPM) < weather.duplicate_ppm:
             self.duplicated += 1
             copies = COPIES_MAX
         return [self._arrival(sender, to, now_ms) for _ in range(copies)]
 
     def _arrival(self, sender: int, to: int, now_ms: int) -> int:
-        weather, dice = self.weather, self._random
-        at_ms = now_ms + dice.randint(*weather.delay_ms)
-        if weather.slow_ppm and dice.randrange(PPM) < weather.slow_ppm:
-            at_ms += dice.randint(1, max(1, weather.slow_ms))
+        weather, rng = self.weather, self._random
+        at_ms = now_ms + rng.randint(*weather.delay_ms)
+        if weather.slow_ppm and rng.randrange(PPM) < weather.slow_ppm:
+            at_ms += rng.randint(1, max(1, weather.slow_ms))
         if weather.ordered:
             at_ms = max(at_ms, self._last_ms.get((sender, to), 0))
             self._last_ms[(sender, to)] = at_ms

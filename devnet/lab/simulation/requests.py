@@ -81,16 +81,20 @@ class Requests:
             self._fetch_some(index, part, part, effect.reporters)
 
     def _fetch_some(
-        self, index: int, asked: tuple[bytes, ...], wanted: tuple[bytes, ...], of: tuple[int, ...]
+        self,
+        index: int,
+        requested: tuple[bytes, ...],
+        wanted: tuple[bytes, ...],
+        of: tuple[int, ...],
     ) -> None:
         if not wanted or not of:
-            self._fetching[index].difference_update(asked)
+            self._fetching[index].difference_update(requested)
             return
 
         def answered(wires: list[bytes] | None) -> None:
             found = self._world.envelopes_arrived(index, wires) if wires else []
             rest = tuple(name for name in wanted if name not in found)
-            self._fetch_some(index, asked, rest, of[1:])
+            self._fetch_some(index, requested, rest, of[1:])
 
         self._ask(index, of[0], lambda node: node.envelopes_of(wanted), answered)
 

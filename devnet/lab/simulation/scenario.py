@@ -129,29 +129,29 @@ def generate(
     everything else stays the same but the length of epochs and what liars say of sets.
     """
     scenario = _without_sets(seed, nodes, count)
-    dice = random.Random(f"outcry/sets/{seed}")
-    drawn = dice.randrange(100) < SETS_PERCENT
+    rng = random.Random(f"outcry/sets/{seed}")
+    drawn = rng.randrange(100) < SETS_PERCENT
     if not (drawn if sets is None else sets):
         return scenario
-    return _with_sets(dice, scenario)
+    return _with_sets(rng, scenario)
 
 
-def _with_sets(dice: random.Random, scenario: Scenario) -> Scenario:
+def _with_sets(rng: random.Random, scenario: Scenario) -> Scenario:
     """The scenario with validators that come and go, and liars that make use of it."""
     if scenario.nodes == "full":
-        return _with_stakes(dice, scenario)
+        return _with_stakes(rng, scenario)
     lengths = SETS_EAGER_EPOCHS_MS if scenario.timing == EAGER else SETS_EPOCHS_MS
-    epoch_ms = dice.choice(lengths)
+    epoch_ms = rng.choice(lengths)
     faulty = {*scenario.dead, *(liar.index for liar in scenario.liars)}
     liars = tuple(
-        Liar(liar.index, tuple(sorted({*liar.habits, *_set_habits(dice)})))
+        Liar(liar.index, tuple(sorted({*liar.habits, *_set_habits(rng)})))
         for liar in scenario.liars
     )
-    plan = drawn_plan(dice, scenario.powers, faulty, epoch_ms)
+    plan = drawn_plan(rng, scenario.powers, faulty, epoch_ms)
     return replace(scenario, epoch_ms=epoch_ms, liars=liars, sets=plan)
 
 
-def _with_stakes(dice: random.Random, scenario: Scenario) -> Scenario:
+def _with_stakes(rng: random.Random, scenario: Scenario) -> Scenario:
     """The scenario with power that is earned.
 
     By scores, 22% of the validators or more can have a third of the power
@@ -162,7 +162,7 @@ def _with_stakes(dice: random.Random, scenario: Scenario) -> Scenario:
     """
     allowed = len(scenario.powers) * FAULTY_PERCENT_MAX // 100
     liars = tuple(
-        Liar(liar.index, tuple(sorted({*liar.habits, *_set_habits(dice)})))
+        Liar(liar.index, tuple(sorted({*liar.habits, *_set_habits(rng)})))
         for liar in scenario.liars[:allowed]
     )
     dead = scenario.dead[: allowed - len(liars)]
@@ -172,113 +172,113 @@ def _with_stakes(dice: random.Random, scenario: Scenario) -> Scenario:
     return replace(scenario, epoch_ms=epoch_ms, liars=liars, dead=dead, stakes=True)
 
 
-def _set_habits(dice: random.Random) -> list[str]:
-    return dice.sample(SET_HABITS, dice.randint(0, len(SET_HABITS)))
+def _set_habits(rng: random.Random) -> list[str]:
+    return rng.sample(SET_HABITS, rng.randint(0, len(SET_HABITS)))
 
 
 def _without_sets(seed: int, nodes: str, count: int | None) -> Scenario:
-    dice = random.Random(f"outcry/scenario/{seed}")
-    count = count or dice.choice(SIZES)
-    powers = _powers(dice, count)
-    heal_ms = dice.randint(HEAL_MS_MIN, HEAL_MS_MAX)
-    liars, dead = _faulty(dice, powers)
+    rng = random.Random(f"outcry/scenario/{seed}")
+    count = count or rng.choice(SIZES)
+    powers = _powers(rng, count)
+    heal_ms = rng.randint(HEAL_MS_MIN, HEAL_MS_MAX)
+    liars, dead = _faulty(rng, powers)
     disturbances = [
-        _disturbance(dice, count, heal_ms) for _ in range(dice.randint(0, DISTURBANCES_ITEMS_MAX))
+        _disturbance(rng, count, heal_ms) for _ in range(rng.randint(0, DISTURBANCES_ITEMS_MAX))
     ]
     return Scenario(
         seed=seed,
         nodes=nodes,
         signatures="stand-in",
         powers=powers,
-        timing=Timing() if dice.random() < 0.4 else EAGER,
-        epoch_ms=dice.choice(EPOCHS_MS),
-        weather=_weather(dice),
-        drifts=tuple(_drift(dice) for _ in range(count)),
+        timing=Timing() if rng.random() < 0.4 else EAGER,
+        epoch_ms=rng.choice(EPOCHS_MS),
+        weather=_weather(rng),
+        drifts=tuple(_drift(rng) for _ in range(count)),
         liars=liars,
         dead=dead,
         disturbances=tuple(sorted(disturbances, key=lambda item: (item.at_ms, item.until_ms))),
-        load=_load(dice, count, heal_ms),
+        load=_load(rng, count, heal_ms),
         heal_ms=heal_ms,
     )
 
 
-def _powers(dice: random.Random, count: int) -> tuple[int, ...]:
-    if dice.random() < 0.5:
+def _powers(rng: random.Random, count: int) -> tuple[int, ...]:
+    if rng.random() < 0.5:
         return (1,) * count
-    return tuple(dice.randint(POWER_MIN_UNITS, POWER_MAX_UNITS) for _ in range(count))
+    return tuple(rng.randint(POWER_MIN_UNITS, POWER_MAX_UNITS) for _ in range(count))
 
 
 def _faulty(
-    dice: random.Random, powers: tuple[int, ...]
+    rng: random.Random, powers: tuple[int, ...]
 ) -> tuple[tuple[Liar, ...], tuple[int, ...]]:
     """Liars and dead ones; together below a third of the power and of the validators."""
-    if dice.random() < 0.3:
+    if rng.random() < 0.3:
         return (), ()
-    wanted = dice.randint(1, max(1, (len(powers) - 1) // 3))
+    wanted = rng.randint(1, max(1, (len(powers) - 1) // 3))
     liars, dead, spent = [], [], 0
-    for index in dice.sample(range(len(powers)), wanted):
+    for index in rng.sample(range(len(powers)), wanted):
         if 3 * (spent + powers[index]) >= sum(powers):
             break
         spent += powers[index]
-        if dice.random() < 0.2:
+        if rng.random() < 0.2:
             dead.append(index)
         else:
-            habits = dice.sample(HABITS, dice.randint(1, HABITS_ITEMS_MAX))
+            habits = rng.sample(HABITS, rng.randint(1, HABITS_ITEMS_MAX))
             liars.append(Liar(index, tuple(sorted(habits))))
     return tuple(sorted(liars, key=lambda liar: liar.index)), tuple(sorted(dead))
 
 
-def _weather(dice: random.Random) -> Weather:
-    nearest = dice.choice((1, 1, 2, 10))
+def _weather(rng: random.Random) -> Weather:
+    nearest = rng.choice((1, 1, 2, 10))
     return Weather(
-        drop_ppm=dice.choice((0, 0, 1_000, 20_000, 100_000)),
-        duplicate_ppm=dice.choice((0, 10_000, 200_000)),
-        slow_ppm=dice.choice((0, 0, 20_000, 100_000)),
-        slow_ms=dice.choice((50, 300, 2_000)),
-        delay_ms=(nearest, nearest + dice.choice((2, 10, 80))),
-        ordered=dice.random() < 0.5,
+        drop_ppm=rng.choice((0, 0, 1_000, 20_000, 100_000)),
+        duplicate_ppm=rng.choice((0, 10_000, 200_000)),
+        slow_ppm=rng.choice((0, 0, 20_000, 100_000)),
+        slow_ms=rng.choice((50, 300, 2_000)),
+        delay_ms=(nearest, nearest + rng.choice((2, 10, 80))),
+        ordered=rng.random() < 0.5,
     )
 
 
-def _drift(dice: random.Random) -> Drift:
-    return Drift(dice.randint(-300, 300), dice.randint(-200, 200))
+def _drift(rng: random.Random) -> Drift:
+    return Drift(rng.randint(-300, 300), rng.randint(-200, 200))
 
 
-def _disturbance(dice: random.Random, count: int, heal_ms: int) -> Disturbance:
-    kind = dice.choice(DISTURBANCES)
-    at_ms = dice.randrange(0, heal_ms - 100)
-    until_ms = dice.randint(at_ms + 50, heal_ms)
-    some = tuple(sorted(dice.sample(range(count), dice.randint(1, max(1, count // 2)))))
-    one = (dice.randrange(count),)
+def _disturbance(rng: random.Random, count: int, heal_ms: int) -> Disturbance:
+    kind = rng.choice(DISTURBANCES)
+    at_ms = rng.randrange(0, heal_ms - 100)
+    until_ms = rng.randint(at_ms + 50, heal_ms)
+    some = tuple(sorted(rng.sample(range(count), rng.randint(1, max(1, count // 2)))))
+    one = (rng.randrange(count),)
     match kind:
         case "crash":
-            point = dice.choice(CRASH_POINTS)
-            amount = dice.randint(0, CRASH_EFFECTS_MAX if point == "effects" else 1_000)
+            point = rng.choice(CRASH_POINTS)
+            amount = rng.randint(0, CRASH_EFFECTS_MAX if point == "effects" else 1_000)
             return Disturbance(kind, at_ms, until_ms, one, amount, point)
         case "blackout":
-            point = dice.choice(CRASH_POINTS)
-            amount = dice.randint(0, CRASH_EFFECTS_MAX if point == "effects" else 1_000)
+            point = rng.choice(CRASH_POINTS)
+            amount = rng.randint(0, CRASH_EFFECTS_MAX if point == "effects" else 1_000)
             return Disturbance(kind, at_ms, until_ms, tuple(range(count)), amount, point)
         case "partition":
-            half = tuple(sorted(dice.sample(range(count), count // 2)))
+            half = tuple(sorted(rng.sample(range(count), count // 2)))
             until_ms = max(until_ms, min(heal_ms, at_ms + PARTITION_MS_MIN))
-            return Disturbance(kind, at_ms, until_ms, dice.choice((some, half)))
+            return Disturbance(kind, at_ms, until_ms, rng.choice((some, half)))
         case "one-way":
-            return Disturbance(kind, at_ms, until_ms, tuple(dice.sample(range(count), 2)))
+            return Disturbance(kind, at_ms, until_ms, tuple(rng.sample(range(count), 2)))
         case "clock-jump":
-            return Disturbance(kind, at_ms, until_ms, one, dice.randint(-2_000, 2_000))
+            return Disturbance(kind, at_ms, until_ms, one, rng.randint(-2_000, 2_000))
         case "slow-disk":
-            return Disturbance(kind, at_ms, until_ms, some, dice.randint(5, 300))
+            return Disturbance(kind, at_ms, until_ms, some, rng.randint(5, 300))
         case _:
             return Disturbance(kind, at_ms, until_ms, one)
 
 
-def _load(dice: random.Random, count: int, heal_ms: int) -> tuple[Submission, ...]:
+def _load(rng: random.Random, count: int, heal_ms: int) -> tuple[Submission, ...]:
     submissions = []
-    for number in range(dice.randint(1, ENVELOPES_ITEMS_MAX)):
-        to = dice.sample(range(count), dice.randint(1, min(count, TARGETS_ITEMS_MAX)))
-        forged = dice.random() < 0.1
-        submissions.append(Submission(dice.randrange(heal_ms), number, tuple(to), forged))
+    for number in range(rng.randint(1, ENVELOPES_ITEMS_MAX)):
+        to = rng.sample(range(count), rng.randint(1, min(count, TARGETS_ITEMS_MAX)))
+        forged = rng.random() < 0.1
+        submissions.append(Submission(rng.randrange(heal_ms), number, tuple(to), forged))
     return tuple(sorted(submissions, key=lambda item: item.at_ms))
 
 

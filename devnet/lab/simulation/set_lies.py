@@ -33,13 +33,13 @@ class SetLies:
     """The part of an adversary that lies about sets; its randomness is its own."""
 
     def __init__(
-        self, index: int, habits: frozenset[str], key: Signer, network: bytes, dice: random.Random
+        self, index: int, habits: frozenset[str], key: Signer, network: bytes, rng: random.Random
     ) -> None:
         self._index = index
         self._habits = habits & frozenset(SET_HABITS)
         self._key = key
         self._network = network
-        self._random = dice
+        self._random = rng
         self._votes: list[SetVote] = []
         self._changes: list[SetCertificate] = []
         self._altered: tuple[bytes, bytes | None] = (b"", None)
@@ -63,7 +63,7 @@ class SetLies:
 
     def votes(self, to: int, payload: bytes) -> list[Message]:
         """The messages that `to` gets in place of a vote on a set."""
-        said = [payload]
+        messages = [payload]
         vote = codec.decode(SetVote, payload, bytes_max=MESSAGE_BYTES_MAX)
         if "split-sets" in self._habits and vote.voter == self._index:
             content = digest("outcry/another-set/1", self._network, vote.content)
@@ -71,12 +71,12 @@ class SetLies:
                 sign_set(self._key, self._network, vote.epoch, content, self._index)
             )
             side = (to + vote.epoch) % 3
-            said = ([payload], [other], [other, payload])[side]
+            messages = ([payload], [other], [other, payload])[side]
         if "stale-sets" in self._habits and self._votes:
             old = self._random.choice(self._votes)
             renumbered = msgspec.structs.replace(old, epoch=vote.epoch)
-            said = [*said, codec.encode(old), codec.encode(renumbered)]
-        return [(int(Kind.SET_VOTE), wire) for wire in said]
+            messages = [*messages, codec.encode(old), codec.encode(renumbered)]
+        return [(int(Kind.SET_VOTE), wire) for wire in messages]
 
     def change_for(self, block: Block) -> bytes | None:
         """A certificate that does not belong into the own `block`, the same for all who get it;

@@ -70,12 +70,12 @@ class SetPlan:
         """The plan as sentences."""
         yield f"epoch 1: {_listed(self.powers[0])}"
         for epoch, (before, row) in enumerate(pairwise(self.powers), 2):
-            told = [
+            phrases = [
                 f"v{node} {_change(before[node], row[node])}"
                 for node in range(len(row))
                 if before[node] != row[node]
             ]
-            yield f"epoch {epoch}: {', '.join(told) or 'nothing changes'}"
+            yield f"epoch {epoch}: {', '.join(phrases) or 'nothing changes'}"
         yield f"from epoch {len(self.powers)} on the set stays"
         slow = [f"v{node} {ms} ms" for node, ms in enumerate(self.late_ms) if ms]
         if slow:
@@ -91,23 +91,23 @@ def operator_of(node: int) -> bytes:
 
 
 def drawn_plan(
-    dice: random.Random, powers: Sequence[int], faulty: Collection[int], epoch_ms: int
+    rng: random.Random, powers: Sequence[int], faulty: Collection[int], epoch_ms: int
 ) -> SetPlan:
     """A plan for nodes that have `powers` where all are in the set."""
     if len(set(powers)) == 1:
         powers = (POWER_EQUAL_UNITS,) * len(powers)  # comparable with what is drawn later
-    rows = [_first(dice, powers, faulty)]
-    for _ in range(dice.randint(EPOCHS_PLANNED_MIN, EPOCHS_PLANNED_MAX) - 1):
-        rows.append(_next(dice, rows[-1], faulty))
+    rows = [_first(rng, powers, faulty)]
+    for _ in range(rng.randint(EPOCHS_PLANNED_MIN, EPOCHS_PLANNED_MAX) - 1):
+        rows.append(_next(rng, rows[-1], faulty))
     count = len(powers)
     late = tuple(
-        dice.randint(1, min(LATE_MS_MAX, 2 * epoch_ms)) if dice.random() < 0.3 else 0
+        rng.randint(1, min(LATE_MS_MAX, 2 * epoch_ms)) if rng.random() < 0.3 else 0
         for _ in range(count)
     )
     never: list[tuple[int, int]] = []
     for epoch in range(1, len(rows)):
-        if dice.random() < 0.4:
-            who = dice.sample(range(count), dice.randint(1, count // 2))
+        if rng.random() < 0.4:
+            who = rng.sample(range(count), rng.randint(1, count // 2))
             never += [(node, epoch) for node in sorted(who)]
     return SetPlan(tuple(rows), late, tuple(never))
 
@@ -118,22 +118,22 @@ def is_sound(row: Sequence[int], faulty: Collection[int]) -> bool:
     return sum(map(bool, row)) >= MEMBERS_MIN and 3 * bad < sum(row)
 
 
-def _first(dice: random.Random, powers: Sequence[int], faulty: Collection[int]) -> tuple[int, ...]:
+def _first(rng: random.Random, powers: Sequence[int], faulty: Collection[int]) -> tuple[int, ...]:
     for _ in range(ROWS_TRIED_MAX):
-        row = tuple(power if dice.random() < 0.75 else 0 for power in powers)
+        row = tuple(power if rng.random() < 0.75 else 0 for power in powers)
         if is_sound(row, faulty):
             return row
     return tuple(powers)
 
 
-def _next(dice: random.Random, before: tuple[int, ...], faulty: Collection[int]) -> tuple[int, ...]:
+def _next(rng: random.Random, before: tuple[int, ...], faulty: Collection[int]) -> tuple[int, ...]:
     """Some enter, some leave, and in half of all epochs power shifts."""
-    if dice.random() < 0.15:
+    if rng.random() < 0.15:
         return before
     for _ in range(ROWS_TRIED_MAX):
-        shifts, row = dice.random() < 0.5, []
+        shifts, row = rng.random() < 0.5, []
         for power in before:
-            flips, drawn = dice.random() < 0.3, dice.randint(POWER_MIN_UNITS, POWER_MAX_UNITS)
+            flips, drawn = rng.random() < 0.3, rng.randint(POWER_MIN_UNITS, POWER_MAX_UNITS)
             if flips:
                 row.append(0 if power else drawn)
             else:

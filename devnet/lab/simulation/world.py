@@ -77,8 +77,8 @@ class World:
         adversary = None
         for liar in scenario.liars:
             if liar.index == index:
-                dice = random.Random(f"outcry/liar/{scenario.seed}/{index}")
-                adversary = Adversary(liar, self.fleet.keys[index], self.fleet.genesis, dice)
+                rng = random.Random(f"outcry/liar/{scenario.seed}/{index}")
+                adversary = Adversary(liar, self.fleet.keys[index], self.fleet.genesis, rng)
         clock = LocalClock(scenario.drifts[index], START_MS)
         is_dead = index in scenario.dead
         return Process(self.fleet.node(index), clock, adversary, is_dead=is_dead)
@@ -247,8 +247,8 @@ class World:
             messages = [(kind, payload)]
             if process.adversary is not None:
                 messages = process.adversary.says(other, kind, payload)
-            for said, wire in messages:
-                self._send(index, other, said, wire)
+            for sent_kind, wire in messages:
+                self._send(index, other, sent_kind, wire)
 
     def _send(self, index: int, other: int, kind: int, payload: bytes) -> None:
         times = self.links.arrivals(index, other, self._now_ms)
@@ -266,13 +266,13 @@ class World:
             return  # no stream between them any more, or not yet
         self.note(to, f"hears {_named(kind)} of v{sender}")
         if process.adversary is not None:
-            said = process.adversary.hears(kind, payload, self.membership.foreign(to))
-            self._lie(to, said)
+            incoming = process.adversary.hears(kind, payload, self.membership.foreign(to))
+            self._lie(to, incoming)
         process.node.post(consensus.Received(kind, payload, sender))
         self._want_step(process, self._now_ms)
 
-    def _lie(self, index: int, said: list[tuple[int, bytes]]) -> None:
-        for kind, payload in said:
+    def _lie(self, index: int, messages: list[tuple[int, bytes]]) -> None:
+        for kind, payload in messages:
             for other in range(len(self.processes)):
                 if other != index:
                     self._send(index, other, kind, payload)

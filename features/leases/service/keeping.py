@@ -1,7 +1,7 @@
 """Keeps the leased files that this validator has to keep, and shows pieces of them when asked.
 
-    keeping = Keeping(node.participation, exchange.leases, index, downloads, key, litter)
-    nursery.start_soon(keeping.run, driver.post)
+    storage = LeaseStorage(node.participation, exchange.leases, index, downloads, key, prune)
+    nursery.start_soon(storage.run, driver.post)
 
 Who keeps what follows from the sets of the epoch before, the one that runs and the next
 (`consensus.participation.keepers`): so a validator that comes to a file has time to get it while
@@ -55,7 +55,7 @@ Post = Callable[[Answered], None]
 
 
 @dataclass(frozen=True)
-class KeepingStatistics:
+class LeaseStorageStatistics:
     """Leased files that this validator has to store.
 
     due         leased files that this validator has to store
@@ -91,7 +91,7 @@ class _Rest:
     ms: int
 
 
-class Keeping:
+class LeaseStorage:
     """The service that stores this validator's leased files, and shows pieces when asked.
 
     `consensus` is this validator's key.
@@ -105,17 +105,17 @@ class Keeping:
         downloads: Downloads,
         consensus: bytes,
         folder: Path,
-        litter: Callable[[], None],
+        request_pruning: Callable[[], None],
     ) -> None:
-        """`folder` is on the disk that files are kept on; `litter` hears that there are blocks
-        which nobody needs any more."""
+        """`folder` is on the disk that files are kept on; `request_pruning` is called when blocks
+        are no longer needed."""
         self._participation = participation
         self._leases = leases
         self._index = index
         self._downloads = downloads
         self._consensus = consensus
         self._folder = folder
-        self._litter = litter
+        self._request_pruning = request_pruning
         self._parts: list[_Part] = []
         self._due: dict[int, LeasedFile] = {}
         self._kept: set[int] = set()
@@ -133,10 +133,10 @@ class Keeping:
             nursery.start_soon(self._wait_for_slow)
             await self._keep()
 
-    def statistics(self) -> KeepingStatistics:
+    def statistics(self) -> LeaseStorageStatistics:
         unusable = sum(rest.until_s == math.inf for rest in self._rests.values())
         kept = len(self._kept & self._due.keys())
-        return KeepingStatistics(len(self._due), kept, unusable, **self._counts)
+        return LeaseStorageStatistics(len(self._due), kept, unusable, **self._counts)
 
     # ---- what is to be kept -------------------------------------------------------------------
 
@@ -212,7 +212,7 @@ class Keeping:
         first what was not tried yet."""
         for number in self._kept - self._due.keys():
             await trio.to_thread.run_sync(self._forget, number)
-            self._litter()
+            self._request_pruning()
         self._rests = {item: rest for item, rest in self._rests.items() if item in self._due}
         untried = _Rest(0.0, 0)
         self._missing = [
@@ -251,7 +251,7 @@ class Keeping:
             self._rests[number] = rest = _Rest(trio.current_time() + ms / 1_000, ms)
             heappush(self._missing, (rest.until_s, number))
             self._counts["failed"] += 1
-            self._litter()  # what has come of it counts for the quota as long as it is there
+            self._request_pruning()  # a partial download counts for the quota until it is removed
             log.warning(
                 "leased_file_missing", cid=cid, code=fault.code, reason=fault.sentence, again_ms=ms
             )
@@ -307,14 +307,14 @@ class Keeping:
         known: tuple[Question, ...] = ()
         waiting: dict[int, Question] = {}
         while True:
-            epoch, asked = self._participation.epoch, self._participation.challenges.questions
-            if asked != known:
-                known = asked
+            epoch, questions = self._participation.epoch, self._participation.challenges.questions
+            if questions != known:
+                known = questions
                 members = self._participation.in_force.members
                 places = {member.place for member in members if self._is_own(member)}
                 waiting = {
                     number: question
-                    for number, question in enumerate(asked)
+                    for number, question in enumerate(questions)
                     if question.place in places
                 }
             for number in [item for item in waiting if waiting[item].lease in self._kept]:

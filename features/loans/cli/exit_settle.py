@@ -62,7 +62,7 @@ def settle(
     the command uses those that validators have published. The wallet pays for the gas and earns
     nothing. Lenders then collect with outcry exit, and so do owners what is left.
     """
-    from outcry.features.loans.cli.unpaid_debts import Settling
+    from outcry.features.loans.cli.unpaid_debts import DebtSettlement
     from outcry.settlement.loan_exit import LoanExit
     from outcry.settlement.pool_exit import LastPool, PoolExit
 
@@ -72,23 +72,28 @@ def settle(
         if saved is None:
             follow(exits)
         last, standing = saved or LastPool.of(exits.balances), exits.standing()
-        told: dict[str, Any] = {"stopped": standing.stopped, "due": None, "unread": 0, "debts": []}
+        result: dict[str, Any] = {
+            "stopped": standing.stopped,
+            "due": None,
+            "unread": 0,
+            "debts": [],
+        }
         if last is not None:
             way = PoolExit(exits, last)
             if saved is not None:
                 way.check_current()
             if loans := LoanExit.of(way):
-                settling = Settling(exits, loans, keeper, opened if own else None)
+                settlement = DebtSettlement(exits, loans, keeper, opened if own else None)
                 if standing.stopped and not dry_run:
                     folder = folder_of(kit or KIT_DEFAULT)
-                    settling.settle(lambda work: send(exits, rpc, opened, work), keys, folder)
+                    settlement.settle(lambda work: send(exits, rpc, opened, work), keys, folder)
                 due_s = way.pool.settling_s()
-                told["due"] = None if due_s is None else instant(1_000 * due_s)
-                told |= {"unread": settling.unread, "debts": settling.rows()}
+                result["due"] = None if due_s is None else instant(1_000 * due_s)
+                result |= {"unread": settlement.unread, "debts": settlement.rows()}
     if as_json:
-        print_json(told)
+        print_json(result)
     else:
-        _print(told)
+        _print(result)
 
 
 def _keeper_of(path: Path) -> "Keeper":
@@ -103,31 +108,31 @@ def _keeper_of(path: Path) -> "Keeper":
         return keeper_from(kept_at(config), load_keys(config.path(config.node.keystore), given))
 
 
-def _print(told: dict[str, Any]) -> None:
+def _print(result: dict[str, Any]) -> None:
     cells = [
         [
             f"{row['debt']} {row['token']}",
             ", ".join(f"{amount} {symbol}" for symbol, amount in row["seized"].items()),
             row["tx"] or row["refused"] or "not yet",
         ]
-        for row in told["debts"]
+        for row in result["debts"]
     ]
     if cells:
         print_table("unpaid debts", ["debt>", "for the lenders", "settled"], cells)
     else:
         typer.echo("no unpaid debt is among the positions that this command can read")
-    if told["unread"]:
+    if result["unread"]:
         typer.echo(
-            f"positions that it cannot read: {told['unread']}. A validator of the last set can, "
+            f"positions that it cannot read: {result['unread']}. A validator of the last set can, "
             "with --config"
         )
-    if any(row["tx"] for row in told["debts"]):
+    if any(row["tx"] for row in result["debts"]):
         typer.echo("lenders and owners get their parts with: outcry exit")
-    if not told["stopped"]:
+    if not result["stopped"]:
         typer.echo("the exchange is not stopped: debts can be settled 180 days after its end")
-    elif any(not (row["tx"] or row["refused"]) for row in told["debts"]):
+    elif any(not (row["tx"] or row["refused"]) for row in result["debts"]):
         typer.echo(
-            f"debts can be settled from {told['due']} on: repeat this command"
-            if told["due"]
+            f"debts can be settled from {result['due']} on: repeat this command"
+            if result["due"]
             else "the 180 days begin once the pool is open: repeat this command without --dry-run"
         )

@@ -24,7 +24,7 @@ ALL: Final = "all"
 
 
 @dataclass
-class Pledged:
+class LockedPosition:
     """A position that had something `locked` when the command began. `outcomes` are those of the
     payments that were sent for it; it `is_repaid` if they have paid its debt."""
 
@@ -51,15 +51,15 @@ class LoanHoldings(Holdings):
     """
 
     def __init__(self, request: ExitRequest, notes: NoteHoldings, loans: LoanExit) -> None:
-        exits, leaving, recipient = request.exits, notes.leaving, request.recipient
-        self._exits, self._leaving, self._loans = exits, leaving, loans
+        exits, note_exit, recipient = request.exits, notes.leaving, request.recipient
+        self._exits, self._leaving, self._loans = exits, note_exit, loans
         self._notes, self._recipient, self._repay = notes, recipient, request.repay
-        self._lenders = list(dict.fromkeys([recipient, leaving.account]))
+        self._lenders = list(dict.fromkeys([recipient, note_exit.account]))
         self._lent = exits.deployment.tokens[loans.terms.token]
         self._collected: list[tuple[Payment, dict[str, Any]]] = []
-        found = (Pledged(own, self._locked(own)) for own in leaving.positions)
+        found = (LockedPosition(own, self._locked(own)) for own in note_exit.positions)
         self.positions = [one for one in found if any(one.locked.left)]
-        coming = sum(one.units for one in leaving.owed() if one.token == loans.terms.shares)
+        coming = sum(one.units for one in note_exit.owed() if one.token == loans.terms.shares)
         self._shares = coming + sum(map(loans.shares_of, self._lenders))
         self._waiting = self._collections(coming)
 
@@ -85,23 +85,23 @@ class LoanHoldings(Holdings):
             self._waiting = []
 
     def _unlock_all(self, send: Send) -> None:
-        lacking, proofs = 0, 0
+        missing, proofs = 0, 0
         for one in self.positions:
             if proofs == PROOFS_MAX or (one.is_owing and not self._is_wanted(one, self._repay)):
                 continue
             one.locked = self._locked(one.own)  # it may have been settled while the user thought
             if one.is_owing and self._exits.held(self._loans.terms.token) < one.locked.due:
-                lacking += one.locked.due
+                missing += one.locked.due
                 continue
             proofs += 1
             one.outcomes = send(partial(self._unlock, one, self._proven(one)))
-            one.is_repaid = one.is_owing and any(told["tx"] for told in one.outcomes.values())
+            one.is_repaid = one.is_owing and any(outcome["tx"] for outcome in one.outcomes.values())
         if self._shares and any(one.is_repaid for one in self.positions):
             self._collect(send)
-        if lacking:
+        if missing:
             held = self._exits.held(self._loans.terms.token)
             address = checksum_address(self._leaving.account)
-            raise DebtUncovered(self._money(lacking), self._money(held), address)
+            raise DebtUncovered(self._money(missing), self._money(held), address)
 
     def offered(self, _ppm: int, /) -> list[Payment]:
         """What anybody may send without paying a debt."""
@@ -114,7 +114,9 @@ class LoanHoldings(Holdings):
                 say(f"{one.name} has a debt, and is not offered: see outcry exit --dry-run")
         return unpaid
 
-    async def _unlock(self, one: Pledged, payments: Sequence[Payment], chain: Chain) -> Outcomes:
+    async def _unlock(
+        self, one: LockedPosition, payments: Sequence[Payment], chain: Chain
+    ) -> Outcomes:
         """The first payment that the vault accepts pays the debt."""
         due, outcomes = one.locked.due, Outcomes()
         if due and not self._lent.is_coin:
@@ -136,20 +138,20 @@ class LoanHoldings(Holdings):
             await chain.approve(token, 0)
             await chain.approve(token, units)
 
-    def _is_wanted(self, one: Pledged, repay: Collection[str]) -> bool:
+    def _is_wanted(self, one: LockedPosition, repay: Collection[str]) -> bool:
         if repay:
             pays_off = one.locked.worth >= one.locked.due
             return str(one.own.number) in repay or (ALL in repay and pays_off)
         question = f"{self._bargain(one)}. Pay that from the wallet?"
         return sys.stdin.isatty() and typer.confirm(question, err=True)
 
-    def _proven(self, one: Pledged) -> list[Payment]:
+    def _proven(self, one: LockedPosition) -> list[Payment]:
         keys = self._notes.keys  # first: loading them shows a progress of its own
         with progress(f"proving {one.name}"):
             proved = self._leaving.prove_position(one.own, keys, self._recipient)
         return self._loans.unlockings(one.name, one.locked, proved, self._recipient)
 
-    def _unproven(self, one: Pledged) -> list[Payment]:
+    def _unproven(self, one: LockedPosition) -> list[Payment]:
         return self._loans.unlockings(one.name, one.locked, None, self._recipient)
 
     def _locked(self, own: OwnPosition) -> Locked:
@@ -164,10 +166,10 @@ class LoanHoldings(Holdings):
 
     def payments(self) -> list[tuple[Payment, dict[str, Any]]]:
         """All that is owed, each with what was done about it."""
-        told = [*self._collected, *((payment, UNSENT) for payment in self._waiting)]
+        outcomes = [*self._collected, *((payment, UNSENT) for payment in self._waiting)]
         for one in self.positions:
-            told += (one.outcomes or dict.fromkeys(self._unproven(one), UNSENT)).items()
-        return told
+            outcomes += (one.outcomes or dict.fromkeys(self._unproven(one), UNSENT)).items()
+        return outcomes
 
     def for_programs(self) -> dict[str, Any]:
         """The wallet's shares, and the debts that it had when the command began."""
@@ -199,14 +201,16 @@ class LoanHoldings(Holdings):
                 f"command later{again}"
             )
 
-    def _bargain(self, one: Pledged) -> str:
+    def _bargain(self, one: LockedPosition) -> str:
         tokens, locked = self._exits.deployment.tokens, one.locked
         slots = zip(self._loans.terms.pledged, locked.left, strict=True)
-        pledges = " and ".join(money_text(units, tokens[token]) for token, units in slots if units)
+        collateral = " and ".join(
+            money_text(units, tokens[token]) for token, units in slots if units
+        )
         worth = "only " * (locked.worth < locked.due) + self._money(locked.worth)
         return (
-            f"{one.name} owes {self._money(locked.due)} for {pledges}, worth {worth} at the last "
-            "prices"
+            f"{one.name} owes {self._money(locked.due)} for {collateral}, worth {worth} "
+            "at the last prices"
         )
 
     def _money(self, units: int) -> str:

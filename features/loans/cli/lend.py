@@ -51,26 +51,26 @@ def add(options: SpendOptions, amount: LentArgument) -> None:
     the amount. If the command stops early, repeat it: it lends only once.
     """
 
-    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
-        return dealt_row(viewer, await purse.lend(amount, fee_max=options.fee_max))
+    async def work(viewer: "Viewer", shielded: "ShieldedWallet", _line: object) -> dict[str, Any]:
+        return dealt_row(viewer, await shielded.lend(amount, fee_max=options.fee_max))
 
-    told = shielded_wallet.with_sending_purse(
+    result = shielded_wallet.with_sending_wallet(
         options, open_wallet(options.wallet), work, "this loan"
     )
-    _show(told, as_json=options.as_json)
+    _show(result, as_json=options.as_json)
 
 
 @app.command(epilog="Example: outcry lend redeem all")
 def redeem(options: SpendOptions, amount: LentArgument) -> None:
     """Turn shares into notes again, as far as their money is free. The fee comes out of it."""
 
-    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
-        return dealt_row(viewer, await purse.redeem(amount, fee_max=options.fee_max))
+    async def work(viewer: "Viewer", shielded: "ShieldedWallet", _line: object) -> dict[str, Any]:
+        return dealt_row(viewer, await shielded.redeem(amount, fee_max=options.fee_max))
 
-    told = shielded_wallet.with_sending_purse(
+    result = shielded_wallet.with_sending_wallet(
         options, open_wallet(options.wallet), work, "this redemption"
     )
-    _show(told, as_json=options.as_json)
+    _show(result, as_json=options.as_json)
 
 
 @app.command(epilog="Example: outcry lend status")
@@ -80,29 +80,29 @@ def status(options: OwnerOptions, viewing_key: shielded_wallet.ViewingKeyOption 
     async def public(viewer: "Viewer") -> dict[str, Any]:
         return _status(viewer, await viewer.loans())
 
-    async def with_own(viewer: "Viewer", purse: "ShieldedWallet") -> dict[str, Any]:
-        own, loans = await purse.lent(), await viewer.loans()
+    async def with_own(viewer: "Viewer", shielded: "ShieldedWallet") -> dict[str, Any]:
+        own, loans = await shielded.lent(), await viewer.loans()
         return _status(viewer, loans) | {"yours": amount_of(viewer, loans.token, own.units)}
 
     has_key = bool(viewing_key) or options.wallet.exists() or options.wallet != WALLET_DEFAULT
-    told = (
-        shielded_wallet.with_purse(
+    result = (
+        shielded_wallet.with_wallet(
             options.node, shielded_wallet.key_of(options.wallet, viewing_key), with_own
         )
         if has_key
         else ask(options.node, public)
     )
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        _print_status(told)
+        _print_status(result)
 
 
-def _show(told: dict[str, Any], *, as_json: bool) -> None:
+def _show(result: dict[str, Any], *, as_json: bool) -> None:
     if as_json:
-        print_json(told)
+        print_json(result)
     else:
-        print_dealt(told)
+        print_dealt(result)
 
 
 def _status(viewer: "Viewer", loans: "LoansView") -> dict[str, Any]:
@@ -113,7 +113,7 @@ def _status(viewer: "Viewer", loans: "LoansView") -> dict[str, Any]:
     earned_ppm = lenders.rate_ppm * lenders.lent_ppm // PPM
     units = {"value": lenders.value, "free": lenders.cash, "debts": lenders.debts}
     units |= {"claim": lenders.claim, "reserve": lenders.units_for(lenders.reserve)}
-    pledges = [
+    collateral = [
         {
             "token": one.symbol,
             "price": price_of(viewer, loans.token, one.token, one.price),
@@ -132,7 +132,7 @@ def _status(viewer: "Viewer", loans: "LoansView") -> dict[str, Any]:
         "lent_percent": ppm_percent(lenders.lent_ppm),
         "borrowers_pay_percent": ppm_percent(lenders.rate_ppm),
         "lenders_earn_percent": ppm_percent(earned_ppm - earned_ppm // RESERVE_PARTS),
-        "pledges": pledges,
+        "pledges": collateral,
         "is_selling": loans.is_selling,
         "are_lenders_waiting": loans.are_lenders_waiting,
         "watch_key": loans.watch_key,
@@ -140,11 +140,11 @@ def _status(viewer: "Viewer", loans: "LoansView") -> dict[str, Any]:
     }
 
 
-def _print_status(told: dict[str, Any]) -> None:
-    lent_out = f"{told['debts']} ({told['lent_percent']:.1f}%)"
-    rates = (f"{told[name]:.2f}%" for name in ("borrowers_pay_percent", "lenders_earn_percent"))
+def _print_status(result: dict[str, Any]) -> None:
+    lent_out = f"{result['debts']} ({result['lent_percent']:.1f}%)"
+    rates = (f"{result[name]:.2f}%" for name in ("borrowers_pay_percent", "lenders_earn_percent"))
     print_table(
-        f"lenders, in {told['token']}; interest is for a year",
+        f"lenders, in {result['token']}; interest is for a year",
         [
             "together>",
             "free>",
@@ -154,22 +154,31 @@ def _print_status(told: dict[str, Any]) -> None:
             "lenders earn>",
             "yours>",
         ],
-        [(told["value"], told["free"], lent_out, told["reserve"], *rates, told["yours"] or "-")],
+        [
+            (
+                result["value"],
+                result["free"],
+                lent_out,
+                result["reserve"],
+                *rates,
+                result["yours"] or "-",
+            )
+        ],
     )
     columns = {"token": "pledge", "price": "price>", "state": "state", "on_sale": "on sale>"}
     columns |= {"discount_percent": "down to, % off>", "bids": "bids>"}
-    rows = [one | {"state": "good" if one["is_good"] else "waits"} for one in told["pledges"]]
-    print_rows(f"collateral, in {told['token']}", columns, rows)
-    for one in told["pledges"]:
+    rows = [one | {"state": "good" if one["is_good"] else "waits"} for one in result["pledges"]]
+    print_rows(f"collateral, in {result['token']}", columns, rows)
+    for one in result["pledges"]:
         for verb, name in ("add", "add_surcharge"), ("take out", "take_out_surcharge"):
             if one[name] != "0":
                 extra = f"{one[name]} {one['token']} more in fees"
                 say(f"the tree of notes is full: to {verb} {one['token']} costs {extra}")
-    if told["is_selling"]:
+    if result["is_selling"]:
         say("lenders wait until the sale ends; to buy: outcry loan bid")
-    elif told["are_lenders_waiting"]:
+    elif result["are_lenders_waiting"]:
         say("lenders wait until prices have been good, and nothing on sale, for some seconds")
-    if told["watch_key"] is None:
+    if result["watch_key"] is None:
         say("no position can be opened: validators make their watch key once somebody has lent")
     else:
-        typer.echo(f"watch key: {told['watch_key']}")
+        typer.echo(f"watch key: {result['watch_key']}")

@@ -39,26 +39,28 @@ def dealt_row(viewer: "Viewer", dealt: "Dealt") -> dict[str, Any]:
     }
 
 
-def print_dealt(told: dict[str, Any]) -> None:
+def print_dealt(result: dict[str, Any]) -> None:
     """For people."""
-    parts = len(told["movements"])
-    done = f"{told['kind']} {told['amount']} {told['token']}" + f" in {parts} parts" * (parts > 1)
-    typer.echo(f"{done}, for {told['fees']} {told['token']} in fees")
-    if told["begun_ms"] is not None:
-        typer.echo(f"this was begun at {instant(told['begun_ms'])}, and nothing was done twice")
+    parts = len(result["movements"])
+    done = f"{result['kind']} {result['amount']} {result['token']}" + f" in {parts} parts" * (
+        parts > 1
+    )
+    typer.echo(f"{done}, for {result['fees']} {result['token']} in fees")
+    if result["begun_ms"] is not None:
+        typer.echo(f"this was begun at {instant(result['begun_ms'])}, and nothing was done twice")
 
 
 def position_row(viewer: "Viewer", lent: int, position: "LoanPosition") -> dict[str, Any]:
     """For programs; all money is in the token `lent`."""
     from outcry.client.genesis import find_token
 
-    pledges = {
+    collateral = {
         symbol: amount_of(viewer, find_token(viewer.genesis, symbol)[0], units)
         for symbol, units in position.pledges.items()
     }
     return {
         "position": position.number,
-        "pledges": pledges,
+        "pledges": collateral,
         "token": viewer.genesis.exchange.tokens[lent].symbol,
         "worth": amount_of(viewer, lent, position.worth),
         "debt": amount_of(viewer, lent, position.debt),

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 WARNING_HEALTH_PERCENT = 110  # a position with less gets a warning
 
-PledgeArgument = Annotated[str, typer.Argument(help="Collateral token: ETH or BTC.")]
+CollateralArgument = Annotated[str, typer.Argument(help="Collateral token: ETH or BTC.")]
 SomeArgument = Annotated[str, typer.Argument(help="Amount in tokens, such as 1.5, or all.")]
 PositionOption = Annotated[
     int | None,
@@ -27,7 +27,7 @@ PositionOption = Annotated[
 
 def list_(options: OwnerOptions, viewing_key: shielded_wallet.ViewingKeyOption = "") -> None:
     """Show your positions. One is liquidated if its health falls below 100%."""
-    rows = shielded_wallet.with_purse(
+    rows = shielded_wallet.with_wallet(
         options.node, shielded_wallet.key_of(options.wallet, viewing_key), _positions
     )
     if options.as_json:
@@ -47,23 +47,23 @@ def open_(
 ) -> None:
     """Open an empty position; a note pays the fee. Validators can read it, but not whose it is."""
 
-    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
-        opened = await purse.open_position(fee_token=fee_token, fee_max=options.fee_max)
+    async def work(viewer: "Viewer", shielded: "ShieldedWallet", _line: object) -> dict[str, Any]:
+        opened = await shielded.open_position(fee_token=fee_token, fee_max=options.fee_max)
         return position_row(viewer, (await viewer.loans()).token, opened)
 
-    told = shielded_wallet.with_sending_purse(
+    result = shielded_wallet.with_sending_wallet(
         options, open_wallet(options.wallet), work, "a position"
     )
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        typer.echo(f"position {told['position']} is open")
+        typer.echo(f"position {result['position']} is open")
         say("to add collateral to it: outcry loan add TOKEN AMOUNT")
 
 
 def add(
     options: SpendOptions,
-    token: PledgeArgument,
+    token: CollateralArgument,
     amount: SomeArgument,
     position: PositionOption = None,
 ) -> None:
@@ -73,8 +73,8 @@ def add(
     so add a smaller, round one.
     """
 
-    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.pledge(token, amount, position=position, fee_max=options.fee_max)
+    def change(shielded: "ShieldedWallet") -> "Awaitable[Dealt]":
+        return shielded.pledge(token, amount, position=position, fee_max=options.fee_max)
 
     _change(change, options)
 
@@ -91,8 +91,8 @@ def borrow(
     it: it borrows only what is left.
     """
 
-    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.borrow(amount, position=position, fee_max=options.fee_max)
+    def change(shielded: "ShieldedWallet") -> "Awaitable[Dealt]":
+        return shielded.borrow(amount, position=position, fee_max=options.fee_max)
 
     _change(change, options)
 
@@ -104,22 +104,22 @@ def repay(
 ) -> None:
     """Repay a debt from your notes; rounded and sent like a loan. The fees come on top."""
 
-    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.repay(amount, position=position, fee_max=options.fee_max)
+    def change(shielded: "ShieldedWallet") -> "Awaitable[Dealt]":
+        return shielded.repay(amount, position=position, fee_max=options.fee_max)
 
     _change(change, options)
 
 
 def take_out(
     options: SpendOptions,
-    token: PledgeArgument,
+    token: CollateralArgument,
     amount: SomeArgument,
     position: PositionOption = None,
 ) -> None:
     """Turn collateral into a note again, as far as the debt allows. The fee comes out of it."""
 
-    def change(purse: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return purse.take_out(token, amount, position=position, fee_max=options.fee_max)
+    def change(shielded: "ShieldedWallet") -> "Awaitable[Dealt]":
+        return shielded.take_out(token, amount, position=position, fee_max=options.fee_max)
 
     _change(change, options)
 
@@ -127,24 +127,24 @@ def take_out(
 def _change(change: "Callable[[ShieldedWallet], Awaitable[Dealt]]", options: SpendOptions) -> None:
     """Make a change, and show the position after it."""
 
-    async def work(viewer: "Viewer", purse: "ShieldedWallet", _line: object) -> dict[str, Any]:
-        dealt = await change(purse)
-        after = (await _positions(viewer, purse))[dealt.movements[-1].position - 1]
+    async def work(viewer: "Viewer", shielded: "ShieldedWallet", _line: object) -> dict[str, Any]:
+        dealt = await change(shielded)
+        after = (await _positions(viewer, shielded))[dealt.movements[-1].position - 1]
         return dealt_row(viewer, dealt) | {"position": after}
 
-    told = shielded_wallet.with_sending_purse(
+    result = shielded_wallet.with_sending_wallet(
         options, open_wallet(options.wallet), work, "this change of a position"
     )
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        print_dealt(told)
-        _print_positions([told["position"]])
+        print_dealt(result)
+        _print_positions([result["position"]])
 
 
-async def _positions(viewer: "Viewer", purse: "ShieldedWallet") -> list[dict[str, Any]]:
+async def _positions(viewer: "Viewer", shielded: "ShieldedWallet") -> list[dict[str, Any]]:
     lent = (await viewer.loans()).token
-    return [position_row(viewer, lent, one) for one in await purse.positions()]
+    return [position_row(viewer, lent, one) for one in await shielded.positions()]
 
 
 def _print_positions(rows: list[dict[str, Any]]) -> None:

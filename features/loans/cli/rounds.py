@@ -10,7 +10,7 @@ from outcry.cli._option_groups import OwnerOptions, QueryOptions, SendOptions
 from outcry.cli._output import instant, print_json, print_rows, say
 from outcry.cli._shares import ppm_percent
 from outcry.features.loans.cli.operations import amount_of, price_of
-from outcry.features.loans.cli.positions import PledgeArgument
+from outcry.features.loans.cli.positions import CollateralArgument
 from outcry.features.notes.cli.shielded_wallet import KeysOption, status_line
 
 if TYPE_CHECKING:
@@ -101,7 +101,7 @@ def _for_people(row: dict[str, Any]) -> dict[str, Any]:
 
 def bid(
     options: SendOptions,
-    token: PledgeArgument,
+    token: CollateralArgument,
     amount: Annotated[str, typer.Argument(help="Amount of the lent token to spend at most.")],
     discount: Annotated[
         str, typer.Option(metavar="PERCENT", help="How far below the index you buy: 0 to 99.")
@@ -121,7 +121,7 @@ def bid(
     send(work, done, options)
 
 
-def unbid(options: SendOptions, token: PledgeArgument) -> None:
+def unbid(options: SendOptions, token: CollateralArgument) -> None:
     """End your bid for seized collateral in a token, and free its money."""
     done = f"no bid for {token.upper()}"
     send(lambda t: t.end_bid(token), done, options)

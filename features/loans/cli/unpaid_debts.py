@@ -10,7 +10,7 @@ from outcry.cli.exits.vault import KEYS_FILE, UNSENT, amount_text, open_pool, pa
 from outcry.client import Wallet
 from outcry.features.loans.lib.keeper import Keeper
 from outcry.features.loans.lib.watcher import Watcher, known_secrets
-from outcry.features.notes.cli.exits import PAGE_ENTRIES, PROOFS_MAX, Leaving, find_keys
+from outcry.features.notes.cli.exits import PAGE_ENTRIES, PROOFS_MAX, NoteExit, find_keys
 from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.statements import OPENING, OpeningSecrets, Position, opening_claim
 from outcry.settlement import Exits, Payment
@@ -18,7 +18,7 @@ from outcry.settlement.loan_exit import LoanExit, Proved
 from outcry.settlement.pool import SETTLING_CONTEXT
 
 
-class Settling:
+class DebtSettlement:
     """The unpaid debts, largest first, of all positions that are exposed, that a `keeper` reads, or
     that are the `owner`'s. `unread` counts the others."""
 
@@ -28,13 +28,13 @@ class Settling:
         """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""
         self._exits, self._loans, self._way = exits, loans, loans.way
         wires = self._way.last.entries
-        own = [] if owner is None else Leaving(self._way, owner).positions
+        own = [] if owner is None else NoteExit(self._way, owner).positions
         secret_of = known_secrets(wires, (one.now.secret for one in own))
         watcher = Watcher(lambda new: secret_of(new) or (keeper.secret_of(new) if keeper else None))
-        with counted("looking for positions", len(wires)) as tell:
+        with counted("looking for positions", len(wires)) as advance:
             for first in range(0, len(wires), PAGE_ENTRIES):
                 watcher.read(wires[first : first + PAGE_ENTRIES])
-                tell(watcher.entries)
+                advance(watcher.entries)
         known = watcher.positions.by_nullifier
         self.unread = watcher.unread
         owing = watcher.with_paths(name for name, one in known.items() if one.debt)
@@ -63,10 +63,10 @@ class Settling:
         with progress("loading the proving keys"):
             keys = find_keys(self._way, file, kit / KEYS_FILE)
         first, payments = self._debts[:PROOFS_MAX], []
-        with counted("proving", len(first)) as tell:
+        with counted("proving", len(first)) as advance:
             for position, _ in first:
                 payments.append(self._proven(position, keys))
-                tell(len(payments))
+                advance(len(payments))
         self._outcomes[: len(first)] = send(partial(pay, payments=payments)).values()
 
     def rows(self) -> list[dict[str, Any]]:
@@ -80,8 +80,8 @@ class Settling:
                 if units
             }
             lent = tokens[terms.token]
-            told = {"debt": amount_text(due, lent), "token": lent.symbol, "seized": seized}
-            rows.append(told | outcome)
+            fields = {"debt": amount_text(due, lent), "token": lent.symbol, "seized": seized}
+            rows.append(fields | outcome)
         return rows
 
     def _proven(self, position: Position, keys: ProvingKeys) -> Payment:

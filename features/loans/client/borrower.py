@@ -7,7 +7,7 @@ from typing import Final
 from outcry.client.amounts import Amount
 from outcry.client.genesis import find_token
 from outcry.client.transport.polling import poll
-from outcry.features.loans.client.trader import find_pledge
+from outcry.features.loans.client.trader import find_collateral
 from outcry.features.loans.client.viewer import quote_in, terms_or_refusal
 from outcry.features.loans.lib.positions import health_percent
 from outcry.features.loans.rules.watch import VOUCHING_MS_MAX
@@ -20,9 +20,9 @@ from outcry.features.notes.client.faults import (
     NotesTooSmall,
     NotOpened,
 )
-from outcry.features.notes.client.goals import Aim, Dealt, Pursuer, Pursuit, Sight
+from outcry.features.notes.client.goals import Aim, Dealt, GoalRunner, PlanningState, Strategy
 from outcry.features.notes.client.progress import VOUCHING, WATCH_KEY
-from outcry.features.notes.client.spending import RECENT_S, Wish
+from outcry.features.notes.client.spending import RECENT_S, TransferRequest
 from outcry.features.notes.lib.changes import Basis, largest_loan, rounded_shares, standard_parts
 from outcry.features.notes.lib.planning import Intent, Plan, most_at_once, most_for_position, plan
 from outcry.features.notes.lib.positions import OwnPosition, new_opening
@@ -54,7 +54,7 @@ class LoanPosition:
     is_exposed: bool
 
 
-class Borrower(Pursuer):
+class Borrower(GoalRunner):
     """A shielded wallet's borrowing methods. If you leave out `position`, it must have only one.
 
     All changes are safe to repeat. They raise the errors of `pay`, and `NoLoans`, `NoSuchPosition`,
@@ -78,7 +78,7 @@ class Borrower(Pursuer):
         """
         self._owner()
         token = await self._fee_token(fee_token)
-        carriers = self._carriers_for(token, fee_max)
+        relayers = self._relayers_for(token, fee_max)
         salt = os.urandom(POSITION_SALT_BYTES)
         opening = new_opening(self._viewing, await self._watch_key(), salt)
 
@@ -91,7 +91,7 @@ class Borrower(Pursuer):
                 return next((one for one in wallet.positions() if one.began_as(opening)), None)
 
         async with self._turn:
-            await self._send_unnoted(Wish(carriers, intent))
+            await self._send_unnoted(TransferRequest(relayers, intent))
         self._progress(VOUCHING, 0, 0)
         if (own := await poll(opened, VOUCHING_DEADLINE_S)) is None:
             raise NotOpened("too few validators have vouched for the position; repeat it later")
@@ -158,8 +158,8 @@ class Borrower(Pursuer):
         if symbol is not None:
             return find_token(self._viewer.genesis, symbol)[0]
         async with self._holdings.newest() as wallet:
-            held, fees = wallet.balances(), self._holdings.told.tokens
-        rich = (token for token in terms.pledged if held.get(token, 0) > 2 * fees[token].fee)
+            held, fees = wallet.balances(), self._holdings.view.tokens
+        rich = (token for token in terms.collateral if held.get(token, 0) > 2 * fees[token].fee)
         return next(rich, terms.token)
 
     async def _check_fee(self, token: int, fee: int) -> None:
@@ -178,18 +178,18 @@ class Borrower(Pursuer):
     async def _move(
         self, symbol: str, amount: Amount, sign: int, number: int | None, fee_max: Amount | None
     ) -> Dealt:
-        token = find_pledge(self._viewer.genesis, symbol)
-        slot = terms_or_refusal(self._viewer.genesis).pledged.index(token)
+        token = find_collateral(self._viewer.genesis, symbol)
+        slot = terms_or_refusal(self._viewer.genesis).collateral.index(token)
 
         async def surcharge() -> int:
-            pledge = (await self._viewer.loans()).pledges[slot]
-            return pledge.add_surcharge if sign > 0 else pledge.take_out_surcharge
+            asset = (await self._viewer.loans()).pledges[slot]
+            return asset.add_surcharge if sign > 0 else asset.take_out_surcharge
 
-        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max, surcharge)
+        units, relayers = self._units(token, amount), self._relayers_for(token, fee_max, surcharge)
         number = await self._number(number)
 
-        def size(sight: Sight) -> int:
-            wallet, fee = sight.wallet, sight.fee
+        def size(state: PlanningState) -> int:
+            wallet, fee = state.wallet, state.fee
             if sign > 0:
                 limit = most_for_position(wallet.notes(), token, fee)
                 return self._within(wallet, token, units, limit)
@@ -203,16 +203,18 @@ class Borrower(Pursuer):
                 )
             return units or held
 
-        def step(sight: Sight, left: int) -> Plan:
-            (before, basis), change = _standing(sight, number), sign * left
-            pledges = [held + change * (at == slot) for at, held in enumerate(before.pledges)]
-            if basis.spare(replace(before, pledges=pledges), is_relief=sign > 0) < 0:
+        def step(state: PlanningState, left: int) -> Plan:
+            (before, basis), change = _standing(state, number), sign * left
+            collateral = [held + change * (at == slot) for at, held in enumerate(before.pledges)]
+            if basis.spare(replace(before, pledges=collateral), is_relief=sign > 0) < 0:
                 free = self._text(token, basis.removable(before, slot))
                 raise _not_covered(basis, is_relief=sign > 0, most=f"take out at most {free}")
-            return plan(sight.wallet.notes(), basis.pledge(before, token, slot, change), sight.fee)
+            return plan(
+                state.wallet.notes(), basis.move_collateral(before, token, slot, change), state.fee
+            )
 
         aim = Aim(Kind.PLEDGED if sign > 0 else Kind.TAKEN_OUT, token, number, units)
-        return await self._pursue(Pursuit(aim, carriers, self._viewer.loans, size, step))
+        return await self._pursue(Strategy(aim, relayers, self._viewer.loans, size, step))
 
     # Debts
 
@@ -221,24 +223,24 @@ class Borrower(Pursuer):
     ) -> Dealt:
         terms = terms_or_refusal(self._viewer.genesis)
         token, units = terms.token, self._units(terms.token, amount)
-        carriers, number = self._carriers_for(token, fee_max), await self._number(number)
+        relayers, number = self._relayers_for(token, fee_max), await self._number(number)
 
-        def size(sight: Sight) -> int:
-            return (self._loan if sign > 0 else self._repayable)(sight, number, units)
+        def size(state: PlanningState) -> int:
+            return (self._loan if sign > 0 else self._repayable)(state, number, units)
 
-        def step(sight: Sight, left: int) -> Plan:
-            before, basis = _standing(sight, number)
+        def step(state: PlanningState, left: int) -> Plan:
+            before, basis = _standing(state, number)
             shares = sign * cover.largest_standard(left, terms.dollar)
             self._check_debt(before, basis, shares)
-            return plan(sight.wallet.notes(), basis.borrow(before, token, shares), sight.fee)
+            return plan(state.wallet.notes(), basis.borrow(before, token, shares), state.fee)
 
         aim = Aim(Kind.BORROWED if sign > 0 else Kind.REPAID, token, number, units)
-        return await self._pursue(Pursuit(aim, carriers, self._viewer.loans, size, step))
+        return await self._pursue(Strategy(aim, relayers, self._viewer.loans, size, step))
 
-    def _loan(self, sight: Sight, number: int, units: int | None) -> int:
+    def _loan(self, state: PlanningState, number: int, units: int | None) -> int:
         """The shares for a loan of so much. Errors: `AmountUnfit`, `NotCovered`, `LendersShort`."""
         terms = terms_or_refusal(self._viewer.genesis)
-        (before, basis), cash = _standing(sight, number), sight.loans.lenders.cash
+        (before, basis), cash = _standing(state, number), state.loans.lenders.cash
         shares = rounded_shares(units or 0, basis.index, terms.dollar)
         if not shares:
             least = self._text(terms.token, cover.up(terms.dollar * basis.index, cover.ONE))
@@ -249,10 +251,10 @@ class Borrower(Pursuer):
             raise LendersShort(f"the lenders have only {free} left; {LendersShort.advice}")
         return shares
 
-    def _repayable(self, sight: Sight, number: int, units: int | None) -> int:
+    def _repayable(self, state: PlanningState, number: int, units: int | None) -> int:
         """The shares for a repayment of so much. Errors: `AmountUnfit`, `NotesTooSmall`."""
         terms = terms_or_refusal(self._viewer.genesis)
-        (before, basis), wallet, fee = _standing(sight, number), sight.wallet, sight.fee
+        (before, basis), wallet, fee = _standing(state, number), state.wallet, state.fee
         if not before.debt:
             raise AmountUnfit("the position owes nothing; for its collateral: outcry loan take-out")
         owed = -cover.debt_units(-before.debt, basis.later)
@@ -298,7 +300,7 @@ class Borrower(Pursuer):
         tokens = self._viewer.genesis.exchange.tokens
         return LoanPosition(
             number=own.number,
-            pledges={tokens[pledge.token].symbol: units for pledge, units in slots if units},
+            pledges={tokens[asset.token].symbol: units for asset, units in slots if units},
             worth=cover.worth(now.pledges, quote.prices) // cover.ONE,
             debt=-cover.debt_units(-now.debt, quote.index),
             health_percent=health_percent(now, quote),
@@ -309,13 +311,13 @@ class Borrower(Pursuer):
 
 
 def _basis(loans: LoansView) -> Basis:
-    is_good = all(pledge.is_good for pledge in loans.pledges)
-    return Basis.of(quote_in(loans), is_good, [pledge.backs_loans for pledge in loans.pledges])
+    is_good = all(asset.is_good for asset in loans.pledges)
+    return Basis.of(quote_in(loans), is_good, [asset.backs_loans for asset in loans.pledges])
 
 
-def _standing(sight: Sight, number: int) -> tuple[Position, Basis]:
+def _standing(state: PlanningState, number: int) -> tuple[Position, Basis]:
     """A position as it is, and what a proof for it is made for."""
-    return _chosen(sight.wallet, number).now, _basis(sight.loans)
+    return _chosen(state.wallet, number).now, _basis(state.loans)
 
 
 def _chosen(wallet: Wallet, number: int | None) -> OwnPosition:

@@ -7,8 +7,8 @@ from outcry.features.loans.client.viewer import terms_or_refusal
 from outcry.features.loans.types.errors import LendersShort, LendersWait
 from outcry.features.loans.types.responses import LoansView
 from outcry.features.notes.client.faults import AmountUnfit
-from outcry.features.notes.client.goals import Aim, Dealt, Pursuer, Pursuit, Sight
-from outcry.features.notes.client.spending import Wish
+from outcry.features.notes.client.goals import Aim, Dealt, GoalRunner, PlanningState, Strategy
+from outcry.features.notes.client.spending import TransferRequest
 from outcry.features.notes.lib.planning import Intent, Plan, Step, notes_to_redeem
 from outcry.features.notes.lib.records import Kind, Note
 from outcry.primitives.notes.cover import up
@@ -23,7 +23,7 @@ class LentBalance:
     units: int
 
 
-class Lender(Pursuer):
+class Lender(GoalRunner):
     """A shielded wallet's lending methods."""
 
     async def lent(self) -> LentBalance:
@@ -40,8 +40,8 @@ class Lender(Pursuer):
         Errors: those of `pay`; `NoLoans`, `LendersWait`, `AmountUnfit`.
         """
         terms = terms_or_refusal(self._viewer.genesis)
-        token, deed = terms.token, Conversion(terms.shares)
-        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
+        token, operation = terms.token, Conversion(terms.shares)
+        units, relayers = self._units(token, amount), self._relayers_for(token, fee_max)
         self._owner()
 
         async def intent(fee: int) -> Intent:
@@ -52,11 +52,11 @@ class Lender(Pursuer):
             if covered <= fee:
                 cost = self._text(token, fee)
                 raise AmountUnfit(f"to redeem it would cost {cost}; lend more than that")
-            return Intent(token, covered, deed, token)
+            return Intent(token, covered, operation, token)
 
         async with self._turn:
-            wanted = Intent(token, units or 0, deed, token)
-            sent = await self._send_once(Wish(carriers, intent), wanted)
+            wanted = Intent(token, units or 0, operation, token)
+            sent = await self._send_once(TransferRequest(relayers, intent), wanted)
         return Dealt([sent.movement], sent.fees, sent.begun_ms)
 
     async def redeem(self, amount: Amount, *, fee_max: Amount | None = None) -> Dealt:
@@ -68,23 +68,23 @@ class Lender(Pursuer):
         terms = terms_or_refusal(self._viewer.genesis)
         token, units = terms.token, self._units(terms.token, amount)
 
-        def size(sight: Sight) -> int:
-            lenders = sight.loans.lenders
-            held = sum(note.units for note in _worth_a_fee(sight))
+        def size(state: PlanningState) -> int:
+            lenders = state.loans.lenders
+            held = sum(note.units for note in _worth_a_fee(state))
             shares = held if units is None else up(units * lenders.supply, max(1, lenders.value))
-            self._check_redemption(sight, shares, held)
+            self._check_redemption(state, shares, held)
             return shares
 
-        def step(sight: Sight, left: int) -> Plan | None:
-            notes = notes_to_redeem(_worth_a_fee(sight), left, sight.tried)
-            shares, fee = min(left, sum(note.units for note in notes)), sight.fee
-            if sight.loans.lenders.units_for(shares) <= fee:
+        def step(state: PlanningState, left: int) -> Plan | None:
+            notes = notes_to_redeem(_worth_a_fee(state), left, state.tried)
+            shares, fee = min(left, sum(note.units for note in notes)), state.fee
+            if state.loans.lenders.units_for(shares) <= fee:
                 return None
             intent = Intent(terms.shares, shares, Conversion(token), token)
             return Plan(Step(terms.shares, [note.place for note in notes], fee, intent), 1, fee)
 
-        aim, carriers = Aim(Kind.REDEEMED, token, 0, units), self._carriers_for(token, fee_max)
-        return await self._pursue(Pursuit(aim, carriers, self._calm_loans, size, step))
+        aim, relayers = Aim(Kind.REDEEMED, token, 0, units), self._relayers_for(token, fee_max)
+        return await self._pursue(Strategy(aim, relayers, self._calm_loans, size, step))
 
     async def _calm_loans(self) -> LoansView:
         """Errors: `LendersWait`, before notes are merged for nothing."""
@@ -93,15 +93,15 @@ class Lender(Pursuer):
             raise LendersWait(f"seized collateral is on sale; {LendersWait.advice}")
         if not loans.are_lenders_waiting:
             return loans
-        if loans.lenders.owed and not all(pledge.is_good for pledge in loans.pledges):
+        if loans.lenders.owed and not all(asset.is_good for asset in loans.pledges):
             raise LendersWait(f"collateral has no good price now; {LendersWait.advice}")
         raise LendersWait(f"another round may follow in seconds; {LendersWait.advice}")
 
-    def _check_redemption(self, sight: Sight, shares: int, held: int) -> None:
+    def _check_redemption(self, state: PlanningState, shares: int, held: int) -> None:
         """Errors: `AmountUnfit`, `LendersShort`."""
-        token, lenders, fee = sight.loans.token, sight.loans.lenders, sight.fee
+        token, lenders, fee = state.loans.token, state.loans.lenders, state.fee
         units, own = lenders.units_for(shares), self._text(token, lenders.units_for(held))
-        if not sight.wallet.notes(sight.loans.shares):
+        if not state.wallet.notes(state.loans.shares):
             raise AmountUnfit("you have lent nothing; to lend: outcry lend AMOUNT")
         if not held:
             raise AmountUnfit(
@@ -118,14 +118,14 @@ class Lender(Pursuer):
             raise LendersShort(f"only {free} are not lent out; {LendersShort.advice}")
 
 
-def _worth_a_fee(sight: Sight) -> list[Note]:
+def _worth_a_fee(state: PlanningState) -> list[Note]:
     """The notes of shares but for the tiny ones, which anybody can give to a wallet.
 
     One that was tried stays, whatever has become of the fee.
     """
-    lenders, notes = sight.loans.lenders, sight.wallet.notes(sight.loans.shares)
+    lenders, notes = state.loans.lenders, state.wallet.notes(state.loans.shares)
     return [
         note
         for note in notes
-        if lenders.units_for(note.units) > sight.fee or note.place in sight.tried
+        if lenders.units_for(note.units) > state.fee or note.place in state.tried
     ]

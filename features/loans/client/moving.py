@@ -20,8 +20,8 @@ async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
         lenders = (await viewer.loans()).lenders
         if not lenders.supply:
             return []
-        purse = viewer.purse(wallet)
-        balances, positions = await purse.balances(), await purse.positions()
+        shielded = viewer.purse(wallet)
+        balances, positions = await shielded.balances(), await shielded.positions()
     except Fault as fault:
         if fault.code in (NoPool.code, NoLoans.code):
             return []
@@ -36,10 +36,10 @@ async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
         worth = money(lenders.units_for(shares), lent)
         found.append(Staying(f"{worth} are lent", ["outcry lend redeem all"]))
     for one in positions:
-        if pledges := {symbol: units for symbol, units in one.pledges.items() if units}:
-            held = " and ".join(money(units, symbol) for symbol, units in pledges.items())
+        if collateral := {symbol: units for symbol, units in one.pledges.items() if units}:
+            held = " and ".join(money(units, symbol) for symbol, units in collateral.items())
             debt = f", and owes {money(one.debt, lent)}" if one.debt else ""
-            steps = ["repay"] * bool(one.debt) + [f"take-out {symbol}" for symbol in pledges]
+            steps = ["repay"] * bool(one.debt) + [f"take-out {symbol}" for symbol in collateral]
             commands = [f"outcry loan {step} all --position {one.number}" for step in steps]
             found.append(Staying(f"position {one.number} holds {held}{debt}", commands))
     return found

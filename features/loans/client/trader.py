@@ -29,12 +29,12 @@ class LoansTrader(LoansViewer, TraderNamespace):
         """
         money = self._client.genesis.exchange.tokens[terms_or_refusal(self._client.genesis).token]
         ppm = 0 if _ZERO.fullmatch(str(discount)) else amounts.ppm(discount, DISCOUNT_PPM_MAX)
-        bid = Bid(find_pledge(self._client.genesis, token), ppm, amounts.units(amount, money))
+        bid = Bid(find_collateral(self._client.genesis, token), ppm, amounts.units(amount, money))
         return await self._client.batch([bid])
 
     async def end_bid(self, token: str) -> Submission:
         """Free what is left of your bid for seized collateral in a token."""
-        return await self._client.batch([Bid(find_pledge(self._client.genesis, token), 0, 0)])
+        return await self._client.batch([Bid(find_collateral(self._client.genesis, token), 0, 0)])
 
     async def liquidate_exposed(
         self, *, keys: str | Path | None = None, progress: Stages = silent
@@ -50,9 +50,9 @@ class LoansTrader(LoansViewer, TraderNamespace):
         return await liquidate_exposed(self._client, self._client._nodes, file, progress)
 
 
-def find_pledge(genesis: NetworkGenesis, symbol: str) -> int:
+def find_collateral(genesis: NetworkGenesis, symbol: str) -> int:
     """The number of a collateral token. Errors: `NoLoans`, `UnknownSymbol`."""
-    pledged, tokens = terms_or_refusal(genesis).pledged, genesis.exchange.tokens
-    if symbol.strip().upper() not in (symbols := [tokens[number].symbol for number in pledged]):
+    collateral, tokens = terms_or_refusal(genesis).collateral, genesis.exchange.tokens
+    if symbol.strip().upper() not in (symbols := [tokens[number].symbol for number in collateral]):
         raise UnknownSymbol("pledge", symbol, symbols)
     return find_token(genesis, symbol)[0]

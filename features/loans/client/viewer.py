@@ -40,24 +40,24 @@ class LoansViewer(Namespace):
         Errors: `NoLoans`.
         """
         terms = terms_or_refusal(self._client.genesis)
-        told = await self._query(queries.LOANS)
-        if not _makes_sense(told, terms):
+        view = await self._query(queries.LOANS)
+        if not _makes_sense(view, terms):
             raise NodeMisbehaved(
                 self._client._nodes.endpoints[0], "loans that this network cannot have"
             )
-        return told
+        return view
 
     async def rounds(
         self, *, limit: int = ROUNDS_DEFAULT, before: int | None = None
     ) -> list[RoundView]:
         """Liquidation rounds with their sums, newest first; `before` is the number of one."""
         terms = terms_or_refusal(self._client.genesis)
-        told = await self._query(queries.ROUNDS, limit=limit, before=before)
-        if not all(_is_round(one, terms) for one in told.rounds):
+        view = await self._query(queries.ROUNDS, limit=limit, before=before)
+        if not all(_is_round(one, terms) for one in view.rounds):
             raise NodeMisbehaved(
                 self._client._nodes.endpoints[0], "rounds that this network cannot have"
             )
-        return told.rounds
+        return view.rounds
 
     async def bids(self) -> list[BidView]:
         """Everybody's bids for seized collateral, in the order in which they are filled."""
@@ -68,12 +68,12 @@ class LoansViewer(Namespace):
             if page.next is not None:
                 page = await self._query(queries.BIDS, after=page.next)
                 bids += page.bids
-        is_possible = all(one.token in terms.pledged and _has_numbers(one) for one in bids)
+        is_possible = all(one.token in terms.collateral and _has_numbers(one) for one in bids)
         if page.next is not None or not is_possible:
             raise NodeMisbehaved(
                 self._client._nodes.endpoints[0], "bids that this network cannot have"
             )
-        return sorted(bids, key=lambda one: terms.pledged.index(one.token))
+        return sorted(bids, key=lambda one: terms.collateral.index(one.token))
 
     async def _staying(self, wallet: Wallet) -> list[Staying]:
         from outcry.features.loans.client.moving import staying
@@ -92,16 +92,16 @@ def terms_or_refusal(genesis: NetworkGenesis) -> LoanTerms:
     return terms
 
 
-def quote_in(told: LoansView) -> Quote:
+def quote_in(view: LoansView) -> Quote:
     """The last good prices, and the present index."""
-    return Quote(by_slot([pledge.price for pledge in told.pledges]), told.lenders.index)
+    return Quote(by_slot([asset.price for asset in view.pledges]), view.lenders.index)
 
 
-def round_quote_in(told: LoansView) -> tuple[Quote, list[int]]:
+def round_quote_in(view: LoansView) -> tuple[Quote, list[int]]:
     """The quote for a round, and the slots in which it has a ceiling."""
-    prices = [one.price if one.ceiling is None else one.ceiling for one in told.pledges]
-    unpriced = [slot for slot, one in enumerate(told.pledges) if one.ceiling is not None]
-    return Quote(by_slot(prices), told.lenders.index), unpriced
+    prices = [one.price if one.ceiling is None else one.ceiling for one in view.pledges]
+    unpriced = [slot for slot, one in enumerate(view.pledges) if one.ceiling is not None]
+    return Quote(by_slot(prices), view.lenders.index), unpriced
 
 
 def _has_numbers(*views: Struct) -> bool:
@@ -110,20 +110,20 @@ def _has_numbers(*views: Struct) -> bool:
     return all(field in _NUMBERS for field in fields if isinstance(field, int))
 
 
-def _is_round(told: RoundView, terms: LoanTerms) -> bool:
+def _is_round(view: RoundView, terms: LoanTerms) -> bool:
     return (
-        all(one.token in terms.pledged for one in told.seized)
-        and _has_numbers(told, *told.seized, *filter(None, [told.sale]))
-        and told.time_ms in _TIMES_MS
+        all(one.token in terms.collateral for one in view.seized)
+        and _has_numbers(view, *view.seized, *filter(None, [view.sale]))
+        and view.time_ms in _TIMES_MS
     )
 
 
-def _makes_sense(told: LoansView, terms: LoanTerms) -> bool:
+def _makes_sense(view: LoansView, terms: LoanTerms) -> bool:
     """A node's word may be untrue, which the exchange finds; but it must have a meaning."""
-    tokens = told.token, told.shares, [pledge.token for pledge in told.pledges]
+    tokens = view.token, view.shares, [asset.token for asset in view.pledges]
     return (
-        tokens == (terms.token, terms.shares, terms.pledged)
-        and _has_numbers(told.lenders, *told.pledges)
-        and ONE <= told.lenders.index <= _NUMBERS.stop // 2
-        and (told.watch_key is None or re.fullmatch("0x[0-9a-f]{64}", told.watch_key) is not None)
+        tokens == (terms.token, terms.shares, terms.collateral)
+        and _has_numbers(view.lenders, *view.pledges)
+        and ONE <= view.lenders.index <= _NUMBERS.stop // 2
+        and (view.watch_key is None or re.fullmatch("0x[0-9a-f]{64}", view.watch_key) is not None)
     )

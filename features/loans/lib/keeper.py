@@ -94,8 +94,8 @@ class Keeper:
         key = watch.key
         if key is None or self.account not in key.holders or not self.holds_key(watch):
             return
-        if lacking := [who for who in key.lacking(members, self.account) if who in watch.mailboxes]:
-            yield HandKey(key.public, key.older, _boxes(self._keys[key.public], lacking, watch))
+        if missing := [who for who in key.lacking(members, self.account) if who in watch.mailboxes]:
+            yield HandKey(key.public, key.older, _boxes(self._keys[key.public], missing, watch))
 
     def _proposing(self, watch: Watch, members: Counter[bytes]) -> Iterator[HandKey]:
         """A new key if one is needed, and again if more members have enlisted since."""
@@ -118,7 +118,9 @@ class Keeper:
         if not self.holds_key(watch):
             return []
         waiting = {n: one for n, one in watch.applicants.items() if self.account not in one.holders}
-        self._verdicts = {name: said for name, said in self._verdicts.items() if name in waiting}
+        self._verdicts = {
+            name: verdict for name, verdict in self._verdicts.items() if name in waiting
+        }
         unseen = [name for name in waiting if name not in self._verdicts]
         for name in islice(unseen, NAMES_ITEMS_MAX):
             self._verdicts[name] = self.secret_of(waiting[name].opening) is not None

@@ -12,7 +12,7 @@ from typing import Final
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_PLEDGES, Change, Quote
+from outcry.primitives.notes.deeds import NO_COLLATERAL, Change, Quote
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Round
 from outcry.privacy.statements import Position, seizure
 
@@ -27,7 +27,7 @@ class Positions:
 
     def open(self, secret: int, place: int) -> Position:
         """Follow the empty position at a place."""
-        return self.keep(Position(NO_PLEDGES, 0, secret, 0, place, ()))
+        return self.keep(Position(NO_COLLATERAL, 0, secret, 0, place, ()))
 
     def keep(self, position: Position) -> Position:
         """Follow a position from now on."""
@@ -88,10 +88,10 @@ def _may_share_round(position: Position, quote: Quote, unpriced: Sequence[int]) 
 
 def _changed(before: Position, used: int, entry: Dealing, change: Change, place: int) -> Position:
     """The change of collateral may be below 0, so it is added modulo the order, as in the proof."""
-    pledged = from_word(entry.told) - poseidon(before.secret, used)
+    deposit = from_word(entry.told) - poseidon(before.secret, used)
     slots = zip(before.pledges, change.slots, strict=True)
-    pledges = tuple((units + slot * pledged) % ORDER for units, slot in slots)
-    return Position(pledges, before.debt + change.debt, before.secret, used, place, ())
+    collateral = tuple((units + slot * deposit) % ORDER for units, slot in slots)
+    return Position(collateral, before.debt + change.debt, before.secret, used, place, ())
 
 
 def _seized(before: Position, used: int, quote: Quote, place: int) -> Position:

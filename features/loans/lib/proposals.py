@@ -16,7 +16,7 @@ from outcry.features.loans.types.actions import Liquidate, Taking
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import LiquidationClaim, round_context
-from outcry.primitives.notes.deeds import NO_PLEDGES, Quote, by_slot
+from outcry.primitives.notes.deeds import NO_COLLATERAL, Quote, by_slot
 from outcry.privacy.statements import LiquidationSecrets, Position, liquidation_claim, seizure
 
 
@@ -53,10 +53,12 @@ class Proposal:
         )
 
 
-def propose(positions: Iterable[Position], quote: Quote, network: bytes, finder: bytes) -> Proposal:
+def propose(
+    positions: Iterable[Position], quote: Quote, network: bytes, liquidator: bytes
+) -> Proposal:
     """A round of weak positions with paths in one tree, in an order that tells nothing of them."""
     limit, factor = cover.liquidation_limit(quote.index), cover.seizure_factor(quote.index)
-    context, sums, blinding = round_context(network, finder), [*NO_PLEDGES, 0], 0
+    context, sums, blinding = round_context(network, liquidator), [*NO_COLLATERAL, 0], 0
     tasks, healths = [], []
     for position in sorted(positions, key=lambda one: one.nullifier):
         secrets = LiquidationSecrets(position, sums, blinding, randbelow(ORDER))

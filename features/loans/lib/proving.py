@@ -18,7 +18,7 @@ from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.codec import Record
 from outcry.primitives.notes.claims import LiquidationClaim
 from outcry.primitives.notes.keys import VerifyingKeys
-from outcry.primitives.runtime.worker import Finder, work
+from outcry.primitives.runtime.worker import Handler, work
 from outcry.privacy.keys import KeysUnusable, ProvingKeys, kept_keys
 from outcry.privacy.statements import LIQUIDATION, LiquidationSecrets, Position
 
@@ -59,7 +59,7 @@ def _mapped(nested: Any, convert: Any) -> Any:
     return convert(nested)
 
 
-def _prepare(data: bytes) -> Finder | None:
+def _prepare(data: bytes) -> Handler | None:
     setup = msgspec.msgpack.decode(data, type=Setup)
     if setup.release != RELEASE:  # another one was installed while the node runs
         return None

@@ -10,7 +10,7 @@ from nacl.exceptions import CryptoError
 from nacl.public import PrivateKey, PublicKey, SealedBox
 
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
-from outcry.primitives.notes.deeds import NO_PLEDGES, SEALED_BYTES, Opening
+from outcry.primitives.notes.deeds import NO_COLLATERAL, SEALED_BYTES, Opening
 from outcry.primitives.notes.formulas import position_of
 
 NOTHING_SEALED = bytes(SEALED_BYTES)
@@ -40,7 +40,7 @@ def open_position(opening: Opening, key: PrivateKey) -> int | None:
 
 def first_leaf(secret: int) -> bytes:
     """That of a new position with this z."""
-    return to_word(position_of(NO_PLEDGES, 0, secret, 0))
+    return to_word(position_of(NO_COLLATERAL, 0, secret, 0))
 
 
 def _open(sealed: bytes, reader: PrivateKey) -> bytes | None:

@@ -80,7 +80,10 @@ class Deals:
 
     def _is_value_in_doubt(self) -> bool:
         """Positions are hidden: they may hold all that the pool has of a token without a price."""
-        lenders, held = self._lenders, [self._notes.log.hidden[one] for one in self._terms.pledged]
+        lenders, held = (
+            self._lenders,
+            [self._notes.log.hidden[one] for one in self._terms.collateral],
+        )
         is_priced = not lenders.owed or self._quotes.is_negligible(held, lenders.value)
         return self._sale.is_on or not is_priced
 
@@ -92,13 +95,13 @@ class Deals:
         Effects: `Carried`; an entry, with its nullifiers and leaves.
         Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
-        notes, carrier, token = self._notes, request.account.address, self.fee_token(deal)
-        notes.verifier.verify(request, notes.check(deal, carrier, notes.context.height))
+        notes, relayer, token = self._notes, request.account.address, self.fee_token(deal)
+        notes.verifier.verify(request, notes.check(deal, relayer, notes.context.height))
         surcharge = self.surcharge(deal)
         if spare := self.spare:
             self._count(deal, spare)
         proceeds = self._do(deal)
-        spending = asdict(deal.entry(notes.context.time_ms, carrier))
+        spending = asdict(deal.entry(notes.context.time_ms, relayer))
         dealing = Dealing(**spending, deed=deal.deed, fee_token=token, proceeds=proceeds)
         entry = notes.log.append(dealing)
         notes.pay_fee(request, token, deal.fee, entry, surcharge)
@@ -109,10 +112,10 @@ class Deals:
 
     def surcharge(self, deal: Deal) -> int:
         """The units that the network takes for a deal beyond its usual fee."""
-        change = _pledge_change(deal)
-        return 0 if change is None else self.pledge_surcharge(deal.token, change.gains)
+        change = _collateral_change(deal)
+        return 0 if change is None else self.collateral_surcharge(deal.token, change.gains)
 
-    def pledge_surcharge(self, token: int, gains: bool) -> int:
+    def collateral_surcharge(self, token: int, gains: bool) -> int:
         """The `surcharge` for adding a token to a position, or else for taking it out."""
         spare, slot = self.spare, self._terms.slot_of(token)
         if spare is None or slot is None:
@@ -121,19 +124,19 @@ class Deals:
         return (usual << spare.doublings(slot, gains)) - usual
 
     def _count(self, deal: Deal, spare: SpareForExits) -> None:
-        if change := _pledge_change(deal):
-            spare.count_change(self._terms.pledged.index(deal.token), change.gains)
+        if change := _collateral_change(deal):
+            spare.count_change(self._terms.collateral.index(deal.token), change.gains)
         else:
             spare.count_deal(self._exit_dollars(deal))
 
     def _do(self, deal: Deal) -> int:
         """The units of the note that the lenders give, if any."""
-        deed, lenders = deal.deed, self._lenders
-        if isinstance(deed, Opening):
-            self._watch.await_vouchers(deed)
+        operation, lenders = deal.deed, self._lenders
+        if isinstance(operation, Opening):
+            self._watch.await_vouchers(operation)
             return 0
-        if isinstance(deed, Change):
-            lenders.lend(deed.lent, deed.debt)
+        if isinstance(operation, Change):
+            lenders.lend(operation.lent, operation.debt)
             return 0
         proceeds = self._proceeds(deal)
         if deal.token == self._terms.token:
@@ -149,9 +152,9 @@ class Deals:
 
     # ---- checks -------------------------------------------------------------------------------
 
-    def _check(self, deal: Deal, carrier: bytes, height: int) -> Case:
+    def _check(self, deal: Deal, relayer: bytes, height: int) -> Case:
         """Errors: those of `Notes.check`, and of the loan operation's own check."""
-        notes, deed, token = self._notes, deal.deed, self.fee_token(deal)
+        notes, operation, token = self._notes, deal.deed, self.fee_token(deal)
         network_fee = notes.network_fee(token) + self.surcharge(deal)
         check_form(deal, height)
         if deal.fee < network_fee:
@@ -162,20 +165,20 @@ class Deals:
         if deal.recipient != NO_RECIPIENT or deal.box == NO_NOTES:
             raise _malformed("a loan operation has no recipient, and always makes notes")
         notes.check_unspent(deal.root, deal.nullifiers)
-        if isinstance(deed, Conversion):
-            self._check_conversion(deal, deed)
+        if isinstance(operation, Conversion):
+            self._check_conversion(deal, operation)
         elif deal.out != deal.fee or deal.token != token:
             raise _malformed("only the fee becomes public, and it is never paid in shares")
-        elif isinstance(deed, Change):
-            self._check_change(deal, deed)
+        elif isinstance(operation, Change):
+            self._check_change(deal, operation)
         else:
-            check_scalars(deed.leaf)
-            self._watch.check_key(deed.key)
+            check_scalars(operation.leaf)
+            self._watch.check_key(operation.key)
             notes.check_hidden(token, deal.fee)
         notes.check_leaving(token, deal.fee, deal.fee)
         self._check_room(deal)
-        case = notes.case_of(deal, carrier)
-        if not (isinstance(deed, Change) and deed.is_relief):
+        case = notes.case_of(deal, relayer)
+        if not (isinstance(operation, Change) and operation.is_relief):
             return case
         rate = case.rate if case.rate.room(notes.context.time_ms) > 0 else self.reliefs
         return case._replace(rate=rate, spare_entries=SPARE_ENTRIES)
@@ -185,7 +188,7 @@ class Deals:
         spare, is_way_out = self.spare, self._is_way_out(deal)
         if spare is None or not is_way_out:
             self._notes.check_room(DEAL_LEAVES_MAX - SPARE_LEAVES * is_way_out)
-        elif _pledge_change(deal) is None:
+        elif _collateral_change(deal) is None:
             spare.check_class(self._exit_dollars(deal))
 
     def _is_way_out(self, deal: Deal) -> bool:
@@ -195,14 +198,16 @@ class Deals:
 
     def _exit_dollars(self, deal: Deal) -> int:
         """The size of a repayment or a redemption."""
-        deed = deal.deed
-        units = -deed.lent if isinstance(deed, Change) else self._lenders.units_for(deal.out)
+        operation = deal.deed
+        units = (
+            -operation.lent if isinstance(operation, Change) else self._lenders.units_for(deal.out)
+        )
         return units // self._terms.dollar
 
-    def _check_conversion(self, deal: Deal, deed: Conversion) -> None:
+    def _check_conversion(self, deal: Deal, operation: Conversion) -> None:
         """Errors: `DeedMalformed`, `LendersWait`, `PoolShort`, `LendersShort`."""
         terms, lenders = self._terms, self._lenders
-        if {deal.token, deed.into} != {terms.token, terms.shares}:
+        if {deal.token, operation.into} != {terms.token, terms.shares}:
             raise _malformed("lenders take the lent token for shares, and shares for it")
         if self.are_lenders_waiting:
             raise LendersWait(f"the value of a share is not known now; {LendersWait.advice}")
@@ -245,8 +250,10 @@ class Deals:
         index, quotes = self._lenders.index, self._quotes
         limit = (cover.liquidation_limit if change.is_relief else cover.borrowing_limit)(index)
         prices = quotes.prices if change.is_relief else masked(quotes.prices, quotes.backing)
-        is_too_dear = any(told > true for told, true in zip(change.prices, prices, strict=True))
-        if change.limit < limit or is_too_dear:
+        is_overpriced = any(
+            claimed > true for claimed, true in zip(change.prices, prices, strict=True)
+        )
+        if change.limit < limit or is_overpriced:
             raise PricesMoved(f"the proof counts on better prices; {PricesMoved.advice}")
 
     def _check_cash(self, units: int) -> None:
@@ -257,9 +264,9 @@ class Deals:
             )
 
 
-def _pledge_change(deal: Deal) -> Change | None:
-    deed = deal.deed
-    return deed if isinstance(deed, Change) and deed.slot is not None else None
+def _collateral_change(deal: Deal) -> Change | None:
+    operation = deal.deed
+    return operation if isinstance(operation, Change) and operation.slot is not None else None
 
 
 def _malformed(why: str) -> DeedMalformed:

@@ -115,7 +115,7 @@ class Loans(LoanFeature):
         """The units that lenders own, by token: their cash, and all that belongs to the sale."""
         owned = [0] * len(self._counted)
         owned[self.terms.token] = self.lenders.cash + self.sale.proceeds
-        for token, units in zip(self.terms.pledged, self.sale.left, strict=True):
+        for token, units in zip(self.terms.collateral, self.sale.left, strict=True):
             owned[token] = units
         return owned
 
@@ -125,8 +125,8 @@ class Loans(LoanFeature):
         if not lenders.supply and not self.watch.key:
             return None
         money = terms.token, terms.shares, lenders.shares, lenders.index, self.owned()[terms.token]
-        pledges = by_slot(terms.pledged), self.quotes.prices, by_slot(self.sale.left)
-        return annex.Loans(*money, *pledges)
+        collateral = by_slot(terms.collateral), self.quotes.prices, by_slot(self.sale.left)
+        return annex.Loans(*money, *collateral)
 
     # ---- what must hold, and what is kept -----------------------------------------------------
 

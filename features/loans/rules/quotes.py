@@ -49,7 +49,7 @@ class SeparatePrices(LoanFeature):
         terms = loan_terms(context.genesis)
         assert terms is not None, "see `is_in`"
         self._quotes = Quotes(context, terms)
-        self.priced_ms: list[int | None] = [None] * len(terms.pledges)
+        self.priced_ms: list[int | None] = [None] * len(terms.assets)
         self.unpriced: dict[Quote, list[int]] = {}
 
     def begin_block(self) -> None:
@@ -86,8 +86,8 @@ class Quotes:
     def prices(self) -> BySlot:
         """The last good ones. What has no market, or none any more, is worth nothing."""
         marks = (0 if guard.state == ENDED else guard.mark for guard in self._guards())
-        pledges = self._terms.pledges
-        return by_slot([one.price(mark) for one, mark in zip(pledges, marks, strict=True)])
+        assets = self._terms.assets
+        return by_slot([one.price(mark) for one, mark in zip(assets, marks, strict=True)])
 
     @property
     def good(self) -> list[bool]:
@@ -103,7 +103,7 @@ class Quotes:
         for slot, guard in enumerate(self._guards()):
             if guard.state not in (GOOD, ENDED):
                 ticks = max(1, guard.mark, guard.index) << separate.doublings(slot)
-                found[slot] = self._terms.pledges[slot].price(min(ticks, MARK_TICKS_MAX))
+                found[slot] = self._terms.assets[slot].price(min(ticks, MARK_TICKS_MAX))
         return found
 
     @property
@@ -113,8 +113,8 @@ class Quotes:
         None does once a ceiling has doubled again: ever less of that token would shield the loan.
         """
         good, separate = self.good, self._context.get(SeparatePrices)
-        lacking = (slot for slot, is_good in enumerate(good) if not is_good)
-        is_lending = all(separate and separate.doublings(slot) == 1 for slot in lacking)
+        missing = (slot for slot, is_good in enumerate(good) if not is_good)
+        is_lending = all(separate and separate.doublings(slot) == 1 for slot in missing)
         return [is_good and is_lending for is_good in good]
 
     def is_negligible(self, units: Sequence[int], value: int) -> bool:
@@ -162,6 +162,6 @@ class Quotes:
         perpetuals = self._context.the(Perpetuals)
         guards = {
             contract.terms.market.symbol: perpetuals.find(number).guard
-            for number, contract in perpetuals.house.contracts.items()
+            for number, contract in perpetuals.clearing.contracts.items()
         }
-        return [guards.get(pledge.market) or Guard(ENDED) for pledge in self._terms.pledges]
+        return [guards.get(asset.market) or Guard(ENDED) for asset in self._terms.assets]

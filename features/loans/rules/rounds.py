@@ -66,19 +66,19 @@ class Rounds:
         Effects: `RoundHeld`; an entry, with a nullifier and a leaf for each position.
         Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
-        notes, context, finder = self._notes, self._notes.context, request.account.address
-        case = notes.verifier.check(round_, finder, context.height)
+        notes, context, liquidator = self._notes, self._notes.context, request.account.address
+        case = notes.verifier.check(round_, liquidator, context.height)
         if case.rate is not notes.verifier.rate:
-            self.rates[finder] = case.rate
+            self.rates[liquidator] = case.rate
         notes.verifier.verify(request, case)
         positions = [(one.nullifier, one.leaf) for one in round_.takings]
-        sums = self._terms.pledged, round_.taken, round_.debt, round_.health_percent
-        entry = notes.log.append(Round(context.time_ms, finder, round_.quote, positions, *sums))
+        sums = self._terms.collateral, round_.taken, round_.debt, round_.health_percent
+        entry = notes.log.append(Round(context.time_ms, liquidator, round_.quote, positions, *sums))
         self.entries.append(entry)
-        self._sale.add(finder, round_.taken, self._lenders.call_in(round_.debt))
-        context.engine.emit(RoundHeld(request.source, finder, len(positions), entry))
+        self._sale.add(liquidator, round_.taken, self._lenders.call_in(round_.debt))
+        context.engine.emit(RoundHeld(request.source, liquidator, len(positions), entry))
 
-    def _check(self, round_: Liquidate, finder: bytes, _height: int) -> Case:
+    def _check(self, round_: Liquidate, liquidator: bytes, _height: int) -> Case:
         """Errors: `PoolClosed`, `NotAScalar`, `NoteSpent`, `RootUnknown`, `PricesMoved`,
         `RoundMalformed`, `PoolShort`."""
         notes, takings = self._notes, round_.takings
@@ -90,20 +90,24 @@ class Rounds:
         self._quotes.check_recent(round_.quote)
         self._check_sums(round_)
         self._check_unpriced(round_)
-        claims = zip(takings, round_.claims(notes.context.network, finder), strict=True)
+        claims = zip(takings, round_.claims(notes.context.network, liquidator), strict=True)
         checks = [Check.of(key, one.proof, claim) for one, claim in claims]
-        return Case(nullifiers, checks, self._rate_of(finder))
+        return Case(nullifiers, checks, self._rate_of(liquidator))
 
     def _check_sums(self, round_: Liquidate) -> None:
         """That they are the proofs'; and what true proofs imply, so that a forger gains less."""
-        quote, pledged = round_.quote, self._terms.pledged
+        quote, collateral = round_.quote, self._terms.collateral
         if round_.sums != from_word(round_.takings[-1].sums):
             raise RoundMalformed(f"these are not the sums of the proofs; {RoundMalformed.advice}")
         limit = round_.debt * cover.liquidation_limit(quote.index)
         is_possible = cover.worth(round_.taken, quote.prices) < limit
-        if not is_possible or round_.debt > self._lenders.owed or any(round_.taken[len(pledged) :]):
+        if (
+            not is_possible
+            or round_.debt > self._lenders.owed
+            or any(round_.taken[len(collateral) :])
+        ):
             raise RoundMalformed(f"no weak positions have such sums; {RoundMalformed.advice}")
-        for token, units in zip(pledged, round_.taken, strict=False):
+        for token, units in zip(collateral, round_.taken, strict=False):
             self._notes.check_hidden(token, units)
 
     def _check_unpriced(self, round_: Liquidate) -> None:
@@ -116,7 +120,7 @@ class Rounds:
                 "positions that hold it"
             )
 
-    def _rate_of(self, finder: bytes) -> Rate:
-        if finder not in self._watch.members():
+    def _rate_of(self, liquidator: bytes) -> Rate:
+        if liquidator not in self._watch.members():
             return self._notes.verifier.rate
-        return self.rates.get(finder) or Rate(per_second=VALIDATOR_SECOND_ITEMS_MAX)
+        return self.rates.get(liquidator) or Rate(per_second=VALIDATOR_SECOND_ITEMS_MAX)

@@ -75,21 +75,21 @@ class Sale:
         self._terms = terms
         self._lenders = lenders
         self._quotes = quotes
-        self._finders: Counter[bytes] = Counter()  # the claim that each has brought
-        self.left = [0] * len(terms.pledges)
-        self.discounts_ppm = [FIRST_DISCOUNT_PPM] * len(terms.pledges)
-        self.bids: list[dict[Account, Bid]] = [{} for _ in terms.pledges]
+        self._liquidators: Counter[bytes] = Counter()  # the claim that each has brought
+        self.left = [0] * len(terms.assets)
+        self.discounts_ppm = [FIRST_DISCOUNT_PPM] * len(terms.assets)
+        self.bids: list[dict[Account, Bid]] = [{} for _ in terms.assets]
         self.proceeds = 0
         self.entries: list[int] = []
 
     @property
     def is_on(self) -> bool:
         """Whether a round has not been paid for yet."""
-        return bool(self._finders)
+        return bool(self._liquidators)
 
-    def add(self, finder: bytes, taken: Sequence[int], claim: int) -> None:
+    def add(self, liquidator: bytes, taken: Sequence[int], claim: int) -> None:
         """Offer what a round has taken. It does not begin at the discount of older leftovers."""
-        self._finders[finder] += claim
+        self._liquidators[liquidator] += claim
         for slot, units in enumerate(taken[: len(self.left)]):
             if units:
                 self.left[slot] += units
@@ -108,7 +108,7 @@ class Sale:
         account, terms, slot = request.account, self._terms, self._terms.slot_of(bid.token)
         if slot is None or 0 < bid.units < BID_DOLLARS_MIN * terms.dollar:
             raise BidRefused(
-                f"a bid is for one of the tokens {terms.pledged}, and has {BID_DOLLARS_MIN} "
+                f"a bid is for one of the tokens {terms.collateral}, and has {BID_DOLLARS_MIN} "
                 f"dollars or more; {BidRefused.advice}"
             )
         bids = self.bids[slot]
@@ -160,8 +160,8 @@ class Sale:
         self._context.money.change(account, self._terms.token, -more, more)
         if bid.units:
             self.bids[slot][account] = bid
-        told = bid.token, bid.discount_ppm, bid.units
-        self._context.engine.emit(BidSet(source, account.address, *told))
+        fields = bid.token, bid.discount_ppm, bid.units
+        self._context.engine.emit(BidSet(source, account.address, *fields))
 
     # ---- auctions -----------------------------------------------------------------------------
 
@@ -216,23 +216,23 @@ class Sale:
         self.proceeds += paid
         context.the(Notes).note_trade(bid.token, -units)
         context.the(Notes).note_trade(money, paid)
-        told = bid.token, units, money, paid
-        context.the(Notes).log.append(Purchase(context.time_ms, account.address, *told))
-        context.engine.emit(PledgesBought(NO_SOURCE, account.address, *told))
+        fields = bid.token, units, money, paid
+        context.the(Notes).log.append(Purchase(context.time_ms, account.address, *fields))
+        context.engine.emit(PledgesBought(NO_SOURCE, account.address, *fields))
 
     def _settle(self) -> None:
         context, token, claim = self._context, self._terms.token, self._lenders.claim
         proceeds, notes = self.proceeds, self._context.the(Notes)
-        for finder, brought in self._finders.items():
+        for liquidator, brought in self._liquidators.items():
             reward = min(self.proceeds - claim, brought * PENALTY_PERCENT // 100)
             if reward > 0:
                 self.proceeds -= reward
-                context.money.give(context.accounts.known(finder), token, reward)
+                context.money.give(context.accounts.known(liquidator), token, reward)
                 notes.note_trade(token, -reward)
-                notes.log.append(Reward(context.time_ms, finder, token, reward))
-                context.engine.emit(FinderRewarded(NO_SOURCE, finder, token, reward))
+                notes.log.append(Reward(context.time_ms, liquidator, token, reward))
+                context.engine.emit(FinderRewarded(NO_SOURCE, liquidator, token, reward))
         rewards, borne = proceeds - self.proceeds, self._lenders.settle(self.proceeds)
-        self.proceeds, self._finders = 0, Counter()
+        self.proceeds, self._liquidators = 0, Counter()
         self.entries.append(
             notes.log.append(Sold(context.time_ms, claim, proceeds, rewards, borne))
         )
@@ -241,15 +241,15 @@ class Sale:
 
     def record(self) -> SaleRecord:
         bids = [(account.index, bid) for bids in self.bids for account, bid in bids.items()]
-        running = self.left, self.discounts_ppm, self.proceeds, list(self._finders.items())
+        running = self.left, self.discounts_ppm, self.proceeds, list(self._liquidators.items())
         return SaleRecord(*running, bids, self.entries)
 
     def restore(self, record: SaleRecord) -> None:
         self.left, self.discounts_ppm = list(record.left), list(record.discounts_ppm)
-        self.proceeds, self._finders = record.proceeds, Counter(dict(record.finders))
+        self.proceeds, self._liquidators = record.proceeds, Counter(dict(record.finders))
         self.entries = list(record.entries)
         for index, bid in record.bids:
-            slot = self._terms.pledged.index(bid.token)
+            slot = self._terms.collateral.index(bid.token)
             self.bids[slot][self._context.accounts.by_index[index]] = bid
 
 

@@ -16,7 +16,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.features.loans.rules.terms import LoanFeature
 from outcry.features.notes.types.errors import TreeFull
 from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.notes.formulas import PLEDGES
+from outcry.primitives.notes.formulas import COLLATERAL_SLOTS
 from outcry.primitives.sections import Form
 
 DEAL_LEAVES_MAX: Final = 4  # with less room than that the tree is full for loans
@@ -47,8 +47,8 @@ class SpareForExits(LoanFeature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self.deals = [0] * len(CLASS_DOLLARS)
-        self.added = [0] * PLEDGES
-        self.taken_out = [0] * PLEDGES
+        self.added = [0] * COLLATERAL_SLOTS
+        self.taken_out = [0] * COLLATERAL_SLOTS
 
     def check_class(self, dollars: int) -> None:
         """Raise `TreeFull` if the size class for this many whole dollars is used up."""

@@ -21,7 +21,7 @@ ASSETS: Final = ("BTC", "ETH")  # in the order of the slots; a position has room
 
 
 @dataclass(frozen=True, slots=True)
-class Pledge:
+class CollateralAsset:
     """A collateral `token`, and the perpetual market whose mark is its price.
 
     A lot has `lot_units` of the token.
@@ -42,31 +42,33 @@ class LoanTerms:
     """The tokens of a network's loans.
 
     `token` is lent, and `dollar` of its units are one. Lenders hold the token `shares`, which is in
-    notes only. `pledges` are by slot.
+    notes only. `assets` are by slot.
     """
 
     token: int
     dollar: int
     shares: int
-    pledges: tuple[Pledge, ...]
+    assets: tuple[CollateralAsset, ...]
 
     @property
-    def pledged(self) -> list[int]:
+    def collateral(self) -> list[int]:
         """The token in each slot that has one."""
-        return [pledge.token for pledge in self.pledges]
+        return [asset.token for asset in self.assets]
 
     def slot_of(self, token: int) -> int | None:
         """The slot of a collateral token; None for any other token."""
-        return self.pledged.index(token) if token in self.pledged else None
+        return self.collateral.index(token) if token in self.collateral else None
 
 
 def loan_terms(genesis: ExchangeGenesis) -> LoanTerms | None:
     """None if a network that began so can have no loans."""
     token, markets = margin_token(genesis), {terms.asset: terms for terms in terms_of(genesis)}
-    pledges = tuple(filter(None, (_pledge(markets[name]) for name in ASSETS if name in markets)))
-    if token is None or not pledges or not genesis.pays_notes:
+    assets = tuple(
+        filter(None, (_collateral_asset(markets[name]) for name in ASSETS if name in markets))
+    )
+    if token is None or not assets or not genesis.pays_notes:
         return None
-    return LoanTerms(token, 10 ** genesis.tokens[token].decimals, len(genesis.tokens), pledges)
+    return LoanTerms(token, 10 ** genesis.tokens[token].decimals, len(genesis.tokens), assets)
 
 
 class LoanFeature(Feature):
@@ -89,10 +91,10 @@ def note_tokens(genesis: ExchangeGenesis) -> list[Token]:
     return [*tokens, Token(SHARES_SYMBOL, tokens[terms.token].decimals)]
 
 
-def _pledge(terms: Terms) -> Pledge | None:
+def _collateral_asset(terms: Terms) -> CollateralAsset | None:
     """None without a token for the asset, or if a price of it could be too large for a proof."""
     if terms.collateral is None:
         return None
     market, (token, lot_units, _) = terms.market, terms.collateral
-    pledge = Pledge(token, market.symbol, market.tick_units, lot_units)
-    return pledge if pledge.price(MARK_TICKS_MAX) <= AMOUNT_MAX else None
+    asset = CollateralAsset(token, market.symbol, market.tick_units, lot_units)
+    return asset if asset.price(MARK_TICKS_MAX) <= AMOUNT_MAX else None

@@ -24,7 +24,7 @@ from outcry.features.notes.rules import Notes
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.notes.deeds import NO_PLEDGES, Opening, Sealed
+from outcry.primitives.notes.deeds import NO_COLLATERAL, Opening, Sealed
 from outcry.primitives.notes.entries import Exposed, Opened
 from outcry.primitives.notes.formulas import position_of
 
@@ -212,7 +212,7 @@ class Watch:
     def _expose(self, secret: bytes) -> None:
         if not is_scalar(secret):
             return
-        leaf = to_word(position_of(NO_PLEDGES, 0, from_word(secret), 0))
+        leaf = to_word(position_of(NO_COLLATERAL, 0, from_word(secret), 0))
         if leaf in self._unexposed:
             del self._unexposed[leaf]
             self._context.the(Notes).log.append(Exposed(self._context.time_ms, secret))

@@ -96,17 +96,19 @@ class Proposer:
         self, provers: Provers, batch: list[bytes], quote: Quote, blocks: Blocks
     ) -> None:
         """Errors: those of a block that would refuse it; `CarrierBusy`; `Untrue`."""
-        exchange, finder, began = self._exchange, self._account.address, monotonic()
+        exchange, liquidator, began = self._exchange, self._account.address, monotonic()
         if not self._account.has_bond():
-            raise CarrierBondMissing(f"0x{finder.hex()} lacks a bond; {CarrierBondMissing.advice}")
+            raise CarrierBondMissing(
+                f"0x{liquidator.hex()} lacks a bond; {CarrierBondMissing.advice}"
+            )
         waiting_ms = time_ns() // 1_000_000 - self.discovery.found_ms(batch)
         rounds = len(self._loans.rounds.entries)
         log.info("proposal_begun", positions=len(batch), height=exchange.height)
-        proposal = propose(self.watcher.with_paths(batch), quote, exchange.network, finder)
+        proposal = propose(self.watcher.with_paths(batch), quote, exchange.network, liquidator)
         action = proposal.liquidate(await provers.prove(proposal.tasks))
         proved = monotonic()
         try:
-            open_pool(exchange)[0].verifier.check(action, finder, exchange.height + 1)
+            open_pool(exchange)[0].verifier.check(action, liquidator, exchange.height + 1)
         except NoteSpent:
             log.info("proposal_overtaken", positions=len(batch))
             return

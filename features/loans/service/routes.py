@@ -34,7 +34,7 @@ async def read_loans(call: Call[Nothing, Nothing]) -> responses.LoansView:
     terms, sale, watch_key = loans.terms, loans.sale, loans.watch.public
     prices, good = loans.quotes.prices, loans.quotes.good
     ceilings, backing = loans.quotes.ceilings, loans.quotes.backing
-    pledges = [
+    collateral = [
         responses.PledgeView(
             token,
             tokens[token].symbol,
@@ -45,10 +45,10 @@ async def read_loans(call: Call[Nothing, Nothing]) -> responses.LoansView:
             sum(bid.units for bid in sale.bids[slot].values()),
             ceilings.get(slot),
             backing[slot],
-            loans.deals.pledge_surcharge(token, gains=True),
-            loans.deals.pledge_surcharge(token, gains=False),
+            loans.deals.collateral_surcharge(token, gains=True),
+            loans.deals.collateral_surcharge(token, gains=False),
         )
-        for slot, token in enumerate(terms.pledged)
+        for slot, token in enumerate(terms.collateral)
     ]
     return responses.LoansView(
         height=exchange.height,
@@ -57,7 +57,7 @@ async def read_loans(call: Call[Nothing, Nothing]) -> responses.LoansView:
         symbol=tokens[terms.token].symbol,
         shares=terms.shares,
         lenders=msgspec.convert(loans.lenders, responses.LendersView, from_attributes=True),
-        pledges=pledges,
+        pledges=collateral,
         watch_key=None if watch_key is None else hexed(watch_key),
         is_selling=sale.is_on,
         are_lenders_waiting=loans.deals.are_lenders_waiting,
@@ -89,7 +89,9 @@ def _round_view(exchange: Exchange, loans: Loans, number: int) -> responses.Roun
         positions=len(held.positions),
         is_single=len(held.positions) == 1,
         debt=debt_units(held.debt, held.quote.index),
-        seized=[responses.SeizedView(token, tokens[token].symbol, *told) for token, *told in slots],
+        seized=[
+            responses.SeizedView(token, tokens[token].symbol, *values) for token, *values in slots
+        ],
         health_percent=held.health_percent,
         sale=_sale_view(later[0], log[later[0]]) if later else None,
     )
@@ -107,14 +109,14 @@ def _sale_view(place: int, wire: bytes) -> responses.SaleView:
 async def list_bids(call: Call[BidsQuery, Nothing]) -> responses.BidsView:
     exchange = call.node.exchange
     loans, tokens = _loans_of(exchange), exchange.genesis.tokens
-    queues = [loans.sale.queue(slot) for slot in range(len(loans.terms.pledged))]
+    queues = [loans.sale.queue(slot) for slot in range(len(loans.terms.collateral))]
     start, end = call.parameters.after, call.parameters.after + BIDS_PER_TOKEN_ITEMS_MAX
     return responses.BidsView(
         [
             responses.BidView(
                 hexed(who.address), token, tokens[token].symbol, bid.discount_ppm, bid.units
             )
-            for token, queue in zip(loans.terms.pledged, queues, strict=True)
+            for token, queue in zip(loans.terms.collateral, queues, strict=True)
             for who, bid in queue[start:end]
         ],
         end if any(len(queue) > end for queue in queues) else None,

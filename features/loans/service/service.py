@@ -55,7 +55,7 @@ class WatchStatistics:
     provers: int = 0
 
 
-class Watching(Service):
+class LoansService(Service):
     """One validator's service for private positions, with all its parts."""
 
     def __init__(self, node: Node) -> None:
@@ -93,8 +93,8 @@ class Watching(Service):
         proposer = Proposer(self._node.exchange, loans, keeper, account)
         self._at_work = loans, keeper, proposer
         nursery.start_soon(proposer.run, blocks, self._is_ready)
-        told = blocks, lambda: proposer.overdue, self._is_ready
-        nursery.start_soon(report, loans, keeper, account, *told)
+        arguments = blocks, lambda: proposer.overdue, self._is_ready
+        nursery.start_soon(report, loans, keeper, account, *arguments)
         if self._settings.liquidate:
             while not loans.lenders.owed:
                 await blocks.next()
@@ -140,4 +140,4 @@ class Watching(Service):
             yield from from_statistics("outcry_watch", self.statistics(), WATCH_SHOWN)
 
 
-SERVICES = [Watching]
+SERVICES = [LoansService]

@@ -22,11 +22,18 @@ from outcry.primitives.notes.claims import (
     LiquidationClaim,
     Proof,
     TransactionClaim,
-    deed_context,
+    operation_context,
     round_context,
 )
 from outcry.primitives.notes.cover import liquidation_limit, seizure_factor
-from outcry.primitives.notes.deeds import NO_PLEDGES, BySlot, Change, Deed, Quote, Sealed
+from outcry.primitives.notes.deeds import (
+    NO_COLLATERAL,
+    BySlot,
+    Change,
+    LoanOperation,
+    Quote,
+    Sealed,
+)
 
 ROUND_ITEMS_MAX: Final = 16  # positions in one round; more: refused with E101
 NAMES_ITEMS_MAX: Final = 256  # that a validator vouches for or exposes at once; more: E101
@@ -45,16 +52,16 @@ class Deal(Spend, tag=65):
     """
 
     token: Annotated[int, msgspec.Meta(ge=0, le=TOKENS_ITEMS_MAX)]
-    deed: Deed
+    deed: LoanOperation
 
     def claim(self, network: bytes, carrier: bytes) -> TransactionClaim:
         """What the proof must show, if this account brings it."""
-        payment, deed = Spend.claim(self, network, carrier), self.deed
-        claim = payment._replace(context=deed_context(payment.context, deed))
-        if not isinstance(deed, Change):
+        payment, operation = Spend.claim(self, network, carrier), self.deed
+        claim = payment._replace(context=operation_context(payment.context, operation))
+        if not isinstance(operation, Change):
             return claim
-        loan = int(deed.gains), deed.lent % ORDER, deed.debt % ORDER, deed.limit
-        terms = *loan, *deed.slots, *deed.prices
+        loan = int(operation.gains), operation.lent % ORDER, operation.debt % ORDER, operation.limit
+        terms = *loan, *operation.slots, *operation.prices
         return TransactionClaim._make((*claim[: -len(terms)], *terms))
 
 
@@ -94,7 +101,7 @@ class Liquidate(Action, tag=66):
         index, root = self.quote.index, from_word(self.root)
         context = round_context(network, finder)
         terms = liquidation_limit(index), seizure_factor(index), context, *self.quote.prices
-        chain = [poseidon(*NO_PLEDGES, 0, 0), *(from_word(one.sums) for one in self.takings)]
+        chain = [poseidon(*NO_COLLATERAL, 0, 0), *(from_word(one.sums) for one in self.takings)]
         return [
             LiquidationClaim(root, from_word(one.nullifier), from_word(one.leaf), *sums, *terms)
             for one, sums in zip(self.takings, pairwise(chain), strict=True)

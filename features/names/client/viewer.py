@@ -12,12 +12,12 @@ class NamesViewer(Namespace):
 
     async def __call__(self, accounts: Iterable[str]) -> dict[str, str]:
         """The owners' names of these accounts, by address, without those that have none."""
-        asked = list(dict.fromkeys(accounts))
+        requested = list(dict.fromkeys(accounts))
         found: dict[str, str] = {}
-        for start in range(0, len(asked), NAMES_ITEMS_MAX):
-            some = asked[start : start + NAMES_ITEMS_MAX]
-            told = await self._query(types.NAMES, accounts=",".join(some))
-            named = zip(some, told.names, strict=False)
+        for start in range(0, len(requested), NAMES_ITEMS_MAX):
+            some = requested[start : start + NAMES_ITEMS_MAX]
+            body = await self._query(types.NAMES, accounts=",".join(some))
+            named = zip(some, body.names, strict=False)
             found |= {account: item.name for account, item in named if item.name}
         return found
 

@@ -14,8 +14,8 @@ from outcry.features.notes.cli.shielded_wallet import (
     ViewingKeyOption,
     key_of,
     money,
-    with_purse,
     with_viewer,
+    with_wallet,
 )
 from outcry.primitives.text.human_text import harmless
 
@@ -31,11 +31,11 @@ _SHOWN_SIGNS = 8  # of each end of a private address in a table, after its prefi
 def balance(options: OwnerOptions, viewing_key: ViewingKeyOption = "") -> None:
     """Show what your private notes hold. The node does not learn whose they are."""
 
-    async def work(viewer: "Viewer", purse: "ShieldedWallet") -> list[dict[str, Any]]:
-        held = await purse.balances()
+    async def work(viewer: "Viewer", shielded: "ShieldedWallet") -> list[dict[str, Any]]:
+        held = await shielded.balances()
         return [money(viewer, one.token, one.units) | {"notes": one.notes} for one in held]
 
-    rows = with_purse(options.node, key_of(options.wallet, viewing_key), work)
+    rows = with_wallet(options.node, key_of(options.wallet, viewing_key), work)
     if options.as_json:
         print_json({"tokens": rows})
     elif rows:
@@ -56,11 +56,11 @@ def history(
 ) -> None:
     """Show what you shielded, received, paid, withdrew, lent and borrowed, newest first."""
 
-    async def work(viewer: "Viewer", purse: "ShieldedWallet") -> list[dict[str, Any]]:
-        found = await purse.history()
+    async def work(viewer: "Viewer", shielded: "ShieldedWallet") -> list[dict[str, Any]]:
+        found = await shielded.history()
         return [row_of(viewer, one) for one in found if before is None or one.entry < before]
 
-    rows = with_purse(options.node, key_of(options.wallet, viewing_key), work)
+    rows = with_wallet(options.node, key_of(options.wallet, viewing_key), work)
     # A payment to oneself has two rows, which --before could not tell apart.
     shown = [row for row in rows if row["entry"] >= rows[:limit][-1]["entry"]]
     if options.as_json:
@@ -128,11 +128,11 @@ def receive(
 
     async def work(viewer: "Viewer", line: StatusLine) -> list[dict[str, Any]]:
         # By its mere word for the length, a node could pass an old payment off as the next one.
-        purse, last = viewer.notes.wallet(key), len(await viewer.notes.log(progress=line)) - 1
+        shielded, last = viewer.notes.wallet(key), len(await viewer.notes.log(progress=line)) - 1
         line.clear()
         typer.echo(address, err=options.as_json)
         say("waiting for a payment; Ctrl-C stops, and payments arrive all the same")
-        while not (found := await purse.wait_received(after=last)):
+        while not (found := await shielded.wait_received(after=last)):
             pass
         return [row_of(viewer, moved) for moved in found]
 
@@ -172,28 +172,28 @@ def pool(options: QueryOptions) -> None:
     from outcry.features.notes.client.faults import NoPool
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        told = await viewer.notes.pool()
-        if told.keys is None:
+        view = await viewer.notes.pool()
+        if view.keys is None:
             raise NoPool
         rows = []
-        for held in told.tokens:
-            carried = told.carrier.fees[held.token] if told.carrier else None
+        for held in view.tokens:
+            carried = view.carrier.fees[held.token] if view.carrier else None
             units = {"hidden": held.hidden, "may_leave": held.may_leave, "network_fee": held.fee}
             amounts = {
                 name: None if value is None else money(viewer, held.token, value)["amount"]
                 for name, value in (units | {"payment_fee": carried}).items()
             }
             rows.append({"token": held.symbol, **amounts})
-        return {"entries": told.entries, "ceremony": told.keys.ceremony, "tokens": rows}
+        return {"entries": view.entries, "ceremony": view.keys.ceremony, "tokens": rows}
 
-    told = ask(options.node, work)
+    result = ask(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
     columns = {"token": "token", "hidden": "in notes>", "may_leave": "may leave today>"}
     columns |= {"network_fee": "fee to shield>", "payment_fee": "fee to pay>"}
-    print_rows(f"the pool, after {told['entries']} entries", columns, told["tokens"])
-    if told["ceremony"] is None:
+    print_rows(f"the pool, after {result['entries']} entries", columns, result["tokens"])
+    if result["ceremony"] is None:
         typer.echo("its keys are for development: anybody can forge notes")
     else:
-        typer.echo(f"its keys come from the ceremony {told['ceremony']}")
+        typer.echo(f"its keys come from the ceremony {result['ceremony']}")

@@ -6,7 +6,7 @@ from outcry.cli.doctor.findings import Finding, blamed, ok
 from outcry.cli.extensions import doctor_checks
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.notes.service.key_file import KeyFile
-from outcry.features.notes.service.service import Pool, carrier_fees
+from outcry.features.notes.service.service import Pool, relayer_fees
 from outcry.features.notes.service.settings import PoolSection
 from outcry.node.config import Config
 from outcry.primitives.faults import LocalFault
@@ -20,7 +20,7 @@ def check_pool(config: Config, genesis: NetworkGenesis | None) -> Iterator[Findi
     rules, settings = genesis.exchange, config.section(PoolSection)
     try:
         Pool.check_machine(rules)
-        carrier_fees(settings.fees, rules.tokens)
+        relayer_fees(settings.fees, rules.tokens)
         if settings.keys:
             file = KeyFile.read(config.path(settings.keys))
             if rules.pool is not None:

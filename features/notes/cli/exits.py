@@ -31,7 +31,7 @@ PROOFS_MAX: Final = 32  # in one command; the smaller notes are "not yet"
 PAGE_ENTRIES: Final = 5_000  # between two steps of the progress bar
 
 
-class Leaving:
+class NoteExit:
     """The notes that the vault has not paid yet, as the `steps` that take them out; and all
     `positions` of the wallet with this `account`, as the last rollup block has them."""
 
@@ -41,10 +41,10 @@ class Leaving:
         self._key = SpendingKey.of(owner.evm.secret)
         self._wallet = notes.Wallet(self._key.viewing)
         entries = way.last.entries
-        with counted("looking for private notes", len(entries)) as tell:
+        with counted("looking for private notes", len(entries)) as advance:
             for first in range(0, len(entries), PAGE_ENTRIES):
                 self._wallet.read(entries[first : first + PAGE_ENTRIES])
-                tell(self._wallet.entries)
+                advance(self._wallet.entries)
         way.check_tree(self._wallet.root)
         held = self._wallet.notes()
         # Not sooner: a question shows the endpoint a nullifier, and whose payment it will be.
@@ -63,14 +63,14 @@ class Leaving:
         Errors: `PoolLogDiffers`.
         """
         steps, payments = self.steps[:PROOFS_MAX], []
-        with counted("proving", len(steps)) as tell:
+        with counted("proving", len(steps)) as advance:
             for step in steps:
                 fee = self._out(step) * offered_ppm // PPM
                 context = self.way.context(recipient, fee)
                 claim, secrets = draft_exit(self._wallet, self._key, step, context)
                 proof = keys.prove(TRANSACTION, claim, secrets)
                 payments.append(self.way.payment(keys.verifying, claim, proof, recipient, fee))
-                tell(len(payments))
+                advance(len(payments))
         return payments
 
     def prove_position(self, own: OwnPosition, keys: ProvingKeys, recipient: bytes) -> Proved:
@@ -88,7 +88,7 @@ class Leaving:
 class NoteHoldings(Holdings):
     """The private notes of a wallet in an emergency exit."""
 
-    def __init__(self, request: ExitRequest, leaving: Leaving) -> None:
+    def __init__(self, request: ExitRequest, leaving: NoteExit) -> None:
         self._request, self.leaving = request, leaving
         self._owed = leaving.owed()
         self._done = Outcomes()
@@ -114,9 +114,9 @@ class NoteHoldings(Holdings):
 
 @exit_holdings.add
 def find_notes(request: ExitRequest) -> Iterator[Holdings]:
-    """The wallet's notes, if the vault has a pool. Errors: those of `Leaving`."""
+    """The wallet's notes, if the vault has a pool. Errors: those of `NoteExit`."""
     if request.pool:
-        yield NoteHoldings(request, Leaving(request.pool, request.wallet))
+        yield NoteHoldings(request, NoteExit(request.pool, request.wallet))
 
 
 @exit_kit_files.add

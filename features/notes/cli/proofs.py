@@ -16,8 +16,8 @@ from outcry.features.notes.cli.shielded_wallet import (
     money,
     read_file,
     text_of,
-    with_purse,
     with_viewer,
+    with_wallet,
 )
 
 if TYPE_CHECKING:
@@ -46,8 +46,8 @@ def show(options: OwnerOptions, entry: EntryArgument, viewing_key: ViewingKeyOpt
 
     It shows time, amount, payee and memo, and nothing else of your notes.
     """
-    proof = with_purse(
-        options.node, key_of(options.wallet, viewing_key), lambda _, purse: purse.show(entry)
+    proof = with_wallet(
+        options.node, key_of(options.wallet, viewing_key), lambda _, shielded: shielded.show(entry)
     )
     if options.as_json:
         print_json({"entry": entry, "proof": proof})
@@ -62,16 +62,16 @@ def check(options: QueryOptions, proof: ProofArgument) -> None:
 
     async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
         paid = await viewer.notes.check_payment(text, progress=line)
-        told = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
-        return _entry_of(viewer, paid) | told
+        result = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
+        return _entry_of(viewer, paid) | result
 
-    told = with_viewer(options.node, work)
+    result = with_viewer(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    lines = {"paid to": told["payee"], "memo": memo_text(told["memo"]) or "-"}
-    _print_true("payment", told, lines)
-    if not told["by_payer"]:
+    lines = {"paid to": result["payee"], "memo": memo_text(result["memo"]) or "-"}
+    _print_true("payment", result, lines)
+    if not result["by_payer"]:
         typer.echo(
             "this is a payee's proof. From a payer it does not show that the payee got the money: "
             "a payer has one that does"
@@ -91,7 +91,9 @@ def show_origin(
     """Print the proof that an account on the list had shielded the money of your withdrawal."""
     accounts = _accounts_in(listed)
     key = key_of(options.wallet, viewing_key)
-    proof = with_purse(options.node, key, lambda _, purse: purse.show_origin(entry, accounts), keys)
+    proof = with_wallet(
+        options.node, key, lambda _, shielded: shielded.show_origin(entry, accounts), keys
+    )
     if options.as_json:
         print_json({"entry": entry, "proof": proof})
     else:
@@ -110,15 +112,15 @@ def check_origin(options: QueryOptions, proof: ProofArgument, listed: ListArgume
 
     async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
         taken = await viewer.notes.check_origin(text, accounts, progress=line)
-        told = {"account": checksum_address(taken.account), "listed": len(accounts.accounts)}
-        return _entry_of(viewer, taken) | told
+        result = {"account": checksum_address(taken.account), "listed": len(accounts.accounts)}
+        return _entry_of(viewer, taken) | result
 
-    told = with_viewer(options.node, work)
+    result = with_viewer(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        origin = f"an account on the list of {told['listed']}"
-        _print_true("withdrawal", told, {"paid to": told["account"], "origin": origin})
+        origin = f"an account on the list of {result['listed']}"
+        _print_true("withdrawal", result, {"paid to": result["account"], "origin": origin})
 
 
 def _entry_of(viewer: "Viewer", shown: "ShownPayment | ShownOrigin") -> dict[str, Any]:
@@ -126,9 +128,9 @@ def _entry_of(viewer: "Viewer", shown: "ShownPayment | ShownOrigin") -> dict[str
     return {"entry": shown.entry, "time_ms": shown.time_ms, **amount}
 
 
-def _print_true(kind: str, told: dict[str, Any], more: dict[str, str]) -> None:
-    typer.echo(f"true: entry {told['entry']} of the pool's log is this {kind}")
-    lines = {"time": instant(told["time_ms"]), "amount": f"{told['amount']} {told['token']}"}
+def _print_true(kind: str, result: dict[str, Any], more: dict[str, str]) -> None:
+    typer.echo(f"true: entry {result['entry']} of the pool's log is this {kind}")
+    lines = {"time": instant(result["time_ms"]), "amount": f"{result['amount']} {result['token']}"}
     for name, value in (lines | more).items():
         typer.echo(f"{name:<9} {value}")
 

@@ -7,12 +7,12 @@ import typer
 
 from outcry.cli._all import is_all
 from outcry.cli._connect import (
+    after_execution,
     finish,
     open_trader,
     open_wallet,
     say_done,
     sending_may_end,
-    telling_more,
 )
 from outcry.cli._option_groups import SendOptions
 from outcry.cli._options import AmountArgument, TokenArgument, YesOption
@@ -25,7 +25,7 @@ from outcry.features.notes.cli.shielded_wallet import (
     money,
     status_line,
     text_of,
-    with_sending_purse,
+    with_sending_wallet,
 )
 
 if TYPE_CHECKING:
@@ -57,19 +57,19 @@ def shield(
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, account=options.account) as trader:
             shielded = await _all_but_the_fee(trader, token) if is_all(amount) else amount
-            told = await finish(
+            result = await finish(
                 trader, await trader.shield(token, shielded, memo=memo), wait=options.wait
             )
-            with telling_more():
+            with after_execution():
                 await _keep_proving_keys(trader)
-            return told | {"token": token.upper(), "amount": shielded}
+            return result | {"token": token.upper(), "amount": shielded}
 
     with sending_may_end():
-        told = run(work)
+        result = run(work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        say_done(told, f"{told['amount']} {told['token']} shielded")
+        say_done(result, f"{result['amount']} {result['token']} shielded")
         say("only your wallet's key finds notes again; write it down: outcry wallet phrase")
 
 
@@ -123,15 +123,15 @@ def pay(
         )
     payee = PrivateAddress.parse(written).text()
 
-    async def work(_: "Viewer", purse: "ShieldedWallet", _line: StatusLine) -> "Sent":
-        return await purse.pay(token, amount, payee, memo=memo, fee_max=options.fee_max)
+    async def work(_: "Viewer", shielded: "ShieldedWallet", _line: StatusLine) -> "Sent":
+        return await shielded.pay(token, amount, payee, memo=memo, fee_max=options.fee_max)
 
-    told = _send(options, open_wallet(options.wallet), work, "a private payment")
+    result = _send(options, open_wallet(options.wallet), work, "a private payment")
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        _print_sent(told, f"paid {told['amount']} {told['token']}")
-        say(f"to prove it to somebody: outcry private show {told['entry']}")
+        _print_sent(result, f"paid {result['amount']} {result['token']}")
+        say(f"to prove it to somebody: outcry private show {result['entry']}")
 
 
 def withdraw(
@@ -157,32 +157,32 @@ def withdraw(
     opened = open_wallet(options.wallet)
     assessed: dict[str, Any] = {}
 
-    async def work(viewer: "Viewer", purse: "ShieldedWallet", line: StatusLine) -> "Sent":
+    async def work(viewer: "Viewer", shielded: "ShieldedWallet", line: StatusLine) -> "Sent":
         from outcry.client.genesis import find_token
 
         def approve(units: int, assessment: "Assessment") -> None:
             line.clear()
-            assessed.update(_tell_habits(assessment))
+            assessed.update(_report_privacy(assessment))
             if not yes:
                 what = money(viewer, find_token(viewer.genesis, token)[0], units)
                 confirm(f"Withdraw {what['amount']} {what['token']}?")
 
         to = opened.account if account == _OWN else await receiver_of(viewer, account)
-        return await purse.withdraw(token, amount, to, fee_max=options.fee_max, approve=approve)
+        return await shielded.withdraw(token, amount, to, fee_max=options.fee_max, approve=approve)
 
-    told = _send(options, opened, work, "this withdrawal") | assessed
+    result = _send(options, opened, work, "this withdrawal") | assessed
     if options.as_json:
-        print_json(told)
+        print_json(result)
     else:
-        _print_sent(told, f"withdrew {told['amount']} {told['token']} to {told['account']}")
+        _print_sent(result, f"withdrew {result['amount']} {result['token']} to {result['account']}")
 
 
-def _tell_habits(assessment: "Assessment") -> dict[str, Any]:
+def _report_privacy(assessment: "Assessment") -> dict[str, Any]:
     """Say how well a withdrawal hides; returns the same for programs."""
     owners, crowd = assessment.owners, assessment.crowd
-    told = f"hides among {owners} owners" if owners > 1 else "hides among nobody: it points to you"
+    text = f"hides among {owners} owners" if owners > 1 else "hides among nobody: it points to you"
     better = f"; with other habits it could hide among {crowd}" if crowd > owners else ""
-    say(f"this withdrawal {told}{better}")
+    say(f"this withdrawal {text}{better}")
     for caution in assessment.warnings:
         say(f"warning: {caution.sentence}")
         say(f"  instead: {caution.advice}")
@@ -198,18 +198,22 @@ def _send(
     """What `work` has sent, for programs."""
 
     async def sending(
-        viewer: "Viewer", purse: "ShieldedWallet", line: StatusLine
+        viewer: "Viewer", shielded: "ShieldedWallet", line: StatusLine
     ) -> dict[str, Any]:
-        sent = await work(viewer, purse, line)
+        sent = await work(viewer, shielded, line)
         fees = money(viewer, sent.movement.token, sent.fees)["amount"]
         return row_of(viewer, sent.movement) | {"fees": fees, "begun_ms": sent.begun_ms}
 
-    return with_sending_purse(options, wallet, sending, what)
+    return with_sending_wallet(options, wallet, sending, what)
 
 
-def _print_sent(told: dict[str, Any], done: str) -> None:
-    if told["begun_ms"] is None:
-        typer.echo(f"{done} in entry {told['entry']}, for {told['fees']} {told['token']} in fees")
+def _print_sent(result: dict[str, Any], done: str) -> None:
+    if result["begun_ms"] is None:
+        typer.echo(
+            f"{done} in entry {result['entry']}, for {result['fees']} {result['token']} in fees"
+        )
     else:
-        typer.echo(f"{done} in entry {told['entry']}, as was begun at {instant(told['begun_ms'])}")
+        typer.echo(
+            f"{done} in entry {result['entry']}, as was begun at {instant(result['begun_ms'])}"
+        )
         typer.echo("nothing was sent a second time; to do that, repeat the command")

@@ -85,13 +85,13 @@ class StatusLine:
         columns = SpinnerColumn(), "{task.description}", BarColumn(), TaskProgressColumn()
         self._bar = Progress(*columns, console=console, transient=True, redirect_stdout=False)
         self._is_terminal = console.is_terminal
-        self._said_at = monotonic()
+        self._printed_at = monotonic()
 
     def __call__(self, stage: str, done: int, total: int) -> None:
         if self._is_terminal:
             self._draw(stage, done, total)
-        elif monotonic() - self._said_at >= LINE_S:
-            self._said_at = monotonic()
+        elif monotonic() - self._printed_at >= LINE_S:
+            self._printed_at = monotonic()
             say(f"{stage}: {done} of {total}" if total else stage)
 
     def clear(self) -> None:
@@ -157,7 +157,7 @@ def with_viewer(node: str, work: "Callable[[Viewer, StatusLine], Awaitable[T]]")
     return as_viewer(node, working)
 
 
-def with_purse(
+def with_wallet(
     node: str,
     key: "Wallet | str",
     work: "Callable[[Viewer, ShieldedWallet], Awaitable[T]]",
@@ -174,7 +174,7 @@ def with_purse(
         )
 
 
-def with_sending_purse(
+def with_sending_wallet(
     options: SpendOptions,
     wallet: "Wallet",
     work: "Callable[[Viewer, ShieldedWallet, StatusLine], Awaitable[T]]",
@@ -193,8 +193,8 @@ def with_sending_purse(
     async def sending() -> T:
         async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
             with status_line() as line:
-                purse = viewer.notes.wallet(wallet, keys=options.keys, progress=line)
-                return await work(viewer, purse.through_account() if own else purse, line)
+                shielded = viewer.notes.wallet(wallet, keys=options.keys, progress=line)
+                return await work(viewer, shielded.through_account() if own else shielded, line)
 
     with waiting_may_end("the same command, which pays only once"):
         return run(sending)

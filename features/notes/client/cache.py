@@ -13,7 +13,7 @@ from outcry.privacy.cache import cache_folder
 log = get_logger("outcry.client.notes")
 
 
-class Shelf:
+class FileCache:
     """Files by name, in the user's cache."""
 
     def __init__(self, network: bytes) -> None:

@@ -20,7 +20,7 @@ from outcry.features.notes.client.faults import Overtaken
 from outcry.features.notes.client.pending import Begun
 from outcry.features.notes.client.relayers import Relayer
 from outcry.features.notes.client.spender import Relayers, Spender
-from outcry.features.notes.client.spending import RECENT_S, Stepping
+from outcry.features.notes.client.spending import RECENT_S, StepRunner
 from outcry.features.notes.lib.planning import Plan
 from outcry.features.notes.lib.records import Kind, Movement
 from outcry.features.notes.lib.wallet import Wallet
@@ -67,7 +67,7 @@ class Aim(Record):
         return is_here and (is_contrary or moved.kind is Kind.LIQUIDATED)
 
 
-class Sight(NamedTuple):
+class PlanningState(NamedTuple):
     """All that a step is planned from. `tried` are the places of the last attempt's notes."""
 
     wallet: Wallet
@@ -77,7 +77,7 @@ class Sight(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Pursuit:
+class Strategy:
     """The strategy by which an `aim` is reached.
 
     Sizes are shares, or for collateral its units.
@@ -88,10 +88,10 @@ class Pursuit:
     """
 
     aim: Aim
-    carriers: Relayers
+    relayers: Relayers
     loans: Callable[[], Awaitable[LoansView]]
-    size: Callable[[Sight], int]
-    step: Callable[[Sight, int], Plan | None]
+    size: Callable[[PlanningState], int]
+    step: Callable[[PlanningState, int], Plan | None]
 
 
 class _Goal(Record):
@@ -124,38 +124,38 @@ class _Goal(Record):
 class _Next(NamedTuple):
     goal: _Goal
     planned: Plan
-    carriers: list[Relayer]
+    relayers: list[Relayer]
 
 
-class Pursuer(Spender):
+class GoalRunner(Spender):
     """The part of a shielded wallet that carries out goals of several proofs."""
 
-    async def _pursue(self, pursuit: Pursuit) -> Dealt:
-        """Errors: those of the `pursuit` and of `Stepping.take`; `Overtaken`."""
-        aim = pursuit.aim
+    async def _pursue(self, strategy: Strategy) -> Dealt:
+        """Errors: those of the `strategy` and of `StepRunner.take`; `Overtaken`."""
+        aim = strategy.aim
         subject = self._viewer.network + f"goal {aim.position} {aim.token}".encode()
         async with self._turn:
             with Begun(_Goal, self._owner().payments, self._viewing, subject) as begun:
-                dealt = await self._reach(pursuit, begun)
+                dealt = await self._reach(strategy, begun)
                 begun.end()
         return dealt
 
-    async def _reach(self, pursuit: Pursuit, begun: Begun[_Goal]) -> Dealt:
+    async def _reach(self, strategy: Strategy, begun: Begun[_Goal]) -> Dealt:
         """A goal is written down just before each step, so a wish that is unfit leaves nothing."""
-        goal = await self._resumed(pursuit.aim, begun.step)
+        goal = await self._resumed(strategy.aim, begun.step)
         begun_ms = begun.since_ms if goal else None
-        stepping, refusals = Stepping(*self._parts(), begun), 0
+        runner, refusals = StepRunner(*self._parts(), begun), 0
         while True:
             async with self._holdings.newest(RECENT_S) as wallet:
-                now = goal or _Goal(pursuit.aim, wallet.entries)
-                if (step := await _next_step(pursuit, now, wallet)) is None:
-                    return Dealt(now.done(wallet), stepping.fees, begun_ms)
+                now = goal or _Goal(strategy.aim, wallet.entries)
+                if (step := await _next_step(strategy, now, wallet)) is None:
+                    return Dealt(now.done(wallet), runner.fees, begun_ms)
             if goal is None:
                 begun.end()
             goal = step.goal
             begun.begin(goal)
             try:
-                await stepping.take(step.planned, step.carriers)
+                await runner.take(step.planned, step.relayers)
             except RefusedByNode as fault:
                 refusals += 1
                 if fault.code not in _OUTDATED or refusals >= PRICE_TRIES_ITEMS_MAX:
@@ -167,17 +167,17 @@ class Pursuer(Spender):
             return left if left and left.aim == aim and not left.is_overtaken(wallet) else None
 
 
-async def _next_step(pursuit: Pursuit, goal: _Goal, wallet: Wallet) -> _Next | None:
-    """None if the goal is reached. Errors: those of the `pursuit`; `Overtaken`."""
+async def _next_step(strategy: Strategy, goal: _Goal, wallet: Wallet) -> _Next | None:
+    """None if the goal is reached. Errors: those of the `strategy`; `Overtaken`."""
     if goal.is_overtaken(wallet):
         raise Overtaken
     moved = goal.moved(wallet)
     if moved and moved >= goal.size:
         return None
-    carriers = await pursuit.carriers()
-    sight = Sight(wallet, await pursuit.loans(), carriers[0].fee, goal.tried)
-    size = goal.size if moved else pursuit.size(sight)
-    if (planned := pursuit.step(sight, size - moved)) is None:
+    relayers = await strategy.relayers()
+    state = PlanningState(wallet, await strategy.loans(), relayers[0].fee, goal.tried)
+    size = goal.size if moved else strategy.size(state)
+    if (planned := strategy.step(state, size - moved)) is None:
         return None
     goal = replace(goal, size=size, largest=max(size, goal.largest), tried=planned.step.places)
-    return _Next(goal, planned, carriers)
+    return _Next(goal, planned, relayers)

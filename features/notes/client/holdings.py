@@ -17,10 +17,10 @@ from outcry.features.notes.types.responses import PoolView
 class Holdings:
     """The notes of one viewing key, kept up with the proven log.
 
-    Scans each entry once on a machine. `told` is what a node said of the pool the last time.
+    Scans each entry once on a machine. `view` is what a node said of the pool the last time.
     """
 
-    told: PoolView
+    view: PoolView
 
     def __init__(self, pool: ProvenLog, viewing: ViewingKey, progress: Stages) -> None:
         self.pool = pool
@@ -40,7 +40,7 @@ class Holdings:
         """
         async with self._reading:
             if trio.current_time() - self._caught_up_at >= age_s:
-                self.told = await self.pool.catch_up()
+                self.view = await self.pool.catch_up()
                 self._caught_up_at = trio.current_time()
             if self._wallet is None:
                 self._wallet = await trio.to_thread.run_sync(self._saved)
@@ -66,9 +66,9 @@ class Holdings:
 
     def _saved(self) -> Wallet:
         try:
-            return Wallet.from_bytes(self._viewing, self.pool.shelf.get(self._file))
+            return Wallet.from_bytes(self._viewing, self.pool.cache.get(self._file))
         except WalletUnreadable:
             return Wallet(self._viewing)
 
     def _save(self, wallet: Wallet) -> None:
-        self.pool.shelf.put(self._file, wallet.to_bytes())
+        self.pool.cache.put(self._file, wallet.to_bytes())

@@ -62,11 +62,11 @@ class Prover:
         """Prove a statement in a thread, and report progress. Errors: those of `ready`."""
         keys = await self.ready()
 
-        def tell(done: int, total: int) -> None:
+        def report_progress(done: int, total: int) -> None:
             trio.from_thread.run_sync(self._progress, PROVING, done, total)
 
         self._progress(PROVING, 0, 0)
-        return await trio.to_thread.run_sync(keys.prove, statement, claim, secrets, tell)
+        return await trio.to_thread.run_sync(keys.prove, statement, claim, secrets, report_progress)
 
     def _local(self) -> ProvingKeys | None:
         if self._file is not None:

@@ -22,7 +22,7 @@ from outcry.client.faults import (
     Unanswered,
 )
 from outcry.client.transport.http import Nodes
-from outcry.features.notes.client.cache import Shelf
+from outcry.features.notes.client.cache import FileCache
 from outcry.features.notes.client.faults import LogUnproven, NoPool, NoSuchEntry
 from outcry.features.notes.client.progress import FETCHING, SIGNING, Stages
 from outcry.features.notes.types.actions import PoolCounters
@@ -67,7 +67,7 @@ class ProvenLog:
         self._nodes = nodes
         self._progress = progress
         self._keys: VerifyingKeys | None = None
-        self.shelf = Shelf(viewer.network)
+        self.cache = FileCache(viewer.network)
         self.entries: list[bytes] = []
         self.running = EMPTY_LOG
 
@@ -93,11 +93,11 @@ class ProvenLog:
         fault: ClientFault = NoPool()
         for _ in tuple(self._nodes.endpoints):
             try:
-                told = await self._viewer.pool()
-                if told.keys is not None:
-                    if self._keys is None or told.entries > len(self.entries):
-                        await self._extend(told.keys.verifying)
-                    return told
+                view = await self._viewer.pool()
+                if view.keys is not None:
+                    if self._keys is None or view.entries > len(self.entries):
+                        await self._extend(view.keys.verifying)
+                    return view
             except _UNPROVEN as error:
                 fault = LogUnproven(self._nodes.endpoints[0], str(error))
             except (NodeMisbehaved, RefusedByNode) as error:
@@ -154,10 +154,10 @@ class ProvenLog:
 
     async def _page(self, first: int, wanted: int) -> list[bytes]:
         """Only the last one can be held against the signatures: till then, each has its bounds."""
-        asked = {"from": first, "limit": PAGE_ENTRIES}
+        parameters = {"from": first, "limit": PAGE_ENTRIES}
         try:
             with trio.fail_after(PAGE_DEADLINE_S):
-                answer = await self._nodes.ask("GET", "/v1/pool/entries", parameters=asked)
+                answer = await self._nodes.ask("GET", "/v1/pool/entries", parameters=parameters)
         except trio.TooSlowError:
             raise ValueError("it sends the entries too slowly") from None
         except Unanswered as fault:
@@ -170,23 +170,23 @@ class ProvenLog:
     def _save(self, first: int, running: bytes) -> None:
         """Write the pages with the entries from `first` on; `running` is the hash before those."""
         if not first:
-            self.shelf.put(_KEYS_FILE, self.keys.digest() + codec.encode(self.keys))
+            self.cache.put(_KEYS_FILE, self.keys.digest() + codec.encode(self.keys))
         while first < len(self.entries):
             number = first // PAGE_ENTRIES
             end = (number + 1) * PAGE_ENTRIES
             running = reduce(continued, self.entries[first:end], running)
             page = _Page(self.entries[end - PAGE_ENTRIES : end], running)
-            self.shelf.put(_page_file(number), codec.encode(page))
+            self.cache.put(_page_file(number), codec.encode(page))
             first = end
 
     def _load(self) -> None:
         """Take what was proven earlier, up to the first file that is not as it was written."""
         self.entries, self.running = [], EMPTY_LOG
         try:
-            kept = self.shelf.get(_KEYS_FILE)
+            kept = self.cache.get(_KEYS_FILE)
             self._keys = _named_keys(kept[_DIGEST_BYTES:], kept[:_DIGEST_BYTES])
             for number in count():
-                page = msgspec.msgpack.decode(self.shelf.get(_page_file(number)), type=_Page)
+                page = msgspec.msgpack.decode(self.cache.get(_page_file(number)), type=_Page)
                 if reduce(continued, page.entries, self.running) != page.running:
                     return
                 self.entries += page.entries

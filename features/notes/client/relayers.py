@@ -52,7 +52,7 @@ class Relayer(Protocol):
 
 
 @dataclass(frozen=True)
-class NodeCarrier:
+class NodeRelayer:
     """A node that relays with its own account.
 
     No other node is asked about the spend.
@@ -63,14 +63,14 @@ class NodeCarrier:
     fee: int
 
     async def last_valid(self) -> int:
-        async with self._asked() as node:
-            told = await node.get("/v1/pool", PoolView)
-        if not makes_sense(told, len(told.tokens)):
+        async with self._connected() as node:
+            view = await node.get("/v1/pool", PoolView)
+        if not makes_sense(view, len(view.tokens)):
             raise NodeUnreachable(self.endpoint, "it names no height")
-        return told.height + LIFETIME_BLOCKS
+        return view.height + LIFETIME_BLOCKS
 
     async def carry(self, spend: Spend) -> None:
-        async with self._asked() as node:
+        async with self._connected() as node:
             body = {"spend": "0x" + codec.encode(spend).hex()}
             carried = (await node.post("/v1/pool/spends", body)).read(CarriedView)
             ended = await poll(lambda: _ended(node, carried), inf)
@@ -80,7 +80,7 @@ class NodeCarrier:
             raise RefusedByNode(code, f"refused when its turn came: {why}", advice)
 
     @asynccontextmanager
-    async def _asked(self) -> AsyncIterator[Nodes]:
+    async def _connected(self) -> AsyncIterator[Nodes]:
         """Errors: `Unanswered` if the work in here takes too long, however slowly bytes come."""
         with trio.move_on_after(EXECUTED_DEADLINE_S):
             async with open_nodes(self.endpoint) as node:
@@ -90,7 +90,7 @@ class NodeCarrier:
 
 
 @dataclass(frozen=True)
-class OwnCarrier:
+class OwnRelayer:
     """A trader's own account as the relayer, which everybody then sees beside the spend."""
 
     trader: "Trader"
@@ -110,19 +110,19 @@ class OwnCarrier:
         await self.trader.confirm(sent)
 
 
-async def offering(nodes: Nodes, token: int, tokens: int) -> list[NodeCarrier]:
+async def offering(nodes: Nodes, token: int, tokens: int) -> list[NodeRelayer]:
     """The nodes that relay proofs in one of the network's tokens now, the cheapest first."""
-    told = await nodes.get_each("/v1/pool", PoolView)
-    if not told:  # all are slow, or gone
+    views = await nodes.get_each("/v1/pool", PoolView)
+    if not views:  # all are slow, or gone
         view = await nodes.get("/v1/pool", PoolView)
-        told = {nodes.endpoints[0]: view}
+        views = {nodes.endpoints[0]: view}
     found = [
-        NodeCarrier(endpoint, bytes.fromhex(offer.account.removeprefix("0x")), offer.fees[token])
+        NodeRelayer(endpoint, bytes.fromhex(offer.account.removeprefix("0x")), offer.fees[token])
         for endpoint in nodes.endpoints
-        if endpoint in told and makes_sense(told[endpoint], tokens)
-        if (offer := told[endpoint].carrier)
+        if endpoint in views and makes_sense(views[endpoint], tokens)
+        if (offer := views[endpoint].carrier)
     ]
-    return sorted(found, key=lambda carrier: carrier.fee)
+    return sorted(found, key=lambda relayer: relayer.fee)
 
 
 async def _ended(node: Nodes, carried: CarriedView) -> EnvelopeView | None:

@@ -20,7 +20,7 @@ from outcry.features.loans.client.borrower import Borrower
 from outcry.features.loans.client.lender import Lender
 from outcry.features.loans.rules.terms import note_tokens
 from outcry.features.notes.client.spender import viewing_key_of as viewing_key_of
-from outcry.features.notes.client.spending import RECENT_S, Wish
+from outcry.features.notes.client.spending import RECENT_S, TransferRequest
 from outcry.features.notes.client.spending import Sent as Sent
 from outcry.features.notes.lib.association import Association, AssociationSet, draft_association
 from outcry.features.notes.lib.disclosure import disclose
@@ -155,8 +155,8 @@ class ShieldedWallet(Lender, Borrower):
         number, parameters = find_token(self._viewer.genesis, token)
         units = amounts.units(amount, parameters)
         async with self._holdings.newest():
-            told = self._holdings.told
-        fee = told.carrier.fees[number] if told.carrier else told.tokens[number].fee
+            view = self._holdings.view
+        fee = view.carrier.fees[number] if view.carrier else view.tokens[number].fee
         return await self._assess(number, units, fee, to)
 
     def through_account(self) -> Self:
@@ -203,7 +203,7 @@ class ShieldedWallet(Lender, Borrower):
     ) -> Sent:
         """Send the units that `amount` says, unless `check` raises for them and their fee."""
         self._owner()
-        units, carriers = self._units(token, amount), self._carriers_for(token, fee_max)
+        units, relayers = self._units(token, amount), self._relayers_for(token, fee_max)
         check_transfer(transfer_of(units or 1))
 
         async def transfer(fee: int) -> Transfer:
@@ -212,7 +212,9 @@ class ShieldedWallet(Lender, Borrower):
             return transfer_of(covered)
 
         async with self._turn:
-            return await self._send_once(Wish(carriers, transfer), transfer_of(units or 0))
+            return await self._send_once(
+                TransferRequest(relayers, transfer), transfer_of(units or 0)
+            )
 
     async def _check_day(self, token: int, units: int) -> None:
         """Errors: `DayLimitReached`, before notes are merged for nothing."""
@@ -227,9 +229,9 @@ class ShieldedWallet(Lender, Borrower):
         async with self._holdings.newest(RECENT_S) as wallet:
             entries = map(decode_entry, self._pool.entries)
             # A node that names a later time would take the warnings away.
-            now_ms = min(self._holdings.told.time_ms, time.time_ns() // 1_000_000)
-            asked = wallet.history, token, units, to, now_ms, fee
-            return await trio.to_thread.run_sync(assess, entries, *asked)
+            now_ms = min(self._holdings.view.time_ms, time.time_ns() // 1_000_000)
+            arguments = wallet.history, token, units, to, now_ms, fee
+            return await trio.to_thread.run_sync(assess, entries, *arguments)
 
 
 async def _nothing(_units: int, _fee: int) -> None:

@@ -29,8 +29,8 @@ from outcry.features.notes.client.keys import Prover
 from outcry.features.notes.client.log import ProvenLog
 from outcry.features.notes.client.pending import Begun
 from outcry.features.notes.client.progress import Stages
-from outcry.features.notes.client.relayers import OwnCarrier, Relayer, offering
-from outcry.features.notes.client.spending import RECENT_S, Sending, Sent, Wish
+from outcry.features.notes.client.relayers import OwnRelayer, Relayer, offering
+from outcry.features.notes.client.spending import RECENT_S, Sending, Sent, TransferRequest
 from outcry.features.notes.lib.keys import SpendingKey, ViewingKey
 from outcry.features.notes.lib.planning import Step, Transfer, most
 from outcry.features.notes.lib.wallet import Wallet as NoteWallet
@@ -70,24 +70,24 @@ class Spender:
                 log.warning("proving_keys_missing", meaning=_KEYS_MISSING)
             yield wallet
 
-    async def _send_once(self, wish: Wish, wanted: Transfer) -> Sent:
+    async def _send_once(self, request: TransferRequest, wanted: Transfer) -> Sent:
         """Send a transfer, or finish that of an earlier call which `wanted` the same."""
-        return await self._send_noting(wish, self._owner().payments, codec.encode(wanted))
+        return await self._send_noting(request, self._owner().payments, codec.encode(wanted))
 
-    async def _send_unnoted(self, wish: Wish) -> Sent:
+    async def _send_unnoted(self, request: TransferRequest) -> Sent:
         """Send a transfer that does no harm twice."""
-        return await self._send_noting(wish, Notes(), b"")
+        return await self._send_noting(request, Notes(), b"")
 
-    async def _send_noting(self, wish: Wish, files: Notes, wanted: bytes) -> Sent:
+    async def _send_noting(self, request: TransferRequest, files: Notes, wanted: bytes) -> Sent:
         with Begun(Step, files, self._viewing, self._viewer.network + wanted) as begun:
-            return await Sending(*self._parts(), begun).send(wish)
+            return await Sending(*self._parts(), begun).send(request)
 
     def _parts(self) -> tuple[bytes, SpendingKey, Holdings, Prover, Stages]:
-        """What a `Stepping` is made of."""
+        """What a `StepRunner` is made of."""
         key = SpendingKey.of(self._owner().evm.secret)
         return self._viewer.network, key, self._holdings, self._prover, self._progress
 
-    def _carriers_for(
+    def _relayers_for(
         self, token: int, fee_max: Amount | None, surcharge: Surcharge | None = None
     ) -> Relayers:
         """What finds the relayers for a fee in this token. Errors: `AmountOffGrid`.
@@ -96,9 +96,9 @@ class Spender:
         """
         parameters = self._viewer.genesis.exchange.tokens[token]
         allowed = None if fee_max is None else amounts.units(fee_max, parameters)
-        return partial(self._carriers, token, allowed, surcharge)
+        return partial(self._relayers, token, allowed, surcharge)
 
-    async def _carriers(
+    async def _relayers(
         self, token: int, allowed: int | None, surcharge: Surcharge | None
     ) -> list[Relayer]:
         """Errors: `NoCarrier`, `CarrierTooDear`."""
@@ -111,13 +111,13 @@ class Spender:
             offers = await offering(self._nodes, token, len(exchange.tokens))
             found = [replace(offer, fee=offer.fee + extra) for offer in offers]
         else:  # what the network does not take of its fee comes back, but in public
-            found = [OwnCarrier(self._carrying, self._holdings.told.tokens[token].fee + extra)]
+            found = [OwnRelayer(self._carrying, self._holdings.view.tokens[token].fee + extra)]
         if not found:
             raise NoCarrier
         if found[0].fee > allowed:
-            asked, most_allowed = self._text(token, found[0].fee), self._text(token, allowed)
-            raise CarrierTooDear(asked, most_allowed, self._text(token, extra) if extra else "")
-        return [carrier for carrier in found if carrier.fee <= allowed]
+            required, most_allowed = self._text(token, found[0].fee), self._text(token, allowed)
+            raise CarrierTooDear(required, most_allowed, self._text(token, extra) if extra else "")
+        return [relayer for relayer in found if relayer.fee <= allowed]
 
     async def _covered(self, token: int, units: int | None, fee: int) -> int:
         """These units, or without them all that can be sent. Errors: `NotesTooSmall`."""

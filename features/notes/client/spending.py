@@ -20,7 +20,7 @@ from outcry.features.notes.client.keys import Prover
 from outcry.features.notes.client.pending import Begun, T
 from outcry.features.notes.client.progress import CARRYING, MERGING, Stages
 from outcry.features.notes.client.relayers import Relayer
-from outcry.features.notes.lib.drafts import Carriage, Draft, draft
+from outcry.features.notes.lib.drafts import Draft, RelayBinding, draft
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Intent, Payment, Plan, Step, Transfer, plan
 from outcry.features.notes.lib.records import Kind, Movement
@@ -30,7 +30,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
 from outcry.privacy.statements import TRANSACTION
 
-CARRIERS_ITEMS_MAX: Final = 3  # that are tried for one step; then the call ends with an error
+RELAYERS_ITEMS_MAX: Final = 3  # that are tried for one step; then the call ends with an error
 SHOWN_DEADLINE_S: Final = 30.0  # from "executed" until the log shows it; then the next is tried
 RECENT_S: Final = 5.0  # an older log is brought up to date before a step
 
@@ -51,18 +51,18 @@ class Sent:
 
 
 @dataclass(frozen=True)
-class Wish:
+class TransferRequest:
     """A requested transfer, before its fee is known.
 
     carriers  those that may bring it, the cheapest first
     transfer  says how much, given the fee of a proof; may raise to stop everything
     """
 
-    carriers: Callable[[], Awaitable[list[Relayer]]]
+    relayers: Callable[[], Awaitable[list[Relayer]]]
     transfer: Callable[[int], Awaitable[Transfer]]
 
 
-class Stepping(Generic[T]):
+class StepRunner(Generic[T]):
     """The steps of one call, whose caller plans them; `fees` is what it has paid for them."""
 
     def __init__(
@@ -83,7 +83,7 @@ class Stepping(Generic[T]):
         self._leaves: set[bytes] = set()  # the first one of each attempt of this call
         self.fees = self._merges = 0
 
-    async def take(self, planned: Plan, carriers: list[Relayer]) -> Movement:
+    async def take(self, planned: Plan, relayers: list[Relayer]) -> Movement:
         """What has spent a leaf of a plan's next step, be it this call or anything else.
 
         Errors: the first relayer's refusal if all have refused, else `Unsettled`.
@@ -91,7 +91,7 @@ class Stepping(Generic[T]):
         if planned.proofs > 1:
             self._progress(MERGING, self._merges, self._merges + planned.proofs - 1)
             self._merges += 1
-        moved = await self._carry(planned.step, carriers)
+        moved = await self._carry(planned.step, relayers)
         self.fees += moved.fee if self._is_ours(moved) else 0
         return moved
 
@@ -99,15 +99,15 @@ class Stepping(Generic[T]):
         entry = self._holdings.pool.entry(moved.entry)
         return isinstance(entry, Spending) and entry.leaves[0] in self._leaves
 
-    async def _carry(self, step: Step, carriers: list[Relayer]) -> Movement:
+    async def _carry(self, step: Step, relayers: list[Relayer]) -> Movement:
         await self._prover.ready()
         await self._holdings.hash_tree()
         faults: list[ClientFault] = []
-        for carrier in carriers[:CARRIERS_ITEMS_MAX]:
+        for relayer in relayers[:RELAYERS_ITEMS_MAX]:
             try:
-                if (made := await self._draft(step, carrier)) is None:
+                if (made := await self._draft(step, relayer)) is None:
                     break
-                return await self._attempt(step, made, carrier)
+                return await self._attempt(step, made, relayer)
             except ClientFault as fault:
                 faults.append(fault)
         if moved := await self._shown(step):
@@ -116,16 +116,16 @@ class Stepping(Generic[T]):
             raise faults[0]
         raise self._unsettled()
 
-    async def _draft(self, step: Step, carrier: Relayer) -> Draft | None:
+    async def _draft(self, step: Step, relayer: Relayer) -> Draft | None:
         """A new attempt; None if a note is spent, or the notes cannot pay a dearer relayer."""
         async with self._holdings.newest(RECENT_S) as wallet:
-            if _spender(wallet, step) or carrier.fee > max(step.fee, _fee_room(wallet, step)):
+            if _spender(wallet, step) or relayer.fee > max(step.fee, _fee_room(wallet, step)):
                 return None
-            carriage = Carriage(self._network, carrier.account, await carrier.last_valid())
-            paying = msgspec.structs.replace(step, fee=carrier.fee)
-            return await trio.to_thread.run_sync(draft, wallet, self._key, paying, carriage)
+            binding = RelayBinding(self._network, relayer.account, await relayer.last_valid())
+            paying = msgspec.structs.replace(step, fee=relayer.fee)
+            return await trio.to_thread.run_sync(draft, wallet, self._key, paying, binding)
 
-    async def _attempt(self, step: Step, made: Draft, carrier: Relayer) -> Movement:
+    async def _attempt(self, step: Step, made: Draft, relayer: Relayer) -> Movement:
         """Prove a draft, and submit it through a relayer.
 
         Errors: `Unsettled`; those of `Relayer.carry`.
@@ -134,7 +134,7 @@ class Stepping(Generic[T]):
         self._leaves.add(spend.leaves[0])
         self._progress(CARRYING, 0, 0)
         try:
-            await carrier.carry(spend)
+            await relayer.carry(spend)
         except RefusedByNode as fault:
             if fault.code not in _SPENT_OR_UNDER_WAY:
                 raise
@@ -152,33 +152,33 @@ class Stepping(Generic[T]):
             return None
 
     def _unsettled(self) -> Unsettled:
-        told = "the proof was sent, and the pool's log does not show it yet"
+        message = "the proof was sent, and the pool's log does not show it yet"
         if self._begun.is_written:
-            return Unsettled(told)
+            return Unsettled(message)
         return Unsettled(
-            f"{told}; it could not be noted beside the wallet, so wait ten minutes and look before "
-            "you repeat it: outcry private history"
+            f"{message}; it could not be noted beside the wallet, so wait ten minutes and look "
+            "before you repeat it: outcry private history"
         )
 
 
-class Sending(Stepping[Step]):
+class Sending(StepRunner[Step]):
     """One call that sends a transfer."""
 
-    async def send(self, wish: Wish) -> Sent:
+    async def send(self, request: TransferRequest) -> Sent:
         """Send a private transfer once, even if an earlier call began it.
 
-        Errors: `Unsettled`; `NotEnough`; those of `wish`, of a relayer and of the log.
+        Errors: `Unsettled`; `NotEnough`; those of `request`, of a relayer and of the log.
         """
         async with self._holdings.newest() as wallet:
             moved = self._begun.step and _spender(wallet, self._begun.step)
         if moved and (sent := self._settle(moved)):
             return sent
-        carriers = await wish.carriers()
+        relayers = await request.relayers()
         left = self._begun.step
-        transfer = (left and left.transfer) or await wish.transfer(carriers[0].fee)
+        transfer = (left and left.transfer) or await request.transfer(relayers[0].fee)
         while True:
-            planned = await self._plan(transfer, carriers[0].fee)
-            if sent := self._settle(await self.take(planned, carriers)):
+            planned = await self._plan(transfer, relayers[0].fee)
+            if sent := self._settle(await self.take(planned, relayers)):
                 return sent
 
     def _settle(self, moved: Movement) -> Sent | None:

@@ -4,7 +4,7 @@
     wallet = Wallet(key.viewing)
     wallet.read(entries)
     step = plan(wallet.notes(), Payment(token, units, payee), fee).step
-    made = draft(wallet, key, step, Carriage(network, relayer, last_valid))
+    made = draft(wallet, key, step, RelayBinding(network, relayer, last_valid))
     action = made.spend(proving_keys.prove(TRANSACTION, made.claim, made.secrets))
 
 keys         what spends, what reads, and the address that is paid

@@ -140,9 +140,9 @@ def seal_spending(viewing: ViewingKey, stub: Stub, units: int, memo: str) -> tup
 
 def open_letter(channel: Channel | None, entry: Spending) -> Letter | None:
     """What the entry has paid to the channel's payee; None if it has not."""
-    if channel is None or not (told := _open(channel.key, entry.box[_LETTER_AT:_STUB_AT])):
+    if channel is None or not (plaintext := _open(channel.key, entry.box[_LETTER_AT:_STUB_AT])):
         return None
-    units, memo = _LETTER.unpack(told)
+    units, memo = _LETTER.unpack(plaintext)
     address = address_of(from_word(channel.payee.owner), channel.randomness)
     if to_word(note_of(entry.token, units, blank_of(NO_ORIGIN, address))) != entry.leaves[0]:
         return None
@@ -162,9 +162,9 @@ def open_stub(viewing: ViewingKey, entry: Spending) -> Stub | None:
 
 def seal_shielding(viewing: ViewingKey, salt: bytes, memo: str) -> tuple[bytes, int]:
     """The box of a shielding, and the randomness of its note. Errors: `MemoTooLong`."""
-    told = memo_bytes(memo, SHIELD_MEMO_BYTES_MAX)
+    plaintext = memo_bytes(memo, SHIELD_MEMO_BYTES_MAX)
     secret = to_word(viewing.reading)
-    sealed = _seal(derive(secret, "shielding", salt), told)
+    sealed = _seal(derive(secret, "shielding", salt), plaintext)
     return salt + sealed, derive_scalar(secret, "shielded note", salt)
 
 

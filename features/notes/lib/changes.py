@@ -49,7 +49,7 @@ class Basis:
         later = quote.index + cover.up(quote.index * INDEX_MARGIN_MINUTES, YEAR_MINUTES)
         return cls(quote.index, cover.up(later, INDEX_STEP) * INDEX_STEP, prices, is_good, backing)
 
-    def pledge(self, position: Position, token: int, slot: int, units: int) -> Intent:
+    def move_collateral(self, position: Position, token: int, slot: int, units: int) -> Intent:
         """The intent to add units to the collateral in a slot, or to remove them if below 0."""
         change = Change(slot, units > 0, 0, 0, *self._cover(is_relief=units > 0))
         return Intent(token, units, change, token, position.place)

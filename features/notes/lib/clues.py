@@ -129,9 +129,9 @@ class _Token:
 
     def _among(self, amounts: range) -> Iterator[_Amount]:
         for bits in range(amounts.start.bit_length(), amounts.stop.bit_length() + 1):
-            shelf = self._shelves[bits]
-            start, stop = bisect_left(shelf, (amounts.start,)), bisect_left(shelf, (amounts.stop,))
-            yield from map(shelf.__getitem__, range(start, stop))
+            cache = self._shelves[bits]
+            start, stop = bisect_left(cache, (amounts.start,)), bisect_left(cache, (amounts.stop,))
+            yield from map(cache.__getitem__, range(start, stop))
 
 
 class Trail:

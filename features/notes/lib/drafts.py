@@ -1,7 +1,7 @@
 """The actions of a wallet, and what their proofs are made from.
 
     action = shield(viewing, token, units)
-    made = draft(wallet, key, step, Carriage(network, relayer, last_valid))
+    made = draft(wallet, key, step, RelayBinding(network, relayer, last_valid))
     action = made.spend(proving_keys.prove(TRANSACTION, made.claim, made.secrets))
 
 Every spending looks alike: two notes and a position become two notes and a position, and what is
@@ -33,8 +33,8 @@ from outcry.features.notes.lib.records import GIVEN_UP, Note, common_origin
 from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives.bn254.field import from_word, to_word
-from outcry.primitives.notes.claims import TransactionClaim, deed_context, payment_context
-from outcry.primitives.notes.deeds import Change, Conversion, Deed
+from outcry.primitives.notes.claims import TransactionClaim, operation_context, payment_context
+from outcry.primitives.notes.deeds import Change, Conversion, LoanOperation
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, origin_of
 from outcry.privacy.statements import (
@@ -54,11 +54,11 @@ _LEAVES_PER_PROOF: Final = 3
 _EMPTY_NOTES: Final = ("empty note", "second empty note")
 
 
-class Carriage(NamedTuple):
+class RelayBinding(NamedTuple):
     """The network, the relayer and the last valid height to which a proof is bound."""
 
     network: bytes
-    carrier: bytes
+    relayer: bytes
     last_valid: int
 
 
@@ -72,7 +72,7 @@ class Draft:
     recipient: bytes
     last_valid: int
     box: bytes
-    deed: Deed | None = None
+    operation: LoanOperation | None = None
 
     def spend(self, proof: bytes) -> Spend:
         """The action for the relayer."""
@@ -91,7 +91,7 @@ class Draft:
             box=self.box,
             proof=proof,
         )
-        return spend if self.deed is None else Deal(**asdict(spend), deed=self.deed)
+        return spend if self.operation is None else Deal(**asdict(spend), deed=self.operation)
 
 
 def shield(
@@ -108,12 +108,16 @@ def shield(
 
 
 def draft(
-    wallet: Wallet, key: SpendingKey, step: Step, carriage: Carriage, entropy: Entropy = os.urandom
+    wallet: Wallet,
+    key: SpendingKey,
+    step: Step,
+    binding: RelayBinding,
+    entropy: Entropy = os.urandom,
 ) -> Draft:
     """One attempt at a step. Errors: `NoteGone`, `NotEnough`, `NoTransfer`, `MemoTooLong`."""
     notes, transfer = _notes_of(wallet, step), step.transfer
     if isinstance(transfer, Intent):
-        return _draft_deed(wallet, key, step, transfer, carriage, entropy(boxes.SEED_BYTES))
+        return _draft_operation(wallet, key, step, transfer, binding, entropy(boxes.SEED_BYTES))
     sent, covered = 0, sum(note.units for note in notes) - step.fee
     if transfer is not None:
         check_transfer(transfer)
@@ -131,18 +135,18 @@ def draft(
     paid = MadeNote(payment.units, NO_ORIGIN, address_of(from_word(stub.payee.owner), randomness))
     secrets = _secrets(wallet, key, notes, paid, stub)
 
-    network, carrier, last_valid = carriage
-    context = payment_context(network, carrier, recipient, step.fee, last_valid, box)
+    network, relayer, last_valid = binding
+    context = payment_context(network, relayer, recipient, step.fee, last_valid, box)
     out = step.fee + sent - payment.units
     claim = transaction_claim(secrets, root=wallet.root, token=step.token, out=out, context=context)
     return Draft(claim, secrets, step.fee, recipient, last_valid, box)
 
 
-def _draft_deed(
-    wallet: Wallet, key: SpendingKey, step: Step, intent: Intent, carriage: Carriage, seed: bytes
+def _draft_operation(
+    wallet: Wallet, key: SpendingKey, step: Step, intent: Intent, binding: RelayBinding, seed: bytes
 ) -> Draft:
     """It pays nobody, and keeps one note. What passes a position has no origin."""
-    notes, deed = _notes_of(wallet, step), intent.deed
+    notes, operation = _notes_of(wallet, step), intent.deed
     held = sum(note.units for note in notes)
     if held < step.due:
         raise NotEnough(intent.units, max(0, intent.units + held - step.due))
@@ -151,21 +155,28 @@ def _draft_deed(
     box, randomness = boxes.seal_spending(key.viewing, stub, 0, "")
     nothing = MadeNote(0, NO_ORIGIN, address_of(key.viewing.owner, randomness))
     secrets, loan = _secrets(wallet, key, notes, nothing, stub), Loan()
-    if isinstance(deed, Change) and intent.position is not None:
+    if isinstance(operation, Change) and intent.position is not None:
         own = wallet.position(intent.position)
-        before, pledged = replace(own.now, path=wallet.path(own.now)), intent.units + deed.lent
-        change = PositionChange(before, NO_ORIGIN, own.randomness, pledged)
+        before, deposit = replace(own.now, path=wallet.path(own.now)), intent.units + operation.lent
+        change = PositionChange(before, NO_ORIGIN, own.randomness, deposit)
         secrets = replace(secrets, position=change)
-        loan = Loan(int(deed.gains), deed.lent, deed.debt, deed.limit, deed.slots, deed.prices)
+        loan = Loan(
+            int(operation.gains),
+            operation.lent,
+            operation.debt,
+            operation.limit,
+            operation.slots,
+            operation.prices,
+        )
 
-    network, carrier, last_valid = carriage
-    payment = payment_context(network, carrier, NO_RECIPIENT, step.fee, last_valid, box)
-    context = deed_context(payment, deed)
-    out = step.due if isinstance(deed, Conversion) else step.fee
+    network, relayer, last_valid = binding
+    payment = payment_context(network, relayer, NO_RECIPIENT, step.fee, last_valid, box)
+    context = operation_context(payment, operation)
+    out = step.due if isinstance(operation, Conversion) else step.fee
     claim = transaction_claim(
         secrets, root=wallet.root, token=step.token, out=out, context=context, loan=loan
     )
-    return Draft(claim, secrets, step.fee, NO_RECIPIENT, last_valid, box, deed)
+    return Draft(claim, secrets, step.fee, NO_RECIPIENT, last_valid, box, operation)
 
 
 def draft_exit(

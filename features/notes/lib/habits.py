@@ -117,8 +117,8 @@ def _habits(own: Sequence[Movement], withdrawal: Withdrawal) -> Iterator[Habit]:
     for each in own:
         if each.account == withdrawal.recipient:
             yield Habit.SHIELDING_ACCOUNT if each.kind is Kind.SHIELDED else Habit.ONE_ACCOUNT
-        is_telling = each.kind in (Kind.SHIELDED, Kind.RECEIVED, Kind.WITHDRAWN)
-        if is_telling and each.token == withdrawal.token and _is_recent(each, withdrawal):
+        is_revealing = each.kind in (Kind.SHIELDED, Kind.RECEIVED, Kind.WITHDRAWN)
+        if is_revealing and each.token == withdrawal.token and _is_recent(each, withdrawal):
             yield Habit.AT_ONCE
 
 

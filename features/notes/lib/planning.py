@@ -24,7 +24,7 @@ from outcry.features.notes.lib.faults import NotEnough, NoTransfer
 from outcry.features.notes.lib.keys import PrivateAddress
 from outcry.features.notes.lib.records import GIVEN_UP, Note, common_origin
 from outcry.primitives.codec import Bytes20, Record
-from outcry.primitives.notes.deeds import Deed
+from outcry.primitives.notes.deeds import LoanOperation
 from outcry.primitives.notes.entries import NO_RECIPIENT
 
 NOTES_PER_PROOF: Final = 2
@@ -56,7 +56,7 @@ class Intent(Record, tag="intent"):
 
     token: int
     units: int
-    deed: Deed
+    deed: LoanOperation
     fee_token: int
     position: int | None = None
 

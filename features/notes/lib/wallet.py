@@ -160,7 +160,11 @@ class Wallet:
         if isinstance(entry, Shielding | Spending):
             if isinstance(entry, Spending) and (changes or self._spends_notes(entry)):
                 moved = self._expense(entry, place)
-                yield self._deed(entry, place, moved, changes) if type(entry) is Dealing else moved
+                yield (
+                    self._operation_movement(entry, place, moved, changes)
+                    if type(entry) is Dealing
+                    else moved
+                )
             yield from self._income(entry, place)
         elif isinstance(entry, Round):
             for before, own in changes:
@@ -216,7 +220,7 @@ class Wallet:
             made=made,
         )
 
-    def _deed(
+    def _operation_movement(
         self,
         entry: Dealing,
         place: int,
@@ -224,41 +228,43 @@ class Wallet:
         changes: Sequence[tuple[Position, OwnPosition]],
     ) -> Movement:
         """Classify a loan operation by what its notes `moved`; keep what lenders gave for it."""
-        deed = entry.deed
-        if isinstance(deed, Conversion):
-            return self._conversion(entry, deed, place, moved)
-        if not isinstance(deed, Change):
+        operation = entry.deed
+        if isinstance(operation, Conversion):
+            return self._conversion(entry, operation, place, moved)
+        if not isinstance(operation, Change):
             return replace(moved, kind=Kind.OPENED, units=0)
         for before, own in changes:
-            pledged = sum(own.now.pledges) - sum(before.pledges)
-            kinds = (Kind.BORROWED, Kind.REPAID) if deed.debt else (Kind.PLEDGED, Kind.TAKEN_OUT)
-            units, spent = deed.lent or pledged, [*moved.spent, before.place]
+            deposit = sum(own.now.pledges) - sum(before.pledges)
+            kinds = (
+                (Kind.BORROWED, Kind.REPAID) if operation.debt else (Kind.PLEDGED, Kind.TAKEN_OUT)
+            )
+            units, spent = operation.lent or deposit, [*moved.spent, before.place]
             moved = replace(moved, kind=kinds[units < 0], units=abs(units), spent=spent)
-            moved = replace(moved, shares=abs(deed.debt), position=own.number)
+            moved = replace(moved, shares=abs(operation.debt), position=own.number)
         return moved
 
     def _conversion(
-        self, entry: Dealing, deed: Conversion, place: int, moved: Movement
+        self, entry: Dealing, operation: Conversion, place: int, moved: Movement
     ) -> Movement:
         """A movement of the lent token, whichever way it went."""
         made, (*_, leaf) = moved.made, leaves_of(entry)
         if (stub := boxes.open_stub(self.viewing, entry)) and stub.has_blank(self.viewing, entry):
             given = boxes.Letter(entry.proceeds, "", stub.blank_randomness)
-            made += self._keep(place + len(entry.leaves), leaf, deed.into, given, stub.origin)
+            made += self._keep(place + len(entry.leaves), leaf, operation.into, given, stub.origin)
         if entry.token == entry.fee_token:
             kind, units, shares = Kind.LENT, entry.out - entry.fee, entry.proceeds
         else:
             kind, units, shares = Kind.REDEEMED, entry.proceeds + entry.fee, entry.out
-        told = replace(moved, kind=kind, token=entry.fee_token, units=units, shares=shares)
-        return replace(told, account=b"", made=made)
+        movement = replace(moved, kind=kind, token=entry.fee_token, units=units, shares=shares)
+        return replace(movement, account=b"", made=made)
 
     def _seizures(self, entry: Round, before: Position, own: OwnPosition) -> list[Movement]:
         """The first one has the debt."""
         slots = zip(entry.tokens, before.pledges, own.now.pledges, strict=False)
         taken = [(token, old - new) for token, old, new in slots if old != new]
-        told = self.entries, entry.time_ms, Kind.LIQUIDATED
+        fields = self.entries, entry.time_ms, Kind.LIQUIDATED
         first, *others = (
-            Movement(*told, token, units, spent=[before.place], position=own.number)
+            Movement(*fields, token, units, spent=[before.place], position=own.number)
             for token, units in taken or [(entry.tokens[0], 0)]
         )
         return [replace(first, shares=before.debt), *others]

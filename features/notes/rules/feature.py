@@ -48,7 +48,7 @@ from outcry.features.notes.types.errors import (
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.primitives.bn254.field import is_scalar
 from outcry.primitives.codec import Bytes32, Record, Unsigned
-from outcry.primitives.evm.annex import Annex
+from outcry.primitives.evm.annex import PoolCommitment
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Shielding
 from outcry.primitives.sections import Form, Unreadable
@@ -73,7 +73,7 @@ class NotesRecord(Record):
     wrong_proofs: Unsigned
     published: Unsigned
     unsettled: list[tuple[Unsigned, Unsigned]]
-    annex: Annex | None
+    annex: PoolCommitment | None
 
 
 class Notes(Feature):
@@ -214,9 +214,9 @@ class Notes(Feature):
             be; an entry, with its nullifiers and leaves.
         Errors: those of `check`, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
-        context, carrier = self.context, request.account.address
-        self.verifier.verify(request, self.check(spend, carrier, context.height))
-        entry = self.log.append(spend.entry(context.time_ms, carrier))
+        context, relayer = self.context, request.account.address
+        self.verifier.verify(request, self.check(spend, relayer, context.height))
+        entry = self.log.append(spend.entry(context.time_ms, relayer))
         self.pay_fee(request, spend.token, spend.fee, entry)
         if rest := spend.out - spend.fee:
             context.money.give(context.accounts.open(spend.recipient), spend.token, rest)
@@ -231,13 +231,13 @@ class Notes(Feature):
         A `surcharge` is the network's. It counts for the daily limit, which a forger could else
         get around by raising it.
         """
-        context, carrier, network_fee = self.context, request.account, self.network_fee(token)
+        context, relayer, network_fee = self.context, request.account, self.network_fee(token)
         self._day = self._day.after(token, self._held()[token], exempt(fee, network_fee))
         context.the(Fees).collect(token, network_fee + surcharge)
         earned = fee - network_fee - surcharge
-        context.money.give(carrier, token, earned)
-        told = carrier.address, token, earned, entry
-        context.engine.emit(Carried(request.source, request.position, *told))
+        context.money.give(relayer, token, earned)
+        fields = relayer.address, token, earned, entry
+        context.engine.emit(Carried(request.source, request.position, *fields))
 
     def note_trade(self, token: int, units: int) -> None:
         """Record that the lenders got units from accounts, or gave them if below 0."""
@@ -245,7 +245,7 @@ class Notes(Feature):
 
     # ---- checks -------------------------------------------------------------------------------
 
-    def check(self, spend: Spend, carrier: bytes, height: int) -> Case:
+    def check(self, spend: Spend, relayer: bytes, height: int) -> Case:
         """Whether a block at `height` would now take a spend, if its proof holds; changes nothing.
 
         Day and rate are judged by the time of the last block.
@@ -254,11 +254,11 @@ class Notes(Feature):
             `TreeFull`, `CarrierBondMissing`, `PoolBusy`; in this order. For a spend with a loan
             operation, also those of `features.loans.rules`.
         """
-        case = self.verifier.check(spend, carrier, height)
+        case = self.verifier.check(spend, relayer, height)
         self.publisher.check_backlog(case.spare_entries)
         return case
 
-    def _check_spend(self, spend: Spend, carrier: bytes, height: int) -> Case:
+    def _check_spend(self, spend: Spend, relayer: bytes, height: int) -> Case:
         """All that does not depend on the relayer's means, and on the time."""
         network_fee = self.network_fee(spend.token)
         check_form(spend, height)
@@ -273,11 +273,11 @@ class Notes(Feature):
         self.check_leaving(spend.token, spend.out, spend.fee)
         if spend.box != NO_NOTES:
             self.check_room(len(spend.leaves))
-        return self.case_of(spend, carrier)
+        return self.case_of(spend, relayer)
 
-    def case_of(self, spend: Spend, carrier: bytes) -> Case:
+    def case_of(self, spend: Spend, relayer: bytes) -> Case:
         """What is left to check of a spend that has passed all else."""
-        key, claim = self.open_terms().keys.transaction, spend.claim(self.context.network, carrier)
+        key, claim = self.open_terms().keys.transaction, spend.claim(self.context.network, relayer)
         return Case(spend.nullifiers, [Check.of(key, spend.proof, claim)], self.verifier.rate)
 
     def _check_recipient(self, spend: Spend) -> None:
@@ -387,7 +387,7 @@ class Notes(Feature):
             self.verifier.wrong,
             self.publisher.published,
             self.publisher.unsettled,
-            self.publisher.annex,
+            self.publisher.commitment,
         )
 
     def restore(self, record: NotesRecord) -> None:

@@ -13,7 +13,7 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.features.notes.rules.log import Log
 from outcry.features.notes.types.errors import PoolBusy
-from outcry.primitives.evm.annex import Annex, Loans
+from outcry.primitives.evm.annex import Loans, PoolCommitment
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.keys import VerifyingKeys
 
@@ -34,7 +34,7 @@ class Lending(Protocol):
 class Publisher:
     """Publishes the shielded pool's log and its commitment in rollup blocks.
 
-    Rollup blocks have the first `published` entries of the log, and the last one has `annex`.
+    Rollup blocks have the first `published` entries of the log, and the last one has `commitment`.
     `unsettled` are those that the vault lacked then: the number of each, and its count of entries.
     """
 
@@ -43,7 +43,7 @@ class Publisher:
         self._log = log
         self.keys: VerifyingKeys | None = None
         self.lending: Lending | None = None
-        self.annex: Annex | None = None
+        self.commitment: PoolCommitment | None = None
         self.published = 0
         self.unsettled: list[tuple[int, int]] = []
 
@@ -63,23 +63,29 @@ class Publisher:
         return self._unpublished >= UNPUBLISHED_WANTED_ITEMS
 
     def publish(self) -> list[bytes]:
-        """Bring the `annex` up to date for a rollup block; the entries that it adds."""
+        """Bring the `commitment` up to date for a rollup block; the entries that it adds."""
         log, fresh = self._log, self._log.entries[self.published :]
         if self.keys is not None and log.entries:
             loans = None if self.lending is None else self.lending.for_vault()
             hidden = self.held() if loans is None else [*self.held(), loans.supply]
             roots = log.root, log.hash_nullifiers()
-            self.annex = Annex(*roots, vault_keys_hash(self.keys), hidden, loans=loans)
+            self.commitment = PoolCommitment(
+                *roots, vault_keys_hash(self.keys), hidden, loans=loans
+            )
         if fresh:
             self.published = len(log.entries)
             self.unsettled = [*self._lacking(), (self._context.the(Rollups).number, len(fresh))]
         return fresh
 
     def restore(
-        self, log: Log, published: int, unsettled: Iterable[tuple[int, int]], annex: Annex | None
+        self,
+        log: Log,
+        published: int,
+        unsettled: Iterable[tuple[int, int]],
+        commitment: PoolCommitment | None,
     ) -> None:
         """Go on with a log that was restored."""
-        self._log, self.published, self.annex = log, published, annex
+        self._log, self.published, self.commitment = log, published, commitment
         self.unsettled = list(unsettled)
 
     @property

@@ -120,7 +120,9 @@ class CarryingAccount:
             envelopes.append(sent)
             await trio.lowlevel.checkpoint()
         answers = await self._submit(wires)
-        return [_refusal_in(told) or sent for told, sent in zip(answers, envelopes, strict=True)]
+        return [
+            _refusal_in(outcome) or sent for outcome, sent in zip(answers, envelopes, strict=True)
+        ]
 
     async def seal(self, action: Action) -> Sent:
         """Send what nobody may read before it has its place. Errors: `CarrierBusy`."""
@@ -170,8 +172,12 @@ class CarryingAccount:
     def _envelope(self, actions: list[Action], last_valid: int, epoch: int) -> tuple[bytes, Sent]:
         """Sealed to the validators of an `epoch`; open if that is 0."""
         network, nonce = self._domain.network, self._next_nonce()
-        told = self._key, network, self.address, nonce, last_valid, actions
-        wire = seal_envelope(*told, self._groups.of(epoch)) if epoch else sign_envelope(*told)
+        arguments = self._key, network, self.address, nonce, last_valid, actions
+        wire = (
+            seal_envelope(*arguments, self._groups.of(epoch))
+            if epoch
+            else sign_envelope(*arguments)
+        )
         return wire, Sent(envelope_id(wire, network), nonce, last_valid)
 
 

@@ -38,10 +38,10 @@ class CarrierFeeTooLow(RequestFault, code="E162"):
 
     status = 409
 
-    def __init__(self, offered: int, asked: int) -> None:
+    def __init__(self, offered: int, required: int) -> None:
         super().__init__(
-            f"the spend offers a fee of {offered} units, and this node asks for {asked}; prove it "
-            "again with the fee that /v1/pool names, plus any surcharge in /v1/loans"
+            f"the spend offers a fee of {offered} units, and this node asks for {required}; "
+            "prove it again with the fee that /v1/pool names, plus any surcharge in /v1/loans"
         )
 
 
@@ -72,8 +72,8 @@ class SpendUnderWay(RequestFault, code="E164"):
 class ProofRefused(RequestFault, code="E165"):
     """The proof of a spend does not hold for this node as its relayer."""
 
-    def __init__(self, carrier: bytes) -> None:
+    def __init__(self, relayer: bytes) -> None:
         super().__init__(
-            f"the proof does not hold if 0x{carrier.hex()} relays it; prove the spend with this "
+            f"the proof does not hold if 0x{relayer.hex()} relays it; prove the spend with this "
             "network's keys, for the relayer that /v1/pool names"
         )

@@ -56,7 +56,7 @@ class RelayerStatistics:
 
 
 @dataclass(eq=False, slots=True)
-class _Parcel:
+class _QueuedSpend:
     """A spend that was taken. Once it is `done`, it has its `position` in an envelope, or none."""
 
     spend: Spend
@@ -92,9 +92,9 @@ class Relayer:
         self._proofs = proofs
         self._fees = fees
         self._closed = closed
-        self._parcels: set[_Parcel] = set()
-        self._by_nullifier: dict[bytes, _Parcel] = {}
-        self._unsent: list[_Parcel] = []
+        self._parcels: set[_QueuedSpend] = set()
+        self._by_nullifier: dict[bytes, _QueuedSpend] = {}
+        self._unsent: list[_QueuedSpend] = []
         self._wake = trio.Event()
         self._unchecked = 0
         self._looked = 0  # the height at which it was last seen what is over
@@ -127,16 +127,16 @@ class Relayer:
         closed.
         """
         try:
-            parcel = self._under_way(spend) or await self._take(spend)
-            await parcel.done.wait()
-            sent = parcel.outcome
+            queued = self._under_way(spend) or await self._take(spend)
+            await queued.done.wait()
+            sent = queued.outcome
             if not isinstance(sent, Sent):
                 raise sent or faults.CarrierBusy("it is stopping")
         except RemoteFault as fault:
             self._refused[fault.code] += 1
             raise
         last_valid = min(sent.last_valid, spend.last_valid)
-        return CarriedView("0x" + sent.name.hex(), parcel.position, last_valid)
+        return CarriedView("0x" + sent.name.hex(), queued.position, last_valid)
 
     async def run(self) -> None:
         """Send what was taken, until cancelled."""
@@ -144,15 +144,15 @@ class Relayer:
             await self._wake.wait()
             await trio.sleep(GATHER_MS / 1_000)
             self._wake = trio.Event()
-            parcels, self._unsent = self._unsent, []
+            spends, self._unsent = self._unsent, []
             try:
-                await self._send(parcels)
+                await self._send(spends)
             except faults.CarrierBusy as fault:
-                for parcel in parcels:
-                    parcel.outcome = fault
+                for queued in spends:
+                    queued.outcome = fault
             finally:
-                for parcel in parcels:
-                    parcel.done.set()
+                for queued in spends:
+                    queued.done.set()
 
     def _check_ready(self) -> tuple[Notes, PoolTerms]:
         if (closed := self._closed()) is not None:
@@ -167,25 +167,25 @@ class Relayer:
         networks = terms.fee_units[token]
         return min(networks + self._fees.get(token, networks), AMOUNT_MAX)
 
-    def _asked(self, terms: PoolTerms, spend: Spend) -> int:
+    def _required_fee(self, terms: PoolTerms, spend: Spend) -> int:
         """The fee for one spend, with the network's surcharge."""
         loans = self._exchange.loans
         if loans is None or not isinstance(spend, Deal):
             return self._fee(terms, spend.token)
         return self._fee(terms, loans.deals.fee_token(spend)) + loans.deals.surcharge(spend)
 
-    def _under_way(self, spend: Spend) -> _Parcel | None:
+    def _under_way(self, spend: Spend) -> _QueuedSpend | None:
         """The same spend, if it was taken before. Errors: `SpendUnderWay`."""
         self._forget()
         for nullifier in spend.nullifiers:
-            parcel = self._by_nullifier.get(nullifier)
-            if parcel is not None and not self._is_over(parcel):
-                if parcel.spend != spend:
+            queued = self._by_nullifier.get(nullifier)
+            if queued is not None and not self._is_over(queued):
+                if queued.spend != spend:
                     raise faults.SpendUnderWay
-                return parcel
+                return queued
         return None
 
-    async def _take(self, spend: Spend) -> _Parcel:
+    async def _take(self, spend: Spend) -> _QueuedSpend:
         """Only a proof shows who may use a nullifier: none is held for a spend before that."""
         key = self._check(spend).keys.transaction
         claim = spend.claim(self._exchange.network, self._account.address)
@@ -203,8 +203,8 @@ class Relayer:
         if isinstance(spend, Deal) and self._exchange.loans is None:
             raise NoLoans
         notes.check(spend, self._account.address, height + 1)
-        if spend.fee < (asked := self._asked(terms, spend)):
-            raise faults.CarrierFeeTooLow(spend.fee, asked)
+        if spend.fee < (fee := self._required_fee(terms, spend)):
+            raise faults.CarrierFeeTooLow(spend.fee, fee)
         if spend.last_valid < height + HEIGHTS_LEFT_MIN:
             raise faults.SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)
         is_full = len(self._parcels) + self._unchecked >= UNDER_WAY_ITEMS_MAX
@@ -212,40 +212,40 @@ class Relayer:
             raise faults.CarrierBusy("too many others wait")
         return terms
 
-    def _hold(self, spend: Spend) -> _Parcel:
-        parcel = _Parcel(spend)
-        self._parcels.add(parcel)
-        self._by_nullifier |= dict.fromkeys(spend.nullifiers, parcel)
-        self._unsent.append(parcel)
+    def _hold(self, spend: Spend) -> _QueuedSpend:
+        queued = _QueuedSpend(spend)
+        self._parcels.add(queued)
+        self._by_nullifier |= dict.fromkeys(spend.nullifiers, queued)
+        self._unsent.append(queued)
         self._wake.set()
-        return parcel
+        return queued
 
-    async def _send(self, parcels: list[_Parcel]) -> None:
+    async def _send(self, spends: list[_QueuedSpend]) -> None:
         """Errors: `CarrierBusy`, then none was sent."""
         await self._account.authorize()
-        loads = list(loads_of([parcel.spend for parcel in parcels]))
-        rest = iter(parcels)
+        loads = list(loads_of([queued.spend for queued in spends]))
+        rest = iter(spends)
         for load, outcome in zip(loads, await self._account.send(loads), strict=True):
             for position in range(len(load)):
-                parcel = next(rest)
-                parcel.outcome, parcel.position = outcome, position
+                queued = next(rest)
+                queued.outcome, queued.position = outcome, position
                 self._sent += isinstance(outcome, Sent)
 
-    def _is_over(self, parcel: _Parcel) -> bool:
-        if isinstance(parcel.outcome, Sent):
-            return self._account.is_over(parcel.outcome)
-        return parcel.done.is_set()
+    def _is_over(self, queued: _QueuedSpend) -> bool:
+        if isinstance(queued.outcome, Sent):
+            return self._account.is_over(queued.outcome)
+        return queued.done.is_set()
 
     def _forget(self) -> None:
         """Let go of the spends that are over, once for each block."""
         if self._looked == self._exchange.height:
             return
         self._looked = self._exchange.height
-        self._parcels = {parcel for parcel in self._parcels if not self._is_over(parcel)}
+        self._parcels = {queued for queued in self._parcels if not self._is_over(queued)}
         held = self._by_nullifier.items()
-        self._by_nullifier = {name: parcel for name, parcel in held if parcel in self._parcels}
+        self._by_nullifier = {name: queued for name, queued in held if queued in self._parcels}
 
     def statistics(self) -> RelayerStatistics:
-        under_way = sum(not self._is_over(parcel) for parcel in self._parcels)
+        under_way = sum(not self._is_over(queued) for queued in self._parcels)
         is_ready = self.offer() is not None
         return RelayerStatistics(is_ready, self._sent, under_way, dict(self._refused))

@@ -66,11 +66,11 @@ class PoolStatistics:
     may_leave_units: dict[str, int]
 
 
-def carrier_fees(asked: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[int, int]:
+def relayer_fees(fee_amounts: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[int, int]:
     """Units by token for amounts by symbol, in any case. Errors: `ConfigInvalid`."""
     numbers = {token.symbol.upper(): number for number, token in enumerate(tokens)}
     fees = {}
-    for symbol, amount in asked.items():
+    for symbol, amount in fee_amounts.items():
         number = numbers.get(symbol.upper())
         if number is None:
             raise ConfigInvalid(
@@ -87,7 +87,7 @@ def carrier_fees(asked: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[i
 class Pool(Service):
     """One node's service for the shielded pool, with all its parts.
 
-    `carrier` is None if the node is not to relay, and `account` if its key is elsewhere.
+    `relayer` is None if the node is not to relay, and `account` if its key is elsewhere.
 
     Errors: `ConfigInvalid`.
     """
@@ -108,23 +108,23 @@ class Pool(Service):
         self.proofs = Proofs()
         node.ledger.verify = self.proofs.of_block
         self._key_file: KeyFile | None = None
-        self.carrier: Relayer | None = None
+        self.relayer: Relayer | None = None
         self._settings = settings = node.config.section(PoolSection)
         self._why_not = _KEY_ELSEWHERE if settings.carry else _SWITCHED_OFF
-        fees = carrier_fees(settings.fees, self._tokens)
+        fees = relayer_fees(settings.fees, self._tokens)
         self.account: CarryingAccount | None = None
         if node.keys.evm:
             key, domain, groups = node.keys.evm_key(), node.genesis.domain(), node.unsealing.groups
             self.account = CarryingAccount(key, domain, exchange, groups, node.submit)
             if settings.carry:
-                self.carrier = Relayer(self.account, exchange, self.proofs, fees, node.closed)
+                self.relayer = Relayer(self.account, exchange, self.proofs, fees, node.closed)
 
     async def run(self) -> None:
         """Check proofs and relay until cancelled."""
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self.proofs.run, self._settings.workers)
-            if self.carrier is not None:
-                nursery.start_soon(self.carrier.run)
+            if self.relayer is not None:
+                nursery.start_soon(self.relayer.run)
 
     async def prepare(self) -> None:
         """Read the file of proving keys. Errors: `ConfigInvalid`."""
@@ -153,9 +153,9 @@ class Pool(Service):
             PoolTokenView(number, token.symbol, hidden, may_leave, fee)
             for number, (token, hidden, may_leave, fee) in enumerate(amounts)
         ]
-        told = *now, pool.entries, pool.leaves, _hexed(pool.root)
-        offer = None if self.carrier is None else self.carrier.offer()
-        return PoolView(True, *told, tokens, self._keys_view(terms.keys), offer)
+        fields = *now, pool.entries, pool.leaves, _hexed(pool.root)
+        offer = None if self.relayer is None else self.relayer.offer()
+        return PoolView(True, *fields, tokens, self._keys_view(terms.keys), offer)
 
     def _keys_view(self, keys: VerifyingKeys) -> PoolKeysView:
         return PoolKeysView(
@@ -172,9 +172,9 @@ class Pool(Service):
 
     async def carry(self, spend: Spend) -> CarriedView:
         """See `Relayer.carry`."""
-        if self.carrier is None:
+        if self.relayer is None:
             raise NotCarrying(self._why_not)
-        return await self.carrier.carry(spend)
+        return await self.relayer.carry(spend)
 
     def key_file(self) -> KeyFile:
         """The file of proving keys that this node serves. Errors: `PoolClosed`, `NotFound`."""
@@ -189,7 +189,7 @@ class Pool(Service):
     def extend_status(self, status: Status) -> Status:
         if not self.is_open:
             return status
-        trouble = self._why_not if self.carrier is None else self.carrier.trouble
+        trouble = self._why_not if self.relayer is None else self.relayer.trouble
         return replace(status, pool=PoolStatus(len(open_pool(self._exchange)[0].entries), trouble))
 
     def statistics(self) -> PoolStatistics:
@@ -207,8 +207,8 @@ class Pool(Service):
         if self._node.closed() is None:  # old blocks would look like withdrawals
             yield from from_statistics("outcry_pool", self.statistics(), POOL_SHOWN)
         yield from from_statistics("outcry_proofs", self.proofs.statistics(), PROOFS_SHOWN)
-        if self.carrier is not None:
-            yield from from_statistics("outcry_carrier", self.carrier.statistics(), RELAYER_SHOWN)
+        if self.relayer is not None:
+            yield from from_statistics("outcry_carrier", self.relayer.statistics(), RELAYER_SHOWN)
 
 
 def _hexed(data: bytes) -> str:

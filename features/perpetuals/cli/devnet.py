@@ -115,8 +115,8 @@ def source(
     typer.echo(f"The sources of {name} {_EFFECTS[fault]}; {see}")
 
 
-async def _steer(cluster: "Cluster", asset: str, told: str) -> list[dict[str, str | None]]:
-    """Do what was `told`, if anything; the prices afterwards."""
+async def _steer(cluster: "Cluster", asset: str, price_text: str) -> list[dict[str, str | None]]:
+    """Apply `price_text`, if there is one, and return the prices afterwards."""
     import trio
 
     from outcry.client import Viewer
@@ -125,15 +125,15 @@ async def _steer(cluster: "Cluster", asset: str, told: str) -> list[dict[str, st
     from outcry.devnet.traders import running_nodes
 
     async with Viewer.connect(running_nodes(cluster)) as viewer:
-        if not told:
+        if not price_text:
             markets = await perpetuals_of(viewer, [asset] if asset else [])
             return [_row(viewer, view) for view in markets]
         (view,) = await steerable(cluster, viewer, [asset])
-        if told.lower() == WALK:
+        if price_text.lower() == WALK:
             steer(cluster.layout, prices={view.asset: None})
             return [_row(viewer, view)]
         grid = viewer.grid(view.symbol)
-        ticks = grid.price(told)
+        ticks = grid.price(price_text)
         _check_price(viewer, view, ticks)
         steer(cluster.layout, prices={view.asset: grid.price_text(ticks)})
         with trio.move_on_after(INDEX_S_MAX) as waiting:

@@ -67,8 +67,8 @@ class Leverage:
 
     def check_market(self, grid: "Grid") -> None:
         """Raise BadParameter (exit code 2) if these options are used in a spot market."""
-        is_asked = self.times is not None or self.isolated is not None or self.preview
-        if is_asked and not grid.is_perpetual:
+        is_requested = self.times is not None or self.isolated is not None or self.preview
+        if is_requested and not grid.is_perpetual:
             raise typer.BadParameter(
                 f"{grid.symbol} is a spot market; leave out --leverage, --isolated and --preview, "
                 "or choose one of: outcry market perpetuals"
@@ -84,8 +84,8 @@ class Leverage:
             async with open_trader(options.node, opened, account=options.account) as trader:
                 return await self._foreseen(trader, order(trader))
 
-        told = run(work)
-        print_json(told) if options.as_json else typer.echo("\n".join(preview_lines(told)))
+        result = run(work)
+        print_json(result) if options.as_json else typer.echo("\n".join(preview_lines(result)))
 
     async def prepare(self, trader: "Trader", order: "Place") -> dict[str, Any] | None:
         """Say what an order will need and leave, and return that; set the account's leverage.
@@ -96,20 +96,20 @@ class Leverage:
         from outcry.client import RefusedByNode
 
         try:
-            told = await self._foreseen(trader, order)
+            preview = await self._foreseen(trader, order)
         except RefusedByNode as fault:
             say(f"the margin is not known beforehand: {harmless(fault.sentence)} ({fault.code})")
-            told = None
-        for line in preview_lines(told) if told and not told["refusal"] else ():
+            preview = None
+        for line in preview_lines(preview) if preview and not preview["refusal"] else ():
             say(line)
         if self.times is None or self.isolated is not None:
-            return told
+            return preview
         symbol = trader.symbol_of(order)
         if (await trader.perpetuals.margin()).leverage.get(symbol) != self.times:
-            if told and told["refusal"]:
-                raise RefusedByNode(*told["refusal"].values())
+            if preview and preview["refusal"]:
+                raise RefusedByNode(*preview["refusal"].values())
             await trader.confirm(await trader.perpetuals.set_leverage(symbol, self.times))
-        return told
+        return preview
 
     async def _foreseen(self, trader: "Trader", order: "Place") -> dict[str, Any]:
         from outcry.client import text
@@ -135,20 +135,20 @@ class Leverage:
         }
 
 
-def preview_lines(told: dict[str, Any]) -> list[str]:
+def preview_lines(preview: dict[str, Any]) -> list[str]:
     """What an order needs and leaves, for people; or why it would be refused."""
-    if told["refusal"]:
+    if preview["refusal"]:
         lines = "the order would be refused, {code}: {message}", "  next: {next}"
-        return [harmless(line.format(**told["refusal"])) for line in lines]
-    held, after = told["position"], "no position"
+        return [harmless(line.format(**preview["refusal"])) for line in lines]
+    held, after = preview["position"], "no position"
     if held is not None:
         price = held["liquidation_price"]
         ends = f"liquidation at {price}" if price else "no liquidation price"
         after = f"{held['side']} {held['size']}, {ends}"
     needs = "{side} {size} {market} at {price} takes {margin} {token} of margin at {leverage}x"
     return [
-        f"{needs.format(**told)}, and a fee of up to {told['fee']}",
-        f"if it is filled: {after}, free margin {told['free']} {told['token']}",
+        f"{needs.format(**preview)}, and a fee of up to {preview['fee']}",
+        f"if it is filled: {after}, free margin {preview['free']} {preview['token']}",
     ]
 
 
@@ -171,15 +171,15 @@ async def isolate(
     if any(exits):
         await _check_exits(trader, grid, order, exits)
 
-    async def tell(told: dict[str, Any]) -> list[str]:
+    async def describe(result: dict[str, Any]) -> list[str]:
         holder = await trader.perpetuals.holder_of_order(grid.symbol, sent.id)
         if holder is None:
             return []
-        told["subaccount"] = (await holder.account(holder.address)).subaccount
-        told["orders"] = result_rows(holder, await holder.order_result(sent.id))
-        return [_whereabouts(told)]
+        result["subaccount"] = (await holder.account(holder.address)).subaccount
+        result["orders"] = result_rows(holder, await holder.order_result(sent.id))
+        return [_whereabouts(result)]
 
-    async def protect(told: dict[str, Any]) -> None:
+    async def protect(result: dict[str, Any]) -> None:
         try:
             holder = await trader.perpetuals.isolated(grid.symbol)
             if holder is None or await holder.perpetuals.position(grid.symbol) is None:
@@ -189,16 +189,16 @@ async def isolate(
         except Fault:
             say("the order was executed, but its exits are not set; see: outcry position list")
             raise
-        told["orders"] += result_rows(holder, await holder.order_result(protection.id))
+        result["orders"] += result_rows(holder, await holder.order_result(protection.id))
 
     sent = await trader.perpetuals.isolate(order, chosen.isolated, chosen.times)
-    return Placing(sent, trader, tell, protect if any(exits) else None)
+    return Placing(sent, trader, describe, protect if any(exits) else None)
 
 
-def _whereabouts(told: dict[str, Any]) -> str:
-    if all(order["filled"] == "0" and order["status"] != "open" for order in told["orders"]):
+def _whereabouts(result: dict[str, Any]) -> str:
+    if all(order["filled"] == "0" and order["status"] != "open" for order in result["orders"]):
         return "nothing was traded; without a position, the isolated margin is free again"
-    number = told["subaccount"]
+    number = result["subaccount"]
     return f"isolated in subaccount {number}; commands about its orders need --subaccount {number}"
 
 

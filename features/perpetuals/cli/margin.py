@@ -86,17 +86,17 @@ def status(options: TraderOptions, who: ShownArgument = None) -> None:
         ]
         return {"margins": margins, "accepted": accepted}
 
-    told = ask_about(who, options, work)
+    result = ask_about(who, options, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    rows = [row | {"which": _which(row)} for row in told["margins"]]
+    rows = [row | {"which": _which(row)} for row in result["margins"]]
     print_rows(f"margin of {rows[0]['address']}, in {rows[0]['token']}", _MARGINS, rows)
     if posted := [row | item for row in rows for item in row["collateral"]]:
         print_rows("collateral", _POSTED | {"withdrawable": "may leave>"}, posted)
     accepted = [
         f"{item['token']} in steps of {item['step']}, less {item['haircut_percent']:g}%"
-        for item in told["accepted"]
+        for item in result["accepted"]
     ]
     typer.echo("; ".join([f"margin can be {rows[0]['token']}", *accepted]))
     for line in filter(None, map(warning, rows)):

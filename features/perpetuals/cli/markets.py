@@ -130,13 +130,13 @@ def funding(
         ]
         return {"market": grid.symbol, "instalments": rows}
 
-    told = ask(options.node, work)
+    result = ask(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
     columns = ["number>", "time", "% for eight hours>", "mark>"]
-    rows = [list(row.values()) for row in told["instalments"]]
-    print_table(f"funding of {told['market']}", columns, rows)
+    rows = [list(row.values()) for row in result["instalments"]]
+    print_table(f"funding of {result['market']}", columns, rows)
 
 
 @app.command("liquidations", epilog="Example: outcry market liquidations BTC-PERP")
@@ -168,15 +168,18 @@ def liquidations(
         ]
         return {"market": grid.symbol, "liquidations": rows}
 
-    told = ask(options.node, work)
+    result = ask(options.node, work)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
     columns = ["number>", "time", "account", "side", "size>", "price>", "deleveraged"]
     shown = [
-        row | {"deleveraged": "yes" if row["deleveraged"] else "no"} for row in told["liquidations"]
+        row | {"deleveraged": "yes" if row["deleveraged"] else "no"}
+        for row in result["liquidations"]
     ]
-    print_table(f"liquidations in {told['market']}", columns, [list(row.values()) for row in shown])
+    print_table(
+        f"liquidations in {result['market']}", columns, [list(row.values()) for row in shown]
+    )
 
 
 @app.command("insurance", epilog="Example: outcry market insurance")
@@ -213,20 +216,20 @@ def insurance(options: QueryOptions) -> None:
             "adds_up": found.margins + found.pots == found.held,
         }
 
-    told = ask(options.node, work)
-    if told is None:
+    result = ask(options.node, work)
+    if result is None:
         raise typer.BadParameter(NONE_YET)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
     rows = [
-        ["the insurance has", told["has"], told["token"]],
-        *(["it has bought", amount, symbol] for symbol, amount in told["bought"].items()),
-        ["debts that it has paid", told["paid"], told["token"]],
-        ["debts that traders have paid", told["shared"], told["token"]],
-        ["value of all margins", told["margins"], told["token"]],
-        ["funding under way", told["funding_under_way"], told["token"]],
-        ["held for both", told["held"], told["token"]],
+        ["the insurance has", result["has"], result["token"]],
+        *(["it has bought", amount, symbol] for symbol, amount in result["bought"].items()),
+        ["debts that it has paid", result["paid"], result["token"]],
+        ["debts that traders have paid", result["shared"], result["token"]],
+        ["value of all margins", result["margins"], result["token"]],
+        ["funding under way", result["funding_under_way"], result["token"]],
+        ["held for both", result["held"], result["token"]],
     ]
-    print_table(f"insurance {told['address']}", ["what", "amount>", "token"], rows)
-    typer.echo("all margin is there" if told["adds_up"] else "warning: the margins do not add up")
+    print_table(f"insurance {result['address']}", ["what", "amount>", "token"], rows)
+    typer.echo("all margin is there" if result["adds_up"] else "warning: the margins do not add up")

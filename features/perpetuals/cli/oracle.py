@@ -79,11 +79,11 @@ def status(
         ]
         return {"height": found.height, "markets": markets, "sources": sources}
 
-    told = ask(options.node, work)
+    result = ask(options.node, work)
     if options.as_json:
-        print_json(told)
-    elif told["markets"]:
-        _show(told)
+        print_json(result)
+    elif result["markets"]:
+        _show(result)
     else:
         typer.echo(NONE_YET)
 
@@ -112,8 +112,8 @@ def _report(grid: "Grid", found: "PriceReportView") -> dict[str, Any]:
     }
 
 
-def _show(told: dict[str, Any]) -> None:
-    for market in told["markets"]:
+def _show(result: dict[str, Any]) -> None:
+    for market in result["markets"]:
         title = (
             f"{market['market']}: {market['state']}, mark {market['mark'] or 'none'}, index "
             f"{market['index'] or 'none'}; {market['reporting_percent']:.0f}% of the power counts"
@@ -125,13 +125,13 @@ def _show(told: dict[str, Any]) -> None:
         print_rows(harmless(title), _COLUMNS, rows)
         if market["note"]:
             typer.echo(harmless(market["note"]))
-    if not told["sources"]:
+    if not result["sources"]:
         typer.echo("this node has no sources of prices; to see a validator's, name it in --node")
         return
-    symbols = [market["market"] for market in told["markets"]]
+    symbols = [market["market"] for market in result["markets"]]
     cells = [
         [it["name"], it["kind"], *(it["prices"].get(name, "-") for name in symbols), it["trouble"]]
-        for it in told["sources"]
+        for it in result["sources"]
     ]
     columns = ["source", "kind", *(f"{symbol}>" for symbol in symbols), "trouble"]
     print_table("sources of this node", columns, cells)

@@ -47,21 +47,21 @@ def list_positions(options: TraderOptions, who: ShownArgument = None) -> None:
 
     The liquidation price is the mark at which the account is liquidated if nothing else changes.
     """
-    told = ask_about(who, options, _positions)
+    result = ask_about(who, options, _positions)
     if options.as_json:
-        print_json(told)
+        print_json(result)
         return
-    if told["positions"]:
-        rows = [row | {"margin": _margin_text(row)} for row in told["positions"]]
-        print_rows(f"positions; amounts in {told['margins'][0]['token']}", _POSITIONS, rows)
+    if result["positions"]:
+        rows = [row | {"margin": _margin_text(row)} for row in result["positions"]]
+        print_rows(f"positions; amounts in {result['margins'][0]['token']}", _POSITIONS, rows)
     else:
         typer.echo("no positions; to see where you can open one: outcry market perpetuals")
-    if told["stops"]:
-        print_rows("stops and take-profits", _STOPS, told["stops"])
-    if told["backstops"]:
-        print_rows("backstop offers", _BACKSTOPS, told["backstops"])
-    held = {row["subaccount"] for row in told["positions"]}
-    for row in told["margins"]:
+    if result["stops"]:
+        print_rows("stops and take-profits", _STOPS, result["stops"])
+    if result["backstops"]:
+        print_rows("backstop offers", _BACKSTOPS, result["backstops"])
+    held = {row["subaccount"] for row in result["positions"]}
+    for row in result["margins"]:
         if row["isolated"] and row["subaccount"] not in held:
             typer.echo(
                 f"an isolated order waits in {row['isolated']}: outcry order list --subaccount "
@@ -69,7 +69,7 @@ def list_positions(options: TraderOptions, who: ShownArgument = None) -> None:
             )
         if line := warning(row):
             typer.echo(line)
-    for remark in told["remarks"]:
+    for remark in result["remarks"]:
         typer.echo(harmless(remark))
 
 
@@ -153,28 +153,30 @@ def close(
     async def work(trader: "Trader") -> Placing:
         holder = await trader.perpetuals.holder_of(market)
 
-        async def tell(told: dict[str, Any]) -> list[str]:
-            told |= await _closed(trader, holder, market, told)
-            return _closed_lines(told)
+        async def describe(result: dict[str, Any]) -> list[str]:
+            result |= await _closed(trader, holder, market, result)
+            return _closed_lines(result)
 
-        return Placing(await holder.perpetuals.close_position(market, size, price), holder, tell)
+        return Placing(
+            await holder.perpetuals.close_position(market, size, price), holder, describe
+        )
 
     send_placing(work, options)
 
 
 async def _closed(
-    trader: "Trader", holder: "Trader", market: str, told: dict[str, Any]
+    trader: "Trader", holder: "Trader", market: str, result: dict[str, Any]
 ) -> dict[str, Any]:
     """What the executed envelope has realised, and what is left of the position of `holder`."""
     from outcry.client import parse_address, text
 
     grid = trader.grid(market)
-    sells = any(order["side"] == "sell" for order in told["orders"])
+    sells = any(order["side"] == "sell" for order in result["orders"])
     entries = await holder.perpetuals.margin_history(market, limit=ENTRIES_ITEMS_MAX)
     trades = [
         entry
         for entry in entries
-        if (entry.height, entry.kind) == (told["height"], "trade") and (entry.size < 0) == sells
+        if (entry.height, entry.kind) == (result["height"], "trade") and (entry.size < 0) == sells
     ]
     left = [
         position_row(trader, margin, held)
@@ -192,18 +194,18 @@ async def _closed(
     }
 
 
-def _closed_lines(told: dict[str, Any]) -> list[str]:
+def _closed_lines(result: dict[str, Any]) -> list[str]:
     lines = []
-    if told["closed"] != "0":
-        is_loss = told["realised"].startswith("-")
+    if result["closed"] != "0":
+        is_loss = result["realised"].startswith("-")
         lines.append(
-            f"realised a {'loss' if is_loss else 'profit'} of {told['realised'].lstrip('-')} "
-            f"{told['token']}, before the fee"
+            f"realised a {'loss' if is_loss else 'profit'} of {result['realised'].lstrip('-')} "
+            f"{result['token']}, before the fee"
         )
-    if told["left"] is None:
-        return [*lines, f"the position in {told['market']} is closed"]
-    lines.append("still open: {side} {size} {market}".format(**told["left"]))
-    states = {order["status"] for order in told["orders"]}
+    if result["left"] is None:
+        return [*lines, f"the position in {result['market']} is closed"]
+    lines.append("still open: {side} {size} {market}".format(**result["left"]))
+    states = {order["status"] for order in result["orders"]}
     if "open" in states:
         lines.append("the market is halted, and the order waits for the auction that reopens it")
     elif states & {"unfilled", "band"}:
@@ -285,15 +287,17 @@ def backstop(
     """
 
     async def work(trader: "Trader") -> Placing:
-        async def tell(told: dict[str, Any]) -> list[str]:
+        async def describe(result: dict[str, Any]) -> list[str]:
             margin = await trader.perpetuals.margin()
             rows = [_backstop_row(trader, margin, offer) for offer in margin.backstops]
-            told["backstops"] = [row for row in rows if row["envelope"] == told["envelope"]]
-            told["orders"] = []
+            result["backstops"] = [row for row in rows if row["envelope"] == result["envelope"]]
+            result["orders"] = []
             line = "order {order} waits for liquidations: {side} up to {size} {market} at "
-            return [line.format(**row) + _limit(row["price"]) for row in told["backstops"]]
+            return [line.format(**row) + _limit(row["price"]) for row in result["backstops"]]
 
-        return Placing(await trader.perpetuals.backstop(market, side, size, price), trader, tell)
+        return Placing(
+            await trader.perpetuals.backstop(market, side, size, price), trader, describe
+        )
 
     send_placing(work, options)
 

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 Preview = Callable[[Place, int | None, int | None], Awaitable[PreviewView]]
 """That of an order, with a leverage and isolated units."""
-Told = tuple[str, str]
+Explanation = tuple[str, str]
 
 
 async def explain_margin(
@@ -45,7 +45,7 @@ async def explain_margin(
     action: Action,
     code: str,
     whose: str,
-) -> Told | None:
+) -> Explanation | None:
     """The reason and the next step; None if there is no more to say than the code does.
 
     `whose` are the options that name the account in a command.
@@ -56,12 +56,12 @@ async def explain_margin(
         return _collateral(trader, known, action)
     if isinstance(action, SetLeverage) and code == MarginShort.code:
         grid, margin = trader.grid(known[action.market].symbol), await trader.margin()
-        told = (
+        message = (
             f"at {action.leverage}x the position and orders in {grid.symbol} need more margin, and "
             f"{grid.money_text(max(margin.free, 0))} are free"
         )
         return (
-            told,
+            message,
             f"close a part, or add margin: outcry margin add {grid.quote.symbol} AMOUNT{whose}",
         )
     order = action.order if isinstance(action, Backstop | Isolate) else order_of(action)
@@ -89,10 +89,10 @@ async def explain_margin(
     if code == NoPosition.code:
         size = sum(it.size for it in (await trader.margin()).positions if it.market == grid.symbol)
         held = f"is {grid.position_text(size)}" if size else "has no position"
-        told = (
+        message = (
             f"a reduce-only order to {order.side.name.lower()} reduces nothing: the account {held}"
         )
-        return f"{told} in {grid.symbol}", f"see all positions with: outcry position list{whose}"
+        return f"{message} in {grid.symbol}", f"see all positions with: outcry position list{whose}"
     return None
 
 
@@ -100,53 +100,53 @@ def in_words(grid: Grid, preview: PreviewView, isolated: int, whose: str) -> Pre
     """A preview whose refusal names amounts of tokens, where the exchange counts units."""
     code = preview.refusal.code if preview.refusal else ""
     if code == MarginShort.code:
-        told = short_text(grid, preview, isolated, whose)
+        explanation = short_text(grid, preview, isolated, whose)
     elif code == InsufficientFunds.code and isolated:
         free = f"the free balance is less than {grid.money_text(isolated)}"
-        told = free, "isolate less, or free some with: outcry margin remove"
+        explanation = free, "isolate less, or free some with: outcry margin remove"
     else:
         return preview
-    return replace(preview, refusal=Refusal(code, *told))
+    return replace(preview, refusal=Refusal(code, *explanation))
 
 
-def short_text(grid: Grid, preview: PreviewView, isolated: int, whose: str = "") -> Told:
+def short_text(grid: Grid, preview: PreviewView, isolated: int, whose: str = "") -> Explanation:
     """The margin that an order needs, and what is missing; `isolated` units come with it."""
     after = preview.after
     leverage = after.leverage.get(grid.symbol)
-    told = (
+    message = (
         f"it needs {grid.money_text(preview.needed)} of margin{f' at {leverage}x' * bool(leverage)}"
         f" and {grid.money_text(preview.fee)} for the fee"
     )
     if after.free >= 0:
-        return told, f"cancel other orders, which need margin too, or repeat this; {_see(whose)}"
-    told += f": {grid.money_text(-after.free)} are missing"
+        return message, f"cancel other orders, which need margin too, or repeat this; {_see(whose)}"
+    message += f": {grid.money_text(-after.free)} are missing"
     if isolated:
         amount = text(isolated - after.free, grid.quote)
-        return told, f"make the order smaller, or repeat it with --isolated {amount} or more"
+        return message, f"make the order smaller, or repeat it with --isolated {amount} or more"
     add = f"outcry margin add {grid.quote.symbol} {text(-after.free, grid.quote)}{whose}"
-    return told, f"make the order smaller, raise its --leverage, or add at least that: {add}"
+    return message, f"make the order smaller, raise its --leverage, or add at least that: {add}"
 
 
 def _see(whose: str) -> str:
     return f"see: outcry margin status{whose}"
 
 
-def _bound(trader: "Trader", margin: MarginView, action: RemoveMargin, whose: str) -> Told:
+def _bound(trader: "Trader", margin: MarginView, action: RemoveMargin, whose: str) -> Explanation:
     token = trader.genesis.exchange.tokens[action.token]
     may_leave = sum(item.withdrawable for item in margin.collateral if item.token == action.token)
     if action.token == margin.token:
         may_leave = margin.withdrawable
-    told = f"{text(may_leave, token)} {token.symbol} may leave the margin now"
+    message = f"{text(may_leave, token)} {token.symbol} may leave the margin now"
     if action.units:
-        told += f", not {text(action.units, token)}"
+        message += f", not {text(action.units, token)}"
     if may_leave:
-        return told, f"take that much with: outcry margin remove {token.symbol} all{whose}"
+        return message, f"take that much with: outcry margin remove {token.symbol} all{whose}"
     if action.token != margin.token and all(it.token != action.token for it in margin.collateral):
         return f"the margin has no {token.symbol}", _see(whose)
-    return told, f"close positions and cancel orders first; {_see(whose)}"
+    return message, f"close positions and cancel orders first; {_see(whose)}"
 
 
-def _collateral(trader: "Trader", known: KnownMarkets, action: AddMargin) -> Told | None:
+def _collateral(trader: "Trader", known: KnownMarkets, action: AddMargin) -> Explanation | None:
     tokens = trader.genesis.exchange.tokens
     token = tokens[action.token]
     for symbol in known.perpetual_symbols():

@@ -20,7 +20,7 @@ from outcry.features.perpetuals.rules.margin import SCALE, Contract, Margin, up
 from outcry.features.perpetuals.rules.requirements import Exposures, any_opens, exposures, free
 
 if TYPE_CHECKING:
-    from outcry.features.perpetuals.rules.house import House
+    from outcry.features.perpetuals.rules.house import Clearinghouse
 
 ROUNDING_UNITS: Final = 16  # more than a slack loses by rounding, in all markets together
 OUTDATED_ITEMS_MAX: Final = 1_024  # alarms beyond as many as were in use; then they are let go of
@@ -59,9 +59,9 @@ class Alarms:
     `near` are at their limit, and have none.
     """
 
-    def __init__(self, house: House) -> None:
+    def __init__(self, clearing: Clearinghouse) -> None:
         self.near: Final[set[Margin]] = set()
-        self._house: Final = house
+        self._clearing: Final = clearing
         self._falls: Final[dict[Contract, _Queue]] = {}
         self._rises: Final[dict[Contract, _Queue]] = {}
         self._watched: Final[dict[int, Margin]] = {}  # by the stamp of its newest alarms
@@ -73,8 +73,8 @@ class Alarms:
 
     def due(self) -> list[Margin]:
         """All margins that may be at their limit at the present marks; the others have alarms."""
-        found, watched = self._house.changed | self.near, self._watched
-        self._house.changed.clear()
+        found, watched = self._clearing.changed | self.near, self._watched
+        self._clearing.changed.clear()
         for queue in [*self._falls.values(), *self._rises.values()]:
             queue.read()
             if len(queue.heap) > queue.room:
@@ -127,9 +127,9 @@ class Alarms:
         With the safeguards there are none: orders cost nothing, and neither would alarms that go
         off with every tick. See `Liquidations.review_orders`.
         """
-        if self._house.is_safeguarded or not margin.account.open_count:
+        if self._clearing.is_safeguarded or not margin.account.open_count:
             return {}
-        orders = exposures(margin, self._house.contracts.values())
+        orders = exposures(margin, self._clearing.contracts.values())
         return orders if any_opens(margin, orders) else {}
 
 

@@ -22,8 +22,8 @@ from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.types.actions import Lifetime, Place
 from outcry.exchange.types.events import Disarmed
 from outcry.exchange.types.faults import InvalidOrder
-from outcry.features.perpetuals.rules.desk import Desk, Named
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.desk import Named, OrderEntry
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.plan import ROUND_UP, Party, Plan
 from outcry.features.perpetuals.rules.requirements import direction
 from outcry.features.perpetuals.rules.terms import MAKER_PPM
@@ -74,51 +74,51 @@ class BackstopOffer:
 class Backstops:
     """All open backstop offers. `looks` are left in this block."""
 
-    def __init__(self, house: House) -> None:
+    def __init__(self, clearing: Clearinghouse) -> None:
         self.looks = LOOKS_PER_BLOCK_MAX
-        self._house = house
-        self._engine = house.context.engine
+        self._clearing = clearing
+        self._engine = clearing.context.engine
         self._queues: dict[tuple[int, int], list[BackstopOffer]] = {}  # by market, direction
 
-    def place(self, desk: Desk, request: ActionContext, action: Backstop) -> None:
+    def place(self, order_entry: OrderEntry, request: ActionContext, action: Backstop) -> None:
         """Let an offer stand.
 
         From: an envelope of the account with scope TRADE.
         Checks: there is room for one that waits; lifetime, client id; the margin for all of it.
         Effects: `BackstopPlaced`.
         Errors: `TooManyConditionals`, `InvalidOrder`, `DuplicateClientId`, and those of
-            `Desk.check_margin`; then nothing changed.
+            `OrderEntry.check_margin`; then nothing changed.
         """
         account, order, engine = request.account, action.order, self._engine
-        check_room(account, desk.contract.book)
+        check_room(account, order_entry.contract.book)
         if order.lifetime is not Lifetime.GTC:
             raise InvalidOrder("a backstop offer stands until it is taken; make it GTC")
         if (order.market, order.client_id) in account.clients:
             raise taken(order.client_id)
-        desk.check_margin(self._house.of(account), order, desk.mark)
+        order_entry.check_margin(self._clearing.of(account), order, order_entry.mark)
         engine.placed = number = engine.placed + 1
         self._enter(BackstopOffer(self, number, request, action, order.size))
         engine.emit(
             BackstopPlaced(request.source, request.position, number, account.address, action)
         )
 
-    def take(self, desk: Desk, price: int, liquidated: Named, lots: int) -> int:
+    def take(self, order_entry: OrderEntry, price: int, liquidated: Named, lots: int) -> int:
         """Have offers take over lots at a price; return those that are left."""
-        house, contract, side = self._house, desk.contract, -liquidated[0].direction
+        clearing, contract, side = self._clearing, order_entry.contract, -liquidated[0].direction
         ended = []
         for offer in self._queues.get((contract.number, side), ()):
             if not lots or not self.looks:
                 break
             self.looks -= 1
             if offer.order.price and side * (price - offer.order.price) > 0:
-                if house.is_safeguarded:
+                if clearing.is_safeguarded:
                     break
                 continue
-            party = Party(house.of(offer.account), side, MAKER_PPM, offer.carry)
+            party = Party(clearing.of(offer.account), side, MAKER_PPM, offer.carry)
             part = min(lots, offer.left)
-            reason, _ = Plan(house, contract).trade(party, liquidated[0], part, price)
+            reason, _ = Plan(clearing, contract).trade(party, liquidated[0], part, price)
             if not reason:
-                desk.meet((party, offer.number), liquidated, part, price)
+                order_entry.meet((party, offer.number), liquidated, part, price)
                 offer.left, offer.carry, lots = offer.left - part, party.carry, lots - part
             if reason or not offer.left:
                 ended.append((offer, reason or "filled"))
@@ -141,7 +141,7 @@ class Backstops:
 
     def _rank(self, offer: BackstopOffer) -> tuple[int, int]:
         """Its place in its queue: ascending."""
-        limit = offer.order.price if self._house.is_safeguarded else 0
+        limit = offer.order.price if self._clearing.is_safeguarded else 0
         return -direction(offer.order.side) * limit or ANY_PRICE_KEY, offer.number
 
     def _enter(self, offer: BackstopOffer) -> None:
@@ -161,7 +161,7 @@ class Backstops:
 
     def restore(self, record: list[BackstopRecord]) -> None:
         for kept in record:
-            request = kept.request.of(kept.action, self._house.context.accounts.by_index)
+            request = kept.request.of(kept.action, self._clearing.context.accounts.by_index)
             self._enter(
                 BackstopOffer(self, kept.number, request, kept.action, kept.left, kept.carry)
             )

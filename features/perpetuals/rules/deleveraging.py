@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from outcry.exchange.loops import steps
-from outcry.features.perpetuals.rules.house import House, in_order
+from outcry.features.perpetuals.rules.house import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.shares import spread
 from outcry.features.perpetuals.rules.steps import Step
@@ -21,10 +21,12 @@ from outcry.features.perpetuals.rules.steps import Step
 CLASSES: Final = (10, 2)  # of leverage; who has no more than the last one is in a third
 
 
-def deleverage(house: House, contract: Contract, forced: Sequence[tuple[Margin, Step]]) -> None:
+def deleverage(
+    clearing: Clearinghouse, contract: Contract, forced: Sequence[tuple[Margin, Step]]
+) -> None:
     """Carry out steps of one contract and direction, in their order.
 
-    Effects: those of `House.fill`, for both sides.
+    Effects: those of `Clearinghouse.fill`, for both sides.
     """
     total = sum(step.lots for _, step in forced)
     sign = 1 if total > 0 else -1
@@ -32,7 +34,7 @@ def deleverage(house: House, contract: Contract, forced: Sequence[tuple[Margin, 
     parts = iter(found)
     other, has = next(parts)
     for margin, step in forced:
-        house.fill(margin, contract, step.lots, step.price, 0, "deleveraging")
+        clearing.fill(margin, contract, step.lots, step.price, 0, "deleveraging")
         left = abs(step.lots)
         for _ in steps(len(found) + 1, "dividing a step"):
             if not left:
@@ -40,7 +42,7 @@ def deleverage(house: House, contract: Contract, forced: Sequence[tuple[Margin, 
             if not has:
                 other, has = next(parts)
             lots = min(left, has)
-            house.fill(other, contract, -sign * lots, step.price, 0, "counterparty")
+            clearing.fill(other, contract, -sign * lots, step.price, 0, "counterparty")
             left, has = left - lots, has - lots
 
 

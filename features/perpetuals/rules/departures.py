@@ -15,9 +15,9 @@ from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Lifetime, Reduce, SelfTrade, Side, Withdraw
 from outcry.exchange.types.faults import ActionFault
-from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.desk import OrderEntry
 from outcry.features.perpetuals.rules.funds import Funds
-from outcry.features.perpetuals.rules.house import House, in_order
+from outcry.features.perpetuals.rules.house import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 
 DEPARTURES_PER_UPDATE_MAX: Final = 50  # accounts; with the safeguards, more take turns
@@ -29,10 +29,12 @@ class Departures:
     `leaving` are the margins whose positions are being closed, each with the request.
     """
 
-    def __init__(self, house: House, desks: dict[Contract, Desk], funds: Funds) -> None:
+    def __init__(
+        self, clearing: Clearinghouse, desks: dict[Contract, OrderEntry], funds: Funds
+    ) -> None:
         self.leaving: OrderedDict[Margin, bytes] = OrderedDict()
-        self._house = house
-        self._desks = desks
+        self._clearing = clearing
+        self._order_entries = desks
         self._funds = funds
 
     def leave(self, margin: Margin, source: bytes) -> None:
@@ -47,7 +49,7 @@ class Departures:
 
         Effects: those of the orders; `MarginMoved`, `Transferred`, `Withdrawn`.
         """
-        most = DEPARTURES_PER_UPDATE_MAX if self._house.is_safeguarded else None
+        most = DEPARTURES_PER_UPDATE_MAX if self._clearing.is_safeguarded else None
         for margin in in_order(islice(self.leaving, most)):
             source = self.leaving[margin]
             self.leaving.move_to_end(margin)
@@ -56,12 +58,12 @@ class Departures:
                 terms = contract.number, Side.SELL if size > 0 else Side.BUY, 0, abs(size)
                 order = Reduce(*terms, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
                 with suppress(ActionFault):  # nobody offers anything now
-                    self._desks[contract].place(margin.account, order, source)
+                    self._order_entries[contract].place(margin.account, order, source)
             if not margin.positions:
                 self._pay(margin, self.leaving.pop(margin))
 
     def _pay(self, margin: Margin, source: bytes) -> None:
-        context, account = self._house.context, margin.account
+        context, account = self._clearing.context, margin.account
         for token, units in self._funds.release(margin, source).items():
             if account.number:
                 context.the(Transfers).move(account, account.owner, token, units, source)

@@ -1,6 +1,6 @@
 """Order entry for one perpetual market, to which the matching engine hands its orders.
 
-    book.desk.place(account, Place(...), source)
+    book.order_entry.place(account, Place(...), source)
 
 Queues, cancellations and all that waits outside the book are those of spot markets. But an order
 reserves nothing: it needs free margin when it comes, and again when it trades. No token is
@@ -20,7 +20,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.actions import Lifetime, Place, Reduce, Side
 from outcry.exchange.types.events import Closed, Filled, Placed
 from outcry.exchange.types.faults import InvalidOrder, NotFillable, TooManyOrders
-from outcry.features.perpetuals.rules.house import NO_SOURCE, House
+from outcry.features.perpetuals.rules.house import NO_SOURCE, Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.features.perpetuals.rules.plan import (
@@ -57,13 +57,13 @@ Named = tuple[Party, int]
 """One side of a trade, and the number of its order."""
 
 
-class Desk:
+class OrderEntry:
     """Takes the orders for a `contract`."""
 
-    def __init__(self, house: House, contract: Contract) -> None:
+    def __init__(self, clearing: Clearinghouse, contract: Contract) -> None:
         self.contract = contract
-        self._house = house
-        self._engine = house.context.engine
+        self._clearing = clearing
+        self._engine = clearing.context.engine
         self._book = contract.book
 
     @property
@@ -76,11 +76,11 @@ class Desk:
 
         From: an envelope of `account` with scope TRADE.
         Checks: see `check`.
-        Effects: `Placed`; per trade `Filled`, and those of `House.fill`; `Closed` for each order
-            that ends, also for resting ones whose accounts cannot afford their trade.
+        Effects: `Placed`; per trade `Filled`, and those of `Clearinghouse.fill`; `Closed` for each
+            order that ends, also for resting ones whose accounts cannot afford their trade.
         Errors: those of `check`; then nothing changed.
         """
-        margin, action = self._house.of(account), self.cut(account, action)
+        margin, action = self._clearing.of(account), self.cut(account, action)
         self._carry_out(taker_of(margin, action), action, source, self.check(margin, action))
 
     def replace(self, old: Order, new: Place, source: bytes) -> None:
@@ -88,7 +88,7 @@ class Desk:
 
         Errors: those of `check`; then nothing changed.
         """
-        margin, action = self._house.of(old.account), self.successor(old, new)
+        margin, action = self._clearing.of(old.account), self.successor(old, new)
         plan = self.check(margin, action, {old.number})
         self._engine.remove(old, "replaced")
         self._carry_out(taker_of(margin, action), action, source, plan)
@@ -99,7 +99,7 @@ class Desk:
         What the book leaves goes to the `backstop`, which answers with the lots that it leaves.
         """
         party = Party(margin, direction(action.side), 0, forced=True)
-        plan = Plan(self._house, self.contract, action.size)
+        plan = Plan(self._clearing, self.contract, action.size)
         if not self._book.is_calling:
             plan.match(party, action)
         margin.forced = number = self._trade(party, action, NO_SOURCE, plan)
@@ -114,19 +114,22 @@ class Desk:
         Errors: `PriceUncertain`, `IsolationRefused`, `FarFromMark`, `MarginShort`; then nothing
             changed.
         """
-        house, contract, side = self._house, self.contract, direction(offer.side)
-        parties = Party(house.of(owner), side, MAKER_PPM), Party(house.of(taker), -side, TAKER_PPM)
+        clearing, contract, side = self._clearing, self.contract, direction(offer.side)
+        parties = (
+            Party(clearing.of(owner), side, MAKER_PPM),
+            Party(clearing.of(taker), -side, TAKER_PPM),
+        )
         for party in parties:
             self._check_market(party.margin)
             self._check_prices(party.margin)
             self._check_band(party.direction, offer.price)
         fees = [party.fee(offer.size * offer.price * contract.tick_units) for party in parties]
-        of_owner, of_taker = Plan(house, contract).trade(*parties, offer.size, offer.price)
+        of_owner, of_taker = Plan(clearing, contract).trade(*parties, offer.size, offer.price)
         if of_owner or of_taker:
             who = "the account that made the offer" if of_owner else "this account"
             raise MarginShort(f"{who} cannot afford the trade at this mark; {MarginShort.advice}")
         for party, fee in zip(parties, fees, strict=True):
-            house.fill(
+            clearing.fill(
                 party.margin, contract, party.direction * offer.size, offer.price, fee, "trade"
             )
         return fees[0], fees[1]
@@ -145,31 +148,31 @@ class Desk:
 
     def closable(self, account: Account, side: Side) -> int:
         """The lots of its position that an account can close on this side."""
-        return self._house.of(account).closable(self.contract, direction(side))
+        return self._clearing.of(account).closable(self.contract, direction(side))
 
     def is_open_to(self, account: Account, side: Side, lots: int) -> bool:
         """Whether the prices allow such an order now."""
-        is_priced = self.contract.is_good and without_price(self._house.of(account)) is None
+        is_priced = self.contract.is_good and without_price(self._clearing.of(account)) is None
         return is_priced or lots <= self.closable(account, side)
 
     def lacks_makers(self, account: Account, action: Place) -> bool:
         """Whether a fill-or-kill order would be refused because of the orders that it meets."""
-        if not self._house.is_safeguarded:
+        if not self._clearing.is_safeguarded:
             return False
         action = self.cut(account, action)
-        plan = Plan(self._house, self.contract, action.size)
-        plan.match(taker_of(self._house.of(account), action), action)
+        plan = Plan(self._clearing, self.contract, action.size)
+        plan.match(taker_of(self._clearing.of(account), action), action)
         return plan.left > 0 and not plan.reason
 
     def successor(self, old: Order, new: Place) -> Place:
         """The order that replaces one in the book."""
-        if old.number not in self._house.of(old.account).reducing:
+        if old.number not in self._clearing.of(old.account).reducing:
             return new
         return self.cut(old.account, Reduce(*msgspec.structs.astuple(new)))
 
     def is_own(self, order: Order) -> bool:
         """Whether its account has given it, and no liquidation."""
-        return order.number != self._house.of(order.account).forced
+        return order.number != self._clearing.of(order.account).forced
 
     def check_own(self, order: Order) -> None:
         """Errors: `BeingLiquidated` for an order that its account has not given."""
@@ -200,9 +203,9 @@ class Desk:
         if is_far and action.lifetime in RESTING and not is_taking:
             self._check_band(direction(action.side), action.price)
         self.check_margin(margin, action, price, leaving)
-        plan = Plan(self._house, self.contract, action.size)
+        plan = Plan(self._clearing, self.contract, action.size)
         is_crossing = is_taking and action.price and action.lifetime is Lifetime.POST_ONLY
-        if is_crossing and self._house.is_safeguarded:
+        if is_crossing and self._clearing.is_safeguarded:
             plan.pass_untradable(action)
             if plan.steps:
                 return plan
@@ -221,7 +224,7 @@ class Desk:
     ) -> None:
         """`check_margin` for an order that meets nobody, after others that are `coming`."""
         self._check_band(direction(action.side), action.price)
-        self.check_margin(self._house.of(account), action, action.price, leaving, coming)
+        self.check_margin(self._clearing.of(account), action, action.price, leaving, coming)
 
     def check_margin(
         self,
@@ -238,7 +241,7 @@ class Desk:
         Errors: `InvalidOrder`, `IsolationRefused`, `PriceUncertain`, `TooManyOrders`, `NoPosition`,
             `PositionTooLarge`, `MarginShort`.
         """
-        contract, contracts = self.contract, self._house.contracts
+        contract, contracts = self.contract, self._clearing.contracts
         self._check_order(margin, action, leaving, coming)
         if isinstance(action, Reduce):
             return
@@ -291,7 +294,7 @@ class Desk:
 
     def _check_band(self, way: int, price: int) -> None:
         """Errors: `FarFromMark`."""
-        if is_beyond_band(self._house, self.contract, way, price):
+        if is_beyond_band(self._clearing, self.contract, way, price):
             low, high = band(self.contract)
             raise FarFromMark(
                 f"{self._book.symbol} trades from {low} to {high} ticks now; {FarFromMark.advice}"
@@ -328,7 +331,7 @@ class Desk:
 
     def _why_not_rest(self, margin: Margin, rest: Place) -> str:
         """What is left of an order that met others was not judged at its own price so far."""
-        if is_beyond_band(self._house, self.contract, direction(rest.side), rest.price):
+        if is_beyond_band(self._clearing, self.contract, direction(rest.side), rest.price):
             return "band"
         try:
             self.check_margin(margin, rest, rest.price)
@@ -344,10 +347,10 @@ class Desk:
             engine.stir()
         terms = action.side, action.price, action.size, action.lifetime, action.client_id
         engine.emit(Placed(source, number, account.address, action.market, *terms))
-        self._house.touch(taker.margin)
+        self._clearing.touch(taker.margin)
         for order, lots, reason in plan.steps:
             if lots:
-                maker = Party.resting(self._house.of(order.account), order)
+                maker = Party.resting(self._clearing.of(order.account), order)
                 self.meet((maker, order.number), (taker, number), lots, order.level.price, [order])
             elif order.number in order.account.orders[order.market]:  # else with its position
                 self.remove(order, reason)
@@ -358,7 +361,7 @@ class Desk:
     ) -> None:
         """One trade that both may make. Their orders that are `resting` are first in the book.
 
-        Effects: `Filled`, `Closed` for orders that are, and those of `House.fill`.
+        Effects: `Filled`, `Closed` for orders that are, and those of `Clearinghouse.fill`.
         """
         book, engine, notional = self._book, self._engine, lots * price * self.contract.tick_units
         parties = {number: party for party, number in (maker, taker)}
@@ -377,12 +380,12 @@ class Desk:
         for number, party in parties.items():
             cause = "liquidation" if party.forced else "trade"
             change = party.direction * lots
-            self._house.fill(party.margin, self.contract, change, price, fees[number], cause)
+            self._clearing.fill(party.margin, self.contract, change, price, fees[number], cause)
 
     def remove(self, order: Order, reason: str) -> None:
         """End an open order that its account has not cancelled."""
         self._engine.remove(order, reason)
-        self._house.context.touched.add(order.account)
+        self._clearing.context.touched.add(order.account)
 
     def end_beyond_band(self) -> None:
         """End the orders that the mark has left so far behind that they cannot trade any more."""
@@ -392,7 +395,7 @@ class Desk:
 
     def _is_beyond_band(self, order: Order) -> bool:
         way = direction(order.level.side.side)
-        return is_beyond_band(self._house, self.contract, way, order.level.price)
+        return is_beyond_band(self._clearing, self.contract, way, order.level.price)
 
     def _finish(self, party: Party, action: Place, number: int, left: int, reason: str) -> None:
         """Let what is left of an order rest, unless there is a `reason` to close it."""
@@ -410,14 +413,14 @@ class Desk:
             own.note(order)
         account.orders[market][number] = order
         account.open_count += 1
-        if self._house.is_safeguarded:
-            self._house.reviewed.setdefault(margin)
+        if self._clearing.is_safeguarded:
+            self._clearing.reviewed.setdefault(margin)
         if action.client_id:
             account.clients[market, action.client_id] = order
         if action.lifetime is Lifetime.IOC:
             book.passing[number] = order
         if isinstance(action, Reduce):
-            margin.reducing = {number, *reducing_orders(margin, self._house.contracts)}
+            margin.reducing = {number, *reducing_orders(margin, self._clearing.contracts)}
 
 
 def reducing_orders(margin: Margin, markets: Collection[int]) -> list[int]:

@@ -9,8 +9,8 @@ A *price update* is what the first block of a new second does, before its inbox 
 5. positions of owners who leave, markets that end   `departures`
 
 Withdrawals come after it, so money never leaves while somebody's loss is unpaid. To read on: what
-an account has is in `margin`, what it needs in `requirements`, and all changes go through `house`.
-`desk` takes the orders. `safeguards` lists what version 6 changes.
+an account has is in `margin`, what it needs in `requirements`, and all changes go through
+`clearinghouse`. `order_entry` takes the orders. `safeguards` lists what version 6 changes.
 """
 
 from collections import Counter
@@ -39,7 +39,7 @@ from outcry.features.perpetuals.rules import records
 from outcry.features.perpetuals.rules.alarms import Alarms, slack_of
 from outcry.features.perpetuals.rules.backstops import LOOKS_PER_BLOCK_MAX, Backstops
 from outcry.features.perpetuals.rules.departures import Departures
-from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.desk import OrderEntry
 from outcry.features.perpetuals.rules.funding import Funding
 from outcry.features.perpetuals.rules.funds import Funds
 from outcry.features.perpetuals.rules.guards import (
@@ -49,7 +49,7 @@ from outcry.features.perpetuals.rules.guards import (
     OPENING_UPDATES,
     Guard,
 )
-from outcry.features.perpetuals.rules.house import NO_SOURCE, House, in_order
+from outcry.features.perpetuals.rules.house import NO_SOURCE, Clearinghouse, in_order
 from outcry.features.perpetuals.rules.isolation import Isolation
 from outcry.features.perpetuals.rules.liquidations import Liquidations
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
@@ -95,14 +95,14 @@ class Perpetuals(PerpetualQueries, Custodian):
         self._opening_updates = DEVELOPMENT_OPENING_UPDATES if is_development else OPENING_UPDATES
         self._is_listed = False
         self._markets = {}
-        self._desks: dict[Contract, Desk] = {}
-        self.house = house = House(context, token, insurance)
-        self.alarms = Alarms(house)
-        self._funds = Funds(house)
-        self.backstops = Backstops(house)
-        self._isolation = Isolation(house, self._funds)
-        self.departures = Departures(house, self._desks, self._funds)
-        self.liquidations = Liquidations(house, self._desks, self.backstops)
+        self._order_entries: dict[Contract, OrderEntry] = {}
+        self.clearing = clearing = Clearinghouse(context, token, insurance)
+        self.alarms = Alarms(clearing)
+        self._funds = Funds(clearing)
+        self.backstops = Backstops(clearing)
+        self._isolation = Isolation(clearing, self._funds)
+        self.departures = Departures(clearing, self._order_entries, self._funds)
+        self.liquidations = Liquidations(clearing, self._order_entries, self.backstops)
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
@@ -117,13 +117,15 @@ class Perpetuals(PerpetualQueries, Custodian):
     def open_market(self, number: int, market: Market) -> None:
         if not market.is_perpetual:
             return
-        house, book = self.house, self.context.engine.books[number]
-        contract = house.contracts[number] = Contract(self._terms[market], book)
-        book.desk = self._desks[contract] = desk = Desk(house, contract)
+        clearing, book = self.clearing, self.context.engine.books[number]
+        contract = clearing.contracts[number] = Contract(self._terms[market], book)
+        book.order_entry = self._order_entries[contract] = order_entry = OrderEntry(
+            clearing, contract
+        )
         book.call()
         self.alarms.watch(contract)
         funding = Funding(self.context.genesis.funding_ms)
-        self._markets[number] = PerpetualMarket(house, contract, desk, Guard(), funding)
+        self._markets[number] = PerpetualMarket(clearing, contract, order_entry, Guard(), funding)
 
     def own_markets(self) -> Iterable[int]:
         return self._markets
@@ -168,7 +170,7 @@ class Perpetuals(PerpetualQueries, Custodian):
             if market.guard.state != ENDED and number not in paused
         ]
         self.liquidations.withdraw()
-        self.house.gains.begin(self.house.contracts.values())
+        self.clearing.gains.begin(self.clearing.contracts.values())
         for market in markets:
             market.read(oracle.read(market.contract.number), self._opening_updates)
             market.draw_band()
@@ -176,7 +178,9 @@ class Perpetuals(PerpetualQueries, Custodian):
             self._markets[number].read_index(oracle.read(number))
         good = [market.contract for market in markets if market.contract.is_good]
         for market in markets:
-            market.funding.update(self.house, market.contract, context.before_ms, context.time_ms)
+            market.funding.update(
+                self.clearing, market.contract, context.before_ms, context.time_ms
+            )
         triggers.follow_marks([(contract.number, contract.mark) for contract in good])
         self.liquidations.review_orders()
         self.liquidations.run(self.alarms.due(), [item for item in good if item.book.is_calling])
@@ -190,7 +194,7 @@ class Perpetuals(PerpetualQueries, Custodian):
     def _end(self, contract: Contract) -> None:
         """Without a mark its asset is no collateral any more, and goes back to the wallets."""
         collateral = contract.terms.collateral
-        for margin in in_order(self.house.margins.values()):
+        for margin in in_order(self.clearing.margins.values()):
             if collateral is not None and contract in margin.posted:
                 units = margin.posted[contract] * collateral.lot_units
                 self._funds.move(margin, collateral.token, -units, NO_SOURCE)
@@ -210,24 +214,26 @@ class Perpetuals(PerpetualQueries, Custodian):
 
     def act(self, request: ActionContext) -> None:
         """Carry out one of the `actions`. Errors: see where it leads; then nothing changed."""
-        margin, action, source = self.house.of(request.account), request.action, request.source
+        margin, action, source = self.clearing.of(request.account), request.action, request.source
         if isinstance(action, AddMargin):
             self._funds.add(margin, action.token, action.units, source)
             self.departures.leaving.pop(margin, None)
         elif isinstance(action, RemoveMargin):
             self._funds.remove(margin, action.token, action.units, source)
         elif isinstance(action, SetLeverage):
-            self._set_leverage(margin, self._desk(action.market).contract, action.leverage, source)
+            self._set_leverage(
+                margin, self._order_entry(action.market).contract, action.leverage, source
+            )
         elif isinstance(action, Isolate):
-            desk = self._desk(action.order.market)
-            check_leverage(desk.contract, action.leverage)
-            self.departures.leaving.pop(self._isolation.open(desk, request, action), None)
+            order_entry = self._order_entry(action.order.market)
+            check_leverage(order_entry.contract, action.leverage)
+            self.departures.leaving.pop(self._isolation.open(order_entry, request, action), None)
         elif isinstance(action, Backstop):
-            self.backstops.place(self._desk(action.order.market), request, action)
+            self.backstops.place(self._order_entry(action.order.market), request, action)
 
-    def _desk(self, number: int) -> Desk:
+    def _order_entry(self, number: int) -> OrderEntry:
         """Errors: `UnknownMarket`, `NotPerpetual`."""
-        return self.find(self.context.engine.open_for(number).market).desk
+        return self.find(self.context.engine.open_for(number).market).order_entry
 
     def _set_leverage(self, margin: Margin, contract: Contract, times: int, source: bytes) -> None:
         """Choose a leverage.
@@ -238,13 +244,13 @@ class Perpetuals(PerpetualQueries, Custodian):
         Errors: `LeverageTooHigh`, `MarginShort`; then nothing changed.
         """
         check_leverage(contract, times)
-        orders, trial = exposures(margin, self.house.contracts.values()), margin.copy()
+        orders, trial = exposures(margin, self.clearing.contracts.values()), margin.copy()
         trial.leverage = margin.leverage | {contract: times}
         left = free(trial, orders, {})
         if left < min(0, free(margin, orders, {})):
             raise MarginShort(f"this needs {-left} units of margin more; add it, or close a part")
         margin.leverage = trial.leverage
-        self.house.touch(margin)
+        self.clearing.touch(margin)
         self.context.engine.emit(
             LeverageSet(source, margin.account.address, contract.number, times)
         )
@@ -256,17 +262,17 @@ class Perpetuals(PerpetualQueries, Custodian):
 
         Errors: `StateCorrupt`.
         """
-        margin = self.house.margins.get(account)
+        margin = self.clearing.margins.get(account)
         found = {} if margin is None else self._funds.holdings(margin)
-        if account is self.house.insurance:
-            found[self.house.token] = found.get(self.house.token, 0) + self.house.pots()
+        if account is self.clearing.insurance:
+            found[self.clearing.token] = found.get(self.clearing.token, 0) + self.clearing.pots()
         if min(found.values(), default=0) < 0:
             raise StateCorrupt(f"account {account.index} would have less than nothing in the vault")
         return found
 
     def revalued(self) -> Iterable[Account]:
-        yield self.house.insurance
-        for contract in self.house.contracts.values():
+        yield self.clearing.insurance
+        for contract in self.clearing.contracts.values():
             yield from (margin.account for margin in contract.holders)
 
     def wants_rollup(self) -> bool:
@@ -277,14 +283,14 @@ class Perpetuals(PerpetualQueries, Custodian):
         )
 
     def check_unbound(self, account: Account) -> None:
-        margin = self.house.margins.get(account)
+        margin = self.clearing.margins.get(account)
         if margin is not None and margin.positions:
             whose = f"subaccount {account.number}" if account.number else "the account"
             raise AccountBound(f"{whose} has positions; close them with outcry position close")
 
     def give_back(self, account: Account, token: int, units: int, source: bytes) -> None:
         """Opening orders give way; then what may leave does."""
-        margin = self.house.margins.get(account)
+        margin = self.clearing.margins.get(account)
         if margin is None or token not in self._funds.holdings(margin):
             return
         self.liquidations.drop_orders(margin, every=True)
@@ -295,36 +301,38 @@ class Perpetuals(PerpetualQueries, Custodian):
 
     def forfeitable(self, account: Account, token: int) -> int:
         """Dollars beyond the maintenance margin: a lost bond causes no liquidation."""
-        margin = self.house.margins.get(account)
-        if margin is None or token != self.house.token:
+        margin = self.clearing.margins.get(account)
+        if margin is None or token != self.clearing.token:
             return 0
         equity, needed = margin.health()
         return max(0, min(margin.realisable(), equity - needed))
 
     def surrender(self, account: Account, token: int, units: int, source: bytes) -> None:
-        self._funds.move(self.house.margins[account], token, -units, source)
+        self._funds.move(self.clearing.margins[account], token, -units, source)
 
     def leave(self, account: Account, source: bytes) -> None:
         for one in (account, *account.subaccounts.values()):
-            if one in self.house.margins:
-                self.departures.leave(self.house.margins[one], source)
+            if one in self.clearing.margins:
+                self.departures.leave(self.clearing.margins[one], source)
 
     # ---- what must hold, and what is kept -----------------------------------------------------
 
     def count_held(self, held: list[int]) -> None:
-        self.house.count_held(held)
+        self.clearing.count_held(held)
 
     def in_care(self) -> Counter[int]:
-        found = Counter({self.house.token: self.house.held})
-        for contract in self.house.contracts.values():
+        found = Counter({self.clearing.token: self.clearing.held})
+        for contract in self.clearing.contracts.values():
             if (collateral := contract.terms.collateral) is not None:
                 found[collateral.token] += contract.posted * collateral.lot_units
         return found
 
     def audit(self) -> None:
         """Errors: `StateCorrupt`, also if an account has reached its limit without an alarm."""
-        self.house.audit()
-        for margin in set(self.house.margins.values()) - self.house.changed - self.alarms.near:
+        self.clearing.audit()
+        for margin in (
+            set(self.clearing.margins.values()) - self.clearing.changed - self.alarms.near
+        ):
             if slack_of(margin, self.alarms.orders_of(margin)) < 0:
                 raise StateCorrupt(f"account {margin.index} is at its limit, and nobody looks")
 
@@ -333,19 +341,25 @@ class Perpetuals(PerpetualQueries, Custodian):
         once. They count less any multiple of 2^63."""
         sums = [
             [item.mark, item.open_lots, item.funding & AMOUNT_MAX, item.pot & AMOUNT_MAX]
-            for item in self.house.contracts.values()
+            for item in self.clearing.contracts.values()
         ]
-        return self.house.held & AMOUNT_MAX, sums
+        return self.clearing.held & AMOUNT_MAX, sums
 
     def record(self) -> PerpetualsRecord:
-        house, offered, leaving = self.house, self.liquidations.offered, self.departures.leaving
+        clearing, offered, leaving = (
+            self.clearing,
+            self.liquidations.offered,
+            self.departures.leaving,
+        )
         margins = [
-            item for item in in_order(house.margins.values()) if not records.is_empty(house, item)
+            item
+            for item in in_order(clearing.margins.values())
+            if not records.is_empty(clearing, item)
         ]
         return PerpetualsRecord(
             self._is_listed,
             [records.contract_record(market) for market in self._markets.values()],
-            [records.margin_record(house, margin) for margin in margins],
+            [records.margin_record(clearing, margin) for margin in margins],
             self.backstops.record(),
             sorted((item.index, where.number, item.forced) for item, where in offered.items()),
             sorted((margin.index, source) for margin, source in leaving.items()),
@@ -353,19 +367,19 @@ class Perpetuals(PerpetualQueries, Custodian):
         )
 
     def restore(self, record: PerpetualsRecord) -> None:
-        house, accounts = self.house, self.context.accounts.by_index
+        clearing, accounts = self.clearing, self.context.accounts.by_index
         self._is_listed = record.is_listed
         for kept in record.contracts:
             records.restore_contract(self._markets[kept.market], kept)
             if kept.guard.state == ENDED:
                 self.context.engine.close_book(kept.market)
-        margins = [records.restore_margin(house, kept) for kept in record.margins]
-        house.recount()
+        margins = [records.restore_margin(clearing, kept) for kept in record.margins]
+        clearing.recount()
         self._isolation.accounts.update(item.account for item in margins if item.isolated)
         self.backstops.restore(record.backstops)
         for index, market, number in record.offered:
-            margin = house.of(accounts[index])
-            margin.forced, self.liquidations.offered[margin] = number, house.contracts[market]
+            margin = clearing.of(accounts[index])
+            margin.forced, self.liquidations.offered[margin] = number, clearing.contracts[market]
         for index, source in record.leaving:
-            self.departures.leaving[house.of(accounts[index])] = source
+            self.departures.leaving[clearing.of(accounts[index])] = source
         records.restore_losses(self.liquidations.losses, record.losses)

@@ -16,7 +16,7 @@ from typing import Final
 
 from outcry.exchange.matching.book import BookSide, Order
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import House, in_order
+from outcry.features.perpetuals.rules.house import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, up
 from outcry.features.perpetuals.rules.plan import Plan
 from outcry.features.perpetuals.rules.requirements import direction, within_band
@@ -52,19 +52,21 @@ class Funding:
     def _hour_ms(self) -> int:
         return MINUTES * self.minute_ms
 
-    def update(self, house: House, contract: Contract, before_ms: int, time_ms: int) -> None:
+    def update(
+        self, clearing: Clearinghouse, contract: Contract, before_ms: int, time_ms: int
+    ) -> None:
         """Do what has come due between two blocks. Several minutes are one instalment, and without
         a good price there is none: nobody pays for an outage.
 
         Effects: `Funded`, `FundingSettled`, and those of `premium`.
         """
         if contract.is_good and before_ms // self.minute_ms < time_ms // self.minute_ms:
-            pay(house, contract, self.rate)
-            _settle_some(house, contract, time_ms // self.minute_ms)
+            pay(clearing, contract, self.rate)
+            _settle_some(clearing, contract, time_ms // self.minute_ms)
         if before_ms // self._hour_ms < time_ms // self._hour_ms:
             self.rate, self.premiums = rate_for(self.premiums, self._hour_ms // self._sample_ms), 0
         if contract.is_good and before_ms // self._sample_ms < time_ms // self._sample_ms:
-            self.premiums += premium(house, contract)
+            self.premiums += premium(clearing, contract)
 
     def until_ms(self, time_ms: int) -> int:
         """The block time at which the rate is set anew."""
@@ -81,60 +83,60 @@ def rate_for(premiums: int, samples: int) -> int:
     return _within(mean + _within(INTEREST_PPM - mean, PULL_PPM_MAX), RATE_PPM_MAX)
 
 
-def pay(house: House, contract: Contract, rate: int) -> None:
+def pay(clearing: Clearinghouse, contract: Contract, rate: int) -> None:
     """One instalment. Effects: `Funded`."""
     contract.funding += rate * contract.lot_worth
     contract.drift += abs(rate) * contract.lot_worth
-    house.context.engine.emit(Funded(contract.number, rate, contract.mark))
+    clearing.context.engine.emit(Funded(contract.number, rate, contract.mark))
 
 
-def _settle_some(house: House, contract: Contract, minute: int) -> None:
+def _settle_some(clearing: Clearinghouse, contract: Contract, minute: int) -> None:
     turns = min(MINUTES, up(len(contract.holders), SETTLED_PER_MINUTE_ITEMS_MAX))
     for margin in in_order(item for item in contract.holders if (item.index - minute) % turns == 0):
-        house.settle(margin, contract)
+        clearing.settle(margin, contract)
 
 
-def premium(house: House, contract: Contract) -> int:
+def premium(clearing: Clearinghouse, contract: Contract) -> int:
     """One sample, in millionths of the mark.
 
     Effects: with the safeguards, `Closed` for orders that would count and cannot trade.
     """
     terms, book = contract.terms, contract.book
-    if house.is_safeguarded and book.is_calling:
+    if clearing.is_safeguarded and book.is_calling:
         return 0  # its orders wait for an auction, and nobody could take them at their limits
     lots = up(IMPACT_DOLLARS * terms.leverage_max * terms.dollar, contract.lot_worth)
     above, below = (
-        _tradable_excess(house, contract, side, lots) * PPM // (lots * contract.mark)
+        _tradable_excess(clearing, contract, side, lots) * PPM // (lots * contract.mark)
         for side in (book.bids, book.asks)
     )
     return _within(above - below, PREMIUM_PPM_MAX)
 
 
-def _tradable_excess(house: House, contract: Contract, side: BookSide, lots: int) -> int:
+def _tradable_excess(clearing: Clearinghouse, contract: Contract, side: BookSide, lots: int) -> int:
     """`_excess` of the orders that could trade. To judge them takes time, so they are judged only
     if they make a premium; and those that fail end, as if somebody had sent such an order."""
-    excess, desk = _excess(house, contract, side, lots), contract.book.desk
-    if excess and house.is_safeguarded and desk is not None:
-        plan = Plan(house, contract)
-        excess = _excess(house, contract, side, lots, plan)
+    excess, order_entry = _excess(clearing, contract, side, lots), contract.book.order_entry
+    if excess and clearing.is_safeguarded and order_entry is not None:
+        plan = Plan(clearing, contract)
+        excess = _excess(clearing, contract, side, lots, plan)
         for order, _, reason in plan.steps:
-            desk.remove(order, reason)
+            order_entry.remove(order, reason)
     return excess
 
 
 def _excess(
-    house: House, contract: Contract, side: BookSide, lots: int, plan: Plan | None = None
+    clearing: Clearinghouse, contract: Contract, side: BookSide, lots: int, plan: Plan | None = None
 ) -> int:
     """By how many ticks in all the first so many lots are better for their taker than the mark; 0
     if they are not, or there are fewer. With a `plan`, only those count that it lets trade."""
     total, way = 0, direction(side.side)
-    for order, has in islice(real_lots(house, contract, side), IMPACT_ORDERS_MAX):
+    for order, has in islice(real_lots(clearing, contract, side), IMPACT_ORDERS_MAX):
         price = order.level.price
         better = way * (price - contract.mark)
         if better <= 0 and total <= 0:
             break
         is_beyond = within_band(contract, way, price) != price
-        if is_beyond and house.of(order.account).closable(contract, way):
+        if is_beyond and clearing.of(order.account).closable(contract, way):
             continue  # it would end instead of closing there
         taken = min(has, lots) if plan is None else plan.tradable(order, min(has, lots))
         total, lots = total + taken * better, lots - taken
@@ -143,14 +145,18 @@ def _excess(
     return 0
 
 
-def tradable_lots(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[Order, int]]:
+def tradable_lots(
+    clearing: Clearinghouse, contract: Contract, side: BookSide
+) -> Iterator[tuple[Order, int]]:
     """`real_lots`; with the safeguards, 0 for orders whose accounts cannot afford them."""
-    plan = Plan(house, contract)
-    for order, lots in real_lots(house, contract, side):
-        yield order, plan.tradable(order, lots) if house.is_safeguarded else lots
+    plan = Plan(clearing, contract)
+    for order, lots in real_lots(clearing, contract, side):
+        yield order, plan.tradable(order, lots) if clearing.is_safeguarded else lots
 
 
-def real_lots(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[Order, int]]:
+def real_lots(
+    clearing: Clearinghouse, contract: Contract, side: BookSide
+) -> Iterator[tuple[Order, int]]:
     """The orders of a side as they match, each with the lots that it could trade.
 
     The reduce-only orders of an account share its position. They need no margin: if all of them
@@ -158,7 +164,7 @@ def real_lots(house: House, contract: Contract, side: BookSide) -> Iterator[tupl
     """
     closable: dict[int, int] = {}
     for order in side.orders():
-        margin, lots = house.of(order.account), order.remaining
+        margin, lots = clearing.of(order.account), order.remaining
         if order.number in margin.reducing:
             left = closable.get(margin.index, margin.closable(contract, direction(side.side)))
             lots = min(lots, left)

@@ -6,7 +6,7 @@ worth no more than the insurance has, which is its last buyer.
 """
 
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.requirements import exposures, staying, without_price
 from outcry.features.perpetuals.rules.terms import Collateral
@@ -17,8 +17,8 @@ from outcry.features.perpetuals.types.events import MarginMoved
 class Funds:
     """Moves money into and out of the margins of a clearing house."""
 
-    def __init__(self, house: House) -> None:
-        self._house = house
+    def __init__(self, clearing: Clearinghouse) -> None:
+        self._clearing = clearing
 
     def add(self, margin: Margin, token: int, units: int, source: bytes) -> None:
         """Move free units into a margin.
@@ -28,22 +28,22 @@ class Funds:
         Effects: `MarginMoved`.
         Errors: `CollateralRefused`, `InsufficientFunds`, `PriceUncertain`; then nothing changed.
         """
-        house = self._house
-        if token != house.token:
+        clearing = self._clearing
+        if token != clearing.token:
             contract, lots = self._lots(token, units)
             if not contract.mark:
                 raise PriceUncertain(
                     f"{contract.book.symbol} has no price yet; add dollars instead"
                 )
-            room = house.insured - sum(
-                one.posted * one.lot_worth for one in house.contracts.values()
+            room = clearing.insured - sum(
+                one.posted * one.lot_worth for one in clearing.contracts.values()
             )
             if lots * contract.lot_worth > room:
                 raise CollateralRefused(
                     f"the insurance could buy only {max(0, room) // contract.lot_worth} lots more "
                     f"of token {token}; add no more than that, or dollars"
                 )
-        house.context.money.check_free(margin.account, token, units, "the margin")
+        clearing.context.money.check_free(margin.account, token, units, "the margin")
         self.move(margin, token, units, source)
 
     def remove(self, margin: Margin, token: int, units: int, source: bytes) -> None:
@@ -54,7 +54,7 @@ class Funds:
         Effects: `MarginMoved`.
         Errors: `CollateralRefused`, `PriceUncertain`, `MarginBound`; then nothing changed.
         """
-        if token != self._house.token:
+        if token != self._clearing.token:
             self._lots(token, units)
         if margin.positions and (unsure := without_price(margin)) is not None:
             raise PriceUncertain(
@@ -68,13 +68,13 @@ class Funds:
 
     def move(self, margin: Margin, token: int, units: int, source: bytes) -> None:
         """Move units into a margin, below 0 out of it, that may go. Effects: `MarginMoved`."""
-        house = self._house
-        if token == house.token:
-            house.pay_in(margin, units)
+        clearing = self._clearing
+        if token == clearing.token:
+            clearing.pay_in(margin, units)
         else:
             contract, collateral = self._priced(token)
-            house.post(margin, contract, units // collateral.lot_units, margin.account)
-        house.context.engine.emit(MarginMoved(source, margin.account.address, token, units))
+            clearing.post(margin, contract, units // collateral.lot_units, margin.account)
+        clearing.context.engine.emit(MarginMoved(source, margin.account.address, token, units))
 
     def release(self, margin: Margin, source: bytes) -> dict[int, int]:
         """Move all out of a margin without positions; the units by token."""
@@ -85,7 +85,7 @@ class Funds:
 
     def holdings(self, margin: Margin) -> dict[int, int]:
         """What an account has in its margin, by ascending token; none of it is 0."""
-        found = {self._house.token: margin.value()}
+        found = {self._clearing.token: margin.value()}
         for contract, lots in margin.posted.items():
             if (collateral := contract.terms.collateral) is not None:
                 found[collateral.token] = lots * collateral.lot_units
@@ -96,9 +96,9 @@ class Funds:
         cash = margin.realisable()
         if cash < 0 or (margin.positions and without_price(margin) is not None):
             return 0
-        needed = staying(margin, exposures(margin, self._house.contracts.values()))
+        needed = staying(margin, exposures(margin, self._clearing.contracts.values()))
         spare = max(0, cash + margin.backing() - needed)
-        if token == self._house.token:
+        if token == self._clearing.token:
             return min(cash, spare)
         for contract, lots in margin.posted.items():
             collateral = contract.terms.collateral
@@ -110,7 +110,7 @@ class Funds:
 
     def step(self, token: int) -> int:
         """The units in whose multiples a token moves that is in a margin."""
-        return 1 if token == self._house.token else self._priced(token)[1].lot_units
+        return 1 if token == self._clearing.token else self._priced(token)[1].lot_units
 
     def _lots(self, token: int, units: int) -> tuple[Contract, int]:
         """Errors: `CollateralRefused`."""
@@ -124,7 +124,7 @@ class Funds:
 
     def _priced(self, token: int) -> tuple[Contract, Collateral]:
         """Errors: `CollateralRefused`."""
-        for contract in self._house.contracts.values():
+        for contract in self._clearing.contracts.values():
             collateral = contract.terms.collateral
             if collateral is not None and collateral.token == token and not contract.book.is_closed:
                 return contract, collateral

@@ -1,8 +1,8 @@
 """The clearing house: all margins and contracts, and the only ways in which they change.
 
-    house.fill(margin, contract, lots, price, fee)      # one side of a trade
-    house.pay_in(margin, units)                         # from the account's wallet
-    house.count_held(held)                              # after each block
+    clearing.fill(margin, contract, lots, price, fee)   # one side of a trade
+    clearing.pay_in(margin, units)                      # from the account's wallet
+    clearing.count_held(held)                           # after each block
 
 Margin is in no wallet. Cash less costs of all accounts, with the pots, is what was paid in less
 what was paid out: `held`. Sizes add up to 0, so that is also the sum of all values, at any mark.
@@ -31,12 +31,12 @@ def in_order(margins: Iterable[Margin]) -> list[Margin]:
     return sorted(margins, key=attrgetter("index"))
 
 
-def told(units: int) -> int:
+def clamped(units: int) -> int:
     """A sum as an event can say it. Only prices that are a million times too high go beyond."""
     return max(-AMOUNT_MAX, min(units, AMOUNT_MAX))
 
 
-class House:
+class Clearinghouse:
     """The clearing house, which holds all margins and contracts.
 
     `contracts` are by the number of their market, ascending; `token` is that of all margin.
@@ -132,7 +132,7 @@ class House:
             contract.pot += due
             self._uncounted.add(margin)
             address = margin.account.address
-            self.context.engine.emit(FundingSettled(address, contract.number, told(-due)))
+            self.context.engine.emit(FundingSettled(address, contract.number, clamped(-due)))
 
     def fill(
         self, margin: Margin, contract: Contract, lots: int, price: int, fee: int, cause: str
@@ -164,7 +164,7 @@ class House:
         self.touch(margin)
         if fee:
             self._charge(margin, fee)
-        held = old + lots, 0 if position is None else told(position.cost), told(realised)
+        held = old + lots, 0 if position is None else clamped(position.cost), clamped(realised)
         self.context.engine.emit(
             PositionChanged(margin.account.address, contract.number, lots, price, *held, fee, cause)
         )

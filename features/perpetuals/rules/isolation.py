@@ -1,6 +1,6 @@
 """Isolated margin: a subaccount for one market, which opens and closes itself.
 
-    isolation.open(desk, request, Isolate(order, units, leverage))
+    isolation.open(order_entry, request, Isolate(order, units, leverage))
     isolation.end_block()
 
 It is an account like any other, so nothing that happens to it reaches its owner's other money. It
@@ -13,9 +13,9 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
-from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.desk import OrderEntry
 from outcry.features.perpetuals.rules.funds import Funds
-from outcry.features.perpetuals.rules.house import NO_SOURCE, House, in_order
+from outcry.features.perpetuals.rules.house import NO_SOURCE, Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.types.actions import Isolate
 from outcry.features.perpetuals.types.errors import IsolationRefused
@@ -25,23 +25,23 @@ from outcry.features.perpetuals.types.events import Isolated, LeverageSet
 class Isolation:
     """Opens and closes the subaccounts of isolated margin, which are its `accounts`."""
 
-    def __init__(self, house: House, funds: Funds) -> None:
+    def __init__(self, clearing: Clearinghouse, funds: Funds) -> None:
         self.accounts: set[Account] = set()
-        self._house = house
-        self._context = house.context
+        self._clearing = clearing
+        self._context = clearing.context
         self._funds = funds
 
-    def open(self, desk: Desk, request: ActionContext, action: Isolate) -> Margin:
+    def open(self, order_entry: OrderEntry, request: ActionContext, action: Isolate) -> Margin:
         """Give a subaccount margin, and place an order there, all or nothing; that margin.
 
         From: an envelope of a main account with the scopes TRADE and TRANSFER.
         Checks: there is a subaccount; the money is free; the order could be placed with it.
         Effects: `Isolated`, `Transferred`, `MarginMoved`, `LeverageSet`, and those of the order.
-        Errors: those of `trial` and of `Desk.check`; then nothing changed.
+        Errors: those of `trial` and of `OrderEntry.check`; then nothing changed.
         """
-        house, owner, contract = self._house, request.account, desk.contract
+        clearing, owner, contract = self._clearing, request.account, order_entry.contract
         trial = self.trial(owner, contract, action.units, action.leverage)
-        desk.check(trial, action.order)
+        order_entry.check(trial, action.order)
         transfers, emit, source = (
             self._context.the(Transfers),
             self._context.engine.emit,
@@ -49,14 +49,14 @@ class Isolation:
         )
         account = transfers.own(owner, trial.account.number)
         assert account is not None, "see `_idle`"
-        margin = house.of(account)
+        margin = clearing.of(account)
         margin.isolated, margin.leverage = contract, trial.leverage
         self.accounts.add(account)
         emit(Isolated(source, owner.address, account.address, account.number, contract.number))
-        transfers.move(owner, account, house.token, action.units, source)
-        self._funds.move(margin, house.token, action.units, source)
+        transfers.move(owner, account, clearing.token, action.units, source)
+        self._funds.move(margin, clearing.token, action.units, source)
         emit(LeverageSet(source, account.address, contract.number, action.leverage))
-        desk.place(account, action.order, source)
+        order_entry.place(account, action.order, source)
         return margin
 
     def trial(self, owner: Account, contract: Contract, units: int, leverage: int) -> Margin:
@@ -66,8 +66,8 @@ class Isolation:
         """
         if owner.number:
             raise IsolationRefused("a subaccount has none of its own; send this from the main one")
-        self._context.money.check_free(owner, self._house.token, units, "the isolated position")
-        margins = [self._house.margins.get(account) for account in owner.subaccounts.values()]
+        self._context.money.check_free(owner, self._clearing.token, units, "the isolated position")
+        margins = [self._clearing.margins.get(account) for account in owner.subaccounts.values()]
         known = next((item for item in margins if item and item.isolated is contract), None)
         trial = Margin(self._idle(owner)) if known is None else known.copy()
         trial.cash, trial.leverage, trial.isolated = (
@@ -96,16 +96,16 @@ class Isolation:
         raise IsolationRefused("all subaccounts are in use; empty one, or trade with cross margin")
 
     def _is_used(self, account: Account) -> bool:
-        margin = self._house.margins.get(account)
+        margin = self._clearing.margins.get(account)
         has_margin = margin is not None and bool(margin.cash or margin.positions or margin.posted)
         has_money = any(wallet.free or wallet.reserved for wallet in account.wallets)
         return has_margin or has_money or account in self.accounts or bool(account.markets)
 
     def end_block(self) -> None:
         """Send the money of those home that are done. Effects: `MarginMoved`, `Transferred`."""
-        for margin in in_order(map(self._house.of, self.accounts & self._context.touched)):
+        for margin in in_order(map(self._clearing.of, self.accounts & self._context.touched)):
             account = margin.account
-            if margin.positions or not self._house.contracts.keys().isdisjoint(account.markets):
+            if margin.positions or not self._clearing.contracts.keys().isdisjoint(account.markets):
                 continue
             self.accounts.remove(account)
             margin.isolated, margin.leverage = None, {}

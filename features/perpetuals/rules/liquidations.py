@@ -25,8 +25,8 @@ from outcry.exchange.types.actions import Lifetime, Reduce, SelfTrade, Side
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.backstops import Backstops
 from outcry.features.perpetuals.rules.deleveraging import deleverage
-from outcry.features.perpetuals.rules.desk import Desk
-from outcry.features.perpetuals.rules.house import House, in_order, told
+from outcry.features.perpetuals.rules.desk import OrderEntry
+from outcry.features.perpetuals.rules.house import Clearinghouse, clamped, in_order
 from outcry.features.perpetuals.rules.losses import Losses
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.reopening import reopen
@@ -51,11 +51,13 @@ class Liquidations:
     `offered` are the margins with an order in the book that liquidates them, and its market.
     """
 
-    def __init__(self, house: House, desks: dict[Contract, Desk], backstops: Backstops) -> None:
-        self.losses = Losses(house)
+    def __init__(
+        self, clearing: Clearinghouse, desks: dict[Contract, OrderEntry], backstops: Backstops
+    ) -> None:
+        self.losses = Losses(clearing)
         self.offered: dict[Margin, Contract] = {}
-        self._house = house
-        self._desks = desks
+        self._clearing = clearing
+        self._order_entries = desks
         self._backstops = backstops
 
     def withdraw(self) -> None:
@@ -74,7 +76,7 @@ class Liquidations:
         takes part in the auction."""
         for margin in in_order(margins):
             self._withdraw(margin)
-            if not self._house.is_safeguarded or _is_weak(margin):
+            if not self._clearing.is_safeguarded or _is_weak(margin):
                 self.drop_orders(margin)
         weak = sorted(filter(_is_weak, margins), key=_weakness)
         for margin in weak:
@@ -97,19 +99,19 @@ class Liquidations:
 
         Until then their orders harm nobody: each is judged before it trades, or counts for a price.
         """
-        reviewed, left = self._house.reviewed, REVIEWED_ORDERS_PER_UPDATE_MAX
+        reviewed, left = self._clearing.reviewed, REVIEWED_ORDERS_PER_UPDATE_MAX
         for _ in range(len(reviewed)):
             if left <= 0:
                 break
             margin, _ = reviewed.popitem(last=False)
             left -= max(REVIEWED_ORDERS_MIN, margin.account.open_count)
             self.drop_orders(margin)
-            if self._house.has_orders(margin):
+            if self._clearing.has_orders(margin):
                 reviewed[margin] = None
 
     def drop_orders(self, margin: Margin, *, every: bool = False) -> None:
         """End an account's newest opening orders until it can afford the rest, or `every` one."""
-        contracts = self._house.contracts
+        contracts = self._clearing.contracts
         orders = exposures(margin, contracts.values())
         held = [order for contract in orders for order in margined_orders(margin, contract)]
         for order in sorted(held, key=lambda order: -order.number):
@@ -118,18 +120,18 @@ class Liquidations:
                 if not every and free(margin, orders, None) >= 0:
                     return
                 orders[contract].count_open(contract, order, -1)
-                self._desks[contract].remove(order, "cancelled" if every else "margin")
+                self._order_entries[contract].remove(order, "cancelled" if every else "margin")
 
     # ---- steps --------------------------------------------------------------------------------
 
     @property
     def _steps_max(self) -> int:
         """More steps than it takes to close all positions of an account."""
-        return STEPS_PER_POSITION_MAX * len(self._desks)
+        return STEPS_PER_POSITION_MAX * len(self._order_entries)
 
     def _can_wait(self, margin: Margin) -> bool:
         """Whether a step of an account may rest in the book, if nobody takes it at once."""
-        if self._house.is_safeguarded and any(
+        if self._clearing.is_safeguarded and any(
             margin.notional() < DUST_DOLLARS * item.terms.dollar for item in margin.positions
         ):
             return False
@@ -141,7 +143,7 @@ class Liquidations:
             if step is not None and step.contract in reopening:
                 self._offer(margin, step)
         for contract in reopening:
-            reopen(self._house, self._desks[contract])
+            reopen(self._clearing, self._order_entries[contract])
 
     def _sell_off(self, margin: Margin) -> bool:
         """Offer steps as long as the account cannot wait; False if one has to be deleveraged."""
@@ -166,30 +168,34 @@ class Liquidations:
 
         A market without a good price trades no liquidations: they can only be deleveraged.
         """
-        contract, engine = step.contract, self._house.context.engine
-        desk, side = self._desks[contract], Side.BUY if step.lots > 0 else Side.SELL
-        self._cancel(margin, desk)
+        contract, engine = step.contract, self._clearing.context.engine
+        order_entry, side = self._order_entries[contract], Side.BUY if step.lots > 0 else Side.SELL
+        self._cancel(margin, order_entry)
         if not contract.is_good:
             return False
         terms = contract.number, side, step.price, abs(step.lots)
         equity, needed = margin.health()
         named = margin.account.address, contract.number, engine.placed + 1
-        engine.emit(Liquidating(*named, side, terms[3], step.price, told(equity), told(needed)))
+        engine.emit(
+            Liquidating(*named, side, terms[3], step.price, clamped(equity), clamped(needed))
+        )
         order = Reduce(*terms, Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
-        if not desk.force(margin, order, partial(self._backstops.take, desk, step.price)):
+        if not order_entry.force(
+            margin, order, partial(self._backstops.take, order_entry, step.price)
+        ):
             return True
         self.offered[margin] = contract
         return False
 
-    def _cancel(self, margin: Margin, desk: Desk) -> None:
+    def _cancel(self, margin: Margin, order_entry: OrderEntry) -> None:
         """All but its stops and take-profits, which go on guarding what is left."""
-        market = desk.contract.number
+        market = order_entry.contract.number
         for order in margin.account.open_orders(market):
-            desk.remove(order, "liquidation")
+            order_entry.remove(order, "liquidation")
         for waiting in margin.account.waiting_orders(market):
             if not isinstance(waiting.order, Reduce):
                 waiting.cancel()
-        self._house.touch(margin)
+        self._clearing.touch(margin)
 
     def _deleverage(self, margins: Sequence[Margin]) -> None:
         """One step of each, market by market. One side may change what the other has to close."""
@@ -205,7 +211,7 @@ class Liquidations:
                 if step is not None and (step.contract, step.lots > 0) == (contract, buys)
             ]
             if forced:
-                deleverage(self._house, contract, forced)
+                deleverage(self._clearing, contract, forced)
 
     # ---- their orders -------------------------------------------------------------------------
 
@@ -215,9 +221,9 @@ class Liquidations:
     def _withdraw(self, margin: Margin) -> None:
         if margin in self.offered:
             order = self._order_of(margin)
-            desk = self._desks[self.offered.pop(margin)]
+            order_entry = self._order_entries[self.offered.pop(margin)]
             if order is not None:
-                desk.remove(order, "withdrawn")
+                order_entry.remove(order, "withdrawn")
 
 
 def _is_weak(margin: Margin) -> bool:

@@ -21,7 +21,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import House, in_order, told
+from outcry.features.perpetuals.rules.house import Clearinghouse, clamped, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.shares import spread
 from outcry.features.perpetuals.rules.steps import DISCOUNT_PPM_MAX, next_step
@@ -53,11 +53,11 @@ class Losses:
     Of all debts so far, it has paid `insured`, and traders have `shared` the rest.
     """
 
-    def __init__(self, house: House) -> None:
+    def __init__(self, clearing: Clearinghouse) -> None:
         self.day = self.insured = self.shared = 0
         self.today: Counter[int] = Counter()
-        self._house = house
-        self._emit = house.context.engine.emit
+        self._clearing = clearing
+        self._emit = clearing.context.engine.emit
         self._causes: dict[Margin, _Cause] = {}
         self._gains: dict[_Side, dict[Margin, int]] = {}  # of those on the other side
         self._purchases: Counter[Contract] = Counter()
@@ -73,17 +73,17 @@ class Losses:
 
         Effects: `CollateralSold`.
         """
-        house = self._house
+        clearing = self._clearing
         for contract in sorted(margin.posted, key=lambda item: item.number):
             price = max(1, contract.lot_worth * (PPM - DISCOUNT_PPM_MAX) // PPM)
             lots = min(margin.posted[contract], up(-margin.value(), price))
             collateral = contract.terms.collateral
             if lots <= 0 or collateral is None:
                 return
-            house.post(margin, contract, -lots, house.insurance)
-            house.credit(margin, lots * price)
+            clearing.post(margin, contract, -lots, clearing.insurance)
+            clearing.credit(margin, lots * price)
             self._purchases[contract] += lots * price
-            sold = collateral.token, lots * collateral.lot_units, told(lots * price)
+            sold = collateral.token, lots * collateral.lot_units, clamped(lots * price)
             self._emit(CollateralSold(margin.account.address, *sold))
 
     def foresee(self, margin: Margin) -> None:
@@ -94,7 +94,7 @@ class Losses:
         sides = tuple((contract, margin.size(contract) > 0) for contract in margin.contracts())
         self._causes[margin] = _Cause(step.contract, sides)
         for contract, is_long in sides:
-            if (contract, is_long) not in self._gains and not self._house.is_safeguarded:
+            if (contract, is_long) not in self._gains and not self._clearing.is_safeguarded:
                 self._gains[contract, is_long] = {
                     other: max(0, held.size * contract.lot_worth - held.cost)
                     for other, held in contract.holders.items()
@@ -110,11 +110,13 @@ class Losses:
         for margin, cause in self._causes.items():
             if (debt := -margin.value()) > 0:
                 debts[cause] += debt
-                self._house.credit(margin, debt)
-                self._emit(DebtCancelled(margin.account.address, cause.contract.number, told(debt)))
+                self._clearing.credit(margin, debt)
+                self._emit(
+                    DebtCancelled(margin.account.address, cause.contract.number, clamped(debt))
+                )
         for contract, units in self._purchases.items():
-            paid = min(units, self._house.insured)
-            self._house.take_from(self._house.insurance, paid)
+            paid = min(units, self._clearing.insured)
+            self._clearing.take_from(self._clearing.insurance, paid)
             self._socialise(contract, units - paid)
         for (contract, sides), debt in debts.items():
             debt -= self._insure(contract, min(debt, self._allowance(contract)))
@@ -122,29 +124,29 @@ class Losses:
                 debt -= self._share(contract, debt, self._profits(sides), "profit")
             self._socialise(contract, debt)
         self._causes, self._gains, self._purchases = {}, {}, Counter()
-        self._house.gains.end()
+        self._clearing.gains.end()
 
     def _allowance(self, contract: Contract) -> int:
         """What the insurance may still pay today."""
-        whole = self._house.insured + self.today.total()
+        whole = self._clearing.insured + self.today.total()
         daily = max(whole // DAILY_PARTS, DAILY_DOLLARS_MIN * contract.terms.dollar)
         return max(0, daily - self.today[contract.number])
 
     def _insure(self, contract: Contract, debt: int) -> int:
         """Have the insurance pay as much of a debt as it can; that."""
-        house = self._house
-        paid = min(debt, house.insured)
+        clearing = self._clearing
+        paid = min(debt, clearing.insured)
         if paid:
-            house.take_from(house.insurance, paid)
+            clearing.take_from(clearing.insurance, paid)
             self.today[contract.number] += paid
             self.insured += paid
-            self._emit(InsurancePaid(house.insurance.address, contract.number, paid))
+            self._emit(InsurancePaid(clearing.insurance.address, contract.number, paid))
         return paid
 
     def _profits(self, sides: Iterable[_Side]) -> dict[Margin, int]:
         """What those can pay who have gained, against accounts on these sides."""
-        if self._house.is_safeguarded:
-            gains = self._house.gains.of_all()
+        if self._clearing.is_safeguarded:
+            gains = self._clearing.gains.of_all()
         else:
             gains = sum((Counter(self._gains[side]) for side in sides), Counter())
         found = {}
@@ -156,25 +158,25 @@ class Losses:
     def _socialise(self, contract: Contract, debt: int) -> None:
         """If all margins are empty, the rest is the insurance's, whatever it has paid today; or it
         is in the pots, by rounding, and comes out when the positions end."""
-        house = self._house
+        clearing = self._clearing
         payers: list[Callable[[Margin], bool]] = [lambda margin: bool(margin.positions), bool]
         for pays in payers:
             if debt:
                 values = {
-                    one: one.value() for one in in_order(filter(pays, house.margins.values()))
+                    one: one.value() for one in in_order(filter(pays, clearing.margins.values()))
                 }
                 debt -= self._share(contract, debt, values, "socialised")
-        if debt > house.insured:
-            for each in house.contracts.values():
-                house.close_all(each)
+        if debt > clearing.insured:
+            for each in clearing.contracts.values():
+                clearing.close_all(each)
         self._insure(contract, debt)
 
     def _share(self, contract: Contract, debt: int, weights: dict[Margin, int], reason: str) -> int:
         """Have margins pay as much of a debt as they can; that."""
         parts = spread(debt, weights)
         for margin, part in parts.items():
-            self._house.credit(margin, -part)
-            self._house.gains.count_payment(margin, part)
-            self._emit(LossShared(margin.account.address, contract.number, told(part), reason))
+            self._clearing.credit(margin, -part)
+            self._clearing.gains.count_payment(margin, part)
+            self._emit(LossShared(margin.account.address, contract.number, clamped(part), reason))
         self.shared += sum(parts.values())
         return sum(parts.values())

@@ -4,10 +4,10 @@ from dataclasses import dataclass
 
 from outcry.exchange.types.actions import CancelAll
 from outcry.features.listings.rules import owners_in
-from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.desk import OrderEntry
 from outcry.features.perpetuals.rules.funding import Funding
 from outcry.features.perpetuals.rules.guards import ENDED, HALTED, Guard
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract
 from outcry.features.perpetuals.rules.oracle import GOOD, Reading
 from outcry.features.perpetuals.rules.requirements import band
@@ -21,9 +21,9 @@ class PerpetualMarket:
     `published` was its mark when the last rollup block was cut, or else its first one.
     """
 
-    house: House
+    clearing: Clearinghouse
     contract: Contract
-    desk: Desk
+    order_entry: OrderEntry
     guard: Guard
     funding: Funding
     published: int = 0
@@ -33,14 +33,14 @@ class PerpetualMarket:
 
         Effects: `PriceStateChanged`.
         """
-        context, guard, before = self.house.context, self.guard, self.guard.state
+        context, guard, before = self.clearing.context, self.guard, self.guard.state
         guard.update(reading, context.time_ms, context.time_ms - context.before_ms, opening_updates)
         self.follow_guard()
         self.published = self.published or guard.mark
         if guard.state == HALTED:
             self.contract.book.call()
         if guard.state != before:
-            self._tell()
+            self._emit_state()
 
     def pause(self) -> None:
         """Halt at the present mark, so that the margin behind positions stays. The market reopens
@@ -51,7 +51,7 @@ class PerpetualMarket:
         if self.guard.state != ENDED:
             self.guard.halt("paused")
             self.follow_guard()
-            self._tell()
+            self._emit_state()
 
     def read_index(self, reading: Reading) -> None:
         """Follow the index during a pause: it shows the losses that are coming."""
@@ -70,27 +70,27 @@ class PerpetualMarket:
         if not book.is_calling:
             low, high = band(self.contract)
             book.bids.low_key, book.asks.low_key = low, -high
-            self.desk.end_beyond_band()
+            self.order_entry.end_beyond_band()
 
     def end(self) -> None:
         """Cancel all orders, close all positions at the mark, and take no more orders.
 
-        Effects: those of `CancelAll` and `House.close_all`, `PriceStateChanged`.
+        Effects: those of `CancelAll` and `Clearinghouse.close_all`, `PriceStateChanged`.
         """
-        context, contract = self.house.context, self.contract
+        context, contract = self.clearing.context, self.contract
         for owner in owners_in(contract.book):
             for account in (owner, *owner.subaccounts.values()):
                 context.touched.add(account)
                 context.engine.cancel_all(account, CancelAll(contract.number))
                 for order in account.open_orders(contract.number):  # that of a liquidation
-                    self.desk.remove(order, "withdrawn")
-        self.house.close_all(contract)
+                    self.order_entry.remove(order, "withdrawn")
+        self.clearing.close_all(contract)
         context.engine.close_book(contract.number)
         self.guard.state = ENDED
         self.follow_guard()
-        self._tell()
+        self._emit_state()
 
-    def _tell(self) -> None:
+    def _emit_state(self) -> None:
         guard = self.guard
         changed = PriceStateChanged(self.contract.number, guard.state, guard.reason, guard.mark)
-        self.house.context.engine.emit(changed)
+        self.clearing.context.engine.emit(changed)

@@ -100,17 +100,17 @@ class Oracle(Feature):
     def read(self, market: int) -> Reading:
         """What the reports that count say now."""
         powers = self._inbox.powers
-        said = sorted(
+        reports = sorted(
             (report.price.ticks, powers[place])
             for place, report in self._reports.get(market, {}).items()
             if self.verdict(report) == COUNTS
         )
-        total, reporting = sum(powers), sum(power for _, power in said)
+        total, reporting = sum(powers), sum(power for _, power in reports)
         part = reporting * PPM // total
         if 3 * reporting <= 2 * total:
             return Reading(STALE, 0, part)
-        index = median(said)
-        low, high = _reaching(said, total, 3), _reaching(reversed(said), total, 3)
+        index = median(reports)
+        low, high = _reaching(reports, total, 3), _reaching(reversed(reports), total, 3)
         return Reading(UNSURE if (high - low) * PPM > low * DISSENT_PPM_MAX else GOOD, index, part)
 
     def verdict(self, report: Report) -> str:
@@ -151,15 +151,15 @@ class Oracle(Feature):
             self._reports.setdefault(report.price.market, {})[report.place] = report
 
 
-def median(said: list[tuple[int, int]]) -> int:
+def median(reports: list[tuple[int, int]]) -> int:
     """The lowest of ascending (price, power) at which half of their power is reached."""
-    return _reaching(said, sum(power for _, power in said), 2)
+    return _reaching(reports, sum(power for _, power in reports), 2)
 
 
-def _reaching(said: Iterable[tuple[int, int]], total: int, parts: int) -> int:
+def _reaching(reports: Iterable[tuple[int, int]], total: int, parts: int) -> int:
     """The first price with which the powers add up to 1/`parts` of `total`."""
     reached = 0
-    for price, power in said:
+    for price, power in reports:
         reached += power
         if parts * reached >= total:
             return price

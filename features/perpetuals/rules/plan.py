@@ -1,6 +1,6 @@
 """A dry run of an order against the book of a perpetual market.
 
-    plan = Plan(house, contract, order.size)
+    plan = Plan(clearing, contract, order.size)
     plan.match(taker_of(margin, order), order)
     plan.steps, plan.left, plan.reason
 
@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 from outcry.exchange.matching.book import BookSide, Order
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.requirements import (
     after_trade,
@@ -75,15 +75,15 @@ class Plan:
     `left` of the lots of an order are not traded; it ends for a `reason`, or may rest.
     """
 
-    def __init__(self, house: House, contract: Contract, lots: int = 0) -> None:
+    def __init__(self, clearing: Clearinghouse, contract: Contract, lots: int = 0) -> None:
         self.steps: list[Step] = []
         self.left = lots
         self.reason = ""
-        self._house = house
+        self._clearing = clearing
         self._contract = contract
         self._tried: dict[Margin, Margin] = {}
         self._open_lots = contract.open_lots
-        self._held = house.held
+        self._held = clearing.held
 
     def match(self, taker: Party, action: Place) -> None:
         """Let an order meet those on the other side, as far as its price allows."""
@@ -96,7 +96,7 @@ class Plan:
         makers: dict[Order, Party | None] = {}  # None: it has ended
         taker = replace(taker)  # its carry goes on here, and again when the plan is carried out
         for order, offered in offers:
-            maker = makers.setdefault(order, Party.resting(self._house.of(order.account), order))
+            maker = makers.setdefault(order, Party.resting(self._clearing.of(order.account), order))
             if maker is None:
                 continue
             if order.account is account or order.account.owner is main:
@@ -121,7 +121,7 @@ class Plan:
     def tradable(self, order: Order, lots: int) -> int:
         """How many of the given lots a resting order trades at its limit, with one that opens a
         position. If its account may not, that is none, and a step ends the order."""
-        contract, party = self._contract, Party.resting(self._house.of(order.account), order)
+        contract, party = self._contract, Party.resting(self._clearing.of(order.account), order)
         before = self._tried.get(party.margin, party.margin)
         closable = before.closable(contract, party.direction)
         if order.number in before.reducing:
@@ -184,16 +184,16 @@ class Plan:
         """Why one side may not trade, as the reason for which its order ends; else empty."""
         if party.forced:
             return _recovered(before, after) if party.rests else ""
-        if is_beyond_band(self._house, self._contract, party.direction, price):
+        if is_beyond_band(self._clearing, self._contract, party.direction, price):
             return "band"
         if 2 * fee > self._held:  # a price update has left debts, and they come first
             return "margin"
         return objection(before, after, self._contract, price, open_lots)
 
 
-def is_beyond_band(house: House, contract: Contract, way: int, price: int) -> bool:
+def is_beyond_band(clearing: Clearinghouse, contract: Contract, way: int, price: int) -> bool:
     """Whether the safeguards forbid a purchase (`way` 1) or a sale (-1) at this price."""
-    return house.is_safeguarded and within_band(contract, way, price) != price
+    return clearing.is_safeguarded and within_band(contract, way, price) != price
 
 
 def taker_of(margin: Margin, action: Place) -> Party:

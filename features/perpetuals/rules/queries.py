@@ -13,7 +13,7 @@ from outcry.features.perpetuals.rules.alarms import Alarms
 from outcry.features.perpetuals.rules.backstops import BackstopOffer
 from outcry.features.perpetuals.rules.funding import IMPACT_ORDERS_MAX, tradable_lots
 from outcry.features.perpetuals.rules.funds import Funds
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.isolation import Isolation
 from outcry.features.perpetuals.rules.liquidations import Liquidations
 from outcry.features.perpetuals.rules.margin import Contract, Margin
@@ -41,7 +41,7 @@ class PerpetualQueries:
     """The read-only queries of `Perpetuals`, which holds the state."""
 
     context: ExchangeContext
-    house: House
+    clearing: Clearinghouse
     alarms: Alarms
     liquidations: Liquidations
     _markets: dict[int, PerpetualMarket]
@@ -114,9 +114,9 @@ class PerpetualQueries:
         before.leverage = before.leverage | {contract: leverage}
         if isolated_units:
             before = self._isolation.trial(account, contract, isolated_units, leverage)
-        order, refusal = market.desk.cut(account, order), None
+        order, refusal = market.order_entry.cut(account, order), None
         try:
-            market.desk.check(before, order)
+            market.order_entry.check(before, order)
         except ActionFault as fault:
             refusal = fault.code, fault.sentence
         price = self._likely_price(contract, order)
@@ -127,7 +127,7 @@ class PerpetualQueries:
 
     def funds(self) -> FundsView:
         """All money, counted account by account."""
-        house, losses, token = self.house, self.liquidations.losses, self.house.token
+        clearing, losses, token = self.clearing, self.liquidations.losses, self.clearing.token
         accounts, staking = self.context.accounts.by_index, self.context.genesis.staking
         elsewhere = sum(
             item.wallets[token].free + item.wallets[token].reserved for item in accounts
@@ -136,14 +136,14 @@ class PerpetualQueries:
             elsewhere += sum(item.bonded + item.unbonding for item in accounts)
         if (notes := self.context.get(Notes)) is not None:
             elsewhere += notes.publisher.held()[token]
-        wallets = enumerate(house.insurance.wallets)
+        wallets = enumerate(clearing.insurance.wallets)
         return FundsView(
             token,
-            house.insurance.address,
-            house.insured,
+            clearing.insurance.address,
+            clearing.insured,
             {other: wallet.free for other, wallet in wallets if wallet.free and other != token},
-            sum(margin.value() for margin in house.margins.values()),
-            house.pots(),
+            sum(margin.value() for margin in clearing.margins.values()),
+            clearing.pots(),
             self.context.supply[token] - elsewhere,
             self.context.supply[token],
             losses.insured,
@@ -151,13 +151,15 @@ class PerpetualQueries:
         )
 
     def _margin(self, account: Account) -> Margin:
-        return self.house.margins.get(account) or Margin(account)
+        return self.clearing.margins.get(account) or Margin(account)
 
     def _likely_price(self, contract: Contract, order: Place) -> int:
         """The mean of what the book offers, and for the rest of the order's own or the mark."""
         book, left, total = contract.book, order.size, 0
         against = book.asks if order.side is Side.BUY else book.bids
-        for other, lots in islice(tradable_lots(self.house, contract, against), IMPACT_ORDERS_MAX):
+        for other, lots in islice(
+            tradable_lots(self.clearing, contract, against), IMPACT_ORDERS_MAX
+        ):
             if not left or book.is_calling or other.level.key < limit_key(order, against):
                 break
             total += min(left, lots) * other.level.price
@@ -166,7 +168,7 @@ class PerpetualQueries:
         return (2 * total + order.size) // (2 * order.size)
 
     def _view(self, margin: Margin) -> MarginView:
-        contracts, funds = self.house.contracts.values(), self._funds
+        contracts, funds = self.clearing.contracts.values(), self._funds
         (equity, needed), value = margin.health(), margin.value()
         required = initial(margin, exposures(margin, contracts), {})
         offers = [
@@ -191,7 +193,7 @@ class PerpetualQueries:
             required,
             needed,
             margin.realisable() + margin.backing() - required,
-            funds.withdrawable(margin, self.house.token),
+            funds.withdrawable(margin, self.clearing.token),
             _health(margin),
             tuple(_position(margin, contract) for contract in margin.contracts()),
             tuple(posted),

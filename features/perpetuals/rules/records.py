@@ -10,7 +10,7 @@ from typing import TypeAlias
 from outcry.features.perpetuals.rules.backstops import BackstopRecord
 from outcry.features.perpetuals.rules.desk import reducing_orders
 from outcry.features.perpetuals.rules.guards import Guard
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.losses import Losses
 from outcry.features.perpetuals.rules.margin import Contract, Margin, Position
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
@@ -123,20 +123,20 @@ def restore_contract(market: PerpetualMarket, kept: ContractRecord) -> None:
     market.follow_guard()
 
 
-def is_empty(house: House, margin: Margin) -> bool:
+def is_empty(clearing: Clearinghouse, margin: Margin) -> bool:
     """Whether it is as good as none. An account with open orders has a margin on every node."""
     held = margin.cash, margin.positions, margin.posted, margin.leverage, margin.isolated
-    return not any(held) and not house.has_orders(margin)
+    return not any(held) and not clearing.has_orders(margin)
 
 
-def margin_record(house: House, margin: Margin) -> MarginRecord:
+def margin_record(clearing: Clearinghouse, margin: Margin) -> MarginRecord:
     return MarginRecord(
         margin.index,
         wide(margin.cash),
         [_position_record(item, margin.positions[item]) for item in margin.contracts()],
         sorted((contract.number, lots) for contract, lots in margin.posted.items()),
         sorted((contract.number, times) for contract, times in margin.leverage.items()),
-        reducing_orders(margin, house.contracts),
+        reducing_orders(margin, clearing.contracts),
         None if margin.isolated is None else margin.isolated.number,
     )
 
@@ -148,8 +148,11 @@ def _position_record(contract: Contract, held: Position) -> PositionRecord:
     )
 
 
-def restore_margin(house: House, kept: MarginRecord) -> Margin:
-    margin, contracts = house.of(house.context.accounts.by_index[kept.account]), house.contracts
+def restore_margin(clearing: Clearinghouse, kept: MarginRecord) -> Margin:
+    margin, contracts = (
+        clearing.of(clearing.context.accounts.by_index[kept.account]),
+        clearing.contracts,
+    )
     margin.cash, margin.reducing = narrow(kept.cash), set(kept.reducing)
     margin.posted = {contracts[market]: lots for market, lots in kept.posted}
     margin.leverage = {contracts[market]: times for market, times in kept.leverage}

@@ -15,9 +15,9 @@ from outcry.exchange.loops import steps
 from outcry.exchange.matching.auctions import clear
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.types.events import Reopened
-from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.desk import OrderEntry
 from outcry.features.perpetuals.rules.funding import tradable_lots
-from outcry.features.perpetuals.rules.house import House
+from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract
 from outcry.features.perpetuals.rules.plan import Party, Plan
 from outcry.features.perpetuals.rules.requirements import direction, within_band
@@ -25,24 +25,30 @@ from outcry.features.perpetuals.rules.requirements import direction, within_band
 ROUNDS_MAX: Final = 4  # each counts all orders that cross, and one that ends can force another
 
 
-def reopen(house: House, desk: Desk) -> None:
+def reopen(clearing: Clearinghouse, order_entry: OrderEntry) -> None:
     """Let all orders meet that have waited; from then on they meet at once.
 
-    Effects: `Reopened`, those of `Desk.meet`, and `Closed` for what is left of IOC orders.
+    Effects: `Reopened`, those of `OrderEntry.meet`, and `Closed` for what is left of IOC orders.
     """
-    contract, book, engine = desk.contract, desk.contract.book, house.context.engine
+    contract, book, engine = (
+        order_entry.contract,
+        order_entry.contract.book,
+        clearing.context.engine,
+    )
     engine.emit(Reopened(book.market))
     most = 1 + sum(1 for side in (book.bids, book.asks) for _ in side.orders())
     for _ in range(ROUNDS_MAX):
-        found = clear(_levels(house, contract, book.bids), _levels(house, contract, book.asks))
+        found = clear(
+            _levels(clearing, contract, book.bids), _levels(clearing, contract, book.asks)
+        )
         if not found:
             break
         for first in _crossings(book, most):
             if not first.ask <= found.price <= first.bid:
                 break
-            _meet(house, desk, first.orders, found.price)
+            _meet(clearing, order_entry, first.orders, found.price)
     for first in _crossings(book, most):
-        _meet(house, desk, first.orders, min(max(first.ask, contract.mark), first.bid))
+        _meet(clearing, order_entry, first.orders, min(max(first.ask, contract.mark), first.bid))
     engine.end_passing(book)
     book.trade()
 
@@ -65,29 +71,35 @@ def _crossings(book: Book, most: int) -> Iterator[_Crossing]:
         yield _Crossing(bid.price, ask.price, (older, younger))
 
 
-def _levels(house: House, contract: Contract, side: BookSide) -> Iterator[tuple[int, int]]:
+def _levels(
+    clearing: Clearinghouse, contract: Contract, side: BookSide
+) -> Iterator[tuple[int, int]]:
     def limit(price: int) -> int:
-        return within_band(contract, direction(side.side), price) if house.is_safeguarded else price
+        return (
+            within_band(contract, direction(side.side), price) if clearing.is_safeguarded else price
+        )
 
-    found = tradable_lots(house, contract, side)
+    found = tradable_lots(clearing, contract, side)
     offered = ((limit(order.level.price), lots) for order, lots in found if lots)
     for price, orders in groupby(offered, key=lambda item: item[0]):
         yield price, sum(lots for _, lots in orders)
 
 
-def _meet(house: House, desk: Desk, orders: tuple[Order, Order], price: int) -> None:
+def _meet(
+    clearing: Clearinghouse, order_entry: OrderEntry, orders: tuple[Order, Order], price: int
+) -> None:
     """Let the first bid and the first ask trade, or end the one that may not."""
-    contract = desk.contract
-    maker, taker = (Party.resting(house.of(order.account), order) for order in orders)
+    contract = order_entry.contract
+    maker, taker = (Party.resting(clearing.of(order.account), order) for order in orders)
     lots = min(
         min(order.remaining, party.margin.closable(contract, party.direction))
         if order.number in party.margin.reducing
         else order.remaining
         for order, party in zip(orders, (maker, taker), strict=True)
     )
-    reasons = Plan(house, contract).trade(maker, taker, lots, price)
+    reasons = Plan(clearing, contract).trade(maker, taker, lots, price)
     if not any(reasons):
-        desk.meet((maker, orders[0].number), (taker, orders[1].number), lots, price, orders)
+        order_entry.meet((maker, orders[0].number), (taker, orders[1].number), lots, price, orders)
     for order, reason in zip(orders, reasons, strict=True):
         if reason:
-            desk.remove(order, reason)
+            order_entry.remove(order, reason)

@@ -1,14 +1,14 @@
 """The rules that version 6 of the protocol adds to perpetual futures.
 
-- No trade is beyond the band, and no order rests that could trade only there: `plan`, `desk`.
+- No trade is beyond the band, and no order rests that could trade only there: `plan`, `order_entry`.
 - Debts are shared by the gain since the previous marks: `gains`, `losses`.
 - Orders count for a price or a decision only if their accounts can afford the trade: `funding`,
-  `reopening`, `desk`.
+  `reopening`, `order_entry`.
 - What costs nothing adds no work to a price update. Open orders set no alarms, and are reviewed in
   turns; so are accounts that leave; dust does not wait for a taker; a liquidation looks at no
   backstop offer behind one that refuses its price: `liquidations`, `departures`, `backstops`.
 
-Those modules ask `House.is_safeguarded`.
+Those modules ask `Clearinghouse.is_safeguarded`.
 """
 
 from outcry.exchange.context import ExchangeContext
@@ -37,13 +37,13 @@ class PerpetualSafeguards(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         perpetuals = context.the(Perpetuals)
-        self._house = house = perpetuals.house
+        self._clearing = clearing = perpetuals.clearing
         self._leaving = perpetuals.departures.leaving
-        house.is_safeguarded = True
+        clearing.is_safeguarded = True
         perpetuals.backstops.sort()
-        for margin in in_order(house.margins.values()):
-            if house.has_orders(margin):
-                house.reviewed[margin] = None
+        for margin in in_order(clearing.margins.values()):
+            if clearing.has_orders(margin):
+                clearing.reviewed[margin] = None
             if margin in self._leaving:
                 self._leaving.move_to_end(margin)
 
@@ -53,16 +53,16 @@ class PerpetualSafeguards(Feature):
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` if an account has orders that no review would come to."""
-        for margin in self._house.margins.values():
-            if self._house.has_orders(margin) and margin not in self._house.reviewed:
+        for margin in self._clearing.margins.values():
+            if self._clearing.has_orders(margin) and margin not in self._clearing.reviewed:
                 raise StateCorrupt(f"the orders of account {margin.index} are never reviewed")
 
     def record(self) -> SafeguardsRecord:
-        reviewed = [margin.index for margin in self._house.reviewed]
+        reviewed = [margin.index for margin in self._clearing.reviewed]
         return SafeguardsRecord(reviewed, [margin.index for margin in self._leaving])
 
     def restore(self, record: SafeguardsRecord) -> None:
-        house, accounts = self._house, self.context.accounts.by_index
-        house.reviewed.update((house.of(accounts[index]), None) for index in record.reviewed)
+        clearing, accounts = self._clearing, self.context.accounts.by_index
+        clearing.reviewed.update((clearing.of(accounts[index]), None) for index in record.reviewed)
         for index in record.leaving:
-            self._leaving.move_to_end(house.of(accounts[index]))
+            self._leaving.move_to_end(clearing.of(accounts[index]))

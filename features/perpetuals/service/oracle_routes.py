@@ -64,8 +64,8 @@ def _reports(exchange: Exchange, market: int, names: Mapping[int, str]) -> list[
             found.append(PriceReportView(*who, None, None, None, None, "none"))
             continue
         age_ms = max(0, exchange.time_ms - report.time_ms)  # its clock may be ahead
-        said = report.ticks, report.spread_ppm, report.sources
-        found.append(PriceReportView(*who, *said, age_ms, report.verdict))
+        fields = report.ticks, report.spread_ppm, report.sources
+        found.append(PriceReportView(*who, *fields, age_ms, report.verdict))
     return found
 
 

@@ -31,7 +31,7 @@ class RoomsService(Service):
     """Gives the chat the community rooms that are open when the node starts."""
 
     async def prepare(self) -> None:
-        self._node.talk.speakers.follow(_open_rooms(self._node.exchange))
+        self._node.chat_node.speakers.follow(_open_rooms(self._node.exchange))
 
 
 def _changes(events: Sequence[Event], height: int, time_ms: int) -> Iterator[RoomRow]:

@@ -77,11 +77,11 @@ def export(
 
     text = file_of(chosen[0], network)
     replace_file(out.absolute(), text)
-    told = describe(read_file(text))
+    result = describe(read_file(text))
     if options.as_json:
-        print_json({"file": str(out), "id": chosen[0].id, "proves": told})
+        print_json({"file": str(out), "id": chosen[0].id, "proves": result})
     else:
-        typer.echo(f"wrote {out}: {told}")
+        typer.echo(f"wrote {out}: {result}")
 
 
 @app.command("verify", epilog="Example: outcry evidence verify proof.json --genesis genesis.json")
@@ -108,17 +108,17 @@ def verify(
 
     found = read_file(_read(file))
     check(found)
-    told: dict[str, Any] = {"valid": True, "proves": describe(found), "whose": None}
+    result: dict[str, Any] = {"valid": True, "proves": describe(found), "whose": None}
     if genesis is not None:
-        told["whose"] = _founder(found, genesis)
+        result["whose"] = _founder(found, genesis)
     if api:
-        told["whose"] = _confirmed(found, api)
+        result["whose"] = _confirmed(found, api)
     if as_json:
-        print_json(told)
+        print_json(result)
         return
-    typer.echo(f"valid: {told['proves']}")
-    if told["whose"]:
-        typer.echo(f"the key belongs to {told['whose']}")
+    typer.echo(f"valid: {result['proves']}")
+    if result["whose"]:
+        typer.echo(f"the key belongs to {result['whose']}")
     else:
         typer.echo("to learn whose key it is, add --genesis FILE or --api URL")
 

@@ -66,16 +66,16 @@ def read_file(data: bytes) -> EvidenceFile:
         raise EvidenceInvalid(f"an evidence file has at most {FILE_BYTES_MAX} bytes; {_UNUSABLE}")
     try:
         text = to_text(data)
-        told: Any = parse_json(text)
+        decoded: Any = parse_json(text)
     except TextUnreadable as error:
         raise EvidenceInvalid(f"the file is not JSON ({error}); {_UNUSABLE}") from None
     if is_later(format_of(text), FORMAT):
         raise EvidenceInvalid(f"the file {WRITTEN_LATER}")
-    if not isinstance(told, dict) or told.pop("format", None) != FORMAT:
+    if not isinstance(decoded, dict) or decoded.pop("format", None) != FORMAT:
         raise EvidenceInvalid(f"the file does not have the format {FORMAT}; {_UNUSABLE}")
-    claimed = told.pop("digest", None)
+    claimed = decoded.pop("digest", None)
     try:
-        found = document.parse(EvidenceFile, told)
+        found = document.parse(EvidenceFile, decoded)
     except Malformed as error:
         raise EvidenceInvalid(f"the file is incomplete or wrong: {error}; {_UNUSABLE}") from None
     wanted = _digest(found)
@@ -125,8 +125,8 @@ def _digest(found: EvidenceFile) -> str:
 
 
 def _rendered(found: EvidenceFile) -> bytes:
-    told = {"format": FORMAT, **document.render(found), "digest": _digest(found)}
-    return msgspec.json.format(msgspec.json.encode(told), indent=2) + b"\n"
+    fields = {"format": FORMAT, **document.render(found), "digest": _digest(found)}
+    return msgspec.json.format(msgspec.json.encode(fields), indent=2) + b"\n"
 
 
 def _hex(text: str) -> bytes:

@@ -217,11 +217,11 @@ def check_node_runs(files: NodeFiles, path: Path, height: int) -> None:
     """
     from outcry.cli.doctor.checks import ask_running, is_of
 
-    told = ask_running(files.config)
-    if told is None or not is_of(told, files.config, files.genesis):
+    status = ask_running(files.config)
+    if status is None or not is_of(status, files.config, files.genesis):
         raise NodeDown(files.config.api.listen, path)
-    if not told.ready or told.height < height - BEHIND_BLOCKS_MAX:
-        raise NodeBehind(told.height, height)
+    if not status.ready or status.height < height - BEHIND_BLOCKS_MAX:
+        raise NodeBehind(status.height, height)
 
 
 async def follow(
@@ -234,15 +234,15 @@ async def follow(
     import trio
 
     first: int | None = None
-    told, height, moved_at = "", -1, trio.current_time()
+    reported, height, moved_at = "", -1, trio.current_time()
     while True:
         found = await viewer.validators()
         one = found.find(who)
         if is_there(one):
             return {"epoch": found.epoch, "status": "gone" if one is None else one.status}
         now = "not registered" if one is None else f"{state(one)} ({one.reason or 'no reason'})"
-        if f"{found.epoch} {now}" != told:
-            told = f"{found.epoch} {now}"
+        if f"{found.epoch} {now}" != reported:
+            reported = f"{found.epoch} {now}"
             left_s = max(0, found.ends_ms - found.time_ms) / 1_000
             typer.echo(f"epoch {found.epoch}, {left_s:.0f} s to go: {now}", err=True)
         first = found.epoch if first is None else first

@@ -174,7 +174,7 @@ def join(
     async def work(trader: "Trader") -> "Submission":
         return await trader.validators.join(keys, stake)
 
-    told = _act(
+    result = _act(
         work,
         node,
         wallet,
@@ -183,11 +183,11 @@ def join(
         wait_for="voting" if wait else "",
         opened=opened,
     )
-    told |= {"name": keys.name, "address": where}
+    result |= {"name": keys.name, "address": where}
     if as_json:
-        print_json(told)
+        print_json(result)
         return
-    typer.echo(f"{keys.name} is registered with {stake}; {_seen(told)}")
+    typer.echo(f"{keys.name} is registered with {stake}; {_seen(result)}")
     _warn_undialled(where)
 
 
@@ -211,11 +211,11 @@ def leave(
     async def work(trader: "Trader") -> "Submission":
         return await trader.validators.leave()
 
-    told = _act(work, node, wallet, wait_for="out of the set" if wait else "")
+    result = _act(work, node, wallet, wait_for="out of the set" if wait else "")
     if as_json:
-        print_json(told)
+        print_json(result)
     else:
-        typer.echo(f"the validator is leaving; {_seen(told)}")
+        typer.echo(f"the validator is leaving; {_seen(result)}")
         if wait:
             typer.echo("you can stop its node now")
 
@@ -235,9 +235,9 @@ def top_up(
     async def work(trader: "Trader") -> "Submission":
         return await trader.validators.top_up(amount)
 
-    told = _act(work, node, wallet, check=check)
+    result = _act(work, node, wallet, check=check)
     if as_json:
-        print_json(told)
+        print_json(result)
     else:
         typer.echo(f"staked {amount} more; the next election counts it")
 
@@ -257,11 +257,11 @@ def unjail(
     async def work(trader: "Trader") -> "Submission":
         return await trader.validators.unjail()
 
-    told = _act(work, node, wallet, wait_for="voting" if wait else "")
+    result = _act(work, node, wallet, wait_for="voting" if wait else "")
     if as_json:
-        print_json(told)
+        print_json(result)
     else:
-        typer.echo(f"requested the release; {_seen(told)}")
+        typer.echo(f"requested the release; {_seen(result)}")
         if not wait:
             typer.echo("keep its node running: a validator that does not vote is jailed again")
 
@@ -305,12 +305,12 @@ def rotate_keys(
             following.prove(network, opened.account, name, where)
         )
 
-    told = _act(work, node, wallet, files.genesis, wait_for=shown if wait else "", opened=opened)
-    told |= {"consensus": shown, "keystore": str(path), "address": where}
+    result = _act(work, node, wallet, files.genesis, wait_for=shown if wait else "", opened=opened)
+    result |= {"consensus": shown, "keystore": str(path), "address": where}
     if as_json:
-        print_json(told)
+        print_json(result)
         return
-    typer.echo(f"registered the keys in {path}; {_seen(told)}")
+    typer.echo(f"registered the keys in {path}; {_seen(result)}")
     _warn_undialled(where)
     if not wait:
         typer.echo(
@@ -420,13 +420,13 @@ def _act(
                 await check(trader)
             await allow_staking(trader)
             sent = await work(trader)
-            told: dict[str, Any] = {"operator": owner.address, "state": "registered before"}
+            result: dict[str, Any] = {"operator": owner.address, "state": "registered before"}
             if sent is not None:
-                told |= await finish(trader, sent, wait=True)
+                result |= await finish(trader, sent, wait=True)
             if wait_for:
                 wish = "voting with the new keys" if wait_for.startswith("0x") else wait_for
-                told |= await follow(trader, "0x" + owner.account.hex(), _reached(wait_for), wish)
-            return told
+                result |= await follow(trader, "0x" + owner.account.hex(), _reached(wait_for), wish)
+            return result
 
     if not wait_for:
         return run(act)
@@ -442,8 +442,8 @@ def _reached(wish: str) -> "Callable[[Any], bool]":
     return lambda one: one is None or one.is_outside
 
 
-def _seen(told: dict[str, Any]) -> str:
+def _seen(result: dict[str, Any]) -> str:
     """The effect of an action, for people."""
-    if "epoch" in told:
-        return f"its status in epoch {told['epoch']}: {told['status']}"
+    if "epoch" in result:
+        return f"its status in epoch {result['epoch']}: {result['status']}"
     return "watch it with: outcry validator status"

@@ -113,11 +113,11 @@ def move(
     from outcry.features.staking.types.resolutions import Move
     from outcry.node.founding.genesis import load_genesis
 
-    founded, url = load_genesis(genesis), successor.strip().rstrip("/")
+    new_genesis, url = load_genesis(genesis), successor.strip().rstrip("/")
 
     async def motion(_trader: "Trader") -> "Action":
-        async with open_viewer(url, founded.network_id()):  # it runs, and is that network's
-            return Move(founded.network_id(), founded.vault, url, days)
+        async with open_viewer(url, new_genesis.network_id()):  # it runs, and is that network's
+            return Move(new_genesis.network_id(), new_genesis.vault, url, days)
 
     _vote(motion, options)
 
@@ -165,14 +165,14 @@ def _vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions
     async def work(trader: "Trader") -> "tuple[dict[str, Any], ResolutionsView]":
         action = await motion(trader)
         await allow_staking(trader)
-        told = await finish(trader, await trader.batch([action]), wait=True)
-        return told, await trader.validators.resolutions()
+        result = await finish(trader, await trader.batch([action]), wait=True)
+        return result, await trader.validators.resolutions()
 
-    told, found = as_trader(options, work)
+    result, found = as_trader(options, work)
     if options.as_json:
-        print_json(told | {"resolutions": found})
+        print_json(result | {"resolutions": found})
     else:
-        typer.echo(f"{told['state']}: your vote, envelope {told['envelope']}")
+        typer.echo(f"{result['state']}: your vote, envelope {result['envelope']}")
         _show(found)
 
 

@@ -103,8 +103,8 @@ class Resolutions(StakedFeature):
         is_resolved = ppm >= MAJORITY_PPM
         if is_resolved:
             self._carry_out(motion)
-        told = motion.kind, motion.name(), ppm, is_resolved
-        self.context.engine.emit(Voted(request.source, operator, *told))
+        fields = motion.kind, motion.name(), ppm, is_resolved
+        self.context.engine.emit(Voted(request.source, operator, *fields))
 
     def _check(self, motion: AnyMotion) -> None:
         """Errors: `MotionRefused`, those of `Notes.check_terms`."""

@@ -346,16 +346,16 @@ def _status(
 
 
 def _reason(
-    registered: RegistrationView | None, member: Member | None, standing: Standing, told: str
+    registered: RegistrationView | None, member: Member | None, standing: Standing, verdict: str
 ) -> str:
-    """Why a validator is where it is: what the newest election `told`, or what comes next."""
+    """Why a validator is where it is: the newest election's `verdict`, or what comes next."""
     if registered and registered.unjail and standing.jailed_until and not registered.leaving:
         return f"asked for its release: granted from epoch {standing.jailed_until} on"
     if member is not None or registered is None:
-        return told
+        return verdict
     if registered.leaving and registered.last_epoch is None:
         return "was in no set: its stake is free when the next epoch begins"
-    return told or "the next election decides"
+    return verdict or "the next election decides"
 
 
 def _keys(

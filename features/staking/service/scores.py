@@ -139,7 +139,7 @@ class Scores:
             last,
             closed=True,
         )
-        return _told(operator, judged, look)
+        return _score_view(operator, judged, look)
 
     async def _running(self, operator: bytes) -> responses.ScoreView:
         """The epoch that runs, judged as if its newest block were its last."""
@@ -154,7 +154,7 @@ class Scores:
         judged = _Epoch(
             opening, members, look.measured, judgement, standings, look.last, closed=False
         )
-        return _told(operator, judged, look)
+        return _score_view(operator, judged, look)
 
     def statistics(self) -> ScoresStatistics:
         return ScoresStatistics(self._count, self._blocks, self._refused, len(self._looks))
@@ -264,8 +264,8 @@ def _look_again(
         wires = stored_wires(index, height + 1, count, batches=False)
         for wire in wires:
             block = decode_block(wire, network)
-            said = (shown.asked, shown.answered) if shown and shown.height == block.height else ()
-            witness.see(block, *said)
+            counts = (shown.asked, shown.answered) if shown and shown.height == block.height else ()
+            witness.see(block, *counts)
         height += len(wires)
         if len(wires) < count:
             break
@@ -285,7 +285,7 @@ def _check_member(operator: bytes, members: ValidatorSet) -> None:
         raise NotInSet(operator, members.epoch)
 
 
-def _told(operator: bytes, judged: _Epoch, look: _Look | None) -> responses.ScoreView:
+def _score_view(operator: bytes, judged: _Epoch, look: _Look | None) -> responses.ScoreView:
     member = judged.members.member(operator)
     assert member is not None  # `_check_member`
     judgement = judged.judgement

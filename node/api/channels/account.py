@@ -10,7 +10,7 @@ from outcry.answers.account_events import (
 )
 from outcry.node.api.channels.account_events import notify_block, notify_fees
 from outcry.node.api.channels.event_table import Names
-from outcry.node.api.channels.quiet import Quiet
+from outcry.node.api.channels.quiet import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.account_state import (
@@ -26,7 +26,7 @@ from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 
 
-class AccountChannel(Quiet):
+class AccountChannel(StatelessChannel):
     def __init__(self, node: NodeInterface) -> None:
         self._node = node
 
@@ -50,8 +50,8 @@ class AccountChannel(Quiet):
             return
         found: dict[bytes, list[EventView]] = {_address(topic): [] for topic in topics}
         names = Names.of(self._node.exchange)
-        told = notify_block(update.events, update.refused, names)
-        for address, view in chain(told, map(notify_fees, update.fees)):
+        notifications = notify_block(update.events, update.refused, names)
+        for address, view in chain(notifications, map(notify_fees, update.fees)):
             if address in found:
                 found[address].append(view)
         for address, views in found.items():

@@ -54,10 +54,10 @@ def notify_block(
 ) -> Notifications:
     """`notify` for all events of a block. `refused` are the accounts of the envelopes that it
     refused whole, by id: each hears of that once, also where an action is named as the reason."""
-    untold = dict(refused)
+    unreported = dict(refused)
     for event in events:
-        if untold and isinstance(event, _REFUSALS) and event.source in untold:
-            yield untold.pop(event.source), replace(_rejected(event, names), whole=True)
+        if unreported and isinstance(event, _REFUSALS) and event.source in unreported:
+            yield unreported.pop(event.source), replace(_rejected(event, names), whole=True)
         else:
             yield from notify(event, names)
 
@@ -144,8 +144,8 @@ def _referred(event: happened.Referred, _: Names) -> Notifications:
 
 
 def _rejected(event: happened.Rejected | happened.ActionRejected, _: Names) -> views.RejectedView:
-    told = meaning_of(event.code)
-    view = views.RejectedView(hexed(event.source), 0, event.code, "", told.message, told.next)
+    meaning = meaning_of(event.code)
+    view = views.RejectedView(hexed(event.source), 0, event.code, "", meaning.message, meaning.next)
     if isinstance(event, happened.Rejected):
         return view
     return replace(view, position=event.position, client_id=event.client_id)
@@ -153,11 +153,11 @@ def _rejected(event: happened.Rejected | happened.ActionRejected, _: Names) -> v
 
 def _as_it_is(event: happened.AccountEvent, names: Names) -> views.OtherView:
     """An event of a kind without a view: its name in small letters, and its fields."""
-    told = {name: getattr(event, name) for name in event.__struct_fields__}
-    source, _ = told.pop("source"), told.pop("account")
-    if "market" in told:
-        told["market"] = names.markets[told["market"]]
-    fields = {name: hexed(item) if type(item) is bytes else item for name, item in told.items()}
+    values = {name: getattr(event, name) for name in event.__struct_fields__}
+    source, _ = values.pop("source"), values.pop("account")
+    if "market" in values:
+        values["market"] = names.markets[values["market"]]
+    fields = {name: hexed(item) if type(item) is bytes else item for name, item in values.items()}
     return views.OtherView(hexed(source), event.stream_name(), fields, hexed(codec.encode(event)))
 
 

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator
 from typing import Final
 
 from outcry.answers.blocks import BlocksData, NewBlock, TransactionView
-from outcry.node.api.channels.quiet import Quiet
+from outcry.node.api.channels.quiet import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.routes.blocks import newest_blocks
@@ -18,7 +18,7 @@ SNAPSHOT_BLOCKS: Final = 10
 _TOPIC: Final = Topic("blocks")
 
 
-class BlocksChannel(Quiet):
+class BlocksChannel(StatelessChannel):
     def __init__(self, services: Services) -> None:
         self._services = services
 

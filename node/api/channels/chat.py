@@ -5,7 +5,7 @@ from typing import Final
 
 from outcry.answers.chat import ChatData, SealedData
 from outcry.chat import ChatService, KeptMessage, Message, Sealed
-from outcry.node.api.channels.quiet import Quiet
+from outcry.node.api.channels.quiet import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.routes.chat import message_views, sealed_views
@@ -17,7 +17,7 @@ SNAPSHOT_MESSAGES: Final = 50
 UPDATE_MESSAGES_MAX: Final = 50  # more at once come in several updates
 
 
-class ChatChannel(Quiet):
+class ChatChannel(StatelessChannel):
     def __init__(self, services: Services) -> None:
         self._services = services
 
@@ -33,7 +33,7 @@ class ChatChannel(Quiet):
             yield Change(topic, height, ChatData(message_views(kept)), kept[-1].cid, "messages")
 
 
-class PrivateChannel(Quiet):
+class PrivateChannel(StatelessChannel):
     def __init__(self, services: Services) -> None:
         self._services = services
 

@@ -83,8 +83,8 @@ def derived(kind: type[Event], view: type[EventView], to: str = "account", **pat
     return kind, notify
 
 
-def to_several(kind: type[E], told: Callable[[E, Names], Notifications]) -> Entry:
-    return kind, told
+def to_several(kind: type[E], notify: Callable[[E, Names], Notifications]) -> Entry:
+    return kind, notify
 
 
 def to_nobody(kind: type, _why: str) -> Entry:

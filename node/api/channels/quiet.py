@@ -6,7 +6,7 @@ from outcry.node.api.hub import Publish
 from outcry.node.api.topics import Topic
 
 
-class Quiet:
+class StatelessChannel:
     """A channel that keeps no state per topic and has no background work."""
 
     def left(self, _topic: Topic) -> None:

@@ -5,7 +5,7 @@ from typing import Final
 
 from outcry.answers.markets import TradesData, TradeView
 from outcry.exchange.types.events import Filled
-from outcry.node.api.channels.quiet import Quiet
+from outcry.node.api.channels.quiet import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.routes.markets import market_id, side_text, trade_view
@@ -16,7 +16,7 @@ from outcry.storage import Index, TradeRow
 SNAPSHOT_TRADES: Final = 100
 
 
-class TradesChannel(Quiet):
+class TradesChannel(StatelessChannel):
     def __init__(self, services: Services) -> None:
         self._services = services
 

@@ -29,7 +29,7 @@ class Watched(ABC):
 
     def __init__(self, node: NodeInterface) -> None:
         self._node = node
-        self._told: dict[Topic, object] = {}
+        self._published: dict[Topic, object] = {}
         self._wake = trio.Event()
 
     @abstractmethod
@@ -43,8 +43,8 @@ class Watched(ABC):
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
         state = self.state(topic)
         essence = self.essence(state)
-        if self._told.setdefault(topic, essence) != essence:
-            self._told[topic] = _UNKNOWN
+        if self._published.setdefault(topic, essence) != essence:
+            self._published[topic] = _UNKNOWN
         return Snapshot(self._node.exchange.height, state)
 
     def changes(self, update: Update, _topics: Collection[Topic]) -> Iterable[Change]:
@@ -53,7 +53,7 @@ class Watched(ABC):
         return ()
 
     def left(self, topic: Topic) -> None:
-        self._told.pop(topic, None)
+        self._published.pop(topic, None)
 
     async def run(self, publish: Publish) -> None:
         """Look at all topics after blocks, for ever; the node's other work goes on in between."""
@@ -61,7 +61,7 @@ class Watched(ABC):
             await self._wake.wait()
             self._wake = trio.Event()
             worked_s, has_failed = 0.0, False
-            for topic in list(self._told):
+            for topic in list(self._published):
                 begun_s = trio.current_time()
                 try:
                     self._look(topic, publish)
@@ -74,10 +74,10 @@ class Watched(ABC):
             await trio.sleep(max(LOOK_INTERVAL_S, PAUSE_TIMES_MIN * worked_s))
 
     def _look(self, topic: Topic, publish: Publish) -> None:
-        if topic not in self._told:  # its subscribers have left meanwhile
+        if topic not in self._published:  # its subscribers have left meanwhile
             return
         state = self.state(topic)
         essence = self.essence(state)
-        if essence != self._told[topic]:
-            self._told[topic] = essence
+        if essence != self._published[topic]:
+            self._published[topic] = essence
             publish(Change(topic, self._node.exchange.height, state))

@@ -102,8 +102,8 @@ def sealed_views(kept: Iterable[KeptMessage]) -> list[SealedView]:
 async def list_sealed(call: Call[SealedQuery, Nothing]) -> SealedMessages:
     """What a private room holds; a room that nobody wrote to is empty."""
     query = call.parameters
-    told = unhexed(query.room), moment(query.since_ms), query.limit
-    kept = await call.services.read(call.node.chat.private_room, *told)
+    arguments = unhexed(query.room), moment(query.since_ms), query.limit
+    kept = await call.services.read(call.node.chat.private_room, *arguments)
     return SealedMessages(sealed_views(kept))
 
 
@@ -117,13 +117,13 @@ async def post_messages(call: Call[Nothing, Post]) -> AllSaid:
     """
     wires = [unhexed(text) for text in call.body.messages]
     call.services.allowance.spend_messages(call.client, len(wires))
-    return AllSaid([_said(told) for told in await call.node.say(wires)])
+    return AllSaid([_post_result(outcome) for outcome in await call.node.say(wires)])
 
 
-def _said(told: bytes | RemoteFault) -> Said:
-    if isinstance(told, RemoteFault):
-        return Said(error=refusal_of(told))
-    return Said(cid=to_text(told))
+def _post_result(outcome: bytes | RemoteFault) -> Said:
+    if isinstance(outcome, RemoteFault):
+        return Said(error=refusal_of(outcome))
+    return Said(cid=to_text(outcome))
 
 
 CHAT_ROUTES = [

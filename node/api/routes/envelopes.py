@@ -95,8 +95,8 @@ async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
     code = status.code or next((code for _, code in status.rejections), "")
     if not code:
         return status
-    told = meaning_of(code)
-    return msgspec.structs.replace(status, message=told.message, next=told.next)
+    meaning = meaning_of(code)
+    return msgspec.structs.replace(status, message=meaning.message, next=meaning.next)
 
 
 async def submit(call: Call[Nothing, Submission | list[bytes]]) -> ReceiptView | Results:

@@ -14,7 +14,7 @@ from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.risk import RECORDING_INTERVAL_S, holder_of, reference_of
 from outcry.node.api.texts import hexed, unhexed
-from outcry.node.risk import Amounts, Estate, Lots, worth_over_time
+from outcry.node.risk import Amounts, Lots, Portfolio, worth_over_time
 from outcry.primitives.codec import AMOUNT_MAX
 
 POINTS: Final = 100
@@ -34,24 +34,27 @@ async def read_value(call: Call[ValueQuery, Nothing]) -> ValueHistory:
     """The value of an owner's accounts over time. Errors: `UnknownAccount`, `UnknownToken`."""
     node, query = call.node, call.parameters
     owner = node.exchange.accounts.known(unhexed(query.address)).owner.address
-    estate, height = _estate(node, owner, reference_of(node, query.reference)), node.exchange.height
-    asked = node.index, estate, query.interval, query.limit
-    while (points := await call.services.read(worth_over_time, *asked)) is None:
+    portfolio, height = (
+        _portfolio(node, owner, reference_of(node, query.reference)),
+        node.exchange.height,
+    )
+    arguments = node.index, portfolio, query.interval, query.limit
+    while (points := await call.services.read(worth_over_time, *arguments)) is None:
         await trio.sleep(RECORDING_INTERVAL_S)
     return ValueHistory(
         owner=hexed(owner),
         height=height,
-        reference=node.genesis.exchange.tokens[estate.reference].symbol,
+        reference=node.genesis.exchange.tokens[portfolio.reference].symbol,
         points=[ValuePointView(at, _units(value), _units(margin)) for at, value, margin in points],
     )
 
 
-def _estate(node: NodeInterface, owner: bytes, reference: int) -> Estate:
+def _portfolio(node: NodeInterface, owner: bytes, reference: int) -> Portfolio:
     exchange, perpetuals = node.exchange, node.exchange.perpetuals
     addresses = [account.address for account in exchange.accounts_of(owner)]
     margins = {} if perpetuals is None else {one: perpetuals.margins(one)[0] for one in addresses}
     holders = [holder_of(node, address) for address in addresses]
-    return Estate(
+    return Portfolio(
         accounts=[(one, _amounts(margins.get(one.address), one.margin_token)) for one in holders],
         marks={held.market: held.mark for one in margins.values() for held in one.positions},
         markets=list(exchange.markets),

@@ -222,7 +222,7 @@ class Joining:
         first = self._genesis.first_set()
         if first is None:
             return agreement(self._genesis).committee
-        asked: dict[int, SetCertificate] = {}  # by the first epoch of their set
+        certificates: dict[int, SetCertificate] = {}  # by the first epoch of their set
 
         async def ask(epoch: int) -> SetCertificate | None:
             question = codec.encode(SetWanted(epoch))
@@ -230,15 +230,15 @@ class Joining:
                 peer, PROTOCOL_SETS, question, SetCertificate, SET_CERTIFICATE_BYTES_MAX
             )
             if answer is not None:
-                asked[answer.following().epoch] = answer
+                certificates[answer.following().epoch] = answer
             return answer
 
-        told, found = await ask(epoch), first
-        if told is not None:
-            before = [item for item in self._sets if item.epoch <= told.epoch]
+        certificate, found = await ask(epoch), first
+        if certificate is not None:
+            before = [item for item in self._sets if item.epoch <= certificate.epoch]
             known = max(before, key=lambda item: item.epoch, default=first)
-            async for found in skip_to(told, known, self._network_id, ask):
-                self._proven[set_mark(found.epoch)] = codec.encode(asked[found.epoch])
+            async for found in skip_to(certificate, known, self._network_id, ask):
+                self._proven[set_mark(found.epoch)] = codec.encode(certificates[found.epoch])
                 self._sets.append(found)
         if found.epoch < epoch:
             found = found.succeeded(epoch)

@@ -10,7 +10,7 @@ import structlog
 from rich.console import Console
 from rich.progress import BarColumn, DownloadColumn, Progress, TextColumn, TransferSpeedColumn
 
-TOLD_EVERY_S: Final = 2.0  # in a log
+PROGRESS_INTERVAL_S: Final = 2.0  # in a log
 
 log = structlog.get_logger(__name__)
 
@@ -29,9 +29,9 @@ def shown() -> Iterator[Callable[[int, int], None]]:
 
 class _Lines:
     def __init__(self) -> None:
-        self._told_s = 0.0
+        self._logged_s = 0.0
 
     def __call__(self, here: int, size: int) -> None:
-        if here >= size or time.monotonic() > self._told_s + TOLD_EVERY_S:
-            self._told_s = time.monotonic()
+        if here >= size or time.monotonic() > self._logged_s + PROGRESS_INTERVAL_S:
+            self._logged_s = time.monotonic()
             log.info("joining", bytes=here, of=size)

@@ -11,7 +11,7 @@ from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say, Share, Typing
 from outcry.cli.chat.terminal import session as session_module
 from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.conversation import Conversation, plain
-from outcry.cli.chat.terminal.desk import Desk
+from outcry.cli.chat.terminal.desk import TradingPanel
 from outcry.cli.chat.terminal.rooms import PublicRoom
 from outcry.cli.chat.terminal.session import Session
 from outcry.client import ChatView, NodeUnreachable, RefusedByNode, StreamBroken
@@ -162,7 +162,7 @@ class Overloaded:
 async def test_a_session_goes_on_while_the_node_answers_nothing_else():
     paper = []
     viewer = Overloaded()
-    session = Session(PublicRoom(viewer, None, "A-B"), Desk(viewer, "A-B"))
+    session = Session(PublicRoom(viewer, None, "A-B"), TradingPanel(viewer, "A-B"))
     session._screen = SimpleNamespace(show=lambda text: paper.append(plain(text)))
     await session.hear([message("a", Share(b"t" * 32, "mine")), message("b", Say("hello"), EVE)])
     assert ["mine" in paper[0], "E429" in paper[1], "hello" in paper[2]] == [True] * 3

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from outcry.client import Wallet
 from outcry.features.notes.cli import exits
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.evm.annex import Annex, encode_annex
+from outcry.primitives.evm.annex import PoolCommitment, encode_pool_update
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import nullifiers_of
@@ -57,9 +57,13 @@ class Exchange:
     def commit(self, **lies):
         used = Nullifiers(one for entry in self.log.entries for one in nullifiers_of(entry))
         keys, hidden = vault_keys_hash(development_keys()), [ANNS + BOBS, BOBS_BTC]
-        annex = replace(Annex(to_word(self.ann.wallet.root), used.root, keys, hidden), **lies)
+        annex = replace(
+            PoolCommitment(to_word(self.ann.wallet.root), used.root, keys, hidden), **lies
+        )
         wires, self.published = self.log.wires[self.published :], len(self.log.entries)
-        self.books.commit({0: (ANN.account, (IN_ACCOUNT, 0))}, annex=encode_annex(annex, wires))
+        self.books.commit(
+            {0: (ANN.account, (IN_ACCOUNT, 0))}, annex=encode_pool_update(annex, wires)
+        )
 
     def end(self, **lies):
         self.commit(**lies)

@@ -20,7 +20,7 @@ from outcry.features.notes.client.faults import (
     NotOpened,
     Overtaken,
 )
-from outcry.features.notes.client.relayers import NodeCarrier
+from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.node.api.application import DOCUMENT
 from outcry.node.api.route import JSON
 from tests.client.notes.pool_network import Forger
@@ -93,7 +93,7 @@ async def calm(cluster):
 
 
 def after_its_first_proof(monkeypatch, then):
-    carry, done = NodeCarrier.carry, []
+    carry, done = NodeRelayer.carry, []
 
     async def carrying(carrier, spend):
         await carry(carrier, spend)
@@ -101,7 +101,7 @@ def after_its_first_proof(monkeypatch, then):
             done.append(spend)
             await then()
 
-    monkeypatch.setattr(NodeCarrier, "carry", carrying)
+    monkeypatch.setattr(NodeRelayer, "carry", carrying)
 
 
 async def interrupt():

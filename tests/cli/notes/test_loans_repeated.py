@@ -14,7 +14,7 @@ from outcry.features.notes.client import cache as _shelf
 from outcry.features.notes.client import keys
 from outcry.features.notes.client.faults import AmountUnfit, NotCovered, NotesTooSmall
 from outcry.features.notes.client.log import ProvenLog
-from outcry.features.notes.client.relayers import NodeCarrier
+from outcry.features.notes.client.relayers import NodeRelayer
 from tests.cli.notes.test_loans import after_its_first_proof, interrupt, one_validator, refused
 from tests.client.notes.pool_network import Forger
 from tests.devnet.scenarios import ETH, move, until
@@ -22,7 +22,7 @@ from tests.devnet.test_joining import quiet
 
 pytestmark = pytest.mark.process
 
-CARRY, CATCH_UP = NodeCarrier.carry, ProvenLog.catch_up
+CARRY, CATCH_UP = NodeRelayer.carry, ProvenLog.catch_up
 
 
 @pytest.fixture(scope="module")
@@ -107,7 +107,7 @@ def stop_before_a_proof(run, monkeypatch, words):
         await interrupt()
 
     with monkeypatch.context() as patch:
-        patch.setattr(NodeCarrier, "carry", holding)
+        patch.setattr(NodeRelayer, "carry", holding)
         run(words, code=130)
     return held[0]
 
@@ -118,7 +118,7 @@ def before_the_next_proof(monkeypatch, late):
             await CARRY(carrier, late)
         await CARRY(carrier, spend)
 
-    monkeypatch.setattr(NodeCarrier, "carry", carrying)
+    monkeypatch.setattr(NodeRelayer, "carry", carrying)
 
 
 def test_a_proof_that_is_refused_and_executed_later_borrows_once(mine, run, monkeypatch):
@@ -139,7 +139,7 @@ def test_a_proof_that_is_refused_and_executed_later_borrows_once(mine, run, monk
             await until(lambda: CATCH_UP(log), lambda _: len(log.entries) > known)
         return await CATCH_UP(log)
 
-    monkeypatch.setattr(NodeCarrier, "carry", refusing)
+    monkeypatch.setattr(NodeRelayer, "carry", refusing)
     monkeypatch.setattr(ProvenLog, "catch_up", catching_up)
     debt = run(f"loan borrow 500 {mine} --json")["position"]["debt"]
     assert float(debt) == pytest.approx(500, abs=0.1)

@@ -16,7 +16,7 @@ from outcry.client.synchronous import Viewer
 from outcry.features.notes.cli import balances
 from outcry.features.notes.cli.shielded_wallet import status_line
 from outcry.features.notes.client import cache, keys
-from outcry.features.notes.client.relayers import NodeCarrier
+from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.primitives.secp256k1 import checksum_address
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _shared_pool  # noqa: F401
@@ -93,14 +93,14 @@ def test_a_withdrawal_tells_its_habits_and_asks(net, private, monkeypatch) -> No
 
 
 def test_an_interrupted_payment_is_finished_by_the_same_command(private, monkeypatch) -> None:
-    carry = NodeCarrier.carry
+    carry = NodeRelayer.carry
 
     async def interrupted(carrier, spend):
         await carry(carrier, spend)
         raise KeyboardInterrupt
 
     with monkeypatch.context() as patched:
-        patched.setattr(NodeCarrier, "carry", interrupted)
+        patched.setattr(NodeRelayer, "carry", interrupted)
         assert "the same command" in private(f"pay USD 1 {private.bob}", code=130).err
     assert "nothing was sent a second time" in private(f"pay USD 1 {private.bob}").out
     assert private("balance --json --wallet bob.json")["tokens"][0]["amount"] == "1"

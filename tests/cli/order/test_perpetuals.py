@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 import trio
 
-from outcry.cli.chat.terminal.desk import Desk
+from outcry.cli.chat.terminal.desk import TradingPanel
 from outcry.client import Trader, Viewer, Wallet
 from tests.client.leveraged import MARK, MARKET, move_mark, with_margin
 from tests.client.single_node import SingleNode
@@ -94,7 +94,7 @@ def test_a_position_from_its_margin_to_the_tax_report(
 
 async def said_in_a_room(network: SingleNode) -> str:
     async with Trader.connect(network.url, Wallet.load("trader.json", "secret")) as trader:
-        desk, order = Desk(trader, MARKET), ("sell", "0.3", "60000")
+        desk, order = TradingPanel(trader, MARKET), ("sell", "0.3", "60000")
         return desk.preview(*order) + await desk.shortage(trader, *order)
 
 

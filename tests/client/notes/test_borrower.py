@@ -8,7 +8,7 @@ from outcry.features.loans.client import borrower
 from outcry.features.loans.client.viewer import round_quote_in
 from outcry.features.loans.service.routes import read_loans
 from outcry.features.notes.client.faults import NotCovered
-from outcry.features.notes.client.goals import Sight
+from outcry.features.notes.client.goals import PlanningState
 from tests.exchange.loan_world import FEE, lent
 from tests.exchange.perpetual_world import BTC, USD
 
@@ -29,7 +29,7 @@ class ShieldedWallet(borrower.Borrower):
 
     async def _pursue(self, pursuit):
         world = self.person.world
-        sight = Sight(self.person.wallet, await told(world), FEE, [])
+        sight = PlanningState(self.person.wallet, await told(world), FEE, [])
         intent = pursuit.step(sight, pursuit.size(sight)).step.transfer
         world.carry(self.person.action(intent))
         return intent.deed

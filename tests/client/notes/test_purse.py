@@ -12,7 +12,7 @@ from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.transport.http import Nodes
 from outcry.features.notes.client import faults, keys, log, relayers, spending
 from outcry.features.notes.client.progress import MERGING
-from outcry.features.notes.client.relayers import NodeCarrier
+from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.features.notes.lib.association import AssociationSet
 from outcry.features.notes.lib.faults import FalseDisclosure
 from outcry.features.notes.lib.habits import Habit
@@ -350,7 +350,7 @@ async def test_a_carrier_that_never_finishes_its_answer_is_left(monkeypatch) -> 
     monkeypatch.setattr(relayers, "EXECUTED_DEADLINE_S", 0.01)
     monkeypatch.setattr(Nodes, "_attempt", drip)
     with pytest.raises(client.Unanswered):
-        await NodeCarrier(NOBODY, bytes(20), FEE).last_valid()
+        await NodeRelayer(NOBODY, bytes(20), FEE).last_valid()
 
 
 async def test_a_memo_from_a_terminal_without_unicode_is_paid_once(net, viewer, payee) -> None:
@@ -371,14 +371,14 @@ async def test_another_carrier_is_found(net, viewer, payee, refusal) -> None:
 # ---- never twice ------------------------------------------------------------------------------
 
 
-async def killed_after_sending(purse, monkeypatch, *payment, carry=NodeCarrier.carry) -> None:
+async def killed_after_sending(purse, monkeypatch, *payment, carry=NodeRelayer.carry) -> None:
     with trio.CancelScope() as program, monkeypatch.context() as patched:
 
         async def last_act(carrier, spend):
             await carry(carrier, spend)
             program.cancel()
 
-        patched.setattr(NodeCarrier, "carry", last_act)
+        patched.setattr(NodeRelayer, "carry", last_act)
         await purse.pay(*payment)
     assert program.cancelled_caught
 
@@ -420,7 +420,7 @@ async def test_a_carrier_that_refused_cannot_pay_later(net, viewer, payee, saved
     offers(net, 1, fees=[fee] * 3)
     assert (await viewer.purse(saved()).pay(*payment)).begun_ms is None
     with pytest.raises(client.RefusedByNode, match=r"spent|used"):
-        await NodeCarrier(net.urls[0], net.carrier, FEE).carry(kept[0])
+        await NodeRelayer(net.urls[0], net.carrier, FEE).carry(kept[0])
     assert await held(payee) == 9.98 * USD
 
 
@@ -441,7 +441,7 @@ async def test_a_carriers_word_is_not_believed(viewer, payee, saved, monkeypatch
     async def pretend(_carrier, _spend):
         pass
 
-    monkeypatch.setattr(NodeCarrier, "carry", pretend)
+    monkeypatch.setattr(NodeRelayer, "carry", pretend)
     monkeypatch.setattr(spending, "SHOWN_DEADLINE_S", 0.01)
     with pytest.raises(faults.Unsettled, match="repeat exactly the same"):
         await viewer.purse(saved()).pay("USD", "1", payee.address, memo="a secret memo")
@@ -450,12 +450,12 @@ async def test_a_carriers_word_is_not_believed(viewer, payee, saved, monkeypatch
 
 
 async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
-    carry = NodeCarrier.carry
+    carry = NodeRelayer.carry
 
     async def fall_silent(carrier, spend):
         await carry(carrier, spend)
         raise client.NodeUnreachable(NOBODY, "it has gone")
 
-    monkeypatch.setattr(NodeCarrier, "carry", fall_silent)
+    monkeypatch.setattr(NodeRelayer, "carry", fall_silent)
     assert (await viewer.purse(saved()).pay("USD", "1", payee.address)).begun_ms is None
     assert await held(payee) == USD

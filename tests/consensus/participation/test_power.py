@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.consensus.participation import POWER_TOTAL, SCORE_ONE, cap_of, founding_powers
+from outcry.consensus.participation import POWER_TOTAL, SCORE_ONE, cap_of, genesis_powers
 from outcry.consensus.participation.power import (
     apportioned,
     entered,
@@ -218,7 +218,7 @@ def test_nobody_but_an_entrant_gains_by_its_entry(raw, power):
 
 def test_founders_have_power_by_their_stakes_up_to_the_ceiling():
     stakes = {operator(number): STAKE for number in range(5)}
-    assert set(founding_powers(stakes).values()) == {POWER_TOTAL // 5}
-    richer = founding_powers({**stakes, operator(0): 10 * STAKE})
+    assert set(genesis_powers(stakes).values()) == {POWER_TOTAL // 5}
+    richer = genesis_powers({**stakes, operator(0): 10 * STAKE})
     assert richer[operator(0)] == 223_301  # 1.15 of 5.15
     assert sum(richer.values()) == POWER_TOTAL

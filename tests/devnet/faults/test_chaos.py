@@ -32,7 +32,7 @@ from outcry.devnet.namespaces import Weather, check_permitted, lay_network, remo
 from outcry.devnet.plan import Plan
 from outcry.devnet.relays import Cuts, Ports, RelayPlan, Relays, Setup
 from outcry.devnet.router import Device, Router, RouterSetup
-from outcry.devnet.wires import Carrier, around, lay_relays
+from outcry.devnet.wires import LinkProcess, around, lay_relays
 
 LOOPBACK = "127.0.0.1"
 SECOND_S_MAX = 60
@@ -176,21 +176,21 @@ async def test_a_relay_to_nobody_closes(nursery):
 
 
 def test_a_carrier_ends_with_its_pipe_and_says_when_it_ended_before():
-    carrier = Carrier("outcry.devnet.relays")
+    carrier = LinkProcess("outcry.devnet.relays")
     plan = RelayPlan("v0", "v1", (LOOPBACK, 0), (LOOPBACK, 9))
     assert len(carrier.ask(Setup([plan]), Ports).ports) == 1
     assert carrier.ask(Cuts([("v0", "v1")]), Cuts).cut == [("v0", "v1")]
     carrier.close()
     with pytest.raises(WiresEnded, match="start the run again"):
-        Carrier("devnet.absent").ask(Setup([]), Ports)
+        LinkProcess("devnet.absent").ask(Setup([]), Ports)
 
 
 def test_relays_do_not_outlive_who_started_them():
     program = (
         "import os\n"
         "from outcry.devnet.relays import Ports, Setup\n"
-        "from outcry.devnet.wires import Carrier\n"
-        "carrier = Carrier('outcry.devnet.relays')\n"
+        "from outcry.devnet.wires import LinkProcess\n"
+        "carrier = LinkProcess('outcry.devnet.relays')\n"
         "carrier.ask(Setup([]), Ports)\n"
         "print(carrier.pid, flush=True)\n"
         "os._exit(9)\n"

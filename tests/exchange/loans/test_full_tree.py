@@ -6,13 +6,13 @@ from msgspec.structs import replace
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.features.loans.rules import deals, spare
 from outcry.features.loans.types.errors import PricesMoved
-from outcry.features.notes.lib.drafts import Carriage, draft
+from outcry.features.notes.lib.drafts import RelayBinding, draft
 from outcry.features.notes.lib.planning import Intent, plan
 from outcry.features.notes.rules import feature
 from outcry.features.notes.types.errors import DayLimitReached, PoolFeeWrong, ProofWrong, TreeFull
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import PROOF_BYTES
-from outcry.primitives.notes.deeds import NO_PLEDGES, Change
+from outcry.primitives.notes.deeds import NO_COLLATERAL, Change
 from outcry.privacy.statements import TRANSACTION
 from tests.exchange.loan_world import COIN, FEE, SLOTS, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN
@@ -37,13 +37,13 @@ def without_position(person, intent, fee=FEE):
     """A deal with the deed of an intent, whose proof uses no position."""
     world, wallet = person.world, person.wallet
     step = plan(wallet.notes(), intent, fee).step
-    carriage = Carriage(NETWORK, world.carrier.address, world.exchange.height + 1_000)
+    carriage = RelayBinding(NETWORK, world.carrier.address, world.exchange.height + 1_000)
     made = draft(wallet, person.key, step, carriage)
     claim = made.spend(bytes(PROOF_BYTES)).claim(NETWORK, world.carrier.address)
     return made.spend(world.proof(TRANSACTION, claim, made.secrets))
 
 
-def fake(person, fee=FEE, *, gains=False, prices=NO_PLEDGES):
+def fake(person, fee=FEE, *, gains=False, prices=NO_COLLATERAL):
     """What passes for a change of an ETH pledge, and only pays its fee."""
     limit = 8 * cover.borrowing_limit(person.world.lenders.index)
     change = Change(SLOTS[ETH_TOKEN], gains, 0, 0, limit, prices)
@@ -72,13 +72,13 @@ def test_fakes_with_real_proofs_keep_no_loan_from_being_rescued_repaid_and_empti
     for dollars in 500, 500, 1_000:
         alice.borrow(-dollars)
     world.carry(alice.pledging(ETH_TOKEN, -11 * COIN // 10, fee=2 * FEE))
-    assert alice.position.pledges == NO_PLEDGES
+    assert alice.position.pledges == NO_COLLATERAL
     world.count_with_secrets()
 
 
 def surcharges(world, token=ETH_TOKEN):
     """For adding, and for taking out."""
-    return [world.loans.deals.pledge_surcharge(token, gains) for gains in (True, False)]
+    return [world.loans.deals.collateral_surcharge(token, gains) for gains in (True, False)]
 
 
 @pytest.mark.parametrize("gains", [True, False])

@@ -10,7 +10,7 @@ from outcry.features.loans.rules.quotes import CEILING_MS
 from outcry.features.loans.types.errors import LendersWait, PricesMoved
 from outcry.features.notes.types.errors import ProofWrong
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
-from outcry.primitives.notes.deeds import NO_PLEDGES, Quote
+from outcry.primitives.notes.deeds import NO_COLLATERAL, Quote
 from outcry.primitives.notes.entries import Round, Sold
 from tests.exchange.loan_world import COIN, lent
 from tests.exchange.perpetual_world import BTC, BTC_TOKEN, ETH, ETH_TOKEN, FIRST, USD
@@ -57,7 +57,7 @@ def test_rounds_begin_with_version_6_in_the_middle_of_an_outage():
     assert refusal(world, world.proposal()) == PricesMoved.code
     world.version = 6
     world.tick()
-    assert world.loans.quotes.ceilings == {0: world.loans.terms.pledges[0].price(MARK_TICKS_MAX)}
+    assert world.loans.quotes.ceilings == {0: world.loans.terms.assets[0].price(MARK_TICKS_MAX)}
     world.liquidate()
     world.count_with_secrets()
 
@@ -112,12 +112,12 @@ def test_a_position_with_much_of_the_token_is_liquidated_alone_once_it_loses_all
     assert refusal(world, world.proposal()) == PricesMoved.code
     for position in world.weak():
         world.must(world.validators[0], world.proved(world.proposal([position])))
-    assert [one.position.pledges for one in world.people[1:]] == [NO_PLEDGES] * 2
+    assert [one.position.pledges for one in world.people[1:]] == [NO_COLLATERAL] * 2
 
 
 def test_a_ceiling_follows_a_jump_upwards_and_doubles_each_day():
     world = lent(version=6)
-    price = world.loans.terms.pledges[0].price
+    price = world.loans.terms.assets[0].price
     for reported, ceiling in (400_000, 1_200_000), (900_000, 1_800_000):
         world.prices[BTC] = reported
         world.tick()

@@ -19,7 +19,7 @@ from outcry.features.notes.types.errors import (
     TreeFull,
 )
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_PLEDGES
+from outcry.primitives.notes.deeds import NO_COLLATERAL
 from outcry.primitives.notes.entries import NO_NOTES
 from tests.exchange.loan_world import COIN, FEE, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN, XOM
@@ -44,7 +44,7 @@ def test_a_position_is_opened_pledged_borrowed_on_repaid_and_emptied_with_real_p
     alice.shield(USD=1)
     alice.borrow(-1_000)
     alice.pledge(ETH=-1)
-    assert (alice.position.pledges, alice.position.debt) == (NO_PLEDGES, 0)
+    assert (alice.position.pledges, alice.position.debt) == (NO_COLLATERAL, 0)
     assert alice.has(ETH_TOKEN) == 2 * COIN - 3 * FEE
     kinds = [moved.kind for moved in alice.wallet.history if moved.position]
     assert kinds == [Kind.PLEDGED, Kind.BORROWED, Kind.REPAID, Kind.TAKEN_OUT]
@@ -122,7 +122,7 @@ def test_a_token_is_pledged_in_its_own_slot_only():
     alice = world.borrower(ETH=1)
     alice.shield(USD=100)
     for token, slot in (ETH_TOKEN, 0), (ETH_TOKEN, 2), (USD_TOKEN, 1):
-        deal = alice.action(world.basis().pledge(alice.position, token, slot, 1_000))
+        deal = alice.action(world.basis().move_collateral(alice.position, token, slot, 1_000))
         assert world.refusal(deal) == DeedMalformed.code
     deal = alice.borrowing(100)
     assert world.refusal(replace(deal, token=XOM)) == DeedMalformed.code
@@ -157,7 +157,7 @@ def test_a_weak_position_cannot_dodge_a_round_by_a_small_change():
     world = lent()
     alice = world.borrower(2_000, ETH=1)
     world.set_price(240_000, ETH)
-    crumb = world.basis().pledge(alice.position, ETH_TOKEN, 1, 1)
+    crumb = world.basis().move_collateral(alice.position, ETH_TOKEN, 1, 1)
     assert world.refusal(alice.action(crumb)) == ProofWrong.code
     assert world.refusal(changed(alice, crumb, limit=0)) == PricesMoved.code
     assert world.refusal(alice.borrowing(-1)) == ProofWrong.code

@@ -14,7 +14,7 @@ from outcry.features.notes.types.actions import PoolCounters
 from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, PoolBusy
 from outcry.primitives import sections
 from outcry.primitives.evm import keccak_tree
-from outcry.primitives.evm.annex import Annex
+from outcry.primitives.evm.annex import PoolCommitment
 from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.nullifiers import Nullifiers
@@ -35,7 +35,9 @@ def test_a_rollup_block_publishes_all_that_the_vault_and_a_payee_need():
     world.carry(spend)
     rollup, known = world.cut(), world.balances
     used, hidden = Nullifiers(spend.nullifiers).root, [100_000 - 700 - FEE, 0]
-    assert known.annex == Annex(world.notes.view().root, used, vault_keys_hash(KEYS), hidden)
+    assert known.annex == PoolCommitment(
+        world.notes.view().root, used, vault_keys_hash(KEYS), hidden
+    )
     assert known.entries == world.notes.entries
     (index,) = known.of_owner(STRANGER)
     leaf = balance_leaf(index, STRANGER, (700, 0))

@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.features.notes.lib.drafts import Carriage, draft, shield
+from outcry.features.notes.lib.drafts import RelayBinding, draft, shield
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Payment, Withdrawal, plan
 from outcry.features.notes.lib.wallet import Wallet
@@ -26,7 +26,7 @@ def read(world, key):
 def proved(world, key, transfer):
     wallet = read(world, key)
     step = plan(wallet.notes(), transfer, FEE).step
-    made = draft(wallet, key, step, Carriage(NETWORK, world.bob.address, 100))
+    made = draft(wallet, key, step, RelayBinding(NETWORK, world.bob.address, 100))
     return made.spend(prove(TRANSACTION, made.claim, made.secrets))
 
 

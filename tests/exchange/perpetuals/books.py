@@ -256,13 +256,13 @@ class Books:
         pots = self.pots + sum(held.due for one in holders for held in one.held.values())
         invariant(5, pots >= 0, f"funding pays out {-pots} more than it takes in")
         insurance = world.insured - self.wallets[INSURANCE, USD_TOKEN]
-        kept = sum(map(self.value, holders)) + world.perpetuals.house.pots() + insurance
+        kept = sum(map(self.value, holders)) + world.perpetuals.clearing.pots() + insurance
         fees = exchange.fees.statistics().collected[USD_TOKEN]
         invariant(
             1, kept + fees == self.paid_in, f"{kept} and {fees} fees are left of {self.paid_in}"
         )
         for address, holder in self.holders.items():
-            margin = world.perpetuals.house.of(exchange.accounts.known(address))
+            margin = world.perpetuals.clearing.of(exchange.accounts.known(address))
             invariant(1, margin.health() == self.health(holder), "the exchange has other books")
             for token, wallet in enumerate(exchange.accounts.known(address).wallets):
                 units = wallet.free + wallet.reserved

@@ -49,7 +49,7 @@ class BookedWorld(PerpetualWorld):
             raise Broken(1, fault.sentence) from fault
         except (ArithmeticError, LookupError, StopIteration, ValueError) as error:
             raise Broken(15, f"a block raises {error!r}") from error
-        marks = {number: item.mark for number, item in self.perpetuals.house.contracts.items()}
+        marks = {number: item.mark for number, item in self.perpetuals.clearing.contracts.items()}
         self.books.enter(result.events, marks, self.version)
         self.books.compare(self)
         if result.rollup is not None:

@@ -167,7 +167,7 @@ def test_a_snapshot_gives_the_same_bytes_again(world):
 
 @pytest.mark.parametrize("units", [1, -(10**12)])
 def test_margin_that_does_not_add_up_stops_the_exchange(world, units):
-    house = world.perpetuals.house
+    house = world.perpetuals.clearing
     house.credit(house.of(world.exchange.accounts.known(world.alice.address)), units)
     last = world.blocks[-1]
     with pytest.raises(StateCorrupt):

@@ -7,7 +7,7 @@ from outcry.exchange.types.actions import SIZE_LOTS_MAX
 from outcry.exchange.types.events import Closed
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.perpetuals.rules import liquidations, reopening
-from outcry.features.perpetuals.rules.desk import Desk
+from outcry.features.perpetuals.rules.desk import OrderEntry
 from outcry.features.perpetuals.rules.steps import STEPS_PER_POSITION_MAX, next_step
 from outcry.features.perpetuals.types.events import Liquidating
 from outcry.primitives import codec
@@ -36,9 +36,9 @@ def test_a_market_ends_while_the_order_of_a_liquidation_rests(version):
     ("price", "stuck", "work"),
     [
         (588_000, [(liquidations, "deleverage", None)], "deleveraging"),
-        (588_000, [(Desk, "force", 0)], "a liquidation"),
+        (588_000, [(OrderEntry, "force", 0)], "a liquidation"),
         (500_000, [(reopening, "_meet", None)], "an auction"),
-        (999, [(Engine, "cancel_all", None), (Desk, "remove", None)], "cancelling"),
+        (999, [(Engine, "cancel_all", None), (OrderEntry, "remove", None)], "cancelling"),
     ],
 )
 def test_a_loop_that_makes_no_progress_fails(monkeypatch, price, stuck, work):
@@ -56,7 +56,7 @@ def test_a_loop_that_makes_no_progress_fails(monkeypatch, price, stuck, work):
 
 
 def test_the_smallest_steps_close_the_largest_position_within_their_bound():
-    house = PerpetualWorld().perpetuals.house
+    house = PerpetualWorld().perpetuals.clearing
     contract, margin, count = house.contracts[BTC], house.of(house.insurance), 0
     margin.trade(contract, SIZE_LOTS_MAX, contract.mark)
     while margin.positions:

@@ -43,7 +43,7 @@ def test_they_hold_across_the_upgrade_to_version_6_and_after_it():
 
 @pytest.fixture(scope="module")
 def house():
-    return PerpetualWorld().perpetuals.house
+    return PerpetualWorld().perpetuals.clearing
 
 
 PRICES = some.integers(9_000, 21_000)

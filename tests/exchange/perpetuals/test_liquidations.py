@@ -178,7 +178,7 @@ def test_what_winners_cannot_pay_is_shared_by_holders_before_idle_margin():
 def test_a_debt_that_only_the_rounding_of_funding_has_made_is_paid_from_the_pot():
     """No margin has anything, and neither has the insurance."""
     world = BookedWorld(funding_ms=1_000)
-    house, (alice, bob) = world.perpetuals.house, (world.trader(), world.trader())
+    house, (alice, bob) = world.perpetuals.clearing, (world.trader(), world.trader())
     contract, known = house.contracts[ETH], world.exchange.accounts.known
     for trader, lots in ((alice, 1), (bob, -1)):  # as if all that they had was lost to others
         house.fill(house.of(known(trader.address)), contract, lots, contract.mark, 0, "end")
@@ -229,7 +229,7 @@ def test_a_price_update_looks_only_at_accounts_near_their_limit():
     for trader in longs:
         world.trade(trader, bob, 1_000, 600_000)
     world.tick()
-    stamps = {margin: margin.stamp for margin in world.perpetuals.house.margins.values()}
+    stamps = {margin: margin.stamp for margin in world.perpetuals.clearing.margins.values()}
     world.prices[BTC] = 597_000
     world.tick()
     looked = [margin for margin, stamp in stamps.items() if margin.stamp != stamp]

@@ -190,7 +190,7 @@ def test_the_rate_is_the_mean_premium_drawn_towards_the_interest(mean, rate):
 
 
 def test_a_premium_needs_50_000_dollars_that_could_trade(world):
-    house = world.perpetuals.house
+    house = world.perpetuals.clearing
     carol = world.trader(100 * USD)
     world.trade(world.bob, carol, 10, 600_000)
     world.must(carol, *[reduce(Side.BUY, 606_000)] * 64)
@@ -268,7 +268,7 @@ def test_an_order_that_may_not_close_at_its_price_makes_no_premium():
     world = BookedWorld()
     alice, bob = world.trader(900 * USD), world.trader(20_000 * USD)
     world.trade(alice, bob, 900, 600_000)
-    house = world.perpetuals.house
+    house = world.perpetuals.clearing
     for order in (reduce(Side.SELL, 1), sell(2, 900, market=BTC)):
         world.must(alice, order)
         assert premium(house, house.contracts[BTC]) == 0

@@ -10,7 +10,7 @@ import trio
 from outcry.consensus import MARKS_BYTES_MAX, Marks
 from outcry.consensus.evidence import Said, Slot
 from outcry.consensus.marks import MARKED, Mark
-from outcry.node.agreement.asking import Asking
+from outcry.node.agreement.asking import JournalCheck
 from outcry.node.agreement.members import Members
 from outcry.node.keys import KeptElsewhere, create_keys
 from outcry.node.settlement.recalled import Recalled
@@ -69,7 +69,7 @@ async def networks():
 def asking_of(networks, place, replica, signer=None):
     members = Members(GENESIS, KEYS[place].signing().public)
     keys = replace(KEYS[place], signer=signer)
-    return Asking(networks[place], replica, members, Rollups(), keys)
+    return JournalCheck(networks[place], replica, members, Rollups(), keys)
 
 
 async def answer_envelopes(_peer, _request):

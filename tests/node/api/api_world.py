@@ -171,7 +171,7 @@ class LocalNode:
         self.chat = ChatService(index, self.network, self.speakers)
         self.chat.set_rooms(rooms)
         self.pruning = Pruning(index, "all", lambda: 0)
-        self.files = Files(index, self.network, self.exchange, self.config, self.pruning.litter)
+        self.files = Files(index, self.network, self.exchange, self.config, self.pruning.request)
         self.downloads = Downloads(index.blocks, cast(Any, NoPeers()))
         self.services: dict[type[Service], Any] = {}
         for kind in service_types():

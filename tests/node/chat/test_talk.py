@@ -13,7 +13,7 @@ from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.node.agreement.members import Members
 from outcry.node.chat import service as talk_module
-from outcry.node.chat.service import PACK_ITEMS_MAX, WAITING_ITEMS_MAX, Talk
+from outcry.node.chat.service import PACK_ITEMS_MAX, WAITING_ITEMS_MAX, ChatNode
 from outcry.node.execution.feed import Feed
 from outcry.node.keys import create_keys
 from outcry.node.sync.wire import PROTOCOL_CHAT, TOPIC_CHAT
@@ -76,7 +76,7 @@ class House:
         exchange.accounts.open(ACCOUNT)
         members = Members(self.genesis, self.keys[number].signing().public)
         async with self.open_network(number) as network:
-            talk = Talk(self.genesis, index, exchange, network, Feed(), members)
+            talk = ChatNode(self.genesis, index, exchange, network, Feed(), members)
             await talk.open()
             yield talk
         index.close()

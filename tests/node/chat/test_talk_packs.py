@@ -11,7 +11,7 @@ from outcry.chat._rates import POSTS_BURST_MAX
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.node.agreement.members import Members
-from outcry.node.chat.service import Talk
+from outcry.node.chat.service import ChatNode
 from outcry.node.execution.feed import Feed
 from outcry.node.keys import create_keys
 from outcry.node.sync.wire import TOPIC_CHAT, NodeKind
@@ -35,7 +35,7 @@ class Place:
         exchange.accounts.open(ALICE)
         members = Members(genesis, keys.signing().public)
         self.network, self.feed, self.index = network, Feed(), index
-        self.talk = Talk(genesis, index, exchange, network, self.feed, members)
+        self.talk = ChatNode(genesis, index, exchange, network, self.feed, members)
 
     async def run(self):
         """Also what `node.agreement.dispatch` does."""
@@ -111,7 +111,7 @@ def unsynchronised(monkeypatch):
     async def rest(_talk):
         await trio.sleep_forever()
 
-    monkeypatch.setattr(Talk, "_synchronise", rest)
+    monkeypatch.setattr(ChatNode, "_synchronise", rest)
 
 
 @pytest.mark.usefixtures("unsynchronised")

@@ -17,7 +17,7 @@ import trio
 from outcry.consensus import Answered, ValidatorSet
 from outcry.consensus.participation import keepers
 from outcry.features.leases.rules import LeasedFile
-from outcry.features.leases.service.keeping import KEPT_PINS, Keeping
+from outcry.features.leases.service.keeping import KEPT_PINS, LeaseStorage
 from outcry.features.leases.types import Lease
 from outcry.node.files.downloads import Downloads
 from outcry.node.validators.challenges import Challenges
@@ -64,7 +64,7 @@ class Validator:
 
     def start(self) -> None:
         self.scope = trio.CancelScope()
-        self.keeping = Keeping(
+        self.keeping = LeaseStorage(
             cast(Any, self.world.participation),
             self.world.leases,
             self.index,

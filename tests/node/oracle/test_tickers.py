@@ -275,7 +275,7 @@ async def test_a_failure_leaves_the_last_quote_to_grow_old(world):
 
 async def test_trouble_is_short_and_steers_no_terminal(world):
     world.server.failures["coinbase"] = Answer(400, {"message": "a\x1b\n\x9b\u202e" * 500})
-    assert await world.trouble("coinbase") == "it refuses: " + "a" * tickers.SAID_CHARACTERS_MAX
+    assert await world.trouble("coinbase") == "it refuses: " + "a" * tickers.REASON_CHARACTERS_MAX
 
 
 async def test_the_secrets_of_a_mirror_are_sent_and_never_shown(world, caplog):

@@ -117,7 +117,7 @@ async def test_nothing_is_sent_that_a_block_would_refuse_or_that_pays_too_little
     assert kinds(await world.carry(*refused.values())) == [*refused]
     assert world.node.waiting == []
     assert world.node.pool.proofs.statistics().checked == 0
-    counted = world.node.pool.carrier.statistics().refused
+    counted = world.node.pool.relayer.statistics().refused
     assert counted == {fault.code: 1 for fault in refused}
 
 
@@ -140,7 +140,7 @@ async def test_the_same_spend_is_sent_once_however_often_it_comes(world):
     assert len(set(answers)) == len(world.node.waiting) == 1
     await world.block()
     assert kinds(await world.carry(spend)) == [NoteSpent]
-    assert world.node.pool.carrier.statistics().under_way == 0
+    assert world.node.pool.relayer.statistics().under_way == 0
 
 
 async def test_another_spend_of_a_note_waits_for_the_first(world):

@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.features.notes.cli.doctor import check_pool
-from outcry.features.notes.service.service import Pool, carrier_fees
+from outcry.features.notes.service.service import Pool, relayer_fees
 from outcry.features.notes.service.settings import PoolSection
 from outcry.node.config import Config, EvmSection, NodeSection
 from outcry.node.faults import ConfigInvalid
@@ -49,13 +49,13 @@ def test_a_node_of_a_network_with_the_first_vault_needs_no_kernel():
 
 
 def test_fees_are_whole_tokens_by_symbol_in_any_case():
-    assert carrier_fees({"usd": "0.02", "ETH": 1}, TOKENS) == {0: 20_000, 2: 10**8}
+    assert relayer_fees({"usd": "0.02", "ETH": 1}, TOKENS) == {0: 20_000, 2: 10**8}
 
 
 @pytest.mark.parametrize("fees", [{"DOGE": 1}, {"USD": "0,02"}, {"USD": "1e-7"}, {"USD": -1}])
 def test_a_fee_that_cannot_be_is_refused(fees):
     with pytest.raises(ConfigInvalid, match=r"fees under \[pool\]"):
-        carrier_fees(fees, TOKENS)
+        relayer_fees(fees, TOKENS)
 
 
 async def test_a_key_file_that_is_missing_or_of_another_network_is_refused(tmp_path):

@@ -213,7 +213,7 @@ async def test_after_a_joint_restart_a_reused_number_is_signed_and_nobody_is_acc
         path.unlink()
     again = open_house()
     again.rollups.recalled.is_reused = lambda number: number == 1
-    again.rollups.recalled.told("witness", [codec.decode(RollupSignature, lost, bytes_max=500)])
+    again.rollups.recalled.record("witness", [codec.decode(RollupSignature, lost, bytes_max=500)])
     await again.start()
     again.record(5, rollup(1, 5))
     again.checkpoint(5)
@@ -372,7 +372,7 @@ async def test_without_its_journal_nobody_signs_another_one_than_others_remember
     await witness.rollups.step()
     told = witness.rollups.signed_by([anchor.public])
     assert told == [before]
-    restored.rollups.recalled.told("witness", told)
+    restored.rollups.recalled.record("witness", told)
     await restored.rollups.step()
     assert restored.signed == []
 
@@ -401,14 +401,14 @@ async def test_whoever_asks_what_was_signed_has_only_the_newest_looked_through(o
     told = house.rollups.signed_by([anchor])
     assert told[-1].number == 4_999
     assert len(told) == SIGNED_ROLLUPS_ITEMS_MAX
-    assert len(looked) == module.TOLD_NUMBERS_MAX
+    assert len(looked) == module.RECALL_NUMBERS_MAX
 
 
 async def test_a_false_memory_of_others_keeps_nobody_from_signing(open_house):
     house = open_house()
     await house.start()
     lie = RollupSignature(1, b"o" * 32, 0, b"s" * bls.SIGNATURE_BYTES)
-    house.rollups.recalled.told("liar", [lie])
+    house.rollups.recalled.record("liar", [lie])
     house.record(5, rollup(1, 5))
     house.checkpoint(5)
     await house.rollups.step()

@@ -10,8 +10,8 @@ from outcry.answers.node import OwnView
 from outcry.consensus import ReplicaStatistics
 from outcry.consensus.participation import SCORE_ONE
 from outcry.consensus.replica.meter import RoundStatistics
-from outcry.features.leases.service.keeping import KeepingStatistics
-from outcry.features.leases.service.service import KEEPING_SHOWN
+from outcry.features.leases.service.keeping import LeaseStorageStatistics
+from outcry.features.leases.service.service import STORAGE_SHOWN
 from outcry.features.loans.service.service import WATCH_SHOWN, WatchStatistics
 from outcry.features.notes.service.proofs import ProofStatistics
 from outcry.features.notes.service.relayer import RelayerStatistics
@@ -25,7 +25,7 @@ from outcry.features.perpetuals.service.oracle.reporting import PriceStatistics
 from outcry.features.perpetuals.service.service import ORACLE_SHOWN
 from outcry.features.staking.service.service import StakingService
 from outcry.node.agreement.driver import DriverStatistics
-from outcry.node.chat.service import TalkStatistics
+from outcry.node.chat.service import ChatNodeStatistics
 from outcry.node.execution.feed import FeedStatistics
 from outcry.node.execution.ledger import LedgerStatistics
 from outcry.node.faults import NotReady
@@ -70,7 +70,7 @@ SHOWN = {
     "proofs": PROOFS_SHOWN,
     "carrier": RELAYER_SHOWN,
     "watch": WATCH_SHOWN,
-    "keeping": KEEPING_SHOWN,
+    "keeping": STORAGE_SHOWN,
 }
 PARTS = {
     "consensus": (ReplicaStatistics, RoundStatistics),
@@ -79,7 +79,7 @@ PARTS = {
     "mempool": (MempoolStatistics,),
     "intake": (IntakeStatistics,),
     "sync": (SyncStatistics,),
-    "chat": (TalkStatistics,),
+    "chat": (ChatNodeStatistics,),
     "feed": (FeedStatistics,),
     "p2p": (NetworkStatistics, GossipStatistics, RequestStatistics, BlockStatistics),
     "exchange": (),
@@ -99,7 +99,7 @@ PARTS = {
     "mirror": (MirrorStatistics,),
     "files": (FilesStatistics,),
     "downloads": (DownloadsStatistics,),
-    "keeping": (KeepingStatistics,),
+    "keeping": (LeaseStorageStatistics,),
     "journal": (JournalStatistics,),
 }
 

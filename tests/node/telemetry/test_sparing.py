@@ -83,7 +83,7 @@ def test_what_a_node_says_of_its_own_life_is_always_written(written):
 def test_what_is_counted_already_is_not_counted_twice(written):
     refusals = Repeated("refused", logger=structlog.get_logger("outcry.test"))
     for validator in range(3):
-        refusals.tell(validator, code="E304", validator=validator)
+        refusals.log(validator, code="E304", validator=validator)
     assert written.lines() == [("refused", 0)] * 3
 
 

@@ -73,7 +73,7 @@ class History:
             account.challenges.take(place, wire)
         due = account.due
         keys = {seed.context: Opening(b"", seed.context[:KEY_BYTES]) for seed in due[1:]}
-        account.stir(keys, self.leases, step.block.time_ms)
+        account.mix_beacon(keys, self.leases, step.block.time_ms)
         if begun:
             account.after(step.roster)
         return begun, due, account.next_set

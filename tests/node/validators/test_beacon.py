@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import trio
 
 from outcry.node.execution.executor import sealed_in
-from outcry.node.validators.beacon import Seeds, deal_seed, seed_in, stir
+from outcry.node.validators.beacon import Seeds, deal_seed, mix, seed_in
 from tests.node.orders.test_unsealing import COUNT, Hall
 
 EPOCH_MS = 1_000
@@ -73,7 +73,7 @@ async def test_all_get_the_same_beacon_from_the_same_blocks():
     for one in hall.everybody:
         with trio.fail_after(20):
             openings = await one.openings(7, one.groups)
-        beacons.add(stir(hall.network, NETWORK, [openings[seed.context].key]))
+        beacons.add(mix(hall.network, NETWORK, [openings[seed.context].key]))
     assert len(beacons) == 1
     assert len(openings[seed.context].key) == 16
     assert len(hall.everybody) == COUNT
@@ -81,8 +81,8 @@ async def test_all_get_the_same_beacon_from_the_same_blocks():
 
 def test_one_unknown_key_changes_the_whole_beacon():
     keys = [bytes([place]) * 16 for place in range(4)]
-    assert stir(NETWORK, NETWORK, keys) != stir(NETWORK, NETWORK, [*keys[:3], bytes(16)])
-    assert stir(NETWORK, NETWORK, keys) != stir(NETWORK, b"x" * 32, keys)
+    assert mix(NETWORK, NETWORK, keys) != mix(NETWORK, NETWORK, [*keys[:3], bytes(16)])
+    assert mix(NETWORK, NETWORK, keys) != mix(NETWORK, b"x" * 32, keys)
 
 
 def test_a_block_without_a_seed_has_none():

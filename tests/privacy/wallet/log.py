@@ -2,7 +2,7 @@
 
 from random import Random
 
-from outcry.features.notes.lib.drafts import Carriage, Draft, draft, shield
+from outcry.features.notes.lib.drafts import Draft, RelayBinding, draft, shield
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Payment, Step, Transfer, Withdrawal, plan
 from outcry.features.notes.lib.wallet import Wallet
@@ -12,7 +12,7 @@ from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.entries import PoolEntry, Shielding, Spending
 
 NETWORK = b"N" * 32
-CARRIAGE = Carriage(NETWORK, b"C" * 20, 100)
+CARRIAGE = RelayBinding(NETWORK, b"C" * 20, 100)
 NO_PROOF = bytes(PROOF_BYTES)
 FEE = 2
 

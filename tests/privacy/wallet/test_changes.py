@@ -54,7 +54,7 @@ def test_what_a_wallet_offers_to_borrow_or_take_out_is_covered(pledge, debt, pri
 def deeds(price, index, shares=1_000 * USD):
     basis, held = Basis.of(Quote((0, price, 0, 0), index), True), Position((), 0, 7, 0, 0, ())
     loans = [basis.borrow(held, 0, sign * shares) for sign in (1, -1)]
-    return [intent.deed for intent in (*loans, basis.pledge(held, 1, 1, 5))]
+    return [intent.deed for intent in (*loans, basis.move_collateral(held, 1, 1, 5))]
 
 
 def test_the_low_digits_of_a_quote_do_not_reach_a_deed():

@@ -35,7 +35,7 @@ def test_the_exchange_computes_the_claim_of_the_draft_and_for_another_carrier_an
     made = ann.draft(Step(0, [0], FEE, Payment(0, 30, bob.address)))
     action = made.spend(NO_PROOF)
     assert (action.out, action.fee, action.recipient) == (FEE, FEE, NO_RECIPIENT)
-    assert action.claim(NETWORK, CARRIAGE.carrier) == made.claim
+    assert action.claim(NETWORK, CARRIAGE.relayer) == made.claim
     assert action.claim(NETWORK, b"X" * 20) != made.claim
 
 

@@ -7,7 +7,7 @@ import trio
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import BlocksUnavailable, retrieve
-from outcry.storage.ipfs.retrieval import BATCH_BLOCKS, PEERS_ASKED_MAX
+from outcry.storage.ipfs.retrieval import BATCH_BLOCKS, PEERS_QUERIED_MAX
 
 BLOCKS = {cid_of(data, RAW): data for data in (bytes([n % 256, n // 256]) * 50 for n in range(900))}
 
@@ -141,11 +141,11 @@ async def test_a_missing_block_does_not_keep_the_others_back(autojump_clock):
 
 
 async def test_nobody_is_asked_for_more_while_the_caller_takes_nothing(autojump_clock):
-    swarm = Swarm(**{f"p{n}": honest() for n in range(2 * PEERS_ASKED_MAX)})
+    swarm = Swarm(**{f"p{n}": honest() for n in range(2 * PEERS_QUERIED_MAX)})
     async with retrieve(BLOCKS, swarm.ask, lambda: list(swarm.peers)) as blocks:
         await anext(blocks)
         await trio.sleep(60)
-        assert sum(len(sizes) for sizes in swarm.asked.values()) <= PEERS_ASKED_MAX + 1
+        assert sum(len(sizes) for sizes in swarm.asked.values()) <= PEERS_QUERIED_MAX + 1
 
 
 async def test_a_failure_of_this_process_ends_the_retrieval(autojump_clock):

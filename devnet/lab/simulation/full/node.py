@@ -287,7 +287,11 @@ class FullNode:
             return 0
         wake = replica.wake_ms()
         if process.commits:
-            wake = 0 if process.asked_ms is None else min(wake, process.asked_ms + FETCH_PAUSE_MS)
+            wake = (
+                0
+                if process.requested_ms is None
+                else min(wake, process.requested_ms + FETCH_PAUSE_MS)
+            )
         if process.exchange.inbox.next_index < len(self._genesis.deposits):
             reported = process.reported_ms
             wake = 0 if reported is None else min(wake, reported + HEARTBEAT_MS)
@@ -357,15 +361,15 @@ class FullNode:
                 return self._ask(process, [n for n in commit.batch if n in wanted], now_ms)
             process.commits.popleft()
             self._execute_one(process, commit)
-            process.asked_ms = None
+            process.requested_ms = None
         return []
 
     def _ask(
         self, process: FullProcess, wanted: list[bytes], now_ms: int
     ) -> list[consensus.Effect]:
-        if process.asked_ms is not None and now_ms < process.asked_ms + FETCH_PAUSE_MS:
+        if process.requested_ms is not None and now_ms < process.requested_ms + FETCH_PAUSE_MS:
             return []
-        process.asked_ms = now_ms
+        process.requested_ms = now_ms
         nodes = range(len(self._genesis.network.validators))
         return [consensus.FetchEnvelopes(tuple(wanted), tuple(i for i in nodes if i != self.index))]
 

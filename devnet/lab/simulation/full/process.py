@@ -25,7 +25,7 @@ class FullProcess:
         self.wanted: dict[bytes, None] = {}
         self.rollups: list[Rollup] = []
         self.withdrawn = [0] * len(exchange.genesis.tokens)
-        self.asked_ms: int | None = None
+        self.requested_ms: int | None = None
         self.announced = 0
         self.reported = 0
         self.reported_ms: int | None = None

@@ -95,51 +95,58 @@ class Checks:
 
     # Statements
 
-    def sent(self, slot: int, said: Statement) -> None:
+    def sent(self, slot: int, statement: Statement) -> None:
         """A replica broadcast a statement."""
-        if said.kind == consensus.Kind.VOTE:
-            self._voters.setdefault(said.subject, set()).add(said.author)
-        elif said.kind == consensus.Kind.PROPOSAL:
-            self._proposals.setdefault(said.round, []).append(said.subject)
+        if statement.kind == consensus.Kind.VOTE:
+            self._voters.setdefault(statement.subject, set()).add(statement.author)
+        elif statement.kind == consensus.Kind.PROPOSAL:
+            self._proposals.setdefault(statement.round, []).append(statement.subject)
         if slot not in self._honest:
             return
-        place = (said.kind, slot, said.round)
-        if said.kind == consensus.Kind.TIMEOUT:
-            self._given_up.add((slot, said.round))
-        if said.kind != consensus.Kind.TIMEOUT_CERTIFICATE:
+        place = (statement.kind, slot, statement.round)
+        if statement.kind == consensus.Kind.TIMEOUT:
+            self._given_up.add((slot, statement.round))
+        if statement.kind != consensus.Kind.TIMEOUT_CERTIFICATE:
             first = self._signed.get(place)
             if first is None:
-                self._signed[place] = said.subject
-                if said.kind == consensus.Kind.VOTE and (slot, said.round) in self._given_up:
-                    self.fail("signature", slot, f"voted in round {said.round} after giving it up")
-            elif first != said.subject:
-                name = consensus.Kind(said.kind).name.lower()
-                self.fail("signature", slot, f"signed two {name}s in round {said.round}")
+                self._signed[place] = statement.subject
+                if (
+                    statement.kind == consensus.Kind.VOTE
+                    and (slot, statement.round) in self._given_up
+                ):
+                    self.fail(
+                        "signature", slot, f"voted in round {statement.round} after giving it up"
+                    )
+            elif first != statement.subject:
+                name = consensus.Kind(statement.kind).name.lower()
+                self.fail("signature", slot, f"signed two {name}s in round {statement.round}")
 
     def shown(
-        self, slot: int, said: Statement, known: Callable[[], consensus.ReplicaStatistics]
+        self, slot: int, statement: Statement, known: Callable[[], consensus.ReplicaStatistics]
     ) -> None:
         """An honest replica is about to get a statement; `known` tells where it stands.
 
         With two contradictory ones it owes evidence, unless its round is over there (what came
         late may be dropped unread), or a proposal is no higher than what is final there.
         """
-        if said.kind == consensus.Kind.TIMEOUT_CERTIFICATE:
+        if statement.kind == consensus.Kind.TIMEOUT_CERTIFICATE:
             return
-        place = (slot, said.kind, said.author, said.round)
-        first = self._shown.setdefault(place, said.subject)
-        if first == said.subject:
+        place = (slot, statement.kind, statement.author, statement.round)
+        first = self._shown.setdefault(place, statement.subject)
+        if first == statement.subject:
             return
         stands = known()
-        if said.kind == consensus.Kind.VOTE:
-            due = stands.high_qc_round < said.round
+        if statement.kind == consensus.Kind.VOTE:
+            due = stands.high_qc_round < statement.round
         else:
-            due = stands.round <= said.round
-        if due and said.kind == consensus.Kind.PROPOSAL:
-            both = (consensus.decode_block(wire, self._network) for wire in (first, said.subject))
+            due = stands.round <= statement.round
+        if due and statement.kind == consensus.Kind.PROPOSAL:
+            both = (
+                consensus.decode_block(wire, self._network) for wire in (first, statement.subject)
+            )
             due = min(block.height for block in both) > stands.height
         if due:
-            self._owed.append((slot, said))
+            self._owed.append((slot, statement))
 
     # Decisions
 
@@ -208,12 +215,12 @@ class Checks:
                 self.fail("evidence", slot, f"holds evidence that proves nothing: {fault}")
             if proof.signer in self._honest:  # an honest validator's slot is its index
                 self.fail("evidence", slot, f"accuses the honest validator {proof.signer}")
-        for owing, said in self._owed:
-            if owing == slot and said.author not in accused:
-                name = consensus.Kind(said.kind).name.lower()
+        for owing, statement in self._owed:
+            if owing == slot and statement.author not in accused:
+                name = consensus.Kind(statement.kind).name.lower()
                 self.fail(
                     "evidence",
                     slot,
-                    f"was shown two {name}s of validator {said.author} in round {said.round} "
-                    "and holds no evidence",
+                    f"was shown two {name}s of validator {statement.author} "
+                    f"in round {statement.round} and holds no evidence",
                 )

@@ -296,25 +296,25 @@ class TwinsWorld:
     def _broadcast(self, member: _Member, kind: consensus.Kind, payload: bytes) -> None:
         if kind == consensus.Kind.LINK and not self.case.envelopes:
             return
-        said = read(kind, payload, member.index, self._proposals)
+        statement = read(kind, payload, member.index, self._proposals)
         if kind == consensus.Kind.PROPOSAL:
             self._distinguish(member)
-        targets = self._targets(member, kind, said)
-        if said is not None:
-            self._checks.sent(member.slot, said)
+        targets = self._targets(member, kind, statement)
+        if statement is not None:
+            self._checks.sent(member.slot, statement)
         event = consensus.Received(int(kind), payload, member.index)
         own = member.slot
-        arrivals = [_Arrival(slot, event, own, said) for slot in targets if slot != own]
-        if said is not None and self._is_late(said):
+        arrivals = [_Arrival(slot, event, own, statement) for slot in targets if slot != own]
+        if statement is not None and self._is_late(statement):
             self._late += arrivals
         else:
             self._queue.extend(arrivals)
 
-    def _is_late(self, said: Statement) -> bool:
+    def _is_late(self, statement: Statement) -> bool:
         """Whether votes of this round wait until somebody gives the round up."""
-        if said.kind != consensus.Kind.VOTE or said.round > self.case.rounds:
+        if statement.kind != consensus.Kind.VOTE or statement.round > self.case.rounds:
             return False
-        return self.script[said.round - 1].votes == Votes.NEXT_LEADER_LATE
+        return self.script[statement.round - 1].votes == Votes.NEXT_LEADER_LATE
 
     def _send(self, member: _Member, to: int, kind: consensus.Kind, payload: bytes) -> None:
         event = consensus.Received(int(kind), payload, member.index)
@@ -323,25 +323,25 @@ class TwinsWorld:
                 self._queue.append(_Arrival(slot, event, member.slot))
 
     def _targets(
-        self, member: _Member, kind: consensus.Kind, said: Statement | None
+        self, member: _Member, kind: consensus.Kind, statement: Statement | None
     ) -> tuple[int, ...]:
         """The slots that hear a broadcast."""
-        if said is None:
+        if statement is None:
             return self._reached(member)
-        member.round = max(member.round, said.round)
-        self._round = max(self._round, said.round)
-        if said.round > self.case.rounds:
+        member.round = max(member.round, statement.round)
+        self._round = max(self._round, statement.round)
+        if statement.round > self.case.rounds:
             if not self._healed:
                 self._heal()
             return self._everybody
         if kind == consensus.Kind.TIMEOUT:
-            self._given_up = max(self._given_up, said.round)
-            if member.timed_out == said.round:
+            self._given_up = max(self._given_up, statement.round)
+            if member.timed_out == statement.round:
                 return self._everybody
-            member.timed_out = said.round
-        reached = self._reach[said.round - 1][member.slot]
-        if kind == consensus.Kind.VOTE and self.script[said.round - 1].votes != Votes.ALL:
-            leader = self._leader(said.round + 1)
+            member.timed_out = statement.round
+        reached = self._reach[statement.round - 1][member.slot]
+        if kind == consensus.Kind.VOTE and self.script[statement.round - 1].votes != Votes.ALL:
+            leader = self._leader(statement.round + 1)
             return tuple(slot for slot in reached if self._members[slot].index == leader)
         return reached
 

@@ -43,7 +43,7 @@ UNCHANGED_MS_MAX = 60_000  # the same answer for so long: the ticker is stuck
 LAG_MS_MAX = 3_000  # a quote that arrives older is kept, and is trouble
 PRICE_DIGITS_MAX = 12  # before the point, and behind it; more: no quote
 SPREAD_PPM_MAX = 10_000  # of the middle; wider: no quote
-SAID_CHARACTERS_MAX = 80  # of an exchange's own words; the rest is cut off
+REASON_CHARACTERS_MAX = 80  # of an exchange's own words; the rest is cut off
 
 _PRICE = re.compile(rf"[0-9]{{1,{PRICE_DIGITS_MAX}}}(\.[0-9]{{1,{PRICE_DIGITS_MAX}}})?")
 _JSON = msgspec.json.Decoder(float_hook=str)  # no price is ever a float
@@ -174,13 +174,13 @@ class Ticker(Source):
         answer = None
         with suppress(*UNDECODABLE):
             answer = _JSON.decode(body)
-        said = self.refusal(answer)
-        if status in _TOO_OFTEN or any(words in said for words in self.too_often):
+        reason = self.refusal(answer)
+        if status in _TOO_OFTEN or any(words in reason for words in self.too_often):
             self._wanted_ms = self._wanted_ms or self.blocked_ms
             raise Unusable("it refuses: too many requests from this address")
-        if said:
-            said = without_secrets("".join(filter(str.isprintable, said)), [self._url])
-            raise Unusable(f"it refuses: {said[:SAID_CHARACTERS_MAX]}")
+        if reason:
+            reason = without_secrets("".join(filter(str.isprintable, reason)), [self._url])
+            raise Unusable(f"it refuses: {reason[:REASON_CHARACTERS_MAX]}")
         if status != 200:
             raise Unusable(f"it answers with status {status}")
         if len(body) > ANSWER_BYTES_MAX:

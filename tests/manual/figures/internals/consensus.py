@@ -10,7 +10,7 @@ from outcry.consensus.leaders import (
     PENALTY_ROUNDS_MAX,
     SKIPPED_ROUNDS_MAX,
 )
-from outcry.consensus.replica.pacemaker import GATHER_MS_MAX, TELL_MS, Pacemaker
+from outcry.consensus.replica.pacemaker import FORWARD_QC_MS, GATHER_MS_MAX, Pacemaker
 from outcry.consensus.replica.replica import BLOCK_PAUSE_MS
 from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
@@ -41,7 +41,7 @@ FIGURES = [
     f"otherwise {EVERY[USUAL.report_idle_ms]}",
     f"busy for more than {BUSY_PERCENT_MIN}% of its time",
     f"up to {PAUSE_MS_MAX} ms more, at {BUSY_PERCENT_MAX}%",
-    f"if that is {TELL_MS} ms late with its proposal",
+    f"if that is {FORWARD_QC_MS} ms late with its proposal",
     f"waits up to {GATHER_MS_MAX} ms until a quorum has reported",
     f"in time ({USUAL.round_timeout_ms / 1_000} s at first)",
     f"one every {BLOCK_PAUSE_MS} ms",

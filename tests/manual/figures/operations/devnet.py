@@ -64,7 +64,7 @@ FIGURES = [
     f"Each begins with {perpetuals.MARGIN_DOLLARS:,} USD of margin",
     f"A quote is worth {perpetuals.LEVEL_DOLLARS} USD",
     f"stays within {perpetuals.POSITION_DOLLARS_MAX:,} USD",
-    f"Every {_NUMBERS[session.TELL_S]}seconds a line",
+    f"Every {_NUMBERS[session.PROGRESS_INTERVAL_S]}seconds a line",
     f"starts at {session.START_TOKENS}, moves at random",
     f"replaces {_NUMBERS[quoting.LEVELS]}quotes on each side every {_NUMBERS[bots.UPDATE_S]}second",
     f"worth {bots.LEVEL_TOKENS} quote tokens",

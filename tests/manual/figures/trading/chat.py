@@ -4,7 +4,7 @@ import re
 
 from outcry.chat import CLOCK_SKEW_MS_MAX, bodies
 from outcry.chat._rates import POSTS_BURST_MAX
-from outcry.chat._retention import DECISIONS, TALK
+from outcry.chat._retention import DECISIONS, MESSAGE_BOUNDS
 from outcry.cli.chat.terminal.commands import COMMANDS
 from outcry.cli.chat.terminal.pictures import FORMATS, PICTURE_BYTES_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
@@ -21,7 +21,7 @@ _NAME = re.compile("[a-z][a-z0-9_]{2,19}")
 assert _NAME.pattern in str(PersonName.__metadata__[0].pattern)
 assert _NAME.pattern.replace("_", "-") in str(RoomName.__metadata__[0].pattern)
 assert DAYS_MAX == 365
-assert TALK.per_minute == POSTS_PER_MINUTE_KNOWN
+assert MESSAGE_BOUNDS.per_minute == POSTS_PER_MINUTE_KNOWN
 
 
 def _row(body: type) -> str:
@@ -45,7 +45,8 @@ FIGURES = [
     f"There can be {ROOMS_ITEMS_MAX} rooms",
     f"{POSTS_PER_MINUTE_KNOWN} a minute if the owner has traded or has a stake, "
     f"otherwise {POSTS_PER_MINUTE}; up to {POSTS_BURST_MAX} at once",
-    f"the newest {TALK.in_room:,}, and up to {TALK.per_author:,} of one account",
+    f"the newest {MESSAGE_BOUNDS.in_room:,}, "
+    f"and up to {MESSAGE_BOUNDS.per_author:,} of one account",
     f"the newest {DECISIONS.in_room:,}, and up to {DECISIONS.per_author} of one account",
     f"{', '.join(FORMATS[:-1])} and {FORMATS[-1]}, up to {PICTURE_BYTES_MAX // 10**6} MB",
     f"within {_SPANS[CLOCK_SKEW_MS_MAX]} of their own clock",
