@@ -29,7 +29,7 @@ from outcry.devnet.plan import Plan
 from outcry.exchange.envelope import sign_envelope
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 VALIDATORS = 5
 MARKET = "XOM-USD"

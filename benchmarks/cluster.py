@@ -21,7 +21,7 @@ from benchmarks.support.messages import count_sent, message_rows
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan, LoadReport, processor_seconds, run_load
 from outcry.devnet.plan import Plan
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 VALIDATORS = MEMBERS
 ACCOUNTS = 100

@@ -20,7 +20,7 @@ from benchmarks.rows import OUT_PATH, Row, show, write
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan, run_load
 from outcry.devnet.plan import Plan
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 RECORDS = (10_000, 100_000, 1_000_000)
 JOIN_S_MAX = 30.0  # with the most records

@@ -38,7 +38,7 @@ from outcry.node.api.channels.blocks import BlocksChannel
 from outcry.node.api.hub import Hub
 from outcry.node.api.topics import Topic
 from outcry.node.config import ApiSection
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.keys import create_keys
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey

@@ -24,7 +24,7 @@ from outcry.features.loans.lib.proposals import propose
 from outcry.primitives import groth16
 from outcry.primitives.bn254.field import unpack_scalars
 from outcry.primitives.notes.cover import ONE
-from outcry.primitives.notes.deeds import Quote
+from outcry.primitives.notes.operations import Quote
 from outcry.primitives.notes.tree import NoteTree
 from outcry.privacy.keys import ProvingKeys
 from outcry.privacy.statements import LIQUIDATION, Position

@@ -17,7 +17,7 @@ from time import process_time
 from benchmarks.rows import Row, show, write
 from outcry.exchange import BlockInput, Exchange, Reported
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
-from outcry.features.perpetuals.rules.house import Clearinghouse
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.primitives.prices import Price
 
 ACCOUNTS = 10_000

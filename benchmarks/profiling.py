@@ -29,7 +29,7 @@ from benchmarks.support.logs import quiet_logs
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan, run_load
 from outcry.devnet.plan import Plan
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 OUT = Path(__file__).parent / "out"
 VALIDATORS = 5

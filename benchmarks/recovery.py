@@ -28,7 +28,7 @@ from outcry.devnet.load import LoadPlan, run_load
 from outcry.devnet.plan import Plan
 from outcry.devnet.wiring import Wiring
 from outcry.exchange.types.actions import Transfer
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 SPARE_S = 30  # of the epoch, for funding the load's accounts and for the fatal transfer
 POLL_S = 0.2

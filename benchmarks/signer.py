@@ -18,7 +18,7 @@ import msgspec
 import psutil
 
 from benchmarks.rows import Row, show, write
-from outcry.node.founding.genesis import load_genesis, save_genesis
+from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.node.signing.channel import read_secret, write_secret
 from outcry.node.signing.remote import RemoteSigner

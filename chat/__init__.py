@@ -19,7 +19,7 @@ what a reader makes of it, `chat.faults` what can go wrong; `chat.rooms` tells w
 differ for long.
 """
 
-from outcry.chat._shelf import KeptMessage as KeptMessage
+from outcry.chat._store import KeptMessage as KeptMessage
 from outcry.chat.admission import Admitted as Admitted
 from outcry.chat.admission import Spoken as Spoken
 from outcry.chat.admission import wire_of as wire_of

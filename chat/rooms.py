@@ -22,7 +22,7 @@ from typing import Final
 from outcry.chat import faults
 from outcry.chat._rates import PostRates
 from outcry.chat._retention import MINUTE_MS
-from outcry.chat._shelf import Changes, KeptMessage, MessageStore
+from outcry.chat._store import Changes, KeptMessage, MessageStore
 from outcry.chat.admission import Admitted, admit, cid_of_wire, is_sealed, wire_of
 from outcry.chat.authority import Authority
 from outcry.chat.bodies import Passing

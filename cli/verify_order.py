@@ -141,7 +141,7 @@ def _read_archives(
 ) -> "tuple[Chain, NetworkGenesis]":
     """The needed part of the chain from files, which can be given in any order."""
     from outcry.devnet.ordering import heights_in
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     known = load_genesis(genesis)
     spans = sorted((heights_in(path, known.network_id()), path) for path in archives)

@@ -23,8 +23,8 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.founding.founders import Founder, GenesisDraft, draft_genesis
-from outcry.node.founding.genesis import save_genesis
+from outcry.node.genesis.document import save_genesis
+from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.runtime.durable import replace_file

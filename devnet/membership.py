@@ -25,7 +25,7 @@ from outcry.exchange.envelope import Scope
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, Unjail
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys, following_keys, load_keys
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, dev_key

@@ -21,7 +21,7 @@ from outcry.exchange import SealedEnvelope, judge
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.executor import sealed_in, verified_openings
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.orders.groups import Groups
 from outcry.node.validators.beacon import Seed, Seeds
 from outcry.primitives.faults import RemoteFault

@@ -26,7 +26,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import to_text
 from outcry.primitives.sealing import BadOpening

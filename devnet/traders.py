@@ -15,7 +15,7 @@ from outcry.client import RefusedByNode, Trader, Viewer, Wallet
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.founding.genesis import deployment_of, load_genesis
+from outcry.node.genesis.document import deployment_of, load_genesis
 from outcry.primitives.hashing import digest
 from outcry.settlement import Deployer, dev_key
 

@@ -36,7 +36,7 @@ from outcry.node.files.downloads import Downloads
 from outcry.node.files.mirror import mirror_of
 from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.keys import KeptElsewhere, NodeKeys
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool

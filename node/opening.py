@@ -22,7 +22,7 @@ from outcry.node.config import Config, split_listen
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import unknown_from
 from outcry.node.files.blocks import reader_of
-from outcry.node.founding.genesis import agreement, load_genesis
+from outcry.node.genesis.document import agreement, load_genesis
 from outcry.node.keys import NodeKeys, take_unused_note
 from outcry.node.node import Node
 from outcry.node.orders.workers import open_workers

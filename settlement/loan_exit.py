@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final, Self
 
-from outcry.primitives.evm.annex import Loans
+from outcry.primitives.evm.pool_commitment import Loans
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import OpeningClaim
 from outcry.primitives.notes.keys import VerifyingKeys

@@ -18,13 +18,13 @@ from web3 import Web3
 from outcry.primitives import groth16
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak, word
-from outcry.primitives.evm.annex import LaterToken, Loans, PoolCommitment
 from outcry.primitives.evm.balances import Balances
 from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.pool_commitment import LaterToken, Loans, PoolCommitment
 from outcry.primitives.notes.claims import OpeningClaim, TransactionClaim
-from outcry.primitives.notes.deeds import NO_COLLATERAL
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.nullifiers import Gap
+from outcry.primitives.notes.operations import NO_COLLATERAL
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._calls import address_created
 from outcry.settlement._reading import stored, view

@@ -14,8 +14,8 @@ from typing import Final, Self
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import Bytes32, Record
-from outcry.primitives.evm.annex import PoolCommitment
 from outcry.primitives.evm.balances import Balances, balance_root
+from outcry.primitives.evm.pool_commitment import PoolCommitment
 from outcry.primitives.notes.claims import TransactionClaim, exit_context, vault_keys_hash
 from outcry.primitives.notes.entries import decode_entry, nullifiers_of
 from outcry.primitives.notes.keys import VerifyingKeys

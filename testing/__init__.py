@@ -18,7 +18,7 @@ from outcry.primitives import lazy_exports
 pytest_plugins = ["outcry.testing._plugin"]
 
 if TYPE_CHECKING:  # only a test that starts a node waits for its imports
-    from outcry.testing._founding import local_node as local_node
+    from outcry.testing._genesis import local_node as local_node
     from outcry.testing._node import LocalNode as LocalNode
 else:
     # Without `__dir__`: pytest looks for fixtures in all that it lists, which would import it.

@@ -21,7 +21,7 @@ from outcry.features.perpetuals.rules.feature import UPDATE_MS
 from outcry.features.perpetuals.service.oracle.steering import FILE_NAME
 from outcry.node.config import load_config
 from outcry.node.exits import faults_in
-from outcry.node.founding.genesis import deployment_of, load_genesis
+from outcry.node.genesis.document import deployment_of, load_genesis
 from outcry.node.keys import load_keys
 from outcry.settlement import Deployer, dev_key
 from outcry.testing._logs import logging_to

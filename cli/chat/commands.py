@@ -66,10 +66,10 @@ def join(
     """
     from outcry.cli._run import run
     from outcry.cli.chat.terminal.commands import COMMANDS
-    from outcry.cli.chat.terminal.desk import TradingPanel
     from outcry.cli.chat.terminal.rooms import check_room, is_private, open_room
     from outcry.cli.chat.terminal.screen import Screen
     from outcry.cli.chat.terminal.session import Session
+    from outcry.cli.chat.terminal.trading_panel import TradingPanel
 
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise typer.BadParameter(

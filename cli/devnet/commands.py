@@ -246,7 +246,7 @@ def check(
     from outcry.devnet.faults import CheckFailed
     from outcry.devnet.plan import Plan
     from outcry.devnet.report import load_report
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     report = load_report(report_file)
     cluster = Cluster(Path(report.directory), say)
@@ -301,7 +301,7 @@ def load(
 ) -> None:
     """Send orders to a running network, and measure how fast another node executes them."""
     from outcry.devnet.load import LoadPlan, run_load
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     cluster = running_cluster(directory)
     genesis = load_genesis(cluster.layout.genesis)

@@ -41,7 +41,7 @@ def replay_flow(
     """
     from outcry.client import Grid
     from outcry.devnet.flow import FlowPlan, read_flow, send_flow
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     check_target(json_file)
     cluster = running_cluster(directory)

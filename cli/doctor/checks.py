@@ -26,7 +26,7 @@ from outcry.consensus.upgrades import first_unknown
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.config import EMBEDDED, Config, split_listen
 from outcry.node.execution.upgrading import KNOWN, newest_of, stored_starts
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.gas_account import rollups_paid

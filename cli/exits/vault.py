@@ -205,7 +205,7 @@ def note_tokens(exits: "Exits", last: "LastPool | None") -> "list[TokenDeploymen
     """All that a note can hold, by number: the vault's tokens, and the lenders' shares."""
     from msgspec.structs import replace
 
-    from outcry.primitives.notes.deeds import SHARES_SYMBOL
+    from outcry.primitives.notes.operations import SHARES_SYMBOL
 
     tokens, loans = exits.deployment.tokens, last and last.annex.loans
     return [*tokens, replace(tokens[loans.token], symbol=SHARES_SYMBOL)] if loans else tokens

@@ -61,8 +61,8 @@ def deploy(
     url = _only_endpoint(rpc)
     from outcry.cli._run import quiet_logs
     from outcry.cli.doctor.fee_checks import check_fees
-    from outcry.node.founding.genesis import save_genesis
-    from outcry.node.founding.network_file import load_network_file
+    from outcry.node.genesis.document import save_genesis
+    from outcry.node.genesis.network_file import load_network_file
     from outcry.settlement import Deployer
 
     quiet_logs()
@@ -116,7 +116,7 @@ def check(
     from outcry.cli.doctor.commands import report
     from outcry.cli.doctor.fee_checks import check_fees
     from outcry.cli.doctor.vault_checks import check_founders, check_vault
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     quiet_logs()
     found = load_genesis(genesis)

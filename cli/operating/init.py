@@ -188,7 +188,7 @@ def make_node(
     given = passphrase(confirm=True)
 
     # Half a second of libp2p, and only this command makes keys.
-    from outcry.node.founding.genesis import save_genesis
+    from outcry.node.genesis.document import save_genesis
     from outcry.node.keys import create_keys, save_keys
     from outcry.primitives.runtime.durable import replace_file
     from outcry.primitives.text import document

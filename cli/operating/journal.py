@@ -151,7 +151,7 @@ def _place(config_path: Path) -> Place:
     Errors: those of configuration, genesis, keystore and rotation; BadParameter for a gateway.
     """
     from outcry.node.config import load_config
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
     from outcry.node.keys import load_keys
     from outcry.node.opening import JOURNAL_NAME, rotation_files
     from outcry.node.validators.rotation import finish_rotation

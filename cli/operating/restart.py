@@ -180,7 +180,7 @@ def _opened(path: Path, *, signs: bool) -> Iterator[_Opened]:
     """
     from outcry.node.agreement.restarting import last_rollup, open_stopped
     from outcry.node.config import load_config
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
     from outcry.node.keys import load_keys
     from outcry.node.opening import rotation_files
     from outcry.node.signing.opening import signer_of

@@ -326,7 +326,7 @@ def _index(path: Path) -> "Iterator[Index]":
 def _place(path: Path) -> "tuple[Config, Path, bytes]":
     """A configuration, the path of its index, and the id of its network."""
     from outcry.node import load_config
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     settings = load_config(path)
     genesis = load_genesis(settings.path(settings.node.genesis))

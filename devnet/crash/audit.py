@@ -13,7 +13,7 @@ from outcry.client import Viewer, text
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
 from outcry.features.perpetuals.types.responses import InsuranceView
-from outcry.node.founding.genesis import deployment_of
+from outcry.node.genesis.document import deployment_of
 from outcry.settlement import Chain
 
 UNDER_WAY_S_MAX = 10.0  # for deposits to be credited and withdrawals to be paid

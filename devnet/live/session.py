@@ -17,7 +17,7 @@ from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeat
 from outcry.devnet.oracle import perpetuals_of
 from outcry.devnet.traders import count_trades, open_traders, running_nodes, spot_tokens
 from outcry.features.perpetuals.types.responses import PerpetualView
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 PROGRESS_INTERVAL_S = 5.0  # between two looks at how it goes
 START_TOKENS = 1  # where the random walk begins, in quote tokens for one base token

@@ -19,7 +19,7 @@ with a later rollup block. So all of them add up to what the vault owes besides.
 subaccount is its owner's to take, that of accounts that belong to nobody the company's.
 
 What is in private notes is no account's. From the first of them on, each rollup block has a pool
-commitment (`primitives.evm.annex`), whose `hidden` counts among what the vault owes.
+commitment (`primitives.evm.pool_commitment`), whose `hidden` counts among what the vault owes.
 
 The tree of balances is brought up to date only here: most changes between two rollup blocks are
 overwritten before anybody asks. It is not the tree of the state root, whose proofs would cost the
@@ -47,9 +47,9 @@ from outcry.exchange.types.faults import StateCorrupt
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import withdrawal_leaf
-from outcry.primitives.evm.annex import PoolCommitment, encode_pool_update
 from outcry.primitives.evm.balances import Leaf, balance_leaf, balance_root, encode_changes
 from outcry.primitives.evm.keccak_tree import KeccakTree
+from outcry.primitives.evm.pool_commitment import PoolCommitment, encode_pool_update
 from outcry.primitives.sections import Form
 
 CHANGED_ITEMS_MAX = 10_000  # more wait no longer than withdrawals do

@@ -7,7 +7,7 @@ funds. What rests has reserved its lots and is not cut any more; what replaces i
 any other.
 
 Nobody owes a token here, so a purchase reduces nothing, and is refused. In a perpetual market an
-order reduces a position, on either side: see `features.perpetuals.rules.desk`.
+order reduces a position, on either side: see `features.perpetuals.rules.order_entry`.
 """
 
 import msgspec

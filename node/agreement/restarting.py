@@ -25,7 +25,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.flush import ENVELOPE_KIND, PendingWrites
 from outcry.node.agreement.recovery import HEIGHTS_PER_READ, recover_replica
 from outcry.node.config import Config
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.anchor import open_chain
 from outcry.node.signing.remote import RemoteSigner

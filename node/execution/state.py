@@ -19,7 +19,7 @@ from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import SnapshotInvalid
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.validators.first_release import read_first_release
 from outcry.node.validators.participation import Participation
 from outcry.node.validators.remembered import PARTICIPATION

@@ -21,7 +21,7 @@ from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.members import Members
 from outcry.node.config import EvmSection
-from outcry.node.founding.genesis import deployment_of
+from outcry.node.genesis.document import deployment_of
 from outcry.node.reading import read
 from outcry.node.settlement.disputes import Disputes
 from outcry.node.settlement.rollups import PendingRollup, Rollups

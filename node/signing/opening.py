@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 from outcry.node.config import Config, split_listen
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys
 from outcry.node.signing.channel import read_secret
 from outcry.node.signing.faults import SignerUnusable

@@ -13,7 +13,7 @@ from pathlib import Path
 import structlog
 
 from outcry.node.config import LogSection, split_listen
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import load_consensus_key, take_unused_note
 from outcry.node.signing.channel import read_secret
 from outcry.node.signing.faults import SignerUnusable

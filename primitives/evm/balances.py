@@ -17,7 +17,7 @@ before, by ascending index:
     varint    the units, for each token whose units changed
 
 An account that is not there yet has no owner and no units, and gets the next index. There is one
-encoding of all that changed. Only a pool commitment can follow (`primitives.evm.annex`).
+encoding of all that changed. Only a pool commitment can follow (`primitives.evm.pool_commitment`).
 
 RemoteFault
   ChangesInvalid  E005  the published changes do not continue these balances
@@ -29,8 +29,13 @@ from typing import TypeAlias
 
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import keccak, word
-from outcry.primitives.evm.annex import MARK, PoolCommitment, PoolUpdate, decode_pool_update
 from outcry.primitives.evm.keccak_tree import KeccakTree
+from outcry.primitives.evm.pool_commitment import (
+    MARK,
+    PoolCommitment,
+    PoolUpdate,
+    decode_pool_update,
+)
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs import varint
 

@@ -16,8 +16,8 @@ from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.evm.anchors import keccak, word
 from outcry.primitives.hashing import digest
-from outcry.primitives.notes.deeds import LoanOperation
 from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.notes.operations import LoanOperation
 
 PROOF_BYTES: Final = 128
 

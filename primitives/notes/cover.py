@@ -11,7 +11,7 @@ A debt is counted in shares. The index says how many units of the lent token one
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from outcry.primitives.notes.deeds import Quote
+from outcry.primitives.notes.operations import Quote
 
 ONE: Final = 1 << 32
 BORROWING_PERCENT: Final = 70  # of its collateral, that a debt may be after a loan

@@ -17,8 +17,15 @@ import msgspec
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.notes.deeds import BySlot, Change, Conversion, LoanOperation, Opening, Quote
 from outcry.primitives.notes.formulas import blank_of, note_of, origin_of
+from outcry.primitives.notes.operations import (
+    BySlot,
+    Change,
+    Conversion,
+    LoanOperation,
+    Opening,
+    Quote,
+)
 
 SHIELD_BOX_BYTES: Final = 64
 BOX_BYTES: Final = 256

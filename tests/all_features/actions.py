@@ -32,9 +32,16 @@ from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_COLLATERAL, Change, Conversion, Opening, Quote, by_slot
 from outcry.primitives.notes.entries import BOX_BYTES, NO_RECIPIENT, SHIELD_BOX_BYTES
 from outcry.primitives.notes.formulas import position_of
+from outcry.primitives.notes.operations import (
+    NO_COLLATERAL,
+    Change,
+    Conversion,
+    Opening,
+    Quote,
+    by_slot,
+)
 from tests.all_features.scenario import AUCTION_MARKET, BTC, ETH, OWNERS, USD, XOM, pool_terms
 from tests.all_features.values import SUBACCOUNTS, Draw, within
 from tests.exchange.pool_world import RIGHT

@@ -14,7 +14,7 @@ from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import Market
-from outcry.features.perpetuals.rules.house import Clearinghouse
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.staking.rules.stakes import Staking
 from outcry.node.api.channels import account_events
 from outcry.node.execution import recording

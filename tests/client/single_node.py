@@ -33,7 +33,7 @@ from outcry.exchange.types.genesis import (
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, read_steering
 from outcry.node.config import load_config
-from outcry.node.founding.genesis import save_genesis
+from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key

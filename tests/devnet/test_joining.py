@@ -9,7 +9,7 @@ import pytest
 import trio
 
 from outcry.devnet.load import LoadPlan, run_load
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 pytestmark = pytest.mark.cluster
 

@@ -14,7 +14,7 @@ from outcry.devnet.membership import (
     stop_validating,
     wait_membership,
 )
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import load_keys
 from tests.devnet.test_joining import quiet
 from tests.devnet.test_settlement import come_and_go, get

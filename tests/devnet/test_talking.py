@@ -5,7 +5,7 @@ import trio
 
 from benchmarks.chat import bring
 from benchmarks.support.talking import TalkPlan, talking
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 pytestmark = pytest.mark.cluster
 

@@ -22,7 +22,7 @@ from outcry.exchange import envelope_id
 from outcry.exchange.envelope import sign_envelope
 from outcry.exchange.protocol import NEWEST
 from outcry.node.exits import Exit
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from tests.devnet.newer_release import FOLLOWING, Greet, in_package, newer_release
 from tests.devnet.scenarios import start_load

@@ -28,9 +28,9 @@ from outcry.features.notes.lib.positions import new_opening
 from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.rules import Check
 from outcry.primitives.notes.claims import PROOF_BYTES
-from outcry.primitives.notes.deeds import POSITION_SALT_BYTES, Conversion, Quote
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import decode_entry
+from outcry.primitives.notes.operations import POSITION_SALT_BYTES, Conversion, Quote
 from outcry.privacy.circuit.faults import Untrue
 from outcry.privacy.statements import LIQUIDATION, TRANSACTION
 from tests.exchange.perpetual_world import (

@@ -15,10 +15,10 @@ from types import FunctionType
 from outcry.exchange.exchange import Exchange
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.perpetuals.rules import deleveraging, liquidations, requirements, shares, steps
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.funds import Funds
 from outcry.features.perpetuals.rules.guards import Guard
-from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.liquidations import Liquidations
 from outcry.features.perpetuals.rules.losses import Losses
 from outcry.features.perpetuals.rules.margin import Margin, Position

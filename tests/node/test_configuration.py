@@ -8,7 +8,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.config import load_config, split_listen
 from outcry.node.execution.state import State
 from outcry.node.faults import ConfigInvalid, GenesisInvalid, KeysMismatch
-from outcry.node.founding.genesis import agreement, check_genesis, load_genesis, save_genesis
+from outcry.node.genesis.document import agreement, check_genesis, load_genesis, save_genesis
 from outcry.node.keys import create_keys, load_keys, save_keys
 from outcry.p2p import Limits
 from outcry.primitives import keystore

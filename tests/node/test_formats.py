@@ -21,7 +21,7 @@ from outcry.exchange.types.actions import Lifetime, SelfTrade, Side, Trigger
 from outcry.exchange.types.pauses import Pause
 from outcry.exchange.types.receipt import Receipt
 from outcry.node.execution.batch import decode_batch
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.sync.snapshots.history import History
 from outcry.node.sync.snapshots.signing import SnapshotSignature
 from outcry.primitives.codec import Record

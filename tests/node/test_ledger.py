@@ -28,7 +28,7 @@ from outcry.node.execution.ledger import TOGETHER_BLOCKS_MAX, Ledger
 from outcry.node.execution.state import State, first_upgrades
 from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import BlockFailed, StorageMismatch, VersionUnknown
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.keys import create_keys
 from outcry.node.orders.mempool import Mempool
 from outcry.primitives import codec

@@ -9,7 +9,7 @@ from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.node.amounts import units
 from outcry.node.faults import GenesisInvalid
-from outcry.node.founding.network_file import FILE_BYTES_MAX, load_network_file
+from outcry.node.genesis.network_file import FILE_BYTES_MAX, load_network_file
 from outcry.node.keys import create_keys
 from outcry.primitives.codec import Malformed
 from outcry.primitives.notes.development import development_keys

@@ -18,7 +18,7 @@ from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes import cover
 from outcry.primitives.notes import entries as e
-from outcry.primitives.notes.deeds import NO_COLLATERAL, Change, Conversion, Quote
+from outcry.primitives.notes.operations import NO_COLLATERAL, Change, Conversion, Quote
 from outcry.primitives.statement import statement
 from outcry.primitives.validator_set import CHECKPOINT_DOMAIN
 from outcry.privacy.statements import Position, seizure

@@ -23,7 +23,7 @@ from playwright.sync_api import Page, expect
 
 from outcry.devnet.layout import Layout
 from outcry.devnet.traders import fund
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 NAME = "Test Wallet"
 ICON = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 2 2'%3E%3Ccircle cx='1' cy='1' r='1' fill='teal'/%3E%3C/svg%3E"  # noqa: E501

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from outcry.client import Wallet
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import load_keys
 
 HERE = Path(__file__).parent

@@ -23,7 +23,7 @@ from outcry.devnet.layout import Layout
 from outcry.features.staking.cli.evidence_file import check, read_file
 from outcry.node.config import load_config
 from outcry.node.faults import ConfigInvalid, GenesisInvalid
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import load_keys
 from outcry.primitives import keystore
 from outcry.primitives.faults import Fault

@@ -5,7 +5,7 @@ from pathlib import Path
 from outcry.consensus import Block
 from outcry.devnet.replay import new_execution
 from outcry.node.execution.state import write_state
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.storage import Index, SnapshotFolder
 from tests.released.stored_network import FIRST_RELEASE, StoredNetwork
 

@@ -7,9 +7,9 @@ from msgspec import structs
 from web3.exceptions import ContractLogicError
 
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.evm.annex import PoolCommitment, encode_pool_update
 from outcry.primitives.evm.balances import Balances, encode_changes
 from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.pool_commitment import PoolCommitment, encode_pool_update
 from outcry.primitives.notes.claims import (
     OpeningClaim,
     TransactionClaim,

@@ -18,8 +18,8 @@ from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
     from outcry.chat import Body
-    from outcry.cli.chat.terminal.desk import TradingPanel
     from outcry.cli.chat.terminal.session import Session
+    from outcry.cli.chat.terminal.trading_panel import TradingPanel
     from outcry.client import ChatView, Trader
 
 PAGE_MESSAGES: Final = 50  # of one page that /more shows

@@ -13,11 +13,11 @@ from outcry.chat import Share
 from outcry.chat.bodies import Passing
 from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.conversation import Conversation, Text
-from outcry.cli.chat.terminal.desk import TradingPanel
 from outcry.cli.chat.terminal.orders import shown_order
 from outcry.cli.chat.terminal.presence import Presence
 from outcry.cli.chat.terminal.record import Records
 from outcry.cli.chat.terminal.rooms import PrivateRoom, Room
+from outcry.cli.chat.terminal.trading_panel import TradingPanel
 from outcry.primitives.faults import Fault, RemoteFault
 from outcry.primitives.seen import SeenKeys
 

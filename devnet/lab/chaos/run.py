@@ -33,7 +33,7 @@ from outcry.devnet.namespaces import Weather, check_permitted, lay_network
 from outcry.devnet.plan import Plan
 from outcry.devnet.wires import Wires, lay_relays
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 
 REQUEST_TIMEOUT_S: Final = 5.0  # a node that takes longer: the outcome is unknown
 AUDIT_TIMEOUT_S: Final = 60.0

@@ -19,8 +19,8 @@ from statistics import fmean
 from typing import Final
 
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import Change
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Round, Shielding
+from outcry.primitives.notes.operations import Change
 
 SHUFFLES: Final = 20_000  # from which it is estimated what blind guesses achieve
 

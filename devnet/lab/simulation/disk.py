@@ -22,7 +22,7 @@ from typing import Any, Final
 
 import apsw
 
-from outcry.devnet.lab.simulation._platter import SimulatedFile, State, Write, apply
+from outcry.devnet.lab.simulation._file import SimulatedFile, State, Write, apply
 from outcry.storage.medium import InUse
 
 SECTOR_BYTES: Final = 512  # the disk writes these one by one; a torn one is cut anywhere

@@ -29,7 +29,7 @@ from outcry.features.notes.lib.positions import OwnPosition, new_opening
 from outcry.features.notes.lib.records import Kind
 from outcry.features.notes.lib.wallet import Wallet
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import POSITION_SALT_BYTES
+from outcry.primitives.notes.operations import POSITION_SALT_BYTES
 from outcry.privacy.statements import Position
 
 WATCH_KEY_DEADLINE_S: Final = 30.0  # for validators to make one; then E193

@@ -12,7 +12,7 @@ from outcry.features.notes.client.spending import TransferRequest
 from outcry.features.notes.lib.planning import Intent, Plan, Step, notes_to_redeem
 from outcry.features.notes.lib.records import Kind, Note
 from outcry.primitives.notes.cover import up
-from outcry.primitives.notes.deeds import Conversion
+from outcry.primitives.notes.operations import Conversion
 
 
 @dataclass(frozen=True)

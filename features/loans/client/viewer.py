@@ -16,7 +16,7 @@ from outcry.features.loans.types.responses import (
     RoundView,
 )
 from outcry.primitives.notes.cover import ONE
-from outcry.primitives.notes.deeds import Quote, by_slot
+from outcry.primitives.notes.operations import Quote, by_slot
 
 if TYPE_CHECKING:
     from msgspec import Struct

@@ -17,7 +17,7 @@ from typing import Final
 from outcry.features.loans.lib.positions import Positions, health_percent
 from outcry.features.loans.types.actions import ROUND_ITEMS_MAX
 from outcry.primitives.notes.cover import up
-from outcry.primitives.notes.deeds import Quote
+from outcry.primitives.notes.operations import Quote
 
 TURN_MS: Final = 3_000  # for each rank before its own, a validator waits so long for a round
 ALONE_MS: Final = 10_000  # a round of one shows its position: that waits so long for company,

@@ -18,7 +18,7 @@ from outcry.exchange.types.actions import Action
 from outcry.features.loans.lib.sealing import NOTHING_SEALED, open_key, open_position, seal
 from outcry.features.loans.rules.watch import Watch, WatchKey
 from outcry.features.loans.types.actions import NAMES_ITEMS_MAX, Enlist, HandKey, Vouch
-from outcry.primitives.notes.deeds import Opening
+from outcry.primitives.notes.operations import Opening
 
 
 class Keeper:

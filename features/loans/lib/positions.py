@@ -12,8 +12,8 @@ from typing import Final
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_COLLATERAL, Change, Quote
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Round
+from outcry.primitives.notes.operations import NO_COLLATERAL, Change, Quote
 from outcry.privacy.statements import Position, seizure
 
 _POSITION_AT: Final = 2  # among the nullifiers of a spending, and among its leaves

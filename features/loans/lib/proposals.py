@@ -16,7 +16,7 @@ from outcry.features.loans.types.actions import Liquidate, Taking
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import LiquidationClaim, round_context
-from outcry.primitives.notes.deeds import NO_COLLATERAL, Quote, by_slot
+from outcry.primitives.notes.operations import NO_COLLATERAL, Quote, by_slot
 from outcry.privacy.statements import LiquidationSecrets, Position, liquidation_claim, seizure
 
 

@@ -10,8 +10,8 @@ from nacl.exceptions import CryptoError
 from nacl.public import PrivateKey, PublicKey, SealedBox
 
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
-from outcry.primitives.notes.deeds import NO_COLLATERAL, SEALED_BYTES, Opening
 from outcry.primitives.notes.formulas import position_of
+from outcry.primitives.notes.operations import NO_COLLATERAL, SEALED_BYTES, Opening
 
 NOTHING_SEALED = bytes(SEALED_BYTES)
 

@@ -12,8 +12,8 @@ from typing import Self
 from outcry.features.loans.lib.positions import Positions
 from outcry.features.loans.lib.sealing import first_leaf
 from outcry.primitives.bn254.field import from_word
-from outcry.primitives.notes.deeds import Opening
 from outcry.primitives.notes.entries import Exposed, Opened, decode_entry, leaves_of
+from outcry.primitives.notes.operations import Opening
 from outcry.primitives.notes.tree import NoteTree
 from outcry.privacy.statements import Position
 

@@ -31,8 +31,8 @@ from outcry.features.notes.rules.verifying import Case
 from outcry.features.notes.types.errors import PoolFeeWrong, PoolShort
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import Change, Conversion, Opening, masked
 from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
+from outcry.primitives.notes.operations import Change, Conversion, Opening, masked
 
 SLACK_PARTS: Final = 10_000  # an owner may give up 1/N of a loan's money; more: E135
 SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130

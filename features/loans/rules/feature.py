@@ -29,9 +29,9 @@ from outcry.features.loans.types.actions import Bid, Deal, Enlist, Expose, HandK
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.rules.limits import Rate
 from outcry.primitives.codec import Bytes20, Record, Unsigned
-from outcry.primitives.evm import annex
-from outcry.primitives.notes.deeds import Change, Quote, by_slot
+from outcry.primitives.evm import pool_commitment
 from outcry.primitives.notes.entries import Dealing, Round, decode_entry, hidden_by
+from outcry.primitives.notes.operations import Change, Quote, by_slot
 from outcry.primitives.sections import Form
 
 
@@ -119,14 +119,14 @@ class Loans(LoanFeature):
             owned[token] = units
         return owned
 
-    def for_vault(self) -> annex.Loans | None:
+    def for_vault(self) -> pool_commitment.Loans | None:
         """After the end the shares in notes get all, the reserve's part included."""
         lenders, terms = self.lenders, self.terms
         if not lenders.supply and not self.watch.key:
             return None
         money = terms.token, terms.shares, lenders.shares, lenders.index, self.owned()[terms.token]
         collateral = by_slot(terms.collateral), self.quotes.prices, by_slot(self.sale.left)
-        return annex.Loans(*money, *collateral)
+        return pool_commitment.Loans(*money, *collateral)
 
     # ---- what must hold, and what is kept -----------------------------------------------------
 

@@ -20,7 +20,7 @@ from outcry.features.perpetuals.rules.guards import ENDED, Guard
 from outcry.features.perpetuals.rules.oracle import GOOD, MARK_TICKS_MAX
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.notes.cover import ONE
-from outcry.primitives.notes.deeds import BySlot, Quote, by_slot
+from outcry.primitives.notes.operations import BySlot, Quote, by_slot
 from outcry.primitives.sections import Form
 
 QUOTE_AGE_MS_MAX: Final = 10_000  # of block time; a round at an older quote is refused with E135

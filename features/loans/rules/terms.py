@@ -15,7 +15,7 @@ from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.features.perpetuals.rules.terms import Terms, terms_of
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import ONE
-from outcry.primitives.notes.deeds import SHARES_SYMBOL
+from outcry.primitives.notes.operations import SHARES_SYMBOL
 
 ASSETS: Final = ("BTC", "ETH")  # in the order of the slots; a position has room for two more
 

@@ -24,9 +24,9 @@ from outcry.features.notes.rules import Notes
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.notes.deeds import NO_COLLATERAL, Opening, Sealed
 from outcry.primitives.notes.entries import Exposed, Opened
 from outcry.primitives.notes.formulas import position_of
+from outcry.primitives.notes.operations import NO_COLLATERAL, Opening, Sealed
 
 VOUCHING_MS_MAX: Final = 30_000  # of block time; a position that lacks vouchers then is forgotten
 

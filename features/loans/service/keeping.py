@@ -23,7 +23,7 @@ from outcry.node.keys import NodeKeys
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Record
 from outcry.primitives.hashing import digest
-from outcry.primitives.notes.deeds import Sealed
+from outcry.primitives.notes.operations import Sealed
 from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement.faults import WatchKeysUnusable
 

@@ -26,8 +26,8 @@ from outcry.features.notes.service.relayer import open_pool
 from outcry.features.notes.types.errors import CarrierBondMissing, NoteSpent
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import Fault
-from outcry.primitives.notes.deeds import Quote
 from outcry.primitives.notes.entries import Round, decode_entry
+from outcry.primitives.notes.operations import Quote
 
 log = structlog.get_logger(__name__)
 

@@ -1,6 +1,6 @@
 """The actions of loans: loan operations, liquidations, bids, and those of the validators' watch.
 
-`features.loans.rules` has the rules; `primitives.notes.deeds` says what the numbers mean.
+`features.loans.rules` has the rules; `primitives.notes.operations` says what the numbers mean.
 """
 
 from itertools import pairwise
@@ -26,7 +26,7 @@ from outcry.primitives.notes.claims import (
     round_context,
 )
 from outcry.primitives.notes.cover import liquidation_limit, seizure_factor
-from outcry.primitives.notes.deeds import (
+from outcry.primitives.notes.operations import (
     NO_COLLATERAL,
     BySlot,
     Change,

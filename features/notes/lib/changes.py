@@ -17,7 +17,7 @@ from typing import Final, Self
 from outcry.features.loans.rules.lenders import YEAR_MINUTES
 from outcry.features.notes.lib.planning import Intent
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import BySlot, Change, Quote, by_slot, masked
+from outcry.primitives.notes.operations import BySlot, Change, Quote, by_slot, masked
 from outcry.privacy.statements import Position
 
 PRICE_MARGIN_PARTS: Final = 200  # a price may fall by 1/N until the proof arrives

@@ -34,9 +34,9 @@ from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.notes.claims import TransactionClaim, operation_context, payment_context
-from outcry.primitives.notes.deeds import Change, Conversion, LoanOperation
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, origin_of
+from outcry.primitives.notes.operations import Change, Conversion, LoanOperation
 from outcry.privacy.statements import (
     Blank,
     Loan,

@@ -24,8 +24,8 @@ from outcry.features.notes.lib.faults import NotEnough, NoTransfer
 from outcry.features.notes.lib.keys import PrivateAddress
 from outcry.features.notes.lib.records import GIVEN_UP, Note, common_origin
 from outcry.primitives.codec import Bytes20, Record
-from outcry.primitives.notes.deeds import LoanOperation
 from outcry.primitives.notes.entries import NO_RECIPIENT
+from outcry.primitives.notes.operations import LoanOperation
 
 NOTES_PER_PROOF: Final = 2
 

@@ -16,9 +16,9 @@ from outcry.features.loans.lib.sealing import first_leaf, seal
 from outcry.features.notes.lib.keys import ViewingKey, derive_scalar
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.codec import Bytes32, Record
-from outcry.primitives.notes.deeds import Opening
 from outcry.primitives.notes.entries import Exposed, Opened, PoolEntry, Round
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of
+from outcry.primitives.notes.operations import Opening
 from outcry.privacy.statements import Position
 
 

@@ -25,7 +25,6 @@ from outcry.features.notes.lib.positions import OwnPosition, OwnPositions, Saved
 from outcry.features.notes.lib.records import GIVEN_UP, Kind, Movement, Note, common_origin
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.notes.deeds import Change, Conversion
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     Dealing,
@@ -38,6 +37,7 @@ from outcry.primitives.notes.entries import (
     leaves_of,
 )
 from outcry.primitives.notes.formulas import nullifier_of
+from outcry.primitives.notes.operations import Change, Conversion
 from outcry.primitives.notes.tree import Siblings
 from outcry.privacy.statements import Position
 

@@ -48,7 +48,7 @@ from outcry.features.notes.types.errors import (
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.primitives.bn254.field import is_scalar
 from outcry.primitives.codec import Bytes32, Record, Unsigned
-from outcry.primitives.evm.annex import PoolCommitment
+from outcry.primitives.evm.pool_commitment import PoolCommitment
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Shielding
 from outcry.primitives.sections import Form, Unreadable

@@ -13,7 +13,7 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.features.notes.rules.log import Log
 from outcry.features.notes.types.errors import PoolBusy
-from outcry.primitives.evm.annex import Loans, PoolCommitment
+from outcry.primitives.evm.pool_commitment import Loans, PoolCommitment
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.keys import VerifyingKeys
 

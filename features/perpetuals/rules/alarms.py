@@ -20,7 +20,7 @@ from outcry.features.perpetuals.rules.margin import SCALE, Contract, Margin, up
 from outcry.features.perpetuals.rules.requirements import Exposures, any_opens, exposures, free
 
 if TYPE_CHECKING:
-    from outcry.features.perpetuals.rules.house import Clearinghouse
+    from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 
 ROUNDING_UNITS: Final = 16  # more than a slack loses by rounding, in all markets together
 OUTDATED_ITEMS_MAX: Final = 1_024  # alarms beyond as many as were in use; then they are let go of

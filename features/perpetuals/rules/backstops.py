@@ -22,8 +22,8 @@ from outcry.exchange.orders.places import check_room, leave_place, take_place
 from outcry.exchange.types.actions import Lifetime, Place
 from outcry.exchange.types.events import Disarmed
 from outcry.exchange.types.faults import InvalidOrder
-from outcry.features.perpetuals.rules.desk import Named, OrderEntry
-from outcry.features.perpetuals.rules.house import Clearinghouse
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
+from outcry.features.perpetuals.rules.order_entry import Named, OrderEntry
 from outcry.features.perpetuals.rules.plan import ROUND_UP, Party, Plan
 from outcry.features.perpetuals.rules.requirements import direction
 from outcry.features.perpetuals.rules.terms import MAKER_PPM

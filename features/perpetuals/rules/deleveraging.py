@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from outcry.exchange.loops import steps
-from outcry.features.perpetuals.rules.house import Clearinghouse, in_order
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.shares import spread
 from outcry.features.perpetuals.rules.steps import Step

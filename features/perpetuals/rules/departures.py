@@ -15,10 +15,10 @@ from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Lifetime, Reduce, SelfTrade, Side, Withdraw
 from outcry.exchange.types.faults import ActionFault
-from outcry.features.perpetuals.rules.desk import OrderEntry
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.funds import Funds
-from outcry.features.perpetuals.rules.house import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin
+from outcry.features.perpetuals.rules.order_entry import OrderEntry
 
 DEPARTURES_PER_UPDATE_MAX: Final = 50  # accounts; with the safeguards, more take turns
 

@@ -38,8 +38,8 @@ from outcry.exchange.types.genesis import (
 from outcry.features.perpetuals.rules import records
 from outcry.features.perpetuals.rules.alarms import Alarms, slack_of
 from outcry.features.perpetuals.rules.backstops import LOOKS_PER_BLOCK_MAX, Backstops
+from outcry.features.perpetuals.rules.clearinghouse import NO_SOURCE, Clearinghouse, in_order
 from outcry.features.perpetuals.rules.departures import Departures
-from outcry.features.perpetuals.rules.desk import OrderEntry
 from outcry.features.perpetuals.rules.funding import Funding
 from outcry.features.perpetuals.rules.funds import Funds
 from outcry.features.perpetuals.rules.guards import (
@@ -49,12 +49,12 @@ from outcry.features.perpetuals.rules.guards import (
     OPENING_UPDATES,
     Guard,
 )
-from outcry.features.perpetuals.rules.house import NO_SOURCE, Clearinghouse, in_order
 from outcry.features.perpetuals.rules.isolation import Isolation
 from outcry.features.perpetuals.rules.liquidations import Liquidations
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
 from outcry.features.perpetuals.rules.oracle import Oracle
+from outcry.features.perpetuals.rules.order_entry import OrderEntry
 from outcry.features.perpetuals.rules.queries import PerpetualQueries, check_leverage
 from outcry.features.perpetuals.rules.records import PerpetualsRecord
 from outcry.features.perpetuals.rules.requirements import exposures, free

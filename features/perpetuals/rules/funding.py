@@ -16,7 +16,7 @@ from typing import Final
 
 from outcry.exchange.matching.book import BookSide, Order
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import Clearinghouse, in_order
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, up
 from outcry.features.perpetuals.rules.plan import Plan
 from outcry.features.perpetuals.rules.requirements import direction, within_band

@@ -6,7 +6,7 @@ worth no more than the insurance has, which is its last buyer.
 """
 
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import Clearinghouse
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.requirements import exposures, staying, without_price
 from outcry.features.perpetuals.rules.terms import Collateral

@@ -13,10 +13,10 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
-from outcry.features.perpetuals.rules.desk import OrderEntry
+from outcry.features.perpetuals.rules.clearinghouse import NO_SOURCE, Clearinghouse, in_order
 from outcry.features.perpetuals.rules.funds import Funds
-from outcry.features.perpetuals.rules.house import NO_SOURCE, Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin
+from outcry.features.perpetuals.rules.order_entry import OrderEntry
 from outcry.features.perpetuals.types.actions import Isolate
 from outcry.features.perpetuals.types.errors import IsolationRefused
 from outcry.features.perpetuals.types.events import Isolated, LeverageSet

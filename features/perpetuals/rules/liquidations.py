@@ -24,11 +24,11 @@ from outcry.exchange.matching.book import Order
 from outcry.exchange.types.actions import Lifetime, Reduce, SelfTrade, Side
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.backstops import Backstops
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, clamped, in_order
 from outcry.features.perpetuals.rules.deleveraging import deleverage
-from outcry.features.perpetuals.rules.desk import OrderEntry
-from outcry.features.perpetuals.rules.house import Clearinghouse, clamped, in_order
 from outcry.features.perpetuals.rules.losses import Losses
 from outcry.features.perpetuals.rules.margin import Contract, Margin
+from outcry.features.perpetuals.rules.order_entry import OrderEntry
 from outcry.features.perpetuals.rules.reopening import reopen
 from outcry.features.perpetuals.rules.requirements import exposures, free, margined_orders
 from outcry.features.perpetuals.rules.steps import (

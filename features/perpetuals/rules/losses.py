@@ -21,7 +21,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import Clearinghouse, clamped, in_order
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, clamped, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.shares import spread
 from outcry.features.perpetuals.rules.steps import DISCOUNT_PPM_MAX, next_step

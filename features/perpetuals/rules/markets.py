@@ -4,12 +4,12 @@ from dataclasses import dataclass
 
 from outcry.exchange.types.actions import CancelAll
 from outcry.features.listings.rules import owners_in
-from outcry.features.perpetuals.rules.desk import OrderEntry
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.funding import Funding
 from outcry.features.perpetuals.rules.guards import ENDED, HALTED, Guard
-from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract
 from outcry.features.perpetuals.rules.oracle import GOOD, Reading
+from outcry.features.perpetuals.rules.order_entry import OrderEntry
 from outcry.features.perpetuals.rules.requirements import band
 from outcry.features.perpetuals.types.events import PriceStateChanged
 

@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 from outcry.exchange.matching.book import BookSide, Order
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.genesis import PPM
-from outcry.features.perpetuals.rules.house import Clearinghouse
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.requirements import (
     after_trade,

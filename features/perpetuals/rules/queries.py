@@ -11,9 +11,9 @@ from outcry.exchange.types.faults import ActionFault
 from outcry.features.notes.rules import Notes
 from outcry.features.perpetuals.rules.alarms import Alarms
 from outcry.features.perpetuals.rules.backstops import BackstopOffer
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.funding import IMPACT_ORDERS_MAX, tradable_lots
 from outcry.features.perpetuals.rules.funds import Funds
-from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.isolation import Isolation
 from outcry.features.perpetuals.rules.liquidations import Liquidations
 from outcry.features.perpetuals.rules.margin import Contract, Margin

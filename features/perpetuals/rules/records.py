@@ -8,12 +8,12 @@ Sums that no balance bounds are `Wide`: signed, big-endian, in as many bytes as 
 from typing import TypeAlias
 
 from outcry.features.perpetuals.rules.backstops import BackstopRecord
-from outcry.features.perpetuals.rules.desk import reducing_orders
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.guards import Guard
-from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.losses import Losses
 from outcry.features.perpetuals.rules.margin import Contract, Margin, Position
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
+from outcry.features.perpetuals.rules.order_entry import reducing_orders
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 
 Wide: TypeAlias = bytes

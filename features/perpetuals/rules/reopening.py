@@ -15,10 +15,10 @@ from outcry.exchange.loops import steps
 from outcry.exchange.matching.auctions import clear
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.types.events import Reopened
-from outcry.features.perpetuals.rules.desk import OrderEntry
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.funding import tradable_lots
-from outcry.features.perpetuals.rules.house import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract
+from outcry.features.perpetuals.rules.order_entry import OrderEntry
 from outcry.features.perpetuals.rules.plan import Party, Plan
 from outcry.features.perpetuals.rules.requirements import direction, within_band
 

@@ -1,6 +1,7 @@
 """The rules that version 6 of the protocol adds to perpetual futures.
 
-- No trade is beyond the band, and no order rests that could trade only there: `plan`, `order_entry`.
+- No trade is beyond the band, and no order rests that could trade only there: `plan`,
+  `order_entry`.
 - Debts are shared by the gain since the previous marks: `gains`, `losses`.
 - Orders count for a price or a decision only if their accounts can afford the trade: `funding`,
   `reopening`, `order_entry`.
@@ -15,8 +16,8 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.features.perpetuals.rules.clearinghouse import in_order
 from outcry.features.perpetuals.rules.feature import Perpetuals
-from outcry.features.perpetuals.rules.house import in_order
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

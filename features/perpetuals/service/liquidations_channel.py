@@ -6,7 +6,7 @@ from typing import Final
 from outcry.features.perpetuals.service.margin_history import liquidation_rows
 from outcry.features.perpetuals.service.market_routes import liquidation_view, perpetual_id
 from outcry.features.perpetuals.types.responses import Liquidations, LiquidationView
-from outcry.node.api.channels.quiet import StatelessChannel
+from outcry.node.api.channels.stateless import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.topics import Topic

@@ -147,7 +147,7 @@ def _fetch(node: str, limit: int) -> tuple[bytes, "list[ContradictionView]"]:
 
 def _founder(found: "EvidenceFile", path: Path) -> str:
     """The validator of a genesis that has the key. Errors: `GenesisInvalid`, `EvidenceUnknown`."""
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     genesis = load_genesis(path)
     if genesis.network_id() != found.network:

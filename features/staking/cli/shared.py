@@ -45,7 +45,7 @@ def open_files(path: Path) -> NodeFiles:
     """
     # Half a second of libp2p, and few commands look at a node's files.
     from outcry.node.config import load_config
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
     from outcry.node.keys import load_keys
     from outcry.node.signing.opening import paid_by, signer_of
 
@@ -75,7 +75,7 @@ def check_least(path: Path, stake: str) -> None:
     from outcry.client import text, units
     from outcry.features.staking.types.errors import StakeTooSmall
     from outcry.node.config import load_config
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     config = load_config(path)
     exchange = load_genesis(config.path(config.node.genesis)).exchange

@@ -109,7 +109,7 @@ def init(
     found: NetworkGenesis | None = None
     peers = bootstrap or []
     if genesis is not None:
-        from outcry.node.founding.genesis import load_genesis
+        from outcry.node.genesis.document import load_genesis
 
         found = load_genesis(genesis)
     elif network:

@@ -64,7 +64,7 @@ def pool(
     defaults.
     """
     from outcry.features.staking.types.resolutions import OpenPool
-    from outcry.node.founding.pool import pool_terms
+    from outcry.node.genesis.pool import pool_terms
 
     async def motion(trader: "Trader") -> "Action":
         genesis = trader.genesis
@@ -111,7 +111,7 @@ def move(
     moves: each trader decides that with outcry move.
     """
     from outcry.features.staking.types.resolutions import Move
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     new_genesis, url = load_genesis(genesis), successor.strip().rstrip("/")
 

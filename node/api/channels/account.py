@@ -10,7 +10,7 @@ from outcry.answers.account_events import (
 )
 from outcry.node.api.channels.account_events import notify_block, notify_fees
 from outcry.node.api.channels.event_table import Names
-from outcry.node.api.channels.quiet import StatelessChannel
+from outcry.node.api.channels.stateless import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.account_state import (

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator
 from typing import Final
 
 from outcry.answers.blocks import BlocksData, NewBlock, TransactionView
-from outcry.node.api.channels.quiet import StatelessChannel
+from outcry.node.api.channels.stateless import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.routes.blocks import newest_blocks

@@ -5,7 +5,7 @@ from typing import Final
 
 from outcry.answers.chat import ChatData, SealedData
 from outcry.chat import ChatService, KeptMessage, Message, Sealed
-from outcry.node.api.channels.quiet import StatelessChannel
+from outcry.node.api.channels.stateless import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.routes.chat import message_views, sealed_views

@@ -5,7 +5,7 @@ from typing import Final
 
 from outcry.answers.markets import TradesData, TradeView
 from outcry.exchange.types.events import Filled
-from outcry.node.api.channels.quiet import StatelessChannel
+from outcry.node.api.channels.stateless import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.routes.markets import market_id, side_text, trade_view

@@ -23,7 +23,7 @@ from outcry.node.execution.batch import NotABatch, decode_batch
 from outcry.node.execution.recording import set_mark
 from outcry.node.execution.state import State
 from outcry.node.faults import HistoryPruned, SnapshotInvalid
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.sync.snapshots.contents import install, load, read_head
 from outcry.node.sync.snapshots.history import History
 from outcry.node.sync.snapshots.service import OFFERS_BYTES_MAX, Offer, Offers, SetWanted

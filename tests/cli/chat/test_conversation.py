@@ -11,9 +11,9 @@ from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say, Share, Typing
 from outcry.cli.chat.terminal import session as session_module
 from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.conversation import Conversation, plain
-from outcry.cli.chat.terminal.desk import TradingPanel
 from outcry.cli.chat.terminal.rooms import PublicRoom
 from outcry.cli.chat.terminal.session import Session
+from outcry.cli.chat.terminal.trading_panel import TradingPanel
 from outcry.client import ChatView, NodeUnreachable, RefusedByNode, StreamBroken
 from outcry.primitives.ipfs.cid import cid_of, from_text, to_text
 

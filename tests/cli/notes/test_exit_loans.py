@@ -18,7 +18,7 @@ from outcry.features.loans.service import keeping
 from outcry.features.loans.types.actions import Expose
 from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.evm.annex import encode_pool_update
+from outcry.primitives.evm.pool_commitment import encode_pool_update
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain, Deployer, TokenDeployment, TokenPlan, dev_key
 from outcry.settlement.faults import DebtUncovered, PaymentUnknown, WatchKeysUnusable

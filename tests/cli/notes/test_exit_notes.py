@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from outcry.client import Wallet
 from outcry.features.notes.cli import exits
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.evm.annex import PoolCommitment, encode_pool_update
+from outcry.primitives.evm.pool_commitment import PoolCommitment, encode_pool_update
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import nullifiers_of

@@ -14,7 +14,7 @@ from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.node.config import load_config
 from outcry.node.exits import Exit
-from outcry.node.founding.genesis import save_genesis
+from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import NodeKeys, create_keys, load_keys, save_keys
 from outcry.node.opening import open_node
 from outcry.storage import BlockRow, ChainRecord, Index, Journal

@@ -22,7 +22,7 @@ from outcry.exchange.types.network import NetworkGenesis, TokenContract, Validat
 from outcry.node.config import load_config
 from outcry.node.execution.upgrading import STARTS_MARK
 from outcry.node.exits import Exit
-from outcry.node.founding.genesis import load_genesis, save_genesis
+from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.keys import load_keys
 from outcry.primitives import codec
 from outcry.primitives.text import document

@@ -18,8 +18,8 @@ import typer
 from msgspec import structs
 
 from outcry.client import Wallet
-from outcry.node.founding.genesis import load_genesis, save_genesis
-from outcry.node.founding.network_file import load_network_file
+from outcry.node.genesis.document import load_genesis, save_genesis
+from outcry.node.genesis.network_file import load_network_file
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement._sender import Sender
 from outcry.settlement.evm import local_chain

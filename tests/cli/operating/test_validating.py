@@ -21,7 +21,7 @@ from outcry.client import Wallet
 from outcry.features.staking.cli import shared
 from outcry.features.staking.cli.evidence_file import read_file
 from outcry.node.config import load_config
-from outcry.node.founding.genesis import load_genesis, save_genesis
+from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.keys import load_keys, next_keystore
 from tests.genesis import make_genesis
 from tests.node.api.api_served import Living, living

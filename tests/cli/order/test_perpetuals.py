@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 import trio
 
-from outcry.cli.chat.terminal.desk import TradingPanel
+from outcry.cli.chat.terminal.trading_panel import TradingPanel
 from outcry.client import Trader, Viewer, Wallet
 from tests.client.leveraged import MARK, MARKET, move_mark, with_margin
 from tests.client.single_node import SingleNode

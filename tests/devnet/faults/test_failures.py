@@ -9,7 +9,7 @@ import trio
 from outcry.client import Trader, Wallet
 from outcry.devnet import processes
 from outcry.devnet.load import LoadPlan
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from tests.devnet.scenarios import start_load
 
 pytestmark = pytest.mark.cluster

@@ -7,7 +7,7 @@ import trio
 from outcry.client import Trader, Wallet
 from outcry.devnet.creation import DOLLAR_TOKEN, PLANS, first_deposits, insurance_deposit
 from outcry.devnet.plan import Plan
-from outcry.node.founding.genesis import load_genesis
+from outcry.node.genesis.document import load_genesis
 from outcry.node.settlement.signers import first_signers
 from outcry.settlement import Chain, Deployer, dev_key
 from outcry.settlement.evm import local_chain

@@ -15,8 +15,8 @@ from outcry.features.loans.types.errors import PricesMoved, RoundMalformed
 from outcry.features.notes.types.errors import NoteSpent, ProofWrong, RootUnknown
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.bn254.poseidon import poseidon
-from outcry.primitives.notes.deeds import Quote, by_slot
 from outcry.primitives.notes.formulas import position_of
+from outcry.primitives.notes.operations import Quote, by_slot
 from outcry.privacy.statements import LIQUIDATION, Position
 
 ETH_SLOT = 1

@@ -12,7 +12,7 @@ from outcry.features.notes.rules import feature
 from outcry.features.notes.types.errors import DayLimitReached, PoolFeeWrong, ProofWrong, TreeFull
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import PROOF_BYTES
-from outcry.primitives.notes.deeds import NO_COLLATERAL, Change
+from outcry.primitives.notes.operations import NO_COLLATERAL, Change
 from outcry.privacy.statements import TRANSACTION
 from tests.exchange.loan_world import COIN, FEE, SLOTS, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN

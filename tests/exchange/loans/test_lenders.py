@@ -15,7 +15,7 @@ from outcry.features.notes.lib.records import Kind
 from outcry.features.notes.types.errors import DayLimitReached, PoolShort
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.cover import ONE
-from outcry.primitives.notes.deeds import Conversion
+from outcry.primitives.notes.operations import Conversion
 from tests.exchange.loan_world import FEE, SHARES, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.pool_world import STRANGER, PoolWorld

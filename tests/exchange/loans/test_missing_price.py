@@ -10,8 +10,8 @@ from outcry.features.loans.rules.quotes import CEILING_MS
 from outcry.features.loans.types.errors import LendersWait, PricesMoved
 from outcry.features.notes.types.errors import ProofWrong
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
-from outcry.primitives.notes.deeds import NO_COLLATERAL, Quote
 from outcry.primitives.notes.entries import Round, Sold
+from outcry.primitives.notes.operations import NO_COLLATERAL, Quote
 from tests.exchange.loan_world import COIN, lent
 from tests.exchange.perpetual_world import BTC, BTC_TOKEN, ETH, ETH_TOKEN, FIRST, USD
 from tests.exchange.world import NETWORK, restored

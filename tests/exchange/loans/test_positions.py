@@ -19,8 +19,8 @@ from outcry.features.notes.types.errors import (
     TreeFull,
 )
 from outcry.primitives.notes import cover
-from outcry.primitives.notes.deeds import NO_COLLATERAL
 from outcry.primitives.notes.entries import NO_NOTES
+from outcry.primitives.notes.operations import NO_COLLATERAL
 from tests.exchange.loan_world import COIN, FEE, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN, XOM
 from tests.exchange.pool_world import STRANGER

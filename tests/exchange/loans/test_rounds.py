@@ -19,8 +19,8 @@ from outcry.features.notes.types.errors import (
 )
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
-from outcry.primitives.notes.deeds import Quote
 from outcry.primitives.notes.entries import ENTRY_BYTES_MAX, Round
+from outcry.primitives.notes.operations import Quote
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.exchange.loan_world import BOND, COIN, lent
 from tests.exchange.loans import attacks

@@ -14,8 +14,8 @@ from outcry.features.notes.types.actions import PoolCounters
 from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, PoolBusy
 from outcry.primitives import sections
 from outcry.primitives.evm import keccak_tree
-from outcry.primitives.evm.annex import PoolCommitment
 from outcry.primitives.evm.balances import balance_leaf
+from outcry.primitives.evm.pool_commitment import PoolCommitment
 from outcry.primitives.notes.claims import vault_keys_hash
 from outcry.primitives.notes.nullifiers import Nullifiers
 from tests.exchange.pool_world import FEE, KEYS, STRANGER, WRONG, PoolWorld, filled

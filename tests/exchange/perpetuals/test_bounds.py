@@ -7,7 +7,7 @@ from outcry.exchange.types.actions import SIZE_LOTS_MAX
 from outcry.exchange.types.events import Closed
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.perpetuals.rules import liquidations, reopening
-from outcry.features.perpetuals.rules.desk import OrderEntry
+from outcry.features.perpetuals.rules.order_entry import OrderEntry
 from outcry.features.perpetuals.rules.steps import STEPS_PER_POSITION_MAX, next_step
 from outcry.features.perpetuals.types.events import Liquidating
 from outcry.primitives import codec

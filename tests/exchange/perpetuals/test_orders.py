@@ -7,7 +7,7 @@ from outcry.exchange.types import actions as asked
 from outcry.exchange.types.actions import Lifetime, Side, Trigger
 from outcry.exchange.types.events import Closed, Disarmed, FeeShared, Filled, ParentEnded, Triggered
 from outcry.exchange.types.genesis import FeeRules, FeeTier, Token
-from outcry.features.perpetuals.rules.desk import ORDERS_PER_MARKET_MAX
+from outcry.features.perpetuals.rules.order_entry import ORDERS_PER_MARKET_MAX
 from outcry.features.perpetuals.rules.plan import FOK_ORDERS_MAX
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin, SetLeverage
 from tests.exchange.perpetual_world import (

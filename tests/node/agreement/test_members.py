@@ -10,7 +10,7 @@ from outcry.exchange.envelope import Scope, sign_authorization
 from outcry.exchange.types.genesis import OperatorGenesis, StakingGenesis
 from outcry.exchange.types.network import decode_node_record
 from outcry.node.agreement.members import Members
-from outcry.node.founding.genesis import agreement, check_genesis
+from outcry.node.genesis.document import agreement, check_genesis
 from outcry.node.keys import create_keys
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool

@@ -46,7 +46,7 @@ from outcry.node.execution.state import State
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.keys import NodeKeys, create_keys
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool

@@ -18,7 +18,7 @@ from outcry.node.api.application import DOCUMENT, ROUTES
 from outcry.node.api.openapi import answers
 from outcry.node.api.route import JSON, Media
 from outcry.node.faults import NotReady, VaultStopped
-from outcry.node.founding.genesis import NetworkGenesis
+from outcry.node.genesis.document import NetworkGenesis
 from outcry.primitives.evm.anchors import withdrawal_leaf
 from outcry.primitives.evm.keccak_tree import verify as verify_keccak
 from outcry.primitives.hashing import digest

@@ -8,7 +8,7 @@ import trio
 
 from outcry.node.config import load_config
 from outcry.node.files.blocks import reader_of
-from outcry.node.founding.genesis import save_genesis
+from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.node.opening import open_node
 from outcry.primitives.ipfs.cid import cid_of, to_text

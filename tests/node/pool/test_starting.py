@@ -8,7 +8,7 @@ from outcry.features.notes.service.service import Pool, relayer_fees
 from outcry.features.notes.service.settings import PoolSection
 from outcry.node.config import Config, EvmSection, NodeSection
 from outcry.node.faults import ConfigInvalid
-from outcry.node.founding.genesis import save_genesis
+from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import create_keys
 from outcry.node.opening import open_node
 from outcry.primitives.bn254 import building, kernel

@@ -19,7 +19,7 @@ import trio
 from outcry.exchange import admit
 from outcry.exchange.envelope import seal_envelope
 from outcry.node.config import load_config
-from outcry.node.founding.genesis import save_genesis
+from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import load_keys, save_keys, take_unused_note
 from outcry.node.opening import open_node
 from outcry.node.validators.rotation import Rotation, RotationFiles

@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.validators.first_release import read_first_release
 from outcry.node.validators.participation import Participation
 from outcry.node.validators.remembered import PARTICIPATION

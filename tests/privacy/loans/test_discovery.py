@@ -11,7 +11,7 @@ from outcry.features.loans.lib.positions import Positions
 from outcry.features.loans.types.actions import ROUND_ITEMS_MAX
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import ONE
-from outcry.primitives.notes.deeds import Quote
+from outcry.primitives.notes.operations import Quote
 from outcry.privacy.statements import Position
 
 AMOUNTS = st.integers(0, 2**63 - 1)

@@ -11,7 +11,7 @@ from outcry.features.notes.lib.planning import Intent, most_for_position, plan
 from outcry.features.notes.lib.records import GIVEN_UP, Note
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.cover import ONE
-from outcry.primitives.notes.deeds import Change, Quote
+from outcry.primitives.notes.operations import Change, Quote
 from outcry.privacy.statements import Position
 
 USD = 10**6

@@ -6,8 +6,8 @@ import pytest
 from msgspec import structs
 
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.evm.annex import Loans
 from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.pool_commitment import Loans
 from outcry.primitives.notes import formulas
 from outcry.primitives.notes.claims import OpeningClaim, exit_context
 from outcry.primitives.notes.development import development_keys

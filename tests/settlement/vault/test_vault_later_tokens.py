@@ -4,8 +4,8 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.primitives.evm import anchors
-from outcry.primitives.evm.annex import LaterToken, tokens_hash
 from outcry.primitives.evm.balances import balance_leaf, balance_root
+from outcry.primitives.evm.pool_commitment import LaterToken, tokens_hash
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
 from outcry.settlement.pool import open_call, register_call

@@ -5,7 +5,7 @@ from outcry.exchange.money.inbox import REQUESTS_PER_BLOCK_ITEMS_MAX
 from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX
 from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
 from outcry.node.config import EvmSection
-from outcry.node.founding.network_file import DAY_S, NetworkFile
+from outcry.node.genesis.network_file import DAY_S, NetworkFile
 from outcry.node.settlement import observer
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, PART_BYTES_MAX
 from outcry.settlement.chain import PAYMENT_GAS_MAX, PAYOUTS_PER_TRANSACTION_MAX

@@ -9,7 +9,7 @@ from outcry.consensus.participation.power import (
 )
 from outcry.consensus.participation.rules import PPM, Rules
 from outcry.exchange.types.genesis import FEE_SHARE_DEFAULT_PPM, INFLATION_DEFAULT_PPM
-from outcry.node.founding.network_file import StakingSection
+from outcry.node.genesis.network_file import StakingSection
 
 _RULES = Rules(stake_min=1)
 _NUMBERS = {1: "one", 3: "three"}

@@ -13,7 +13,7 @@ from outcry.exchange.types.genesis import (
     least_lot_units,
 )
 from outcry.features.perpetuals.rules import terms
-from outcry.features.perpetuals.rules.house import INSURANCE_SHARE_PPM
+from outcry.features.perpetuals.rules.clearinghouse import INSURANCE_SHARE_PPM
 
 
 def _percent(ppm: int) -> str:

@@ -23,7 +23,7 @@ from outcry.exchange.orders.places import (
 from outcry.exchange.orders.switches import CANCELLED_PER_BLOCK_ITEMS_MAX, SWITCH_MS_MIN
 from outcry.exchange.orders.triggers import TRIGGERED_ORDERS_PER_BLOCK_MAX
 from outcry.exchange.types import actions
-from outcry.features.perpetuals.rules.desk import ORDERS_PER_MARKET_MAX
+from outcry.features.perpetuals.rules.order_entry import ORDERS_PER_MARKET_MAX
 from outcry.features.perpetuals.rules.plan import FOK_ORDERS_MAX
 from outcry.primitives.codec import AMOUNT_MAX
 

@@ -21,7 +21,7 @@ from outcry.exchange.types.network import (
     check_founders,
 )
 from outcry.node.faults import GenesisInvalid
-from outcry.node.founding.genesis import check_genesis
+from outcry.node.genesis.document import check_genesis
 from outcry.primitives.codec import Malformed
 from outcry.primitives.text import document
 from outcry.settlement import Deployment, Signer

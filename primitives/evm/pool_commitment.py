@@ -17,7 +17,7 @@ from typing import Final
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak, word
-from outcry.primitives.notes.deeds import BySlot
+from outcry.primitives.notes.operations import BySlot
 
 MARK: Final = bytes(2)
 NOTHING: Final = bytes(WORD_BYTES)

@@ -20,8 +20,8 @@ from outcry.exchange.types import genesis
 from outcry.exchange.types.network import Name, ValidatorGenesis
 from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
-from outcry.node.founding.founders import Founder, GenesisDraft, draft_genesis
-from outcry.node.founding.pool import pool_terms
+from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
+from outcry.node.genesis.pool import pool_terms
 from outcry.primitives.codec import Malformed, Record
 from outcry.primitives.text import document
 from outcry.primitives.text.mismatch import mismatch
