@@ -66,8 +66,8 @@ export interface Replacement {
   selfTrade?: SelfTrade;
 }
 
-export function replace(asked: Replacement): Action {
-  const { market, order, price, size, postOnly = false, selfTrade = "resting" } = asked;
+export function replace(replacement: Replacement): Action {
+  const { market, order, price, size, postOnly = false, selfTrade = "resting" } = replacement;
   return encode.replace(market, order, price, size, postOnly, SELF_TRADES[selfTrade]);
 }
 

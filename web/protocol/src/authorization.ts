@@ -20,7 +20,7 @@ export interface Permission {
 }
 
 /** What the account's owner signs in the wallet, for `eth_signTypedData_v4`. */
-export function authorizeMessage(asked: Permission): object {
+export function authorizeMessage(permission: Permission): object {
   const fields = {
     account: "address",
     subaccount: "uint8",
@@ -30,14 +30,14 @@ export function authorizeMessage(asked: Permission): object {
     expiresMs: "uint64",
     sequence: "uint64",
   };
-  return typedData(asked.chainId, asked.network, "Authorize", fields, {
-    account: hex(asked.account),
+  return typedData(permission.chainId, permission.network, "Authorize", fields, {
+    account: hex(permission.account),
     subaccount: 0,
-    key: hex(asked.key),
+    key: hex(permission.key),
     broker: hex(new Uint8Array(20)),
-    scope: asked.scope,
-    expiresMs: asked.expiresMs,
-    sequence: exact(asked.sequence),
+    scope: permission.scope,
+    expiresMs: permission.expiresMs,
+    sequence: exact(permission.sequence),
   });
 }
 
@@ -65,8 +65,8 @@ export function exact(value: number | bigint): number | string {
 }
 
 /** The wire bytes of the authorization that the wallet has signed. */
-export function authorization(asked: Permission, signature: string): Uint8Array {
-  const { network, account, key, scope, expiresMs, sequence } = asked;
+export function authorization(permission: Permission, signature: string): Uint8Array {
+  const { network, account, key, scope, expiresMs, sequence } = permission;
   const nobody = new Uint8Array(20);
   const signed = canonicalSignature(unhex(signature));
   return encode([2, network, account, 0, key, nobody, scope, expiresMs, sequence, signed]);

@@ -49,9 +49,9 @@ export class Courier {
     this.#keep(id, { ...body, earlier });
     let until: number | null = null; // set by the first attempt that may have arrived
     for (;;) {
-      let told: unknown;
+      let response: unknown;
       try {
-        told = await this.#api.post(SUBMIT, body);
+        response = await this.#api.post(SUBMIT, body);
       } catch (error) {
         if (!(error instanceof Refused) || (until === null && !error.isInDoubt)) throw error;
         until ??= Date.now() + DOUBT_MS_MAX;
@@ -62,7 +62,7 @@ export class Courier {
         await pause(DOUBT_PAUSE_MS);
         continue;
       }
-      const receipt = checkedReceipt(told, id, this.#network);
+      const receipt = checkedReceipt(response, id, this.#network);
       if (receipt) return receipt;
       throw inDoubt("E445", "the node's receipt is not signed for this envelope", id);
     }
@@ -72,16 +72,16 @@ export class Courier {
   async appeal(wire: Uint8Array): Promise<Receipt | null> {
     const request = { path: SUBMIT, body: { envelope: hex(wire) } };
     const id = this.idOf(wire);
-    const told = await this.#askOthers(request);
-    return told.map((item) => checkedReceipt(item, id, this.#network)).find(Boolean) ?? null;
+    const views = await this.#askOthers(request);
+    return views.map((item) => checkedReceipt(item, id, this.#network)).find(Boolean) ?? null;
   }
 
   /** The first of these envelopes that waits or was executed, by the word of any node. */
   async survivor(ids: readonly string[]): Promise<string | null> {
     for (const id of ids) {
       const others = this.#askOthers<EnvelopeView>({ path: `${SUBMIT}/${id}` });
-      const told = [await this.#status(id), ...(await others)];
-      if (told.some((status) => status && status.state !== "rejected")) return id;
+      const views = [await this.#status(id), ...(await others)];
+      if (views.some((status) => status && status.state !== "rejected")) return id;
     }
     return null;
   }
@@ -116,8 +116,8 @@ export class Courier {
   async #askOthers<T>(request: { path: string; body?: object }): Promise<T[]> {
     const api = this.#api;
     const others = api.nodes.filter((node) => node !== api.node).slice(0, WITNESSES_MAX);
-    const told = await Promise.allSettled(others.map((node) => api.ask<T>(node, request)));
-    return told.flatMap((item) => (item.status === "fulfilled" ? [item.value] : []));
+    const results = await Promise.allSettled(others.map((node) => api.ask<T>(node, request)));
+    return results.flatMap((item) => (item.status === "fulfilled" ? [item.value] : []));
   }
 
   #keep(id: string, sent: Sent): void {

@@ -79,9 +79,9 @@ export class Endpoint {
       throw new Refused(UNREACHABLE, `${this.url} does not answer`, next);
     }
     if (response.ok && isRaw) return bytes as T;
-    const said = this.parse(new TextDecoder().decode(bytes));
-    if (response.ok) return said as T;
-    const refused = this.refusalIn(said);
+    const parsed = this.parse(new TextDecoder().decode(bytes));
+    if (response.ok) return parsed as T;
+    const refused = this.refusalIn(parsed);
     refused.status = response.status;
     refused.retryAfterMs = 1_000 * (Number(response.headers.get("retry-after")) || 0);
     throw refused;
@@ -90,18 +90,18 @@ export class Endpoint {
   /** The object in an answer or a message, with no integer rounded. */
   parse(text: string): object {
     try {
-      const said: unknown = JSON.parse(
+      const parsed: unknown = JSON.parse(
         this.#isOld ? text.replace(TEXT_OR_LONG_NUMBER, safe) : text,
       );
-      if (typeof said === "object" && said !== null) return said;
+      if (typeof parsed === "object" && parsed !== null) return parsed;
     } catch {
       // refused below, like JSON that is no object
     }
     throw misbehaved(this.url, "an answer that is not of Outcry's API");
   }
 
-  refusalIn(said: object): Refused {
-    const { code, message, next } = (said as { error?: Record<string, unknown> }).error ?? {};
+  refusalIn(body: object): Refused {
+    const { code, message, next } = (body as { error?: Record<string, unknown> }).error ?? {};
     if (typeof code !== "string" || !/^E\d{3}$/.test(code)) {
       return misbehaved(this.url, "a refusal without a code");
     }

@@ -28,9 +28,9 @@ export function signEnvelope(
   lastValid: number,
   actions: readonly Action[],
 ): Uint8Array {
-  const said = [account, publicKey(secret), nonce, lastValid, encode(actions)];
-  const signature = ed25519.sign(digest("outcry/envelope/1", network, encode(said)), secret);
-  return encode([1, network, ...said, signature]);
+  const fields = [account, publicKey(secret), nonce, lastValid, encode(actions)];
+  const signature = ed25519.sign(digest("outcry/envelope/1", network, encode(fields)), secret);
+  return encode([1, network, ...fields, signature]);
 }
 
 /** The wire bytes of an envelope that carries `actions` unseen. */
@@ -46,8 +46,8 @@ export function sealEnvelope(
   const bound = encode([group.epoch, account, key, nonce, lastValid]);
   const context = digest("outcry/seal-context/1", network, bound);
   const sealed = seal(encode(actions), context, group, random);
-  const said = digest("outcry/sealed-envelope/1", network, context, encode(sealed));
-  const signature = ed25519.sign(said, secret);
+  const message = digest("outcry/sealed-envelope/1", network, context, encode(sealed));
+  const signature = ed25519.sign(message, secret);
   return encode([3, network, account, key, nonce, lastValid, group.epoch, sealed, signature]);
 }
 

@@ -55,17 +55,17 @@ export function tokensOf({ exchange, contracts }: Genesis): Token[] {
 }
 
 /** Those of the genesis, then the later ones that can be what the node says. */
-export function spotMarkets(genesis: Genesis, told: readonly MarketView[]): SpotMarket[] {
+export function spotMarkets(genesis: Genesis, views: readonly MarketView[]): SpotMarket[] {
   const tokens = tokensOf(genesis);
   const founding = genesis.exchange.markets.map(({ base, quote, rules, ...terms }, id) => {
-    const rule = told.find((view) => view.id === id)?.rule ?? "";
+    const rule = views.find((view) => view.id === id)?.rule ?? "";
     const pair = { base: tokens[base]?.symbol ?? "", quote: tokens[quote]?.symbol ?? "" };
     const ids = { id, base_token: base, quote_token: quote };
     return { ...terms, ...rules, ...pair, ...ids, rule, closed: false };
   });
   // The ids of perpetual markets are theirs also if the node does not list them.
   const perpetuals = genesis.version >= PERPETUALS_VERSION ? perpetualsOf(genesis).length : 0;
-  const later = told.filter(({ id, symbol, base, quote }) => {
+  const later = views.filter(({ id, symbol, base, quote }) => {
     const isNamedRightly = `${base}-${quote}` === symbol.replace(/(?<=\D)\d+$/, "");
     const isNew =
       id >= founding.length + perpetuals && founding.every((view) => view.symbol !== symbol);
@@ -88,20 +88,20 @@ export function spotMarkets(genesis: Genesis, told: readonly MarketView[]): Spot
 /** Those that the node lists, with the steps that the protocol gives them in this network. */
 export function perpetualMarkets(
   genesis: Genesis,
-  told: readonly PerpetualView[],
+  views: readonly PerpetualView[],
 ): PerpetualMarket[] {
   const { markets } = genesis.exchange;
   // They are opened together and in order: at the founding, or behind all markets of their time.
   const isFounding = genesis.version >= PERPETUALS_VERSION;
-  const first = isFounding ? markets.length : told[0]?.id;
+  const first = isFounding ? markets.length : views[0]?.id;
   if (!isId(first) || first < markets.length) return [];
   return perpetualsOf(genesis).flatMap(({ symbol, base, quote, grid }, place) => {
-    const said = told.find((view) => view.symbol === symbol);
-    if (!said) return [];
+    const reported = views.find((view) => view.symbol === symbol);
+    if (!reported) return [];
     const id = first + place;
     const steps = { lot: grid.sizeStep, tick_units: Number(grid.tickUnits) };
     const pair = { asset: base.symbol, quote: quote.symbol, quote_token: quote.id };
-    const view = { ...said, id, ...steps, ...pair };
+    const view = { ...reported, id, ...steps, ...pair };
     return { id, symbol, kind: "perpetual", base, quote, grid, view, isFounding };
   });
 }

@@ -63,9 +63,9 @@ async function keysOf(ask: Ask, network: Network, epoch: number): Promise<Pair<s
   if (!network.genesis.exchange.staking) return [network.id, network.id];
   // Orders are sealed to the answer without an epoch, so that is the one to compare, unless a new
   // epoch has begun at one of the nodes.
-  let told = await ask<SealingView>("/v1/sealing");
-  if (told.some((set) => set.epoch > epoch)) told = await ask("/v1/sealing", { epoch });
-  return both(told, ({ certificate }) => {
+  let view = await ask<SealingView>("/v1/sealing");
+  if (view.some((set) => set.epoch > epoch)) view = await ask("/v1/sealing", { epoch });
+  return both(view, ({ certificate }) => {
     if (!certificate) return network.id; // the validators of the genesis
     const [, members] = decode(unhex(certificate)) as [number, Uint8Array];
     return hex(digest("outcry/validator-set/1", network.idBytes, members));

@@ -81,8 +81,8 @@ export async function provePlace(
 async function proveAt(api: Api, network: Network, envelope: string, height: number) {
   const id = network.idBytes;
   const span = { from: Math.max(1, height - BLOCKS_BEFORE), to: height + BLOCKS_AFTER };
-  const told = await api.get<Blocks>("/v1/blocks", span);
-  const listed = told.blocks.slice(0, BLOCKS_BEFORE + 1 + BLOCKS_AFTER);
+  const page = await api.get<Blocks>("/v1/blocks", span);
+  const listed = page.blocks.slice(0, BLOCKS_BEFORE + 1 + BLOCKS_AFTER);
   const own = listed.find((item) => item.height === height);
   if (!own) throw new Refused("E404", `the node has no block ${height} any more`, "ask an archive");
   const [batch, blocks] = await Promise.all([
@@ -166,10 +166,10 @@ function votesFor(block: Block, blocks: Block[], network: Uint8Array): (member: 
   }
   const certificate = (next ? decode(next.qc) : []) as Value[];
   const signatures = new Map(certificate[3] as [number, Uint8Array][] | undefined);
-  const said = digest("outcry/vote/1", network, encode([block.epoch, block.round, block.cid]));
+  const message = digest("outcry/vote/1", network, encode([block.epoch, block.round, block.cid]));
   return ({ place, consensus }) => {
     const signature = signatures.get(place);
-    return signature !== undefined && isSigned(signature, said, consensus);
+    return signature !== undefined && isSigned(signature, message, consensus);
   };
 }
 
@@ -187,8 +187,8 @@ function reportsIn(
     if (positions.every((position) => reports.has(position))) continue;
     const unsigned = encode(link.with(LINK_SIGNATURE, new Uint8Array(64)));
     const content = digest("outcry/report-content/1", network, unsigned);
-    const said = digest("outcry/report/1", network, encode([epoch, sequence, content]));
-    if (!isSigned(signature, said, author.consensus)) {
+    const message = digest("outcry/report/1", network, encode([epoch, sequence, content]));
+    if (!isSigned(signature, message, author.consensus)) {
       throw new Error(`${author.name} has not signed its report`);
     }
     for (const position of positions) {

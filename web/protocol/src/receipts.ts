@@ -16,17 +16,17 @@ export interface SignedReceipt {
 /** Without a signature if the node's answer was lost, and the envelope was found afterwards. */
 export type Receipt = SignedReceipt | { envelope: string; signature: null };
 
-/** The receipt in `told`, if it is for this envelope and its node has signed it. */
+/** The receipt in `response`, if it is for this envelope and its node has signed it. */
 export function checkedReceipt(
-  told: unknown,
+  response: unknown,
   envelope: string,
   network: Uint8Array,
 ): SignedReceipt | null {
   try {
-    const { height, time_ms, node, signature } = told as SignedReceipt;
+    const { height, time_ms, node, signature } = response as SignedReceipt;
     if (typeof height !== "number" || typeof time_ms !== "number") return null;
-    const said = digest("outcry/receipt/1", network, encode([unhex(envelope), height, time_ms]));
-    const isTrue = isSigned(unhex(signature), said, unhex(node));
+    const message = digest("outcry/receipt/1", network, encode([unhex(envelope), height, time_ms]));
+    const isTrue = isSigned(unhex(signature), message, unhex(node));
     return isTrue ? { envelope, height, time_ms, node, signature } : null;
   } catch {
     return null;

@@ -15,9 +15,9 @@ export function checkSigned(
   network: Uint8Array,
 ): void {
   const parts = [proof.accounts_root, proof.history, proof.counters].map(unhex);
-  const said = encode([epoch, proof.height, digest("outcry/state/1", network, ...parts)]);
+  const message = encode([epoch, proof.height, digest("outcry/state/1", network, ...parts)]);
   const byPlace = new Map(signatures.map(({ place, signature }) => [place, unhex(signature)]));
-  if (!haveSigned(validators, digest("outcry/checkpoint/1", network, said), byPlace)) {
+  if (!haveSigned(validators, digest("outcry/checkpoint/1", network, message), byPlace)) {
     throw new Error("the validators signed another state");
   }
 }

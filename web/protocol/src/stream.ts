@@ -196,11 +196,11 @@ export class Stream {
     if (message.type === "snapshot" && message.id === subscription.id) {
       subscription.retryMs = REFUSED_MS_MIN;
       for (const listener of subscription.listeners) listener.hasSnapshot = true;
-      tell(subscription, message);
+      dispatch(subscription, message);
     } else if (message.type === "snapshot") {
       subscription.sequence = null; // of an earlier request; that of the newest follows
     } else if (message.type === "update" && subscription.sequence !== null) {
-      if (message.sequence === subscription.sequence + 1) tell(subscription, message);
+      if (message.sequence === subscription.sequence + 1) dispatch(subscription, message);
       else this.resubscribe(subscription.topic);
     }
   }
@@ -236,7 +236,7 @@ function messageIn(text: unknown, endpoint: Endpoint): Message | null {
   }
 }
 
-function tell(subscription: Subscription, { type, sequence, data }: Message): void {
+function dispatch(subscription: Subscription, { type, sequence, data }: Message): void {
   subscription.sequence = sequence;
   for (const listener of subscription.listeners) {
     try {

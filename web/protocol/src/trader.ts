@@ -21,7 +21,7 @@ import type { AccountView, EnvelopeView, KeyView, Status } from "./views.ts";
 
 /** A wallet, such as `window.ethereum`. */
 export interface Eip1193 {
-  request(asked: { method: string; params?: unknown[] | object }): Promise<unknown>;
+  request(call: { method: string; params?: unknown[] | object }): Promise<unknown>;
 }
 
 export interface Grant {
@@ -150,8 +150,8 @@ export class Trader {
         isOpen ? null : this.#seals.group(),
         this.#api.height(signed.length ? 0 : HEIGHT_AGE_MS_MAX),
       ]);
-      const said = [signer, nonce, height + LIFETIME_BLOCKS, actions] as const;
-      const wire = group ? sealEnvelope(...said, group) : signEnvelope(...said);
+      const fields = [signer, nonce, height + LIFETIME_BLOCKS, actions] as const;
+      const wire = group ? sealEnvelope(...fields, group) : signEnvelope(...fields);
       const id = this.#courier.idOf(wire);
       signed.push(id);
       onSigned(id);

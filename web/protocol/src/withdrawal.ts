@@ -87,8 +87,8 @@ export function withdrawalMessage(network: Network, terms: WithdrawalTerms): obj
 export function withdrawalWire(network: Network, terms: WithdrawalTerms, signature: string) {
   const { subaccount, token, amount, fee, nonce, expiresMs, lastValid } = terms;
   const [owner, receiver] = [addressBytes(terms.owner), addressBytes(terms.receiver)];
-  const said = [owner, subaccount, token, amount, receiver, fee, nonce, expiresMs, lastValid];
-  return encode([4, network.idBytes, ...said, canonicalSignature(unhex(signature))]);
+  const fields = [owner, subaccount, token, amount, receiver, fee, nonce, expiresMs, lastValid];
+  return encode([4, network.idBytes, ...fields, canonicalSignature(unhex(signature))]);
 }
 
 /** Have the wallet sign; nothing is sent. Throws E101 or E426 before the wallet is asked. */

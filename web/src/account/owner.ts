@@ -26,8 +26,8 @@ export function presentOwner(): Owner {
 
 /** The genesis has the chain's id; the directory only says how a wallet reaches that chain. */
 export function chainDescription() {
-  const told = directory.value?.chain;
-  return told?.id === network.chainId ? told : null;
+  const advertised = directory.value?.chain;
+  return advertised?.id === network.chainId ? advertised : null;
 }
 
 export function chainName(): string {

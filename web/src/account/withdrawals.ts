@@ -40,9 +40,9 @@ export interface Terms {
 }
 
 export function termsOf(token: number, units: bigint): Terms {
-  const asked = askedFee(token);
-  const isSent = asked !== null && 2n * asked <= units; // no fee may be more than half
-  return { fee: isSent ? asked : 0n, isSent };
+  const payoutFee = askedFee(token);
+  const isSent = payoutFee !== null && 2n * payoutFee <= units; // no fee may be more than half
+  return { fee: isSent ? payoutFee : 0n, isSent };
 }
 
 export async function expectedOfWithdrawal(
@@ -198,8 +198,8 @@ export async function adoptUnpaid(owner: string, vault: Vault): Promise<void> {
   const unpaid = (await claimsOf(owner)).filter(({ state }) => state !== "paid");
   unpaid.sort((a, b) => Number(b.units) - Number(a.units));
   for (const claim of unpaid.slice(0, ADOPTED_MAX)) {
-    const [fee, asked] = [BigInt(claim.fee), askedFee(claim.token)];
-    const terms = { fee, isSent: asked !== null && fee >= asked };
+    const [fee, payoutFee] = [BigInt(claim.fee), askedFee(claim.token)];
+    const terms = { fee, isSent: payoutFee !== null && fee >= payoutFee };
     const expectedMs = await expectedOfWithdrawal(vault, claim.token, terms);
     if (address.peek() !== owner || transfers.peek().some((one) => isOf(claim, one))) continue;
     const what = { owner, token: claim.token, units: `${claim.units}`, expectedMs };
@@ -251,6 +251,6 @@ async function claimsOf(account: string): Promise<ClaimView[]> {
 }
 
 function askedFee(token: number): bigint | null {
-  const asked = network.genesis.exchange.tokens[token]?.payout_fee_units ?? null;
-  return asked === null ? null : BigInt(asked);
+  const fee = network.genesis.exchange.tokens[token]?.payout_fee_units ?? null;
+  return fee === null ? null : BigInt(fee);
 }

@@ -70,8 +70,8 @@ async function reach(): Promise<{ api: Api; network: Network }> {
       api.add(addedNodes.value);
       return { api, network };
     } catch (error) {
-      const told = [t("app.start.failed"), explain(error), t("app.start.again")];
-      document.querySelector(".starting")?.replaceChildren(told.join("\n"));
+      const sentences = [t("app.start.failed"), explain(error), t("app.start.again")];
+      document.querySelector(".starting")?.replaceChildren(sentences.join("\n"));
       await pause(RETRY_MS);
     }
   }

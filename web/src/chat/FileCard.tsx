@@ -23,9 +23,9 @@ interface Props {
 export function FileCard({ file, decrypt }: Props) {
   const [card, wasSeen] = useSeen();
   const [got, setGot] = useState<number | null>(null);
-  const [told, setTold] = useState({ text: "", isProblem: false });
+  const [status, setStatus] = useState({ text: "", isProblem: false });
   const isAsked = wasSeen && file.size === undefined;
-  const asked = useLoaded(async () => (isAsked ? fileSize(api, file.cid) : undefined), [isAsked]);
+  const loaded = useLoaded(async () => (isAsked ? fileSize(api, file.cid) : undefined), [isAsked]);
   const { stem, ending } = safeName(file.name);
   const save = async () => {
     if (got !== null) return;
@@ -33,9 +33,9 @@ export function FileCard({ file, decrypt }: Props) {
     try {
       const bytes = await getFile(api, file.cid, setGot);
       download(stem + ending, (await decrypt?.(bytes)) ?? bytes);
-      setTold({ text: t("chat.file.saved"), isProblem: false });
+      setStatus({ text: t("chat.file.saved"), isProblem: false });
     } catch (error) {
-      setTold({ text: explainChat(error), isProblem: true });
+      setStatus({ text: explainChat(error), isProblem: true });
     }
     setGot(null);
   };
@@ -44,11 +44,11 @@ export function FileCard({ file, decrypt }: Props) {
       <button type="button" class="chat-card-main" title={t("chat.file.save")} onClick={save}>
         <Icon name="save" />
         <span class="unseen">{t("chat.file.save")}</span>
-        <FileName name={file.name} size={file.size ?? asked.value} />
+        <FileName name={file.name} size={file.size ?? loaded.value} />
       </button>
       {got !== null && <p class="muted">{t("chat.file.coming", { size: sizeText(got) })}</p>}
-      <p role="status" class={told.isProblem ? "problem" : "muted"}>
-        {got === null && told.text && <Written text={told.text} />}
+      <p role="status" class={status.isProblem ? "problem" : "muted"}>
+        {got === null && status.text && <Written text={status.text} />}
       </p>
     </div>
   );

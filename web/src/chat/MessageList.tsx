@@ -94,25 +94,25 @@ function isNews(line: Line, room: Conversation, announcesAll = false): boolean {
 
 /** Says a line aloud, but no history, and not more often than a listener can bear. */
 function Announcer({ line }: { line: Line | undefined }) {
-  const [told, tell] = useState("");
+  const [announcement, announce] = useState("");
   const clock = useRef({ enteredMs: Date.now(), toldMs: 0 }).current;
   useEffect(() => {
     if (!line || line.timeMs < clock.enteredMs) return;
     const timer = setTimeout(
       () => {
         clock.toldMs = Date.now();
-        tell(t("chat.announce", { who: called(line.account), text: tamed(gist(line)) }));
+        announce(t("chat.announce", { who: called(line.account), text: tamed(gist(line)) }));
       },
       Math.max(0, clock.toldMs + ANNOUNCED_PAUSE_MS - Date.now()),
     );
     return () => {
       clearTimeout(timer);
-      tell(""); // the line may have ended, or been taken back
+      announce(""); // the line may have ended, or been taken back
     };
   }, [line?.cid]);
   return (
     <p class="unseen" aria-live="polite">
-      {told}
+      {announcement}
     </p>
   );
 }

@@ -16,16 +16,16 @@ interface Props {
 
 export function Search({ room, onClose }: Props) {
   const [typed, setTyped] = useState("");
-  const [asked, ask] = useState({ words: "" });
+  const [query, ask] = useState({ words: "" });
   const field = useRef<HTMLInputElement>(null);
   useEffect(() => field.current?.focus(), []);
-  const found = useLoaded(async () => (asked.words ? search(room, asked.words) : null), [asked]);
+  const found = useLoaded(async () => (query.words ? search(room, query.words) : null), [query]);
   const submit = (event: Event) => {
     event.preventDefault();
     ask({ words: typed.trim() });
   };
   const count = found.value?.lines.length ?? 0;
-  const told = count === 0 ? "none" : count < FOUND_MAX ? "found" : "newest";
+  const outcome = count === 0 ? "none" : count < FOUND_MAX ? "found" : "newest";
   return (
     <>
       <form class="chat-inline" onSubmit={submit}>
@@ -41,7 +41,7 @@ export function Search({ room, onClose }: Props) {
         </button>
       </form>
       <p role="status" class="muted">
-        {found.value && t(`chat.search.${told}`, { count })}
+        {found.value && t(`chat.search.${outcome}`, { count })}
       </p>
       <Loaded from={found}>
         {(value) => value && <Results room={room} found={value} onClose={onClose} />}

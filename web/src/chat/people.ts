@@ -55,8 +55,8 @@ async function askWanted(): Promise<void> {
     const some = accounts.slice(at, at + ASKED_MAX);
     try {
       const query = { accounts: some.join(",") };
-      const told = await api.get<{ names: { name: string }[] }>("/v1/names", query);
-      learn(some.map((account, place) => [account, told.names[place]?.name ?? ""]));
+      const response = await api.get<{ names: { name: string }[] }>("/v1/names", query);
+      learn(some.map((account, place) => [account, response.names[place]?.name ?? ""]));
     } catch {
       // Addresses stand in for the names until they are asked for again.
     }
@@ -65,8 +65,8 @@ async function askWanted(): Promise<void> {
 }
 
 /** A node's word that no chain would take as a name is none. */
-function learn(told: [account: string, name: string][]): void {
-  const news = told
+function learn(entries: [account: string, name: string][]): void {
+  const news = entries
     .map(([account, name]) => [account, NAME.test(name) ? name : ""] as const)
     .filter(([account, name]) => name !== (names.peek().get(account) ?? ""));
   if (news.length === 0) return;

@@ -93,7 +93,7 @@ function Lenders({ terms: { view, lent } }: { terms: Terms }) {
 }
 
 function Pledges({ terms: { view, lent, pledged } }: { terms: Terms }) {
-  const rows = view.pledges.map((pledge, slot) => ({ ...pledge, of: pledged[slot] as Token }));
+  const rows = view.pledges.map((asset, slot) => ({ ...asset, of: pledged[slot] as Token }));
   const columns: Column<PledgeView & { of: Token }>[] = [
     { title: t("loans.token"), cell: ({ of }) => of.symbol },
     {

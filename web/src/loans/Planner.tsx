@@ -27,7 +27,7 @@ import { exactly, healthText, healthTone, type Terms } from "./terms.ts";
 const DEEDS = Object.keys(COMMANDS) as Deed[];
 
 export function Planner({ terms }: { terms: Terms }) {
-  const [deed, slot, number, text] = [
+  const [operation, slot, number, text] = [
     useSignal<Deed>("lend"),
     useSignal(0),
     useSignal(1),
@@ -35,7 +35,7 @@ export function Planner({ terms }: { terms: Terms }) {
   ];
   const positions = useComputed(() => sight.value.positions).value;
   const position = positions?.[number.value - 1] ?? positions?.[0] ?? null;
-  const wish = { deed: deed.value, slot: slot.value, amount: text.value, position };
+  const wish = { deed: operation.value, slot: slot.value, amount: text.value, position };
   const { words, problem, after, obstacle } = planOf(wish, terms);
   const [token, most] = [tokenOf(wish, terms), mostOf(wish, terms)];
   const facts = [
@@ -50,7 +50,7 @@ export function Planner({ terms }: { terms: Terms }) {
         <select
           aria-label={t("loans.plan.deed")}
           value={wish.deed}
-          onChange={({ currentTarget }) => (deed.value = currentTarget.value as Deed)}
+          onChange={({ currentTarget }) => (operation.value = currentTarget.value as Deed)}
         >
           {DEEDS.map((one) => (
             <option key={one} value={one}>

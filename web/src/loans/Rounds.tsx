@@ -93,21 +93,21 @@ function Seized({ round, lent }: { round: RoundView; lent: Token }) {
   const lines = round.seized.flatMap(({ token: id, units, price }) => {
     const token = network.token(id);
     if (!token || !BigInt(units)) return [];
-    const told = { sum: exactly(units, token), price: money(priceUnits(price, token), lent) };
-    return <div key={id}>{t("loans.seized.at", told)}</div>;
+    const values = { sum: exactly(units, token), price: money(priceUnits(price, token), lent) };
+    return <div key={id}>{t("loans.seized.at", values)}</div>;
   });
   return lines.length > 0 ? lines : NOTHING;
 }
 
 function Sale({ sale, lent }: { sale: SaleView | null; lent: Token }) {
   if (!sale) return <span class="warning">{t("loans.sale.runs")}</span>;
-  const told = { proceeds: money(sale.proceeds, lent), claim: money(sale.claim, lent) };
+  const values = { proceeds: money(sale.proceeds, lent), claim: money(sale.claim, lent) };
   const names = (Object.keys(OUTCOMES) as (keyof typeof OUTCOMES)[]).filter((name) =>
     BigInt(sale[name]),
   );
   return (
     <>
-      <div>{t("loans.sale.brought", told)}</div>
+      <div>{t("loans.sale.brought", values)}</div>
       {names.map((name) => (
         <div key={name} class={OUTCOMES[name]}>
           {t(`loans.sale.${name}`, { sum: money(sale[name], lent) })}

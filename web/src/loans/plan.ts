@@ -40,12 +40,12 @@ export interface Plan {
   obstacle?: string;
 }
 
-export function movesPledge(deed: Deed): boolean {
-  return deed === "add" || deed === "takeOut";
+export function movesPledge(operation: Deed): boolean {
+  return operation === "add" || operation === "takeOut";
 }
 
-export function changesPosition(deed: Deed): boolean {
-  return movesPledge(deed) || deed === "borrow" || deed === "repay";
+export function changesPosition(operation: Deed): boolean {
+  return movesPledge(operation) || operation === "borrow" || operation === "repay";
 }
 
 export function tokenOf({ deed, slot }: Wish, { lent, pledged }: Terms): Token {
@@ -81,8 +81,8 @@ export function mostOf({ deed, slot, position }: Wish, terms: Terms): bigint | n
 
 /** The units by which a full tree raises the fee of a deed; an old node names none. */
 export function surchargeOf({ deed, slot }: Wish, { view }: Terms): bigint {
-  const pledge = movesPledge(deed) ? view.pledges[slot] : undefined;
-  return BigInt((deed === "add" ? pledge?.add_surcharge : pledge?.take_out_surcharge) ?? 0);
+  const asset = movesPledge(deed) ? view.pledges[slot] : undefined;
+  return BigInt((deed === "add" ? asset?.add_surcharge : asset?.take_out_surcharge) ?? 0);
 }
 
 interface Change {
@@ -103,12 +103,12 @@ function againstOpening({ view }: Terms): string {
   return unless(view.watch_key !== null, "loans.no.watchKey");
 }
 
-function againstLending(deed: Deed, amount: Amount, terms: Terms): string {
+function againstLending(operation: Deed, amount: Amount, terms: Terms): string {
   const { is_selling, are_lenders_waiting, lenders } = terms.view;
   if (is_selling) return t("loans.selling");
   const lacksPrice = BigInt(lenders.owed) && !terms.isGood;
   if (are_lenders_waiting) return t(lacksPrice ? "loans.no.prices" : "loans.no.calm");
-  return deed === "redeem" && amount !== ALL ? againstPaying(amount, terms) : "";
+  return operation === "redeem" && amount !== ALL ? againstPaying(amount, terms) : "";
 }
 
 function againstPaying(units: bigint, { view: { lenders }, lent }: Terms): string {

@@ -86,8 +86,8 @@ function wanted({ listed: { grid }, filled, size: before }: InMarket<Order>, typ
 
 function save({ row, editing }: Props): void {
   const typed = editing.peek();
-  const asked = typed && wanted(row, typed);
-  if (!asked?.isValid) return;
+  const requested = typed && wanted(row, typed);
+  if (!requested?.isValid) return;
   editing.value = null;
-  void changeOrder(row.key, asked.level, asked.size);
+  void changeOrder(row.key, requested.level, requested.size);
 }

@@ -26,11 +26,11 @@ export function opening(
   margin: { stake: Stake; isolates: boolean } | null,
 ): Action[] {
   const { side, price, size, lifetime, reduceOnly, when, trigger, costs } = ticket;
-  const asked = { market: market.id, side, price, size, lifetime, reduceOnly, clientId };
-  if (margin?.isolates) return [isolate(asked, costs.topUp, margin.stake.chosen)];
+  const request = { market: market.id, side, price, size, lifetime, reduceOnly, clientId };
+  if (margin?.isolates) return [isolate(request, costs.topUp, margin.stake.chosen)];
   const exits = exitsOf(market, ticket, clientId);
-  const entry = exits.length > 0 ? bracket(place(asked), exits) : place(asked);
-  const actions = [trigger ? conditional(asked, { when, trigger }) : entry];
+  const entry = exits.length > 0 ? bracket(place(request), exits) : place(request);
+  const actions = [trigger ? conditional(request, { when, trigger }) : entry];
   if (margin && !reduceOnly && margin.stake.chosen !== margin.stake.leverage) {
     actions.unshift(setLeverage(market.id, margin.stake.chosen));
   }

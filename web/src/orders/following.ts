@@ -112,8 +112,8 @@ class Follower {
 
   async #readOrders(): Promise<void> {
     const read = async (status: string, limit: number) => {
-      const told = await this.#get<Orders>("orders", { status, limit });
-      if (this.#isWanted) ledger.recall(this.#account, told.orders);
+      const page = await this.#get<Orders>("orders", { status, limit });
+      if (this.#isWanted) ledger.recall(this.#account, page.orders);
       publishing.ask();
     };
     const unplaced = () => this.#orders().filter((order) => isLive(order) && !order.height);
@@ -121,8 +121,8 @@ class Follower {
     if (unplaced().some(({ status }) => status === "open")) await read("open", OPEN_ORDERS_MAX);
     // Orders that wait are in no history.
     for (const { key, envelope } of unplaced().filter(({ status }) => status === "waiting")) {
-      const told = await api.get<EnvelopeView>(`/v1/envelopes/${envelope}`).catch(() => null);
-      if (told?.height) ledger.amend(key, { height: told.height });
+      const view = await api.get<EnvelopeView>(`/v1/envelopes/${envelope}`).catch(() => null);
+      if (view?.height) ledger.amend(key, { height: view.height });
     }
     publishing.ask();
   }
@@ -136,12 +136,12 @@ class Follower {
     ]);
     for (const symbol of symbols) {
       if (this.#read.has(symbol)) continue;
-      const told = await this.#get<OwnTrades>("trades", {
+      const page = await this.#get<OwnTrades>("trades", {
         market: symbol,
         limit: FILLS_PER_MARKET,
       });
       if (!this.#isWanted) return;
-      tape.recall(this.#account, told);
+      tape.recall(this.#account, page);
       this.#read.add(symbol);
       publishing.ask();
     }

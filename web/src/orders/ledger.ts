@@ -24,7 +24,7 @@ import {
 
 export const ENDED_MAX = 50; // more: the oldest are forgotten
 
-type Told = Pick<OrderView, "order" | "market" | "side" | "price" | "size" | "client_id">;
+type OrderFields = Pick<OrderView, "order" | "market" | "side" | "price" | "size" | "client_id">;
 
 export class Ledger {
   /** By key; in `#keys` are those of the orders that have a number. */
@@ -61,10 +61,10 @@ export class Ledger {
   }
 
   /** An order that the page is about to send. Its key is its client id, and stays so. */
-  begin(asked: Pick<Order, "account" | "kind" | "trigger" | "clientId"> & Basics): void {
+  begin(request: Pick<Order, "account" | "kind" | "trigger" | "clientId"> & Basics): void {
     const unknown = { number: 0, filled: 0, envelope: "", height: 0, timeMs: this.#now() };
-    const key = asked.clientId;
-    this.#orders.set(key, { ...asked, ...unknown, key, status: "sending" });
+    const key = request.clientId;
+    this.#orders.set(key, { ...request, ...unknown, key, status: "sending" });
   }
 
   amend(key: string, facts: Partial<Order>): void {
@@ -154,8 +154,12 @@ export class Ledger {
     }
   }
 
-  #put(account: string, told: Told, facts: Partial<Order> & Pick<Order, "status" | "filled">) {
-    const { order: number, market, side, price, size, client_id: clientId } = told;
+  #put(
+    account: string,
+    fields: OrderFields,
+    facts: Partial<Order> & Pick<Order, "status" | "filled">,
+  ) {
+    const { order: number, market, side, price, size, client_id: clientId } = fields;
     const sent = this.#orders.get(clientId);
     const before = this.#numbered(number) ?? (sent?.number === 0 ? sent : undefined);
     const kind = kindByName(clientId, price);

@@ -28,22 +28,22 @@ const SLOW_MS = 700; // an order that takes longer is asked for, to show whether
 const STREAM_LAG_MS = 1_000; // so long the stream gets to tell of what is executed,
 const HISTORY_LAG_MS = 10_000; // and then so long the history
 
-type Asked = Parameters<Ledger["begin"]>[0];
+type OrderRequest = Parameters<Ledger["begin"]>[0];
 
 /** Send actions of which the last places an order; its row is there before anything is signed. */
-export async function sendOrder(asked: Asked, actions: readonly Action[]): Promise<void> {
+export async function sendOrder(request: OrderRequest, actions: readonly Action[]): Promise<void> {
   const signer = trader.peek();
   if (!signer) return askToConnect();
-  const key = asked.clientId;
+  const key = request.clientId;
   const advance = (facts: Partial<Order>) => {
     ledger.advance(key, facts);
     publish();
   };
-  ledger.begin(asked);
+  ledger.begin(request);
   publish();
   try {
     const onSigned = (envelope: string) => ledger.advance(key, { envelope });
-    const receipt = await deliver(signer, actions, asked.account, onSigned);
+    const receipt = await deliver(signer, actions, request.account, onSigned);
     ledger.amend(key, { receipt });
     advance({ status: "accepted" });
     void watchSequencing(key, receipt.envelope);
@@ -163,8 +163,8 @@ async function deliver(
 
 async function watchSequencing(key: string, id: string): Promise<void> {
   for (await pause(SLOW_MS); ledger.get(key)?.status === "accepted"; await pause(SLOW_MS)) {
-    const told = await api.get<EnvelopeView>(`/v1/envelopes/${id}`).catch(() => null);
-    if (told?.state !== "sequenced") continue;
+    const view = await api.get<EnvelopeView>(`/v1/envelopes/${id}`).catch(() => null);
+    if (view?.state !== "sequenced") continue;
     ledger.advance(key, { status: "sequenced" });
     publish();
   }

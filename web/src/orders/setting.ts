@@ -76,7 +76,7 @@ export function sendTicket(ticket: Ticket): void {
   const { account, isolates } = routeOf(ticket);
   const clientId = newClientId(kind);
   const margin = stake.value && { stake: stake.value, isolates };
-  const asked = {
+  const request = {
     account,
     market: market.value.symbol,
     kind,
@@ -86,7 +86,7 @@ export function sendTicket(ticket: Ticket): void {
     trigger,
     clientId,
   };
-  void sendOrder(asked, opening(market.value, ticket, clientId, margin));
+  void sendOrder(request, opening(market.value, ticket, clientId, margin));
   const mayRest = ticket.lifetime !== "ioc" && ticket.costs.taken < size;
   if (ticket.stopLoss && mayRest) notify(t("orders.news.exitsWait"));
 }

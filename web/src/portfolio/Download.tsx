@@ -34,16 +34,16 @@ function Gathering({ estate }: { estate: Estate }) {
   const { isBusy, problem, run } = useAttempt();
   const closing = useMemo(() => new AbortController(), []);
   useEffect(() => () => closing.abort(), []);
-  const asked = wantsChain.value ? chain : null;
+  const source = wantsChain.value ? chain : null;
   const start = async () => {
     done.value = null;
     progress.value = { lines: 0, searched: 0 };
-    const { file, ...told } = await gather(estate, asked, (news) => {
+    const { file, ...summary } = await gather(estate, source, (news) => {
       closing.signal.throwIfAborted();
       progress.value = { ...news };
     });
     download(`outcry-${estate.owner}.csv`, file);
-    done.value = told;
+    done.value = summary;
   };
   return (
     <>
@@ -64,7 +64,7 @@ function Gathering({ estate }: { estate: Estate }) {
       <button type="button" class="primary" aria-disabled={isBusy} onClick={() => run(start)}>
         {t("portfolio.download.start")}
       </button>
-      {isBusy && <Bar {...progress.value} hasChain={asked !== null} />}
+      {isBusy && <Bar {...progress.value} hasChain={source !== null} />}
       <div role="status">{done.value && <Done {...done.value} />}</div>
       <Problem text={problem} />
     </>

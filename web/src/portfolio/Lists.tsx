@@ -96,17 +96,17 @@ function Trades({ happenings, isWhole }: Recent) {
 function tradesOf(happening: Happening): Trade[] {
   if (happening.kind === "move") return [];
   const [paid] = feesOf(happening);
-  const told = { timeMs: happening.timeMs, fee: paid ? unitsText(paid[1], paid[0]) : NOTHING };
+  const fields = { timeMs: happening.timeMs, fee: paid ? unitsText(paid[1], paid[0]) : NOTHING };
   if (happening.kind === "margin") {
     const { number, market: symbol, size: lots, price, kind, units: realised } = happening.entry;
     const market = symbol && lots ? network.market(symbol) : undefined;
-    return market ? [{ ...told, key: `${number}`, market, lots, price, kind, realised }] : [];
+    return market ? [{ ...fields, key: `${number}`, market, lots, price, kind, realised }] : [];
   }
   const { trade, symbol, account } = happening;
   const [market, lots] = [network.market(symbol), trade.side === "buy" ? trade.size : -trade.size];
   const [kind, place] = "role" in trade ? [trade.role, trade.number] : ["private", trade.position];
   const key = `${account} ${symbol} ${kind} ${place}`;
-  return market ? [{ ...told, key, market, lots, price: trade.price, kind, realised: 0 }] : [];
+  return market ? [{ ...fields, key, market, lots, price: trade.price, kind, realised: 0 }] : [];
 }
 
 function Funding({ happenings, isWhole }: Recent) {

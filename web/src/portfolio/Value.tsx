@@ -28,9 +28,9 @@ const NAMES = Object.keys(RANGES) as (keyof typeof RANGES)[];
 const range = remembered<keyof typeof RANGES>("portfolio.range", "day", oneOf(NAMES));
 
 export function Value({ estate: { owner, now, reference } }: { estate: Estate }) {
-  const asked = RANGES[range.value];
-  const read = () => api.get<ValueHistory>(`/v1/owners/${owner}/value`, asked);
-  const history = useLoaded(read, [asked], { everyMs: REFRESH_MS });
+  const parameters = RANGES[range.value];
+  const read = () => api.get<ValueHistory>(`/v1/owners/${owner}/value`, parameters);
+  const history = useLoaded(read, [parameters], { everyMs: REFRESH_MS });
   const choice = (
     <Choice
       label={t("portfolio.range")}
@@ -47,9 +47,9 @@ export function Value({ estate: { owner, now, reference } }: { estate: Estate })
         <Loaded from={history}>
           {({ points }) => (
             <Plot
-              key={asked.interval}
+              key={parameters.interval}
               points={[...earlier(points), now]}
-              interval={asked.interval}
+              interval={parameters.interval}
               token={reference}
             />
           )}
@@ -84,11 +84,11 @@ function Plot({ points, interval, token }: Props) {
     drawn.series.setData(spaced(points, interval, token));
     drawn.chart.timeScale().fitContent();
   }, [drawn, points, theme.value]);
-  const told = { since: moment(first?.time_ms ?? 0), change: signed(valueText(change, token)) };
+  const values = { since: moment(first?.time_ms ?? 0), change: signed(valueText(change, token)) };
   return (
     <>
       <p class={points.length > 1 ? toneOf(change) : "muted"}>
-        {points.length > 1 ? t("portfolio.value.change", told) : t("portfolio.value.begins")}
+        {points.length > 1 ? t("portfolio.value.change", values) : t("portfolio.value.begins")}
       </p>
       <div
         ref={canvas}

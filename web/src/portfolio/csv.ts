@@ -34,8 +34,8 @@ export async function* csvLines(happenings: AsyncIterable<Happening>, network: K
   for await (const happening of happenings) {
     const time = new Date(happening.timeMs).toISOString().slice(0, 19).replace("T", " ");
     const place = { time, zone: "UTC+00:00", account: String(happening.account ?? "") };
-    for (const told of linesOf(happening, network)) {
-      const [line, half] = [{ ...place, ...told }, halves.get(happening.account)];
+    for (const entry of linesOf(happening, network)) {
+      const [line, half] = [{ ...place, ...entry }, halves.get(happening.account)];
       if (line.type !== "collateral sale") yield written(line);
       else if (!half) halves.set(happening.account, line);
       else {

@@ -9,18 +9,18 @@ let worker: Worker | null = null;
 export async function stampAside(content: Uint8Array): Promise<number> {
   const { workerUrl } = await import("./stamping.ts");
   worker ??= new Worker(workerUrl, { type: "module" });
-  const [asked, { port1, port2 }] = [worker, new MessageChannel()];
+  const [current, { port1, port2 }] = [worker, new MessageChannel()];
   let timer: ReturnType<typeof setTimeout> | undefined;
   return new Promise<number>((resolve, reject) => {
     const giveUp = () => {
-      asked.terminate();
+      current.terminate();
       worker = null;
       reject(new Error(t("private.noStamp")));
     };
     timer = setTimeout(giveUp, STAMP_MS_MAX);
-    asked.onerror = giveUp;
+    current.onerror = giveUp;
     port1.onmessage = ({ data }) => resolve(data);
-    asked.postMessage(content, [port2]);
+    current.postMessage(content, [port2]);
   }).finally(() => {
     clearTimeout(timer);
     port1.close();

@@ -139,12 +139,14 @@ async function ask(url: string, request: RequestInit): Promise<Response> {
     throw new Error(`${new URL(url).origin} does not answer; try again`);
   });
   if (response.ok) return response;
-  const told = await bodyOf(response, REFUSAL_BYTES_MAX)
+  const refusal = await bodyOf(response, REFUSAL_BYTES_MAX)
     .then(async (body) => JSON.parse(await body.text()).error)
     .catch(() => undefined);
-  const message = String(told?.message ?? `the node answered with status ${response.status}`);
-  const isFinal = told?.code && response.status < 500 && ![404, 429].includes(response.status);
-  throw isFinal ? new Refused(String(told.code), message, String(told.next)) : new Error(message);
+  const message = String(refusal?.message ?? `the node answered with status ${response.status}`);
+  const isFinal = refusal?.code && response.status < 500 && ![404, 429].includes(response.status);
+  throw isFinal
+    ? new Refused(String(refusal.code), message, String(refusal.next))
+    : new Error(message);
 }
 
 async function bodyOf(response: Response, bytesMax: number, onProgress?: (bytes: number) => void) {

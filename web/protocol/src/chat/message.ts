@@ -29,12 +29,12 @@ export interface Unsigned {
 export type Message = Heard<Body> & Unsigned;
 
 /** A message's CID and its bytes. Throws what every node would answer: E801, E803, E804. */
-export function signMessage(signer: Signer, said: Unsigned): { cid: string; wire: Uint8Array } {
-  checkBody(said.body);
+export function signMessage(signer: Signer, unsigned: Unsigned): { cid: string; wire: Uint8Array } {
+  checkBody(unsigned.body);
   const { network, account, secret } = signer;
-  const heads = [...new Set(said.heads.map((head) => hex(cidBytes(head))))].sort().map(unhex);
-  const who = [network, said.room, account, publicKey(secret)];
-  const what = [said.timeMs, said.untilMs, heads, bodyValue(said.body)];
+  const heads = [...new Set(unsigned.heads.map((head) => hex(cidBytes(head))))].sort().map(unhex);
+  const who = [network, unsigned.room, account, publicKey(secret)];
+  const what = [unsigned.timeMs, unsigned.untilMs, heads, bodyValue(unsigned.body)];
   const wire = signedRecord(signer, DOMAIN, [MESSAGE_TAG, ...who, ...what]);
   return { cid: admitMessage(wire, hex(network)).cid, wire };
 }
@@ -47,13 +47,13 @@ export function signedRecord(signer: Signer, domain: string, fields: Value[]): U
 
 /** Reads a message, and checks all that its bytes alone decide. Throws E801 to E805. */
 export function admitMessage(wire: Uint8Array, network: string): Message {
-  const [tag, signedFor, room, account, key, timeMs, untilMs, heads, said, signature, ...rest] =
+  const [tag, signedFor, room, account, key, timeMs, untilMs, heads, rawBody, signature, ...rest] =
     fieldsOf(wire);
   if (tag !== MESSAGE_TAG || rest.length > 0) throw malformed("it is another kind of record");
   if (kinds.hexed(32).read(signedFor) !== hex(unhex(network))) {
     throw new Refused("E802", "The chat message is for another network.", "use a node of that one");
   }
-  const body = readBody(said);
+  const body = readBody(rawBody);
   if (body.type === "attach") throw malformed("only private rooms have attachments");
   checkBody(body);
   const message = {

@@ -64,10 +64,10 @@ export async function compose(
   api: Api,
   signer: Signer,
   room: string,
-  said: Body,
+  content: Body,
   lastsMs = 0,
 ): Promise<Signed> {
-  const body = asSent(said);
+  const body = asSent(content);
   checkBody(body);
   const isKept = body.type !== "typing" && body.type !== "seen";
   const { heads } = isKept ? await api.get<Messages>(roomPath(room), { limit: 1 }) : { heads: [] };

@@ -72,14 +72,14 @@ export function readEntry(wire: Uint8Array, place: number): Reading | null {
 }
 
 function readSpending(entry: Spending, first: number): Reading {
-  const [tag, , , , , , nullifiers, made, , told, box, , deed] = entry;
+  const [tag, , , , , , nullifiers, made, , masked, box, , operation] = entry;
   const leaves = hex(box) === NO_NOTES ? 0 : made.length;
   if (tag === ENTRY.spending) return { leaves, events: [] };
-  const [kind, slot, , , debt] = deed;
+  const [kind, slot, , , debt] = operation;
   if (kind !== DEED.change)
     return { leaves: leaves + Number(kind === DEED.conversion), events: [] };
   const [place, used] = [first + POSITION_AT, fromWord(nullifiers[POSITION_AT])];
-  const change = { told: fromWord(told), slot, debt: BigInt(debt) };
+  const change = { told: fromWord(masked), slot, debt: BigInt(debt) };
   return { leaves, events: [{ kind: "changed", place, used, ...change }] };
 }
 

@@ -37,7 +37,7 @@ export function nullifierOf(position: Position): bigint {
   return poseidon3([position.secret, leafOf(position), position.place]);
 }
 
-/** The units that a change has pledged, modulo the order: it has `told` them under a mask. */
-export function unmasked(told: bigint, secret: bigint, nullifier: bigint): bigint {
-  return (told + ORDER - poseidon2([secret, nullifier])) % ORDER;
+/** The units that a change has pledged, modulo the order: it has `masked` them under a mask. */
+export function unmasked(masked: bigint, secret: bigint, nullifier: bigint): bigint {
+  return (masked + ORDER - poseidon2([secret, nullifier])) % ORDER;
 }

@@ -100,9 +100,9 @@ export class ProvenLog {
     const [api, network] = [this.#api, this.#network];
     const account = network.genesis.exchange.fee_account; // is always there
     const path = `/v1/accounts/${account}/signed-proof`;
-    const told = await api.get<SignedProofView>(path, {}, SIGNED_MS_MAX);
-    checkSigned(told, await Seals.of(api, network).validators(), network.idBytes);
-    const counters = unpack(unhex(told.proof.counters)) as unknown[];
+    const view = await api.get<SignedProofView>(path, {}, SIGNED_MS_MAX);
+    checkSigned(view, await Seals.of(api, network).validators(), network.idBytes);
+    const counters = unpack(unhex(view.proof.counters)) as unknown[];
     const found = counters.find((item) => Array.isArray(item) && item[0] === COUNTER);
     if (!found) throw new Error("the signed state has no pool");
     const [, entries, running] = found as [string, number, Uint8Array];

@@ -69,8 +69,8 @@ export class Device {
     const ticket = this.#me.signTicket(group, account, 1);
     const room = { seed: randomBytes(KEY_BYTES), generation: 0, madeMs: nowMs };
     const members = [{ account, count: 1 }];
-    const told = { group, name, sinceMs: nowMs, ...room, members, ticket, account, key };
-    this.#memory.groups.set(group, groupOf(told, nowMs));
+    const fields = { group, name, sinceMs: nowMs, ...room, members, ticket, account, key };
+    this.#memory.groups.set(group, groupOf(fields, nowMs));
     return group;
   }
 
@@ -130,9 +130,9 @@ export class Device {
       const room = roomsOf(group).find((known) => known.id === id);
       if (room === undefined) continue;
       const content = uncover(network, room.seed, payload);
-      const said = new Listener(this.#me, group, nowMs).read(room, content, timeMs);
+      const messages = new Listener(this.#me, group, nowMs).read(room, content, timeMs);
       if (!belongs(group, account)) this.#forget(group.id, group.ticket.count);
-      return said;
+      return messages;
     }
     return [];
   }

@@ -66,14 +66,14 @@ export interface Said extends Heard {
 }
 
 /** A group as an invitation tells it; its founder makes up one. */
-export function groupOf(told: Omit<Invitation, "signature">, nowMs: number): Group {
-  const room = roomOf(told);
+export function groupOf(invitation: Omit<Invitation, "signature">, nowMs: number): Group {
+  const room = roomOf(invitation);
   return {
-    id: told.group,
-    name: told.name,
-    owner: ownerOf(told.group),
-    sinceMs: told.sinceMs,
-    ticket: told.ticket,
+    id: invitation.group,
+    name: invitation.name,
+    owner: ownerOf(invitation.group),
+    sinceMs: invitation.sinceMs,
+    ticket: invitation.ticket,
     members: new Map(room.told),
     room,
     former: [],
@@ -88,8 +88,8 @@ export function groupOf(told: Omit<Invitation, "signature">, nowMs: number): Gro
 }
 
 export function roomOf({ seed, generation, madeMs, members }: Omit<Invitation, "signature">): Room {
-  const told = new Map(members.map(({ account, count }) => [account, count]));
-  return { id: roomId(seed), seed, generation, madeMs, told };
+  const counts = new Map(members.map(({ account, count }) => [account, count]));
+  return { id: roomId(seed), seed, generation, madeMs, told: counts };
 }
 
 export function roomsOf(group: Group): Room[] {

@@ -14,11 +14,11 @@ export interface Kept extends Said {
 export type History = Map<string, Map<string, Kept>>;
 
 /** Keeps a message of others, or of the account `me`; one that is known changes nothing. */
-export function keep(history: History, said: Said, me: string): void {
-  const kept = history.get(said.group) ?? new Map<string, Kept>();
-  if (isPassing(said.body) || kept.has(said.cid)) return;
-  const isRead = said.account === me && said.readMs === 0;
-  history.set(said.group, kept.set(said.cid, { ...said, isRead }));
+export function keep(history: History, message: Said, me: string): void {
+  const kept = history.get(message.group) ?? new Map<string, Kept>();
+  if (isPassing(message.body) || kept.has(message.cid)) return;
+  const isRead = message.account === me && message.readMs === 0;
+  history.set(message.group, kept.set(message.cid, { ...message, isRead }));
   const all = [...history.values()];
   if (all.reduce((sum, each) => sum + each.size, 0) <= SAID_ITEMS_MAX) return;
   const longest = all.reduce((left, right) => (right.size > left.size ? right : left));

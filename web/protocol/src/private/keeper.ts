@@ -199,8 +199,8 @@ export class Keeper {
   /** False if it depends on a key that is not known to be authorized. */
   #learn(sealed: Sealed): boolean {
     try {
-      const said = this.device.receive(sealed, Date.now());
-      for (const one of said) keep(this.state.history, one, this.me.account);
+      const messages = this.device.receive(sealed, Date.now());
+      for (const one of messages) keep(this.state.history, one, this.me.account);
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       return !isRefused(error, KEY_NOT_AUTHORIZED);

@@ -57,9 +57,9 @@ export class Keys {
    * because each waits for the same state to be signed. Failures are left for later.
    */
   async lookUp(): Promise<boolean> {
-    const asked = [...this.#wanted];
+    const requested = [...this.#wanted];
     this.#wanted.clear();
-    const rest = asked.values();
+    const rest = requested.values();
     const askRest = async () => {
       for (const account of rest) {
         await this.learn(account).catch((error) => {
@@ -69,19 +69,19 @@ export class Keys {
     };
     await Promise.all(Array.from({ length: ASKING_ITEMS_MAX }, askRest));
     forgetOldest(this.#failed, ACCOUNTS_ITEMS_MAX);
-    return asked.length > 0;
+    return requested.length > 0;
   }
 
   async learn(account: string): Promise<void> {
-    const told = await this.#ask(account);
+    const fetched = await this.#ask(account);
     const [untilMs, askedMs] = [this.#known.get(account)?.untilMs ?? new Map(), Date.now()];
     this.#failed.delete(account);
     this.#known.delete(account);
     this.#known.set(account, { askedMs, untilMs });
     forgetOldest(this.#known, ACCOUNTS_ITEMS_MAX);
-    if (told === null) return; // nobody can prove that there is none
+    if (fetched === null) return; // nobody can prove that there is none
     for (const [key, endMs] of untilMs) untilMs.set(key, Math.min(endMs, askedMs));
-    for (const [key, endMs] of told) untilMs.set(key, endMs);
+    for (const [key, endMs] of fetched) untilMs.set(key, endMs);
   }
 
   #want(account: string, ageMs: number): void {

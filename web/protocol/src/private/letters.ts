@@ -94,11 +94,11 @@ export function miss(post: Post, peer: Peer, timeMs: number): void {
 /** A letter's content, and a slot for each of these peers. */
 export function writeLetter(
   post: Post,
-  said: Keys | Words,
+  payload: Keys | Words,
   peers: Peer[],
 ): { content: Uint8Array; slots: Slot[] } {
   const key = randomBytes(KEY_BYTES);
-  const content = encrypt(key, pack(NOTE, { content: said }));
+  const content = encrypt(key, pack(NOTE, { content: payload }));
   const opening = concat([key, cidBytes(idOf(content))]);
   const slots = peers.map((peer) => {
     const [first = ratchets.beginSession(post.identity, peer.card), ...others] = peer.sessions;

@@ -100,12 +100,15 @@ export class Listener {
     remember(group.post, peer, opened, timeMs);
     if (slot && !opened) miss(group.post, peer, timeMs);
     this.#notice(room, card, timeMs);
-    const said = content?.type === "keys" ? this.learn({ account, key, start: content.start }) : [];
+    const messages =
+      content?.type === "keys" ? this.learn({ account, key, start: content.start }) : [];
     if (content?.type === "words" && !hasEnded(content, this.#nowMs)) {
-      said.push(saidIn(group, { cid: idOf(letter.content), account, sealedMs: timeMs }, content));
+      messages.push(
+        saidIn(group, { cid: idOf(letter.content), account, sealedMs: timeMs }, content),
+      );
     }
     if (card.leaves) learnCount(group, account, card.ticket.count + 1);
-    return said;
+    return messages;
   }
 
   #hear(room: Room, speech: Speech, timeMs: number): Said[] {

@@ -45,14 +45,14 @@ export async function provenKeys(
 ): Promise<ChatKeys | null> {
   for (let left = api.nodes.length - 1; ; left--) {
     const path = `/v1/accounts/${account}/signed-proof`;
-    const told = await api.get<SignedProofView>(path, {}, SIGNED_MS_MAX).catch((error) => {
+    const view = await api.get<SignedProofView>(path, {}, SIGNED_MS_MAX).catch((error) => {
       if (error instanceof Refused && error.status === NOT_FOUND) return null;
       throw error;
     });
-    if (told === null) return null;
+    if (view === null) return null;
     const [node, validators] = [api.node, await Seals.of(api, network).validators()];
     try {
-      return checkedKeys(told, account, validators, network.idBytes);
+      return checkedKeys(view, account, validators, network.idBytes);
     } catch (error) {
       api.demote(node);
       if (left > 0) continue;
@@ -67,18 +67,18 @@ export async function provenKeys(
  * for an account in public, not decide who reads with it. Throws if anything is not proven.
  */
 export function checkedKeys(
-  told: SignedProofView,
+  view: SignedProofView,
   account: string,
   validators: ValidatorSet,
   network: Uint8Array,
 ): ChatKeys {
-  const { proof } = told;
+  const { proof } = view;
   const [content, accounts] = [unhex(proof.content), unhex(proof.accounts_root)];
   const leaf = digest("outcry/account/1", network, content);
   if (rootAbove(leaf, proof.index, proof.path) !== hex(accounts)) {
     throw new Error("the account is not in that state");
   }
-  checkSigned(told, validators, network);
+  checkSigned(view, validators, network);
   const held = decode(content);
   if (!Array.isArray(held) || kinds.hexed(20).read(held[0]) !== account) {
     throw new Error("it shows another account");

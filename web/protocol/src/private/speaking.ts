@@ -116,8 +116,8 @@ export class Speaker {
   }
 
   /** As many letters as it takes for these peers. */
-  #write(said: Keys | Words, peers: Peer[], untilMs = 0): Written {
-    const { content, slots } = writeLetter(this.#group.post, said, peers);
+  #write(payload: Keys | Words, peers: Peer[], untilMs = 0): Written {
+    const { content, slots } = writeLetter(this.#group.post, payload, peers);
     const letters = packed({ ...this.#letter(), content }, slots);
     return { cid: idOf(content), outgoing: letters.map((one) => this.#cover(one, untilMs)) };
   }

@@ -121,10 +121,10 @@ export function lacking(voices: Voices, nowMs: number): string[] {
   const waiting = [...voices.waiting.values()];
   const due = waiting.filter((held) => held.askMs <= nowMs && held.asks < ASKS_ITEMS_MAX);
   const sessions = new Set(due.map((held) => held.speech.session));
-  const asked = [...sessions].sort().slice(0, LACKS_ITEMS_MAX);
-  for (const held of waiting.filter((each) => asked.includes(each.speech.session))) {
+  const requested = [...sessions].sort().slice(0, LACKS_ITEMS_MAX);
+  for (const held of waiting.filter((each) => requested.includes(each.speech.session))) {
     held.asks += 1;
     held.askMs = nowMs + ASK_MS_MIN * 16 ** held.asks;
   }
-  return asked;
+  return requested;
 }

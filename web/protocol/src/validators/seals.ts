@@ -21,12 +21,12 @@ export async function provenSet(
   network: Uint8Array,
   epoch?: number,
 ): Promise<{ set: ValidatorSet; leftMs: number }> {
-  const told = await ask(epoch);
-  const leftMs = Number(told.left_ms) || 0;
-  if (told.epoch <= known.epoch) return { set: known, leftMs };
+  const fetched = await ask(epoch);
+  const leftMs = Number(fetched.left_ms) || 0;
+  if (fetched.epoch <= known.epoch) return { set: known, leftMs };
   const certificateOf = async (earlier: number) => unhex((await ask(earlier)).certificate);
   try {
-    return { set: await skipTo(unhex(told.certificate), known, network, certificateOf), leftMs };
+    return { set: await skipTo(unhex(fetched.certificate), known, network, certificateOf), leftMs };
   } catch (error) {
     if (error instanceof Refused) throw error;
     const message = `the node does not prove who the validators are: ${(error as Error).message}`;

@@ -114,8 +114,9 @@ async function halfway(
   while (low + 1 < wanted) {
     const middle = Math.floor((low + wanted) / 2);
     const wire = await ask(middle);
-    const told = wire.length ? readCertificate(wire, network) : null;
-    if (told && low < told.following.epoch && told.following.epoch <= middle) return told;
+    const certificate = wire.length ? readCertificate(wire, network) : null;
+    if (certificate && low < certificate.following.epoch && certificate.following.epoch <= middle)
+      return certificate;
     low = middle; // nothing was agreed on in between
   }
   throw new Error(`a third of the validators of epoch ${known} did not sign`);

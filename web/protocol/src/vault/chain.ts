@@ -99,8 +99,8 @@ export class Chain {
         throw error;
       const { name: chainName, currency: nativeCurrency, endpoints: rpcUrls } = description;
       const explorer = description.explorer ? { blockExplorerUrls: [description.explorer] } : {};
-      const told = { chainId, chainName, nativeCurrency, rpcUrls, ...explorer };
-      await this.#ask("wallet_addEthereumChain", [told], PROMPT_MS_MAX);
+      const parameters = { chainId, chainName, nativeCurrency, rpcUrls, ...explorer };
+      await this.#ask("wallet_addEthereumChain", [parameters], PROMPT_MS_MAX);
       if (!(await this.isCurrent())) await change();
     }
     await this.#check();

@@ -100,14 +100,14 @@ function moveIn({ topics, data, transaction }: Log): Omit<Move, "timeMs"> | null
     (known) => AbiEvent.getSelector(known) === topics[0],
   );
   if (!event) throw new ChainFault("nonsense");
-  const told = AbiEvent.decode(event, { topics, data });
-  if ("kind" in told && told.kind !== 0n) return null;
+  const decoded = AbiEvent.decode(event, { topics, data });
+  if ("kind" in decoded && decoded.kind !== 0n) return null;
   return {
     kind: event === ENTRY ? "deposit" : "withdrawal",
-    account: told.account.toLowerCase(),
-    token: Number(told.token),
-    units: told.units,
-    fee: "fee" in told ? told.fee : 0n,
+    account: decoded.account.toLowerCase(),
+    token: Number(decoded.token),
+    units: decoded.units,
+    fee: "fee" in decoded ? decoded.fee : 0n,
     transaction,
   };
 }

@@ -56,11 +56,11 @@ export class Vault {
   }
 
   /** Let the vault take exactly `units`: by a permit that goes with the deposit, if the token knows
-   * permits, and by an approval otherwise. `tell` hears what the wallet is about to be asked. */
+   * permits, and by an approval otherwise. `onLeave` hears what the wallet is about to be asked. */
   async allow(
     token: Token,
     units: bigint,
-    tell: (leave: Leave) => void = () => {},
+    onLeave: (leave: Leave) => void = () => {},
   ): Promise<Permit | null> {
     if (await view(this.chain, this.#address, VAULT.stopped)) throw new ChainFault("ended");
     if (isCoin(token)) return null;
@@ -68,12 +68,12 @@ export class Vault {
     const wanted = { token: token.address as Hex, owner, spender, value };
     const allowed = await this.#allowed(wanted);
     if (allowed >= value) return null;
-    tell("permit");
+    onLeave("permit");
     const permit = await signPermit(this.chain, wanted);
     if (permit) return permit;
     // Some tokens, such as USDT, change an approval to nothing else than zero.
-    if (allowed > 0n) await this.#approve({ ...wanted, value: 0n }, tell);
-    await this.#approve(wanted, tell);
+    if (allowed > 0n) await this.#approve({ ...wanted, value: 0n }, onLeave);
+    await this.#approve(wanted, onLeave);
     return null;
   }
 
@@ -115,11 +115,11 @@ export class Vault {
   }
 
   /** Waits for the allowance, since a wallet can send the approval again under another hash. */
-  async #approve(wanted: Allowance, tell: (leave: Leave) => void): Promise<void> {
-    tell("approval");
+  async #approve(wanted: Allowance, onLeave: (leave: Leave) => void): Promise<void> {
+    onLeave("approval");
     const data = AbiFunction.encodeData(TOKEN.approve, [wanted.spender, wanted.value]);
     const transaction = await this.chain.send(this.#owner, { to: wanted.token, data });
-    tell("approving");
+    onLeave("approving");
     for (const end = Date.now() + APPROVAL_MS_MAX; Date.now() < end; ) {
       const allowed = await this.#allowed(wanted);
       if (wanted.value ? allowed >= wanted.value : allowed === 0n) return;

@@ -32,8 +32,8 @@ export class Tape {
     const { market, trade: number, price, size, side, role, order, fee } = event;
     const key = keyOf(market, number, order);
     if (this.#fills.has(key)) return;
-    const told = { number, price, size, side, role: role === "maker" ? role : "taker" } as const;
-    this.#fills.set(key, { ...told, order, fee, time_ms, key, market, account, isTimed: false });
+    const fields = { number, price, size, side, role: role === "maker" ? role : "taker" } as const;
+    this.#fills.set(key, { ...fields, order, fee, time_ms, key, market, account, isTimed: false });
   }
 
   recall(account: string, { market, trades }: OwnTrades): void {

@@ -80,8 +80,8 @@ async function payIn(margin: MarginView, units: bigint): Promise<void> {
   if (!margin.isolated) return adding();
   await carryOut([transfer(margin.token, units, margin.subaccount)], address.peek() ?? "");
   await adding().catch((error) => {
-    const told = { subaccount: margin.subaccount, reason: failureText(error) };
-    throw new Error(t("orders.margin.halfway", told));
+    const values = { subaccount: margin.subaccount, reason: failureText(error) };
+    throw new Error(t("orders.margin.halfway", values));
   });
 }
 

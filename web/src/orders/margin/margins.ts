@@ -18,14 +18,14 @@ export function isolatedMargin(symbol: string): MarginView | undefined {
 export async function refreshMargins(): Promise<void> {
   const account = address.peek();
   if (!account || !network.hasPerpetuals) return;
-  const told = await api.get<OwnMargins>(`/v1/accounts/${account}/margin`).catch(() => null);
-  if (told && account === address.peek()) take(told, false);
+  const view = await api.get<OwnMargins>(`/v1/accounts/${account}/margin`).catch(() => null);
+  if (view && account === address.peek()) take(view, false);
 }
 
-function take(told: OwnMargins, isSnapshot: boolean): void {
-  const isOld = (told.margins[0]?.height ?? 0) < (margins.peek()[0]?.height ?? 0);
+function take(view: OwnMargins, isSnapshot: boolean): void {
+  const isOld = (view.margins[0]?.height ?? 0) < (margins.peek()[0]?.height ?? 0);
   if (isOld && !isSnapshot) return;
-  const now = told.margins.map((one) => ({ ...one, address: one.address.toLowerCase() }));
+  const now = view.margins.map((one) => ({ ...one, address: one.address.toLowerCase() }));
   announceHealth(margins.peek(), now);
   margins.value = now;
 }
