@@ -6,7 +6,8 @@ from functools import partial
 import pytest
 import trio
 
-from outcry.client import Trader, Viewer, Wallet, outcomes
+from outcry.client import Trader, Viewer, Wallet
+from outcry.client.orders import outcomes
 from outcry.client.transport import http, websocket
 from tests.client.test_stream import frame
 
