@@ -25,7 +25,7 @@ _UNKNOWN = re.compile(r"Object contains unknown field `(.+)`")
 _UNFIT = ("Expected `", "Invalid ", "Integer ", "Array ", "Object ", "Input ")
 _HEAD = re.compile(r"\s*\[(\[?)\s*([^\[\]]+?)\s*\]")
 _KEY = re.compile(r"""\s*([\w."' -]+?)\s*=""")
-_SHOWN_BOUND_MAX: Final = 2**53  # a larger bound tells people nothing
+_UNBOUNDED: Final = 2**53  # a larger bound tells people nothing
 _KINDS: Final[dict[type, str]] = {
     inspect.BoolType: "true or false",
     inspect.FloatType: "a number",
@@ -148,7 +148,7 @@ def _form(kind: inspect.Type | None) -> str:
 
 def _range(least: int | None, most: int | None) -> str:
     """`2 to 16`, or as much of that as there is."""
-    if most is None or most > _SHOWN_BOUND_MAX:
+    if most is None or most > _UNBOUNDED:
         return "" if least is None else f"{least} or more"
     return f"up to {most}" if least is None else f"{least} to {most}"
 
