@@ -246,7 +246,7 @@ def check(
     from outcry.devnet.faults import CheckFailed
     from outcry.devnet.plan import Plan
     from outcry.devnet.report import load_report
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     report = load_report(report_file)
     cluster = Cluster(Path(report.directory), say)
@@ -301,7 +301,7 @@ def load(
 ) -> None:
     """Send orders to a running network, and measure how fast another node executes them."""
     from outcry.devnet.load import LoadPlan, run_load
-    from outcry.node.founding.genesis import load_genesis
+    from outcry.node.genesis.document import load_genesis
 
     cluster = running_cluster(directory)
     genesis = load_genesis(cluster.layout.genesis)
@@ -351,7 +351,7 @@ def _stopped_unless(cluster: "Cluster", *, keep: bool) -> Iterator[None]:
 
 def _watch(cluster: "Cluster") -> None:
     """Wait for Ctrl-C, and report each process that ends before."""
-    told: set[str] = set()
+    reported: set[str] = set()
     try:
         while True:
             time.sleep(WATCH_PAUSE_S)
@@ -360,12 +360,12 @@ def _watch(cluster: "Cluster") -> None:
             if not cluster.is_running():
                 _let_go(cluster)
                 return
-            for name in sorted(dead - told):
+            for name in sorted(dead - reported):
                 typer.echo(f"{name} has ended; its log: {cluster.log(name)}", err=True)
                 if name != "evm":
                     again = f"outcry devnet start {name} --dir {quote(str(cluster.layout.root))}"
                     typer.echo(f"  next: {again}", err=True)
-            told = dead
+            reported = dead
     except KeyboardInterrupt:
         typer.echo("\nstopping", err=True)
 

@@ -11,7 +11,7 @@ A debt is counted in shares. The index says how many units of the lent token one
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from outcry.primitives.notes.deeds import Quote
+from outcry.primitives.notes.operations import Quote
 
 ONE: Final = 1 << 32
 BORROWING_PERCENT: Final = 70  # of its collateral, that a debt may be after a loan
@@ -25,9 +25,9 @@ def up(dividend: int, divisor: int) -> int:
     return -(-dividend // divisor)
 
 
-def worth(pledges: Sequence[int], prices: Sequence[int]) -> int:
+def worth(collateral: Sequence[int], prices: Sequence[int]) -> int:
     """Of these units, in 2^-32 units of the lent token."""
-    return sum(units * price for units, price in zip(pledges, prices, strict=True))
+    return sum(units * price for units, price in zip(collateral, prices, strict=True))
 
 
 def debt_units(debt: int, index: int) -> int:

@@ -21,16 +21,16 @@ from outcry.features.loans.lib.proposals import propose
 from outcry.features.loans.lib.watcher import Watcher
 from outcry.features.loans.types.actions import Bid
 from outcry.features.notes.lib.changes import Basis, standard_parts
-from outcry.features.notes.lib.drafts import Carriage, draft, shield
+from outcry.features.notes.lib.drafts import RelayBinding, draft, shield
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Intent, plan
 from outcry.features.notes.lib.positions import new_opening
 from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.rules import Check
 from outcry.primitives.notes.claims import PROOF_BYTES
-from outcry.primitives.notes.deeds import POSITION_SALT_BYTES, Conversion, Quote
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import decode_entry
+from outcry.primitives.notes.operations import POSITION_SALT_BYTES, Conversion, Quote
 from outcry.privacy.circuit.faults import Untrue
 from outcry.privacy.statements import LIQUIDATION, TRANSACTION
 from tests.exchange.perpetual_world import (
@@ -117,7 +117,7 @@ class Person:
 
     def _proved(self, step, forged):
         world = self.world
-        carriage = Carriage(NETWORK, world.carrier.address, world.exchange.height + 1_000)
+        carriage = RelayBinding(NETWORK, world.carrier.address, world.exchange.height + 1_000)
         made = draft(self.wallet, self.key, step, carriage)
         return made.spend(world.proof(TRANSACTION, made.claim, made.secrets, forged=forged))
 
@@ -135,7 +135,9 @@ class Person:
 
     def pledging(self, token, units, basis=None, fee=FEE):
         basis = basis or self.world.basis()
-        return self.action(basis.pledge(self.position, token, SLOTS[token], units), fee=fee)
+        return self.action(
+            basis.move_collateral(self.position, token, SLOTS[token], units), fee=fee
+        )
 
     def borrowing(self, dollars, basis=None):
         basis = basis or self.world.basis()

@@ -46,7 +46,7 @@ from outcry.node.execution.state import State
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
-from outcry.node.founding.genesis import agreement
+from outcry.node.genesis.document import agreement
 from outcry.node.keys import NodeKeys, create_keys
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
@@ -171,7 +171,7 @@ class LocalNode:
         self.chat = ChatService(index, self.network, self.speakers)
         self.chat.set_rooms(rooms)
         self.pruning = Pruning(index, "all", lambda: 0)
-        self.files = Files(index, self.network, self.exchange, self.config, self.pruning.litter)
+        self.files = Files(index, self.network, self.exchange, self.config, self.pruning.request)
         self.downloads = Downloads(index.blocks, cast(Any, NoPeers()))
         self.services: dict[type[Service], Any] = {}
         for kind in service_types():
