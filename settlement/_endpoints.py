@@ -163,6 +163,10 @@ class Endpoints(JSONBaseProvider):
             reason += f"; to be asked again in {pause_s:.0f} s"
         raise ChainUnreachable(f"{method}: {reason}", may_have_arrived=is_sent)
 
+    def answers(self, method: str, params: Any) -> list[Any]:
+        """`answers_together` for one question."""
+        return [result for [result] in self.answers_together([(method, params)])]
+
     def answers_together(self, questions: Sequence[tuple[str, Any]]) -> list[list[Any]]:
         """The results of each endpoint that answers all questions now: one may be wrong or late.
 
