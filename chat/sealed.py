@@ -15,12 +15,7 @@ from typing import Final
 import msgspec
 
 from outcry.chat._block import read_wire, unwrap, wrap
-from outcry.chat.faults import (
-    BadSignature,
-    BadStamp,
-    MalformedMessage,
-    WrongNetwork,
-)
+from outcry.chat.faults import BadSignature, BadStamp, MalformedMessage, WrongNetwork
 from outcry.chat.stamps import find_stamp, go_on, is_stamped
 from outcry.primitives import codec, ed25519
 from outcry.primitives.codec import Bytes32, Bytes64, Record, Unsigned

@@ -11,13 +11,7 @@ from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.evm.chain import Chain, Mined
-from outcry.client.faults import (
-    ChainRefused,
-    ChainUnreachable,
-    NotCredited,
-    Reverted,
-    Unmined,
-)
+from outcry.client.faults import ChainRefused, ChainUnreachable, NotCredited, Reverted, Unmined
 from outcry.client.genesis import check_receiver, check_receivers, find_token
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status

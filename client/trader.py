@@ -45,12 +45,7 @@ from outcry.client.views import FilesView, FillView, OrderView
 from outcry.client.wallet import AUTHORIZED_S, SCOPE_DEFAULT, Wallet
 from outcry.exchange.envelope import NOBODY, Scope, sign_authorization
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
-from outcry.exchange.types.actions import (
-    Action,
-    Commit,
-    Place,
-    Refer,
-)
+from outcry.exchange.types.actions import Action, Commit, Place, Refer
 from outcry.exchange.types.faults import NoCommitments
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, sign_file_request
 from outcry.exchange.types.network import NetworkGenesis

@@ -14,12 +14,7 @@ import msgspec
 
 from outcry.consensus.committee import VALIDATORS_ITEMS_MAX, Committee, Signer
 from outcry.consensus.evidence import Index, Said, Slot, contradiction, statement
-from outcry.consensus.faults import (
-    BadCertificate,
-    RootMismatch,
-    RoundTooFar,
-    WrongEpoch,
-)
+from outcry.consensus.faults import BadCertificate, RootMismatch, RoundTooFar, WrongEpoch
 from outcry.primitives.codec import Bytes32, Bytes64, Record, Unsigned
 from outcry.primitives.validator_set import CHECKPOINT_DOMAIN
 

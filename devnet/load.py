@@ -28,11 +28,7 @@ from outcry.devnet.funding import Account, Progress, fund, load_accounts
 from outcry.devnet.layout import ClusterState
 from outcry.devnet.packs import PACK_ITEMS_MAX, post_packed
 from outcry.devnet.report import percentile
-from outcry.exchange.envelope import (
-    envelope_id,
-    seal_envelope,
-    sign_envelope,
-)
+from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.sealing import Group

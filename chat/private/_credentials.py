@@ -13,14 +13,7 @@ import msgspec
 
 from outcry.chat.faults import BadSignature, KeyNotAuthorized, MalformedMessage, NotPermitted
 from outcry.chat.private._rooms import CONTENT_BYTES_MAX
-from outcry.chat.private.shapes import (
-    NAME_BYTES_MAX,
-    Advance,
-    Card,
-    Invitation,
-    Ticket,
-    check_name,
-)
+from outcry.chat.private.shapes import NAME_BYTES_MAX, Advance, Card, Invitation, Ticket, check_name
 from outcry.primitives import codec, ed25519
 from outcry.primitives.codec import Malformed, Record
 from outcry.primitives.hashing import digest

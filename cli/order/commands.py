@@ -9,9 +9,7 @@ import typer
 
 from outcry.cli._connect import open_trader, open_wallet
 from outcry.cli._option_groups import App, SendOptions, TraderOptions
-from outcry.cli._options import (
-    LimitOption,
-)
+from outcry.cli._options import LimitOption
 from outcry.cli._output import print_json, print_table, progress, say
 from outcry.cli.order import follow, history
 from outcry.cli.order.cancelling import cancel, cancel_after, cancel_all, fence, order_name

@@ -6,9 +6,7 @@ import typer
 
 from outcry.cli._connect import open_trader, open_wallet
 from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import (
-    LimitOption,
-)
+from outcry.cli._options import LimitOption
 from outcry.cli._output import instant, print_json, print_rows
 from outcry.cli.order.options import MarketOption
 from outcry.cli.order.placing import REASONS, Rows, order_row

@@ -87,13 +87,7 @@ from outcry.consensus.replica.pacemaker import Pacemaker
 from outcry.consensus.replica.pauses import Pauses
 from outcry.consensus.replica.proposer import Proposer
 from outcry.consensus.replica.safety import slot_key
-from outcry.consensus.replica.state import (
-    BLOCK_KIND,
-    PROPOSAL_KIND,
-    Genesis,
-    Journal,
-    ReplicaState,
-)
+from outcry.consensus.replica.state import BLOCK_KIND, PROPOSAL_KIND, Genesis, Journal, ReplicaState
 from outcry.consensus.replica.tail import tail_of
 from outcry.consensus.replica.tree import Node
 from outcry.consensus.replica.watch import Watch

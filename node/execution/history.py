@@ -10,14 +10,7 @@ from typing import Any, Final
 from outcry.answers.orders import OrderKind
 from outcry.exchange import Event
 from outcry.exchange.orders.brackets import order_of
-from outcry.exchange.types.actions import (
-    AllOrNone,
-    AtMarket,
-    Conditional,
-    Participate,
-    Place,
-    Twap,
-)
+from outcry.exchange.types.actions import AllOrNone, AtMarket, Conditional, Participate, Place, Twap
 from outcry.exchange.types.events import (
     Armed,
     ChildPlaced,

@@ -47,12 +47,7 @@ from outcry.node.orders.mempool import PUSHED_ITEMS_MAX, TAKEN_ITEMS_MAX, Held, 
 from outcry.node.orders.registering import RegistrationLimiter
 from outcry.node.orders.screening import Screened, Screening
 from outcry.node.orders.unsealing import Unsealing
-from outcry.node.sync.wire import (
-    TOPIC_ENVELOPES,
-    NodeKind,
-    pack,
-    unpack,
-)
+from outcry.node.sync.wire import TOPIC_ENVELOPES, NodeKind, pack, unpack
 from outcry.p2p import GossipMessage, Network
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey

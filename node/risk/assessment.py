@@ -5,13 +5,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from outcry.exchange.types.genesis import Market
-from outcry.node.risk.measures import (
-    Day,
-    Measure,
-    maximum_drawdown,
-    sharpe_ratio,
-    value_at_risk,
-)
+from outcry.node.risk.measures import Day, Measure, maximum_drawdown, sharpe_ratio, value_at_risk
 from outcry.node.risk.prices import Prices, prices_in
 from outcry.storage import DAY_MS, MARGIN_TOKEN, Index, OpeningBalanceRow
 

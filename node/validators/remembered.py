@@ -13,11 +13,7 @@ from typing import Final
 from outcry.consensus import Evidence, Member, ValidatorSet
 from outcry.consensus.participation import Standing
 from outcry.consensus.participation.judgement import Reason
-from outcry.consensus.participation.remembered import (
-    ConvictionRecord,
-    OpeningRecord,
-    WitnessRecord,
-)
+from outcry.consensus.participation.remembered import ConvictionRecord, OpeningRecord, WitnessRecord
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.sealing import Sealed
 from outcry.primitives.sections import Form

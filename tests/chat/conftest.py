@@ -6,14 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from outcry.chat import (
-    Accepted,
-    Body,
-    ChatService,
-    RoomRules,
-    Say,
-    sign_message,
-)
+from outcry.chat import Accepted, Body, ChatService, RoomRules, Say, sign_message
 from outcry.chat.admission import Admitted, admit
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import RemoteFault

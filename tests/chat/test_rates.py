@@ -2,19 +2,11 @@
 
 import pytest
 
-from outcry.chat import (
-    Ban,
-    Edit,
-    RateLimited,
-    RoomRules,
-    Typing,
-)
+from outcry.chat import Ban, Edit, RateLimited, RoomRules, Typing
 from outcry.chat import _rates as rates
 from outcry.chat import _retention as retention
 from outcry.chat._retention import DECISIONS, MESSAGE_BOUNDS
-from outcry.chat.faults import (
-    KeyNotAuthorized,
-)
+from outcry.chat.faults import KeyNotAuthorized
 
 NETWORK = b"n" * 32
 ROOM = "OUT-USD"

@@ -9,14 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.consensus import fair_order
-from outcry.consensus.fair_order import (
-    NOWHERE,
-    Standing,
-    agreed,
-    ballot,
-    precedence,
-    ranked_pairs,
-)
+from outcry.consensus.fair_order import NOWHERE, Standing, agreed, ballot, precedence, ranked_pairs
 
 
 @st.composite

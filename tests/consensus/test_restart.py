@@ -8,11 +8,7 @@ from msgspec.structs import replace
 
 from outcry import consensus
 from outcry.consensus import faults
-from outcry.consensus.certificate import (
-    Vote,
-    genesis_certificate,
-    sign_vote,
-)
+from outcry.consensus.certificate import Vote, genesis_certificate, sign_vote
 from outcry.consensus.evidence import Slot, contradiction
 from outcry.consensus.participation import Witness
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX

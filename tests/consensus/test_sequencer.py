@@ -10,18 +10,10 @@ from hypothesis import strategies as st
 from outcry.consensus import fair_order, final_order
 from outcry.consensus import sequencer as module
 from outcry.consensus.committee import Committee, Validator
-from outcry.consensus.sequencer import (
-    BATCH_ITEMS_MAX,
-    HELD_MS_MAX,
-    Sequencer,
-)
+from outcry.consensus.sequencer import BATCH_ITEMS_MAX, HELD_MS_MAX, Sequencer
 from outcry.primitives import codec
 from outcry.primitives.hashing import digest
-from tests.consensus.test_fair_order import (
-    plain_precedence,
-    plain_ranked_pairs,
-    saw_first,
-)
+from tests.consensus.test_fair_order import plain_precedence, plain_ranked_pairs, saw_first
 from tests.consensus.world import NETWORK
 
 NAMES = [bytes([number]) * 32 for number in range(8)]

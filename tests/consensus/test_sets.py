@@ -19,11 +19,7 @@ from outcry.consensus.faults import (
     WrongEpoch,
 )
 from outcry.consensus.late import Certified, LateVote
-from outcry.consensus.set_agreement import (
-    SetCollector,
-    check_set_certificate,
-    sign_set,
-)
+from outcry.consensus.set_agreement import SetCollector, check_set_certificate, sign_set
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import BadValidatorSet, SetCertificate, SetSignature

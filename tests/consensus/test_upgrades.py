@@ -16,13 +16,7 @@ from outcry.consensus.announcement import (
     is_announcement,
 )
 from outcry.consensus.committee import Committee, Validator
-from outcry.consensus.upgrades import (
-    UPGRADES,
-    Upgrades,
-    first_record,
-    first_unknown,
-    notice_epochs,
-)
+from outcry.consensus.upgrades import UPGRADES, Upgrades, first_record, first_unknown, notice_epochs
 from outcry.primitives import codec, sections
 from outcry.primitives.fix_mark import marked_as_fix
 from outcry.primitives.validator_set import Member, ValidatorSet

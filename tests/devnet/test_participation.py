@@ -21,10 +21,7 @@ from outcry.devnet.lab.participation.fault_checks import (
 )
 from outcry.devnet.lab.participation.history import Seat
 from outcry.devnet.lab.participation.ledger_checks import check_agreement, check_money
-from outcry.devnet.lab.participation.membership_checks import (
-    check_newcomer,
-    check_sybils,
-)
+from outcry.devnet.lab.participation.membership_checks import check_newcomer, check_sybils
 from outcry.devnet.lab.participation.operators import Operator
 from outcry.devnet.lab.participation.power_checks import cap_for, check_caps, check_change
 from outcry.devnet.lab.participation.profiles import Habit, Joining, Stopping, Window

@@ -8,9 +8,7 @@ import trio
 
 from outcry.client import Trader, Wallet
 from outcry.devnet import processes
-from outcry.devnet.membership import (
-    rotate_keys,
-)
+from outcry.devnet.membership import rotate_keys
 from outcry.settlement import evm_command, wait_ready
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]

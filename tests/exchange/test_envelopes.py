@@ -6,13 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange import Refused, admit, judge
-from outcry.exchange.envelope import (
-    ENVELOPE_BYTES_MAX,
-    NOBODY,
-    Scope,
-    envelope_id,
-    sign_envelope,
-)
+from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, NOBODY, Scope, envelope_id, sign_envelope
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX, UNDER_WAY_MS_MAX, TradingKey
 from outcry.exchange.money.nonces import NONCE_WINDOW, NONCES_AHEAD_MAX, NonceWindow

@@ -19,17 +19,7 @@ from outcry.exchange.types.faults import EnvelopeFault, MalformedEnvelope, State
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
 from outcry.primitives.ed25519 import SigningKey
-from tests.exchange.world import (
-    ALL,
-    BASE,
-    DOMAIN,
-    FAR_MS,
-    QUOTE,
-    World,
-    buy,
-    codes,
-    sell,
-)
+from tests.exchange.world import ALL, BASE, DOMAIN, FAR_MS, QUOTE, World, buy, codes, sell
 
 KEY = SigningKey(b"k" * 32)
 

@@ -18,12 +18,7 @@ from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.service import Offer, Snapshots
 from outcry.node.sync.snapshots.signing import SnapshotSignature
-from outcry.node.sync.wire import (
-    PROTOCOL_BATCHES,
-    PROTOCOL_SETS,
-    PROTOCOL_SNAPSHOTS,
-    BatchesAnswer,
-)
+from outcry.node.sync.wire import PROTOCOL_BATCHES, PROTOCOL_SETS, PROTOCOL_SNAPSHOTS, BatchesAnswer
 from outcry.primitives import codec
 from outcry.storage import DiskFull, Snapshot, SnapshotFolder
 from tests.node.api.api_world import Trader, open_world, sell

@@ -5,12 +5,7 @@ import pytest
 import trio
 import trio.testing
 
-from outcry.p2p import (
-    Limits,
-    _links,
-    open_network,
-    peer_id_of_seed,
-)
+from outcry.p2p import Limits, _links, open_network, peer_id_of_seed
 from outcry.p2p.transport.dialler import BackOff
 from outcry.p2p.validators import VALIDATORS_MAX
 from tests.waiting import until

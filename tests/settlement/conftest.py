@@ -25,14 +25,7 @@ from outcry.devnet.processes import reserve_port
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import (
-    Deployer,
-    Deployment,
-    RollupStatement,
-    TokenPlan,
-    artifacts,
-    dev_key,
-)
+from outcry.settlement import Deployer, Deployment, RollupStatement, TokenPlan, artifacts, dev_key
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._sender import Receipt, Sender, Sent, reason_of
 from outcry.settlement.artifacts import Artifact

@@ -15,12 +15,7 @@ from outcry.settlement import (
     inspect,
 )
 from outcry.settlement._sender import Sender
-from outcry.settlement.faults import (
-    ChainUnfit,
-    GasMoneyMissing,
-    PreparedUnusable,
-    TokenUnfit,
-)
+from outcry.settlement.faults import ChainUnfit, GasMoneyMissing, PreparedUnusable, TokenUnfit
 from tests.settlement.conftest import BTC, USD
 
 SOMEBODY = b"\x11" * 20

@@ -14,15 +14,7 @@ from nacl.bindings import crypto_scalarmult_base
 from numpy.random import Generator
 
 from outcry.primitives.hashing import digest
-from outcry.primitives.sealing import (
-    BadBox,
-    Group,
-    Sealed,
-    allocate,
-    open_box,
-    open_sealed,
-    seal,
-)
+from outcry.primitives.sealing import BadBox, Group, Sealed, allocate, open_box, open_sealed, seal
 
 _NETWORK = b"attack lab".ljust(32)
 _SHARE_BYTES = 16

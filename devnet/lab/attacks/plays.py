@@ -17,15 +17,7 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.random import Generator
 
-from outcry.devnet.lab.attacks.reports import (
-    BACKS,
-    FRONT,
-    NEVER,
-    VICTIM,
-    Order,
-    horizons,
-    sequence,
-)
+from outcry.devnet.lab.attacks.reports import BACKS, FRONT, NEVER, VICTIM, Order, horizons, sequence
 from outcry.devnet.lab.attacks.rules import leader_order, median_order
 from outcry.devnet.lab.attacks.scene import BLOCKS, Scene, Times, answered
 from outcry.devnet.lab.attacks.strategies import (

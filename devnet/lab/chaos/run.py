@@ -21,12 +21,7 @@ from outcry.devnet.funding import FUNDING_S_MAX, Account, fund, load_accounts
 from outcry.devnet.lab.chaos.audit import Audit
 from outcry.devnet.lab.chaos.injection import RETURN_S_MAX, Injection
 from outcry.devnet.lab.chaos.orders import Orders
-from outcry.devnet.lab.chaos.report import (
-    ChaosReport,
-    one_dead_ratio,
-    voting_after_kill,
-    windows,
-)
+from outcry.devnet.lab.chaos.report import ChaosReport, one_dead_ratio, voting_after_kill, windows
 from outcry.devnet.lab.chaos.schedule import DEAD_SETTLING_S, Schedule, make_schedule
 from outcry.devnet.lab.chaos.watching import Watch
 from outcry.devnet.namespaces import Weather, check_permitted, lay_network

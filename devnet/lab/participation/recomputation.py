@@ -16,14 +16,7 @@ from dataclasses import dataclass
 from outcry.consensus import Block, Committee, Member, QuorumCertificate, ValidatorSet
 from outcry.consensus.certificate import VoteSignature
 from outcry.consensus.late import LateVote
-from outcry.consensus.participation import (
-    POWER_TOTAL,
-    Candidate,
-    Rules,
-    Witness,
-    elect,
-    judge,
-)
+from outcry.consensus.participation import POWER_TOTAL, Candidate, Rules, Witness, elect, judge
 from outcry.consensus.report import ReportLink
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.ipfs.cid import cid_of

@@ -10,11 +10,7 @@ from msgspec.structs import astuple
 from outcry.client.faults import NodeMisbehaved
 from outcry.client.namespace import Namespace
 from outcry.features.loans.types import queries
-from outcry.features.loans.types.responses import (
-    BidView,
-    LoansView,
-    RoundView,
-)
+from outcry.features.loans.types.responses import BidView, LoansView, RoundView
 from outcry.primitives.notes.cover import ONE
 from outcry.primitives.notes.operations import Quote, by_slot
 

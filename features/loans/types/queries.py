@@ -6,11 +6,7 @@ import msgspec
 
 from outcry.answers.parameters import GivenNumber
 from outcry.answers.queries import Query
-from outcry.features.loans.types.responses import (
-    BidsView,
-    LoansView,
-    RoundsView,
-)
+from outcry.features.loans.types.responses import BidsView, LoansView, RoundsView
 
 ROUNDS_ITEMS_MAX: Final = 200  # in one answer; more: refused with E401
 ROUNDS_USUAL_ITEMS: Final = 50

@@ -1,8 +1,6 @@
 """Routes that resolve names to owners, and owners to names."""
 
-from outcry.answers.account_events import (
-    NamedView,
-)
+from outcry.answers.account_events import NamedView
 from outcry.answers.accounts import Names, NameView
 from outcry.answers.queries import Nothing
 from outcry.features.names import types

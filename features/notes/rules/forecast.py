@@ -7,13 +7,7 @@ or revoke it.
 from collections.abc import Container, Iterable, Iterator
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.envelope import (
-    Admitted,
-    Envelope,
-    Refused,
-    SealedEnvelope,
-    Void,
-)
+from outcry.exchange.envelope import Admitted, Envelope, Refused, SealedEnvelope, Void
 from outcry.exchange.types.actions import Action, Together
 from outcry.exchange.types.faults import EnvelopeFault
 from outcry.features.notes.types.actions import Spend

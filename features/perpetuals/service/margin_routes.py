@@ -6,13 +6,7 @@ from outcry.answers.node import Refusal
 from outcry.answers.parameters import AccountQuery
 from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
-from outcry.exchange.types.actions import (
-    Lifetime,
-    Place,
-    Reduce,
-    SelfTrade,
-    Side,
-)
+from outcry.exchange.types.actions import Lifetime, Place, Reduce, SelfTrade, Side
 from outcry.exchange.types.genesis import margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.perpetuals.rules.views import MarginView as Margin

@@ -7,10 +7,7 @@ import msgspec
 from outcry.answers.parameters import AccountQuery, GivenHex20, GivenNumber, GivenSymbol, Limit
 from outcry.answers.queries import Query
 from outcry.answers.texts import SideText
-from outcry.exchange.types.actions import (
-    PRICE_TICKS_MAX,
-    SIZE_LOTS_MAX,
-)
+from outcry.exchange.types.actions import PRICE_TICKS_MAX, SIZE_LOTS_MAX
 from outcry.features.perpetuals.types import responses
 from outcry.features.perpetuals.types.actions import Leverage
 

@@ -1,9 +1,6 @@
 """The route about the rooms of the chat: those of the markets, and those of communities."""
 
-from outcry.answers.account_events import (
-    RoomClosedView,
-    RoomSetView,
-)
+from outcry.answers.account_events import RoomClosedView, RoomSetView
 from outcry.answers.chat import Rooms, RoomView
 from outcry.answers.queries import Nothing
 from outcry.exchange import RoomView as Open

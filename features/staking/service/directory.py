@@ -20,11 +20,7 @@ from outcry.consensus.participation import Standing, first_standing, keepers
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
 from outcry.exchange import RegistrationView
 from outcry.exchange.types.faults import NoStaking
-from outcry.exchange.types.network import (
-    FIRST_EPOCH,
-    NodeRecord,
-    decode_node_record,
-)
+from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord, decode_node_record
 from outcry.features.staking.service.scores import Scores, ScoresStatistics
 from outcry.features.staking.types import responses
 from outcry.node.api.faults import NoSuchValidator

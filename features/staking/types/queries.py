@@ -6,9 +6,7 @@ import msgspec
 
 from outcry.answers.parameters import GivenNumber, Limit
 from outcry.answers.queries import Query
-from outcry.features.staking.types.resolution_responses import (
-    ResolutionsView,
-)
+from outcry.features.staking.types.resolution_responses import ResolutionsView
 from outcry.features.staking.types.responses import (
     Contradictions,
     ListingView,

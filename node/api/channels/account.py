@@ -3,11 +3,7 @@
 from collections.abc import Collection, Iterator
 from itertools import chain
 
-from outcry.answers.account_events import (
-    AccountSnapshot,
-    AccountUpdate,
-    EventView,
-)
+from outcry.answers.account_events import AccountSnapshot, AccountUpdate, EventView
 from outcry.node.api.channels.account_events import notify_block, notify_fees
 from outcry.node.api.channels.event_table import Names
 from outcry.node.api.channels.stateless import StatelessChannel

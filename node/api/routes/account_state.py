@@ -5,12 +5,7 @@ from typing import Final
 import trio
 
 from outcry.answers import accounts
-from outcry.answers.orders import (
-    OpenOrderView,
-    ParentOrderView,
-    WaitingOrderView,
-    WhenText,
-)
+from outcry.answers.orders import OpenOrderView, ParentOrderView, WaitingOrderView, WhenText
 from outcry.answers.texts import Hex20
 from outcry.exchange import AccountView as Account
 from outcry.exchange import OrderView as OpenOrder

@@ -5,13 +5,7 @@ import dataclasses
 
 import pytest
 
-from outcry.consensus.participation import (
-    CHANGE_POWER_MAX,
-    POWER_TOTAL,
-    SCORE_START,
-    cap_of,
-    elect,
-)
+from outcry.consensus.participation import CHANGE_POWER_MAX, POWER_TOTAL, SCORE_START, cap_of, elect
 from outcry.consensus.participation.power import moved
 from outcry.primitives import codec
 from outcry.primitives.validator_set import Member, ValidatorSet, decode_validator_set

@@ -8,14 +8,7 @@ from outcry.consensus.evidence import Slot
 from outcry.consensus.participation import POWER_TOTAL, Conviction
 from outcry.consensus.participation.power import raw_power
 from tests.consensus.participation.network import SHIRKING, SILENT, Network
-from tests.consensus.participation.registry import (
-    FULL,
-    RULES,
-    STAKE,
-    candidate,
-    numbers,
-    operator,
-)
+from tests.consensus.participation.registry import FULL, RULES, STAKE, candidate, numbers, operator
 
 
 def network(founders, *others):

@@ -4,11 +4,7 @@ import dataclasses
 
 import pytest
 
-from outcry.consensus.participation import (
-    POWER_TOTAL,
-    SCORE_START,
-    Rules,
-)
+from outcry.consensus.participation import POWER_TOTAL, SCORE_START, Rules
 from outcry.primitives.validator_set import Member, ValidatorSet
 from tests.consensus.participation.registry import (
     STAKE,

@@ -2,14 +2,7 @@
 
 import pytest
 
-from outcry.exchange.types.actions import (
-    Cancel,
-    Iceberg,
-    Lifetime,
-    PlaceUntil,
-    Replace,
-    SelfTrade,
-)
+from outcry.exchange.types.actions import Cancel, Iceberg, Lifetime, PlaceUntil, Replace, SelfTrade
 from outcry.exchange.types.events import Closed, Displayed, Filled
 from outcry.exchange.types.genesis import Market, MarketRules
 from tests.exchange.world import BASE, QUOTE, Trader, World, buy, codes, sell

@@ -3,14 +3,7 @@
 import msgspec
 import pytest
 
-from outcry.exchange import (
-    Admitted,
-    BlockInput,
-    EpochInput,
-    Observation,
-    VerdictInput,
-    WeightInput,
-)
+from outcry.exchange import Admitted, BlockInput, EpochInput, Observation, VerdictInput, WeightInput
 from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.events import Filled, RollupCut

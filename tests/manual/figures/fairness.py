@@ -1,10 +1,7 @@
 """The figures on docs/fairness.md."""
 
 from outcry.consensus.fair_order import RANKED_ITEMS_MAX
-from outcry.consensus.sequencer import (
-    HELD_MS_MAX,
-    WAITING_PER_AUTHOR_ITEMS_MAX,
-)
+from outcry.consensus.sequencer import HELD_MS_MAX, WAITING_PER_AUTHOR_ITEMS_MAX
 from outcry.devnet.creation import TOKENS
 from outcry.devnet.lab.attacks.report import BLIND_PERCENT_MAX
 from outcry.exchange.money.accounts import UNDER_WAY_MS_MAX

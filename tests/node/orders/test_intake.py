@@ -13,10 +13,7 @@ from outcry.node.faults import ReceiptMissing
 from outcry.node.keys import create_keys
 from outcry.node.orders import intake as module
 from outcry.node.orders.intake import SEAL_LEFT_MS_MIN
-from outcry.node.orders.registering import (
-    REGISTRATIONS_PER_SECOND,
-    REGISTRATIONS_PUSHED_PER_SECOND,
-)
+from outcry.node.orders.registering import REGISTRATIONS_PER_SECOND, REGISTRATIONS_PUSHED_PER_SECOND
 from outcry.p2p import GossipMessage
 from outcry.primitives import codec
 from outcry.primitives.signer import SignerAway

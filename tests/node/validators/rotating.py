@@ -15,12 +15,7 @@ from outcry.node.keys import (
     save_keys,
     take_unused_note,
 )
-from outcry.node.validators.rotation import (
-    KEPT_KINDS,
-    RotationFiles,
-    rotate,
-    rotation_steps,
-)
+from outcry.node.validators.rotation import KEPT_KINDS, RotationFiles, rotate, rotation_steps
 from outcry.storage import Journal, following_journal
 
 NETWORK = b"\7" * 32

@@ -27,15 +27,7 @@ from outcry.devnet.lab.simulation.full.record import FullRecord
 from outcry.devnet.lab.simulation.full.serving import chain_above, executed_wire
 from outcry.devnet.lab.simulation.node import DiskFault, History, Outgoing, ProcessEnded
 from outcry.devnet.lab.simulation.snapshot_check import SnapshotCheck
-from outcry.exchange import (
-    Entry,
-    Exchange,
-    Observation,
-    Rollup,
-    admit,
-    envelope_id,
-    judge,
-)
+from outcry.exchange import Entry, Exchange, Observation, Rollup, admit, envelope_id, judge
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.driver import EVENTS_PER_FLUSH_MAX
 from outcry.node.agreement.flush import ENVELOPE_KIND, perform

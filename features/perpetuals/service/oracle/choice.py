@@ -19,13 +19,7 @@ from outcry.features.perpetuals.service.oracle.simulated import Series, Simulate
 from outcry.features.perpetuals.service.oracle.source import Source
 from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, SteeringFile
 from outcry.features.perpetuals.service.oracle.walk import Walk
-from outcry.features.perpetuals.service.settings import (
-    AUTO,
-    OWN_BOOK,
-    REPLAY,
-    WALK,
-    OracleSection,
-)
+from outcry.features.perpetuals.service.settings import AUTO, OWN_BOOK, REPLAY, WALK, OracleSection
 from outcry.node.config import Config
 from outcry.node.faults import ConfigInvalid
 

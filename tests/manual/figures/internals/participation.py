@@ -25,11 +25,7 @@ from outcry.consensus.participation.power import (
 )
 from outcry.consensus.participation.rules import PPM
 from outcry.consensus.participation.score import FALL_DIVISOR, RISE_DIVISOR, SHARE_FLOOR
-from outcry.exchange.types.genesis import (
-    FEE_SHARE_DEFAULT_PPM,
-    INFLATION_DEFAULT_PPM,
-    StorageRules,
-)
+from outcry.exchange.types.genesis import FEE_SHARE_DEFAULT_PPM, INFLATION_DEFAULT_PPM, StorageRules
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.orders.punctuality import GRACE_MS

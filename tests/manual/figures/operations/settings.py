@@ -8,11 +8,7 @@ from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
 from outcry.features.loans.service.service import PROVERS_USUAL_ITEMS_MAX
 from outcry.features.notes.service.settings import WORKERS_MAX
 from outcry.features.perpetuals.service.oracle.choice import REPORT_IDLE_MS_MAX
-from outcry.features.perpetuals.service.settings import (
-    LAG_MS_MAX,
-    NOISE_PPM_MAX,
-    SOURCES_MAX,
-)
+from outcry.features.perpetuals.service.settings import LAG_MS_MAX, NOISE_PPM_MAX, SOURCES_MAX
 from outcry.node import config
 from outcry.node.directory import ADDRESSES_MAX, KEY_CHARS_MIN
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX

@@ -10,10 +10,7 @@ from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
 from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQUIDATIONS
 from outcry.features.perpetuals.types.queries import ROWS
-from outcry.node.api.allowance import (
-    ENTRIES_PER_SECOND_MAX,
-    PROOFS_PER_SECOND_MAX,
-)
+from outcry.node.api.allowance import ENTRIES_PER_SECOND_MAX, PROOFS_PER_SECOND_MAX
 from outcry.node.api.channels.blocks import SNAPSHOT_BLOCKS
 from outcry.node.api.channels.book import GROUPED_INTERVAL_S, STREAM_LEVELS
 from outcry.node.api.channels.candles import SNAPSHOT_CANDLES

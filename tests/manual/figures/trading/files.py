@@ -2,11 +2,7 @@
 
 from outcry.exchange.types.file_request import FILE_NAME_CHARS_MAX
 from outcry.exchange.types.genesis import StorageRules
-from outcry.features.leases.rules import (
-    LEASES_ITEMS_MAX,
-    LEASES_PER_OWNER_ITEMS_MAX,
-    OWNER_PARTS,
-)
+from outcry.features.leases.rules import LEASES_ITEMS_MAX, LEASES_PER_OWNER_ITEMS_MAX, OWNER_PARTS
 from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.node.config import StorageSection
 from outcry.node.files.downloads import FETCHED_BYTES_MAX

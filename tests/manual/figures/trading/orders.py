@@ -15,11 +15,7 @@ from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.orders import all_or_none, at_market, percentage_of_volume, twaps
 from outcry.exchange.orders.expiry import ENDS_PER_BLOCK_ITEMS_MAX
 from outcry.exchange.orders.parents import SLICE_MS_MIN
-from outcry.exchange.orders.places import (
-    OWNER_PARTS,
-    PLACES_PER_ACCOUNT_MAX,
-    PLACES_PER_MARKET_MAX,
-)
+from outcry.exchange.orders.places import OWNER_PARTS, PLACES_PER_ACCOUNT_MAX, PLACES_PER_MARKET_MAX
 from outcry.exchange.orders.switches import CANCELLED_PER_BLOCK_ITEMS_MAX, SWITCH_MS_MIN
 from outcry.exchange.orders.triggers import TRIGGERED_ORDERS_PER_BLOCK_MAX
 from outcry.exchange.types import actions

@@ -27,15 +27,7 @@ from outcry.node.sync.snapshots.contents import install
 from outcry.node.sync.snapshots.history import History
 from outcry.storage import Index
 from tests.node.api.api_client import connected
-from tests.node.api.api_perpetual_world import (
-    BTC,
-    DOLLAR,
-    PERP,
-    PRICE,
-    SYMBOL,
-    USD,
-    open_perpetual,
-)
+from tests.node.api.api_perpetual_world import BTC, DOLLAR, PERP, PRICE, SYMBOL, USD, open_perpetual
 from tests.node.api.api_world import FUNDS, Trader, buy, sell
 
 WARNED = 573_500  # she has 35 USD there, and needs 28.68

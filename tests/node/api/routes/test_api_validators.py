@@ -12,12 +12,7 @@ from outcry.consensus.participation import SCORE_ONE, Tally, quality, risen
 from outcry.exchange.types.faults import NoStaking
 from outcry.features.staking.service import scores
 from outcry.features.staking.types.actions import Join, Leave, TopUp, Unjail
-from outcry.node.api.faults import (
-    EpochNotKept,
-    EpochTooLong,
-    NoSuchValidator,
-    NotInSet,
-)
+from outcry.node.api.faults import EpochNotKept, EpochTooLong, NoSuchValidator, NotInSet
 from outcry.node.config import ApiSection
 from outcry.node.execution.recording import set_mark
 from outcry.node.faults import TooManyRequests
@@ -25,14 +20,7 @@ from outcry.node.keys import create_keys
 from outcry.primitives import codec
 from outcry.primitives.validator_set import SetCertificate
 from tests.node.api.api_client import connected
-from tests.node.api.api_world import (
-    STAKE_MIN,
-    STAKE_TOKEN,
-    LocalNode,
-    Trader,
-    open_world,
-    operator,
-)
+from tests.node.api.api_world import STAKE_MIN, STAKE_TOKEN, LocalNode, Trader, open_world, operator
 from tests.node.api.test_api_stream import serving
 
 BLOCKS = 14
