@@ -6,6 +6,7 @@ outcome still stands: no fault of that question takes its place.
 
 from collections import defaultdict
 from contextlib import suppress
+from functools import partial
 
 import trio
 
@@ -25,6 +26,7 @@ from outcry.client.envelopes.refusals import (
 )
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.orders.results import OrderResult, PlacedOrder
+from outcry.client.transport.pages import back_to
 from outcry.client.transport.polling import poll
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.types.actions import Action, Place
@@ -33,7 +35,6 @@ EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # the deadline for what has to become old on the EVM chain first
 SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
 EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
-FILLS_ITEMS_MAX = 1_000  # of a market, searched for those of an order; older ones are left out
 
 _REJECTED = "rejected"
 _NOT_FOUND, _TOO_MANY = 404, 429
@@ -123,20 +124,27 @@ class Outcomes(Renewing):
         found = await self.account_orders(self.address, closed=True)
         return [order for order in reversed(found) if order.envelope == wanted]
 
-    async def order_result(self, identity: bytes) -> OrderResult:
-        """What became of the orders of an executed envelope; call it after `confirm`.
+    async def order_result(
+        self, sent: Submission | bytes, *, deadline_s: float | None = None
+    ) -> OrderResult:
+        """Wait until an envelope has been executed, and return what became of its orders.
 
         `placed` has each `order` with its `fills`, `average_price` and `fee`. `parents` still trade
         in parts, `waiting` ones wait for a price or their entry, and older orders were `cancelled`
-        to prevent a self-trade. It searches the account's newest 100 orders, and 1,000 trades in
-        each market. For an isolated order, call it on `perpetuals.holder_of_order`.
+        to prevent a self-trade. `rejections` has the position and code of each rejected action.
+        It reads this account's history back to the envelope; for an isolated order, call it on
+        `perpetuals.holder_of_order`. Errors: those of `wait_executed`.
         """
-        envelope = "0x" + self._submitter.lately.newest(identity).hex()
-        recent = await self.account_orders(self.address, closed=True)
+        identity = sent if isinstance(sent, bytes) else sent.id
+        done = await self.wait_executed(identity, deadline_s=deadline_s)
+        envelope, height = done.id, done.height or 0
+        read_orders = partial(self.account_orders, self.address, closed=True)
+        recent = await back_to(height, self._nodes, read_orders, lambda order: order.position)
         orders = [order for order in reversed(recent) if order.envelope == envelope]
         fills = defaultdict(list)
         for market in sorted({order.market for order in orders if order.filled}):
-            for fill in await self.account_trades(self.address, market, limit=FILLS_ITEMS_MAX):
+            read_fills = partial(self.account_trades, self.address, market)
+            for fill in await back_to(height, self._nodes, read_fills, lambda fill: fill.number):
                 fills[fill.order].append(fill)
         parents = await self.account_parent_orders(self.address)
         waiting = await self.account_waiting_orders(self.address)
@@ -150,6 +158,7 @@ class Outcomes(Renewing):
                 for order in recent
                 if order.status == "self" and order.envelope != envelope and order.ended_ms in times
             ],
+            rejections=done.rejections,
         )
 
     async def _rejection(

@@ -30,13 +30,15 @@ class PlacedOrder:
 class OrderResult:
     """The orders of one envelope, as they stand now.
 
-    placed     those that have reached the book, open or not, oldest first
-    parents    those that the exchange still trades in parts
-    waiting    those that still wait for a price, or for their entry
-    cancelled  the account's older orders that were cancelled to prevent a self-trade
+    placed      those that have reached the book, open or not, oldest first
+    parents     those that the exchange still trades in parts
+    waiting     those that still wait for a price, or for their entry
+    cancelled   the account's older orders that were cancelled to prevent a self-trade
+    rejections  the position and error code of each action that was rejected
     """
 
     placed: list[PlacedOrder]
     parents: list[ParentOrderView]
     waiting: list[WaitingOrderView]
     cancelled: list[OrderView]
+    rejections: list[tuple[int, str]]

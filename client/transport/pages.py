@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from outcry.answers.orders import OfferList, OfferView
@@ -11,10 +12,13 @@ from outcry.primitives.secp256k1 import checksum_address
 
 if TYPE_CHECKING:
     from outcry.client.transport.http import Nodes
+    from outcry.client.views import FillView, OrderView
 
 PAGES_MAX: Final = 5_000  # of one list; more: E443
+HISTORY_PAGE_ROWS: Final = 100
 
 Page = TypeVar("Page", Claims, OfferList)
+Row = TypeVar("Row", "OrderView", "FillView")
 
 
 async def all_claims(nodes: Nodes, address: bytes, *, dust: bool) -> Claims:
@@ -32,6 +36,25 @@ async def all_offers(nodes: Nodes, address: bytes) -> list[OfferView]:
     owner = "0x" + address.hex()
     found = [item for page in pages for item in page.offers]
     return sorted(found, key=lambda item: (item.owner != owner, item.offer))
+
+
+async def back_to(
+    height: int,
+    nodes: Nodes,
+    read: Callable[..., Awaitable[list[Row]]],
+    cursor: Callable[[Row], int],
+) -> list[Row]:
+    """A history, newest first, up to the page that reaches below `height`.
+
+    Errors: `NodeMisbehaved` if it does not end.
+    """
+    rows: list[Row] = []
+    for _ in range(PAGES_MAX):
+        page = await read(limit=HISTORY_PAGE_ROWS, before=cursor(rows[-1]) if rows else None)
+        rows += page
+        if len(page) < HISTORY_PAGE_ROWS or page[-1].height < height:
+            return rows
+    raise NodeMisbehaved(nodes.endpoints[0], "a list that does not end")
 
 
 def _newest_first(claims: list[ClaimView]) -> list[ClaimView]:

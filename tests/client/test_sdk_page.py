@@ -5,11 +5,10 @@ import re
 import pytest
 
 from outcry.client import Chain, Trader, aliases
-from outcry.client.orders.outcomes import EXECUTED_DEADLINE_S, FILLS_ITEMS_MAX, HEARD_DEADLINE_S
+from outcry.client.orders.outcomes import EXECUTED_DEADLINE_S, HEARD_DEADLINE_S
 from outcry.client.orders.placing import SLICE_S_DEFAULT
 from outcry.client.private_chat import Private
 from outcry.client.transport.http import ANSWER_BYTES_MAX
-from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SPAN_MS_MAX, SWITCH_MS_MAX
 from outcry.features.leases.types import LEASE_BYTES_MAX
@@ -53,7 +52,6 @@ DAY_MS = 86_400_000
         f"a slice every {SLICE_S_DEFAULT} seconds",
         f"from {SWITCH_MS_MIN // 1_000} seconds to a day",
         f"by default {EXECUTED_DEADLINE_S:g}, or {HEARD_DEADLINE_S:g} `through_vault`",
-        f"newest {ROWS_DEFAULT} orders, and {FILLS_ITEMS_MAX:,} trades",
         f"at most {ACTIONS_BYTES_MAX:,} bytes",
         f"above {LEASE_BYTES_MAX >> 30} GiB",
     ],

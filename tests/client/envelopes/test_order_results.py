@@ -3,7 +3,9 @@
 import pytest
 
 from outcry import Lifetime
+from outcry.client.faults import NotExecuted
 from outcry.client.synchronous import Trader
+from outcry.exchange.types.faults import InsufficientFunds
 
 
 @pytest.fixture
@@ -13,18 +15,13 @@ def trader(outcry_node):
         yield connected
 
 
-def result_of(trader, sent):
-    trader.confirm(sent)
-    return trader.order_result(sent.id)
-
-
 def test_a_result_has_the_fills_of_its_own_order(trader):
     trader.confirm(trader.transfer("XOM", 500, 1))
     seller = trader.subaccount(1)
     for price in (1, 2, 5):
         seller.confirm(seller.sell("XOM-USD", 100, price))
     trader.confirm(trader.buy("XOM-USD", 100, 1))
-    [placed] = result_of(trader, trader.buy("XOM-USD", 150, 5)).placed
+    [placed] = trader.order_result(trader.buy("XOM-USD", 150, 5)).placed
     assert (placed.order.status, len(placed.fills)) == ("filled", 2)
     assert placed.average_price == trader.grid("XOM-USD").price(3)
     assert placed.fee == placed.order.fee > 0
@@ -33,14 +30,14 @@ def test_a_result_has_the_fills_of_its_own_order(trader):
 def test_a_result_has_only_its_own_waiting_and_parent_orders(trader):
     bracket = trader.buy("XOM-USD", 100, 1, take_profit=2)
     slices = trader.twap(trader.order("XOM-USD", "buy", 1_000, 1), 3_600, 2)
-    second, first = result_of(trader, trader.batch([slices])), result_of(trader, bracket)
+    second, first = trader.order_result(trader.batch([slices])), trader.order_result(bracket)
     assert (len(first.waiting), first.parents, first.placed[0].average_price) == (1, [], None)
     assert (second.waiting, len(second.parents)) == ([], 1)
 
 
 def test_a_result_names_the_order_that_was_cancelled_for_a_self_trade(trader):
-    [resting] = result_of(trader, trader.sell("XOM-USD", 100, 1)).placed
-    [cancelled] = result_of(trader, trader.buy("XOM-USD", 100, 1)).cancelled
+    [resting] = trader.order_result(trader.sell("XOM-USD", 100, 1)).placed
+    [cancelled] = trader.order_result(trader.buy("XOM-USD", 100, 1)).cancelled
     assert cancelled.order == resting.order.order
 
 
@@ -52,3 +49,23 @@ def test_an_isolated_order_is_found_in_its_subaccount(trader, lifetime, status):
     trader.confirm(sent)
     [placed] = trader.perpetuals.holder_of_order("BTC-PERP", sent.id).order_result(sent.id).placed
     assert placed.order.status == status
+
+
+def test_an_order_and_its_fills_are_found_behind_more_than_a_page_of_others(trader):
+    trader.confirm(trader.transfer("XOM", 500, 1))
+    trader.confirm(trader.subaccount(1).sell("XOM-USD", 500, 1))
+    trader.confirm(first := trader.buy("XOM-USD", 7, 1))
+    for _ in range(2):
+        trader.confirm(trader.batch(60 * [trader.order("XOM-USD", "buy", 1, 1)]))
+    [placed] = trader.order_result(first.id).placed
+    assert [fill.size for fill in placed.fills] == [placed.order.size]
+
+
+def test_a_rejected_order_is_not_an_empty_result(trader):
+    result = trader.order_result(trader.buy("XOM-USD", 1_000_000, 1))
+    assert (result.placed, result.rejections) == ([], [(0, InsufficientFunds.code)])
+
+
+def test_an_unknown_envelope_is_not_an_empty_result(trader):
+    with pytest.raises(NotExecuted):
+        trader.order_result(bytes(32), deadline_s=0.05)
