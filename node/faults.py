@@ -257,7 +257,7 @@ class PortTaken(LocalFault, code="E422"):
 
 
 class GenesisInvalid(LocalFault, code="E431"):
-    """The genesis, or the file for founding a network, is unreadable or contradicts itself."""
+    """The genesis, or the file for creating a network, is unreadable or contradicts itself."""
 
     advice = (
         "correct what the message names (docs/operations/own-network.md), or get genesis.json "

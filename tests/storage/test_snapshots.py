@@ -13,10 +13,6 @@ from tests.storage.crashes import every_crash
 VALUE = b"".join(bytes([number]) * 100_000 for number in range(9)) + bytes(2 * CHUNK_BYTES)
 
 
-def chunks_of(snapshot):
-    return {cid: snapshot.get(cid) for cid in snapshot.missing() or snapshot.manifest.links}
-
-
 @pytest.mark.parametrize("size", [0, 1, CHUNK_BYTES, CHUNK_BYTES + 1, len(VALUE)])
 def test_what_was_written_is_read_again(tmp_path, size):
     value = VALUE[:size]

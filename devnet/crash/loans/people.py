@@ -125,7 +125,7 @@ async def _take_loan(person: Person, dollars: int) -> None:
         dollars * 100 / _rng.uniform(*DEBT_PERCENTS),
     )
     number = (await shielded.open_position()).number
-    await shielded.pledge(symbol, _amount(person, loans, symbol, worth), position=number)
+    await shielded.add_collateral(symbol, _amount(person, loans, symbol, worth), position=number)
     await shielded.borrow(dollars, position=number)
 
 

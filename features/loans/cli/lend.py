@@ -165,7 +165,7 @@ def _print_status(result: dict[str, Any]) -> None:
             )
         ],
     )
-    columns = {"token": "pledge", "price": "price>", "state": "state", "on_sale": "on sale>"}
+    columns = {"token": "collateral", "price": "price>", "state": "state", "on_sale": "on sale>"}
     columns |= {"discount_percent": "down to, % off>", "bids": "bids>"}
     rows = [one | {"state": "good" if one["is_good"] else "waits"} for one in result["pledges"]]
     print_rows(f"collateral, in {result['token']}", columns, rows)

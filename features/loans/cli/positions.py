@@ -74,7 +74,7 @@ def add(
     """
 
     def change(shielded: "ShieldedWallet") -> "Awaitable[Dealt]":
-        return shielded.pledge(token, amount, position=position, fee_max=options.fee_max)
+        return shielded.add_collateral(token, amount, position=position, fee_max=options.fee_max)
 
     _change(change, options)
 

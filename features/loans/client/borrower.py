@@ -97,7 +97,7 @@ class Borrower(GoalRunner):
             raise NotOpened("too few validators have vouched for the position; repeat it later")
         return self._shown(own, await self._viewer.loans())
 
-    async def pledge(
+    async def add_collateral(
         self,
         token: str,
         amount: Amount,
@@ -109,6 +109,8 @@ class Borrower(GoalRunner):
         fee comes on top. A weak position takes only what makes it healthy.
         """
         return await self._move(token, amount, 1, position, fee_max)
+
+    pledge = add_collateral  # its released name
 
     async def take_out(
         self,

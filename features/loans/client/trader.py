@@ -54,5 +54,5 @@ def find_collateral(genesis: NetworkGenesis, symbol: str) -> int:
     """The number of a collateral token. Errors: `NoLoans`, `UnknownSymbol`."""
     collateral, tokens = terms_or_refusal(genesis).collateral, genesis.exchange.tokens
     if symbol.strip().upper() not in (symbols := [tokens[number].symbol for number in collateral]):
-        raise UnknownSymbol("pledge", symbol, symbols)
+        raise UnknownSymbol("collateral token", symbol, symbols)
     return find_token(genesis, symbol)[0]

@@ -1,7 +1,7 @@
 """The changes that a wallet asks of a position, and what it can ask at a quote.
 
     basis = Basis.of(quote, is_good)
-    intent = basis.pledge(own.now, token, slot, units)     # below 0: taken out
+    intent = basis.move_collateral(own.now, token, slot, units)     # below 0: taken out
     intent = basis.borrow(own.now, token, shares)          # below 0: repaid
 
 A proof takes a moment to arrive. So it counts on prices a little below the quote, and on the index

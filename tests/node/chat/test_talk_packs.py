@@ -134,7 +134,3 @@ async def test_gossip_of_who_has_said_enough_is_not_passed_on(tmp_path):
             await hostile.network.publish(TOPIC_CHAT, codec.encode([wire]))
         await until(lambda: middle.network.statistics().gossip.useless == 2)
         assert len(middle.heard()) == len(other.heard()) == POSTS_BURST_MAX
-
-
-def refused_by(place):
-    return place.network.statistics().refused
