@@ -35,6 +35,8 @@ class Hook(Generic[F]):
 
     def add(self, function: F) -> F:
         """Add the decorated function."""
+        if not function.__module__.endswith(f".cli.{self._module}"):
+            raise TypeError(f"move {function.__name__} to the module cli.{self._module}")
         self._added[function.__module__].append(function)
         return function
 

@@ -37,6 +37,8 @@ Part = Literal["types", "rules", "lib", "service", "client", "cli"]
 
 def load(feature: str, part: Part) -> ModuleType | None:
     """Import one part of a feature; None if the feature has no such part."""
+    if feature not in NAMES:
+        raise LookupError(f"NAMES in features/__init__.py lacks {feature!r}")
     name = f"{__name__}.{feature}.{part}"
     return None if find_spec(name) is None else import_module(name)
 

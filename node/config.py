@@ -37,6 +37,7 @@ Features add sections: `SETTINGS` in their `service.settings` pairs names with f
 """
 
 import ipaddress
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal, TypeVar
 
@@ -239,15 +240,19 @@ class _CoreSections(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     signer: SignerSection = SignerSection()
 
 
+def _feature_sections() -> Iterator[tuple[str, type, object]]:
+    """The name, type and default of each section that a feature declares."""
+    for module in features.submodules("service", "settings"):
+        for name, kind in module.SETTINGS:
+            if not kind.__struct_config__.forbid_unknown_fields:
+                raise TypeError(f"give {kind.__name__} forbid_unknown_fields=True, to refuse typos")
+            yield name, kind, kind()
+
+
 if TYPE_CHECKING:
     _Sections = _CoreSections
 else:
-    _DECLARED = [
-        one for part in features.submodules("service", "settings") for one in part.SETTINGS
-    ]
-    _Sections = msgspec.defstruct(
-        "_Sections", [(name, kind, kind()) for name, kind in _DECLARED], bases=(_CoreSections,)
-    )
+    _Sections = msgspec.defstruct("_Sections", [*_feature_sections()], bases=(_CoreSections,))
 
 
 class Config(_Sections, frozen=True):

@@ -51,7 +51,10 @@ def _loader(package: str, origins: Callable[[], dict[str, str]]) -> Callable[[st
             return sorted(origins())
         if name.startswith("_") or name not in origins():
             raise AttributeError(f"module {package!r} has no attribute {name!r}")
-        value = getattr(import_module(origins()[name]), name)
+        try:
+            value = getattr(import_module(origins()[name]), name)
+        except AttributeError as error:  # `hasattr` would take it for a name that is not exported
+            raise ImportError(f"{package} cannot export {name}: {error}") from error
         setattr(sys.modules[package], name, value)
         return value
 

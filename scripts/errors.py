@@ -18,7 +18,7 @@ import sys
 import tomllib
 from collections.abc import Iterator
 from functools import cache
-from itertools import groupby
+from itertools import groupby, pairwise
 from pathlib import Path
 from typing import NamedTuple
 
@@ -173,6 +173,9 @@ def table() -> str:
 
 
 if __name__ == "__main__":
+    for first, second in pairwise(faults()):
+        if first.code == second.code:
+            sys.exit(f"{first.name} and {second.name} have {first.code}; {free_codes()[0]} is free")
     TABLE.write_text(table())
     if sys.argv[1:] != ["--table"]:
         PAGE.write_text(page(), encoding="utf-8")

@@ -28,7 +28,10 @@ class Mottos(Feature):
     def act(self, request: ActionContext) -> None:
         assert isinstance(request.action, SetMotto)
         address, text = request.account.address, request.action.text
-        self.texts[address] = text
+        if text:
+            self.texts[address] = text
+        else:
+            self.texts.pop(address, None)
         self.context.engine.emit(MottoSet(request.source, address, text))
 
     def leave(self, account: Account, _source: bytes) -> None:

@@ -11,12 +11,13 @@ from outcry.node.api.channels.statistics import StatisticsChannel
 from outcry.node.api.channels.trades import TradesChannel
 from outcry.node.api.hub import Channel
 from outcry.node.api.route import Services
+from outcry.node.api.topics import TOPICS
 
 
 def make_channels(services: Services) -> dict[str, Channel]:
     """All channels, by the name that clients know."""
     account_events.table()  # fails now, not with the first such event, if an entry is missing
-    return {
+    channels: dict[str, Channel] = {
         "book": BookChannel(services.node),
         "trades": TradesChannel(services),
         "candles": CandlesChannel(services),
@@ -27,3 +28,6 @@ def make_channels(services: Services) -> dict[str, Channel]:
         "blocks": BlocksChannel(services),
         **{name: make(services) for name, make in features.declared("service", "CHANNELS")},
     }
+    if unpaired := channels.keys() ^ TOPICS.keys():
+        raise TypeError(f"declare {', '.join(sorted(unpaired))} in both CHANNELS and TOPICS")
+    return channels
