@@ -107,6 +107,7 @@ class Endpoints(JSONBaseProvider):
         logging.getLogger("httpx").addFilter(self._discreet)
         self.calls = 0
         self.failures = 0
+        self.unanswered_sends = 0  # transactions that an endpoint may have taken before it failed
         self.failovers = 0
 
     @property
@@ -146,6 +147,8 @@ class Endpoints(JSONBaseProvider):
                 except EndpointFailed as fault:
                     reason, is_sent = str(fault), is_sent or fault.is_sent
                     self._failed(endpoint, method, fault)
+                    if method == SEND and fault.is_sent:
+                        self.unanswered_sends += 1
                     may_be_too_much |= fault.is_sent and not isinstance(fault, EndpointBusy)
                 else:
                     if "error" not in answer or is_revert(cast(dict[str, Any], answer["error"])):

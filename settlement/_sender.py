@@ -6,6 +6,7 @@ transactions reach the chain in the order of their nonces, and none is skipped.
 """
 
 import threading
+from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from functools import partial
 from typing import Any, TypeVar, cast
@@ -38,6 +39,7 @@ TIP_WEI_MAX = 50 * 10**9
 REPLACE_AFTER_S = 20.0  # no receipt so long: sent again with a higher fee
 REPLACEMENTS_MAX = 3
 GIVEN_UP_ITEMS_MAX = 256  # those with higher nonces are not outbid
+SUBMITTED_ITEMS_MAX = 256  # an endpoint that lags by more could take a new one for an old one
 OUTBID_TIMES_MAX = 4  # a transaction that offers more times today's fee is not stuck for its price
 
 _REVERT_PREFIX = "execution reverted"
@@ -132,6 +134,7 @@ class Sender:
         self._account = _Account(self.address, endpoints, _in_this_thread)
         self._next_nonce = 0  # after ours, which endpoints may not count yet; 0: as they say
         self._given_up: dict[int, dict[str, Any]] = {}  # fields, by nonce
+        self._submitted: deque[bytes] = deque(maxlen=SUBMITTED_ITEMS_MAX)  # hashes
         self.sent = 0
         self.resyncs = 0
         self.replaced = 0
@@ -153,8 +156,9 @@ class Sender:
                 nonce, fees = self._nonce(), self._fees()
                 if attempt == 0 and self._given_up:
                     nonce, fees = self._take_over(nonce, fees)
-                sent = self._sign({**fields, "nonce": nonce, **fees}, [])
+                sent = self._sign_new({**fields, "nonce": nonce, **fees})
                 if self._broadcast(sent):
+                    self._submitted.append(sent.hashes[0])
                     self._given_up.pop(nonce, None)
                     self._next_nonce = max(self._next_nonce, nonce + 1)
                     self.sent += 1
@@ -305,19 +309,27 @@ class Sender:
         raw = signed(fields, self._chain_id, self._key)
         return Sent(fields, raw, [*hashes, keccak(raw)])
 
+    def _sign_new(self, fields: dict[str, Any]) -> Sent:
+        """Sign a transaction that differs from the earlier ones, if only by its gas limit. With a
+        stale nonce, the receipt of an equal payment would pass for its own."""
+        while (sent := self._sign(fields, [])).hashes[0] in self._submitted:
+            fields = fields | {"gas": fields["gas"] + 1}
+        return sent
+
     def _broadcast(self, sent: Sent) -> bool:
         """Whether the chain has it now, or may have it; False when the nonce is not the next one.
 
         Errors: `TransactionRefused`, `ChainUnreachable`: then it surely has not.
         """
-        failures = self._endpoints.failures
+        unanswered = self._endpoints.unanswered_sends
         fault: ChainFault
         try:
             ask(self._web3, "eth_sendRawTransaction", ["0x" + sent.raw.hex()], Any)
         except RpcRefused as refusal:
             fault = TransactionRefused(str(refusal))
             # If an endpoint failed after taking it, this very transaction has used the nonce.
-            is_unsure = self._endpoints.failures > failures and is_nonce_taken(str(refusal))
+            was_unanswered = self._endpoints.unanswered_sends > unanswered
+            is_unsure = was_unanswered and is_nonce_taken(str(refusal))
         except ChainUnreachable as unreachable:
             fault, is_unsure = unreachable, unreachable.may_have_arrived
         else:

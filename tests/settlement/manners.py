@@ -169,3 +169,18 @@ class Congested(Manners):
                 raise Told(-32000, "replacement transaction underpriced")
         self.waiting[new["nonce"]] = new
         return "0x" + 64 * "0"
+
+
+class StaleCount(Manners):
+    """Has steady fees. If it `is_stale`, its next count of transactions lacks the newest one."""
+
+    is_stale = False
+
+    def answer(self, chain, method, params):
+        result = chain(method, *params)
+        if method == "eth_getBlockByNumber":
+            return result | {"baseFeePerGas": hex(10**10)}
+        if method == "eth_getTransactionCount" and self.is_stale:
+            self.is_stale = False
+            return hex(int(result, 16) - 1)
+        return result

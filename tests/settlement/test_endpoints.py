@@ -28,6 +28,7 @@ from tests.settlement.manners import (
     HidesLogs,
     Indexing,
     Overloaded,
+    StaleCount,
     Swallows,
 )
 
@@ -115,6 +116,20 @@ def test_a_spare_endpoint_cannot_make_a_node_skip_nonces(evm, served, shared):
     with closing(Endpoints([evm.url, served(spare)])) as endpoints:
         sender = Sender(endpoints, dev_key(5), shared.deployment.chain_id)
         assert sender.receipt(sender.submit(bytes(20), b"", 1, TRANSFER_GAS)) is not None
+
+
+@pytest.mark.parametrize(("wei", "has_dead_spare"), [(1, False), (2, True)])
+def test_a_stale_nonce_loses_no_payment(served, shared, free_port, wei, has_dead_spare):
+    """Not if it equals the payment before, nor if a spare endpoint fails without getting it."""
+    urls = [served(manners := StaleCount()), *has_dead_spare * [f"http://127.0.0.1:{free_port}"]]
+    with closing(Endpoints(urls)) as endpoints:
+        sender = Sender(endpoints, dev_key(5), shared.deployment.chain_id)
+        first = sender.submit(bytes(20), b"", 1, TRANSFER_GAS)
+        sender.next_nonce()  # forgets its own count, as after a refusal
+        manners.is_stale = True
+        second = sender.submit(bytes(20), b"", wei, TRANSFER_GAS)
+        assert second.fields["nonce"] == first.fields["nonce"] + 1
+        assert sender.receipt(second) is not None
 
 
 def test_a_transaction_that_was_given_up_and_mined_is_not_outbid(shared):
