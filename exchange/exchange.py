@@ -148,6 +148,8 @@ class Exchange(Queries):
         )
         self.triggers, self._owners = context.the(Triggers), context.the(Owners)
 
+    go_over_to = upgrade_to  # its released name
+
     # ---- blocks -------------------------------------------------------------------------------
 
     def apply(self, block: BlockInput) -> BlockResult:

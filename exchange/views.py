@@ -20,6 +20,7 @@ from outcry.features.staking.rules.stakes import StakingStatistics
 
 CHECKSUM_LEVELS = 25
 MERGED_LEVELS_MAX = 5_000  # of each side; deeper ones are left out, and `partial` says so
+_REQUEST = property(lambda view: view.request)  # for its released name
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,6 +81,7 @@ class WaitingView:
     limit: int
     size: int
     request: Place | Conditional
+    asked = _REQUEST
     entry: int = 0
 
 
@@ -96,6 +98,7 @@ class ParentView:
     filled: int
     until_ms: int
     request: ParentAction | AtMarket
+    asked = _REQUEST
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,6 +113,7 @@ class OfferView:
     owner: bytes
     left: int
     request: Offer
+    asked = _REQUEST
 
 
 @dataclass(frozen=True, slots=True)

@@ -50,6 +50,8 @@ MOVED: Final = {
     "exchange.types.notes": "features.notes.types.actions",
     "exchange.types.perpetuals": "features.perpetuals.types.actions",
     "exchange.types.resolutions": "features.staking.types.resolutions",
+    "node.founding": "node.genesis",
+    "node.founding.genesis": "node.genesis.document",
     "primitives.anchors": "primitives.evm.anchors",
     "primitives.annex": "primitives.evm.pool_commitment",
     "primitives.balances": "primitives.evm.balances",

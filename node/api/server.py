@@ -100,10 +100,10 @@ class _ServerLog(Logger):
         self.log_server = Repeated("http_server", logger=log)
 
     async def warning(self, message: str, *args: Any, **_options: Any) -> None:
-        self.log_server.log(message, result=message % args if args else message)
+        self.log_server.log(message, told=message % args if args else message)
 
     async def error(self, message: str, *args: Any, **_options: Any) -> None:
-        self.log_server.log(message, result=message % args if args else message)
+        self.log_server.log(message, told=message % args if args else message)
 
     async def exception(self, message: str, *args: Any, **_options: Any) -> None:
         self.log_server.exception(message, told=message % args if args else message)

@@ -10,6 +10,7 @@ import pytest
 import trio
 
 import outcry
+from outcry import exchange
 from outcry.client import aio
 from outcry.client.synchronous import Trader
 from outcry.features.perpetuals.types.errors import NoPosition
@@ -153,3 +154,10 @@ from outcry.privacy.wallet.records import Movement
 assert Movement is outcry.Movement is outcry.privacy.wallet.records.Movement
 """
     subprocess.run([sys.executable, "-c", program], check=True, timeout=60)
+
+
+def test_the_exchanges_exports_have_their_released_members():
+    assert exchange.Exchange.go_over_to is exchange.Exchange.upgrade_to
+    for kind in (exchange.OfferView, exchange.ParentView, exchange.WaitingView):
+        view = kind(*kind.__match_args__)
+        assert view.asked == view.request == "request"
