@@ -201,7 +201,7 @@ def _signature(method: Method, needed: dict[str, tuple[str, str]]) -> str:
     if {"asynccontextmanager", "contextmanager"} & set(method.marks):
         returned = f"AbstractContextManager[{returned.partition('[')[2]}"
         needed["AbstractContextManager"] = "contextlib", "AbstractContextManager"
-    name = node.name.replace("anext", "next")
+    name = method.name.replace("anext", "next")
     return f"{''.join(marks)}def {name}({given}) -> {returned}: ..."
 
 
