@@ -150,8 +150,8 @@ class Names(msgspec.Struct, frozen=True):
 
 
 class MeasureView(msgspec.Struct, frozen=True):
-    """A figure that is computed from this many days. If too little is known it is null, and
-    `reason` says why."""
+    """A risk or performance figure, computed from so many `days`. If too little is known it is
+    null, and `reason` says why."""
 
     figure: float | None
     days: Number
@@ -211,7 +211,7 @@ class RiskView(msgspec.Struct, frozen=True):
 
 
 class ValuePointView(msgspec.Struct, frozen=True):
-    """The `value` of balances and margins at a time, of which so much was in `margin`."""
+    """A point of a value history: the `value` of balances and margins, and the part in `margin`."""
 
     time_ms: Number
     value: int
@@ -233,8 +233,8 @@ class ValueHistory(msgspec.Struct, frozen=True):
 
 
 class CollectedFeesView(msgspec.Struct, frozen=True, tag_field="type", tag="fees_collected"):
-    """The account is one of those to which the genesis gives a part of all fees, and got that part
-    of this block's. `source`: fees, bond (one that another account lost)."""
+    """The share of this block's fees that an account got because the genesis gives it a part of all
+    fees. `source`: fees, bond (one that another account lost)."""
 
     token: Number
     units: Number

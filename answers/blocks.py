@@ -22,7 +22,7 @@ class BlockView(msgspec.Struct, frozen=True):
 
 
 class Blocks(msgspec.Struct, frozen=True):
-    """Blocks, oldest first."""
+    """A list of committed blocks, oldest first."""
 
     blocks: list[BlockView]
 
@@ -63,8 +63,8 @@ class NewBlock(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class BlocksData(msgspec.Struct, frozen=True):
-    """Blocks, oldest first. The state up to the height `committed` is on the EVM chain, and
-    up to `final` it can no longer be undone there."""
+    """A stream message with blocks, oldest first. The state up to the height `committed` is on the
+    EVM chain, and up to `final` it can no longer be undone there."""
 
     blocks: list[NewBlock]
     committed: Number

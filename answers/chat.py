@@ -106,7 +106,7 @@ class AllSaid(msgspec.Struct, frozen=True):
 
 
 class ChatData(msgspec.Struct, frozen=True):
-    """New messages, oldest first."""
+    """A stream message with a chat room's new messages, oldest first."""
 
     messages: list[MessageView]
 

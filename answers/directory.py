@@ -36,8 +36,8 @@ class DirectoryView(msgspec.Struct, frozen=True):
 
 
 class Meaning(msgspec.Struct, frozen=True):
-    """What a code stands for, and what to do next. "…" stands for something that only the refusal
-    itself can name."""
+    """The meaning of an error code, and what to do next. "…" stands for something that only the
+    refusal itself can name."""
 
     message: str
     next: str

@@ -124,8 +124,8 @@ class Trades(msgspec.Struct, frozen=True):
 
 
 class CandleView(msgspec.Struct, frozen=True):
-    """The trades of one interval. Prices are in ticks, `volume` in lots and `quote_volume` in units
-    of the quote token."""
+    """A candle: the trades of one interval. Prices are in ticks, `volume` in lots and
+    `quote_volume` in units of the quote token."""
 
     start_ms: Number
     open: Number
@@ -220,8 +220,8 @@ class FeesView(msgspec.Struct, frozen=True):
 
 
 class BookData(msgspec.Struct, frozen=True):
-    """Levels as [price in ticks, quantity in lots]. An update has only those that changed, with
-    quantity 0 for a level that is gone.
+    """A stream message with a book's levels as [price in ticks, quantity in lots]. An update has
+    only those that changed, with quantity 0 for a level that is gone.
 
     `sequence`, `checksum`, `auction`, `closed` and `reopens_ms` are those of the whole book after
     the change: see `BookView`.
@@ -237,12 +237,12 @@ class BookData(msgspec.Struct, frozen=True):
 
 
 class TradesData(msgspec.Struct, frozen=True):
-    """In a snapshot the newest trades, newest first. In an update the new ones, oldest first."""
+    """A stream message of trades: a snapshot's latest, newest first, or new ones, oldest first."""
 
     trades: list[TradeView]
 
 
 class CandlesData(msgspec.Struct, frozen=True):
-    """Candles, oldest first. Those of an update replace the ones with the same start."""
+    """A stream message of candles, oldest first; an update replaces those with the same start."""
 
     candles: list[CandleView]

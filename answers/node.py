@@ -40,7 +40,7 @@ class EvmView(msgspec.Struct, frozen=True):
 
 
 class ProtocolView(msgspec.Struct, frozen=True):
-    """Which version of the protocol the network runs, and which ones this node knows.
+    """The protocol version that the network runs, and those that this node knows.
 
     version             the version in force
     newest_known        the newest version that this node knows
@@ -184,7 +184,7 @@ class Status(msgspec.Struct, frozen=True):
 
 
 class Health(msgspec.Struct, frozen=True):
-    """The node takes orders. If it does not, it answers with a refusal, such as E494."""
+    """The response of a node that takes orders. Any other answers with a refusal, such as E494."""
 
     ready: bool
     height: Number
@@ -192,7 +192,7 @@ class Health(msgspec.Struct, frozen=True):
 
 
 class Alive(msgspec.Struct, frozen=True):
-    """The process of the node runs. `/readyz` says whether it takes orders."""
+    """The response of a node whose process runs. `/readyz` says whether it takes orders."""
 
     live: bool
 

@@ -16,7 +16,7 @@ Response = TypeVar("Response")
 
 
 class Nothing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """No parameters, or no body."""
+    """The empty type of a request without parameters, or without a body."""
 
 
 @dataclass(frozen=True)

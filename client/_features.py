@@ -15,7 +15,7 @@ from outcry.client.namespace import Namespace
 
 
 class NamespaceAttribute:
-    """Gives a client the namespace of a feature, for the first of `roles` that it has one for."""
+    """A descriptor for a feature's namespace on a client, for the first of `roles` that has one."""
 
     def __init__(self, feature: str, roles: tuple[str, ...]) -> None:
         self._feature, self._roles = feature, roles

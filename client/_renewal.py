@@ -37,7 +37,7 @@ class Renewal:
 
 
 class Renewing(Viewer):
-    """Signs with a wallet's trading key, and renews the key if needed."""
+    """The methods of `Trader` that sign with a wallet's trading key, and renew it if needed."""
 
     wallet: Wallet
     _submitter: Submitter

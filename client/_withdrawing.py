@@ -43,7 +43,7 @@ _CHECK_FIRST = (
 
 
 class Withdrawing(Owner, Renewing):
-    """Signs withdrawals of the wallet's own accounts."""
+    """The methods of `Trader` that sign withdrawals of the wallet's own accounts."""
 
     _number: int
 

@@ -33,7 +33,7 @@ T = TypeVar("T")
 
 
 class TakesLonger(Exception):
-    """The node gave no plain answer at once."""
+    """Raised when the node gave no plain answer at once."""
 
 
 def glance(url: str, work: Callable[[Viewer], Awaitable[T]], *, network: bytes | None = None) -> T:

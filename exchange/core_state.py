@@ -67,7 +67,7 @@ class KeptAccount(Record):
 
 
 class AccountsRecord(Record):
-    """All accounts by index."""
+    """The stored state of all accounts, by index."""
 
     accounts: list[KeptAccount]
 
@@ -78,7 +78,7 @@ shows at a time)"""
 
 
 class KeptSide(Record):
-    """The levels of one side, the best first, each with its key and its orders as they match."""
+    """A stored `BookSide`: its levels, best first, each with its key and orders as they match."""
 
     changes: Unsigned
     low_key: int
@@ -102,8 +102,8 @@ class KeptBook(Record):
 
 
 class BooksRecord(Record):
-    """All books by market, and the markets that the genesis did not have. `placed` orders came so
-    far, and `collected` are all fees by token."""
+    """The stored state of all books by market, and the markets that the genesis did not have.
+    `placed` orders came so far, and `collected` are all fees by token."""
 
     placed: Unsigned
     collected: list[int]

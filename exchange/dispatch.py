@@ -21,7 +21,7 @@ from outcry.primitives.faults import RemoteFault
 
 
 class Dispatcher:
-    """Carries out actions with the features that an exchange has under one `version`."""
+    """The dispatcher of actions to the features that an exchange has under one `version`."""
 
     def __init__(self, context: ExchangeContext, version: int) -> None:
         self._context, self._engine, self._version = context, context.engine, version

@@ -80,7 +80,7 @@ class SealedEnvelope(Record, tag=3):
 
 
 class Authorization(Record, tag=2):
-    """The owner of `account` lets `key` act with `scope` until block time `expires_ms`.
+    """An owner's permit for `key` to act for `account` with `scope` until block time `expires_ms`.
 
     It may act for all accounts of the owner, or for one `subaccount` alone. A key of somebody else
     names that broker: it can trade and chat at most. Both stay as they were for as long as
@@ -100,7 +100,7 @@ class Authorization(Record, tag=2):
 
 
 class SignedWithdrawal(Record, tag=4):
-    """The `owner` withdraws `amount` from one of the owner's accounts to `receiver`, with `fee`.
+    """A withdrawal that `owner` signed: `amount` from one of its accounts to `receiver`, and `fee`.
 
     A wallet shows the fields as they are, so `token` is a symbol, and `amount` and `fee` are whole
     tokens in decimal. It is valid up to block time `expires_ms` and height `last_valid`, and at

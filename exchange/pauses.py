@@ -46,8 +46,8 @@ class PauseRecord(Record):
 
 
 class PausesRecord(Record):
-    """The pauses in force, the oldest first, and the verdicts on validators that wait for the end
-    of one. A state without any has no such record."""
+    """The stored state of `Pauses`: the pauses in force, the oldest first, and the verdicts on
+    validators that wait for the end of one. A state without any has no such record."""
 
     pauses: list[PauseRecord]
     verdicts: list[VerdictInput]

@@ -1,4 +1,4 @@
-"""What the core needs from the feature that registers validators and holds their stakes."""
+"""The core's interface to the feature that registers validators and holds their stakes."""
 
 from __future__ import annotations
 

@@ -134,7 +134,7 @@ class KeyView:
 
 @dataclass(frozen=True, slots=True)
 class StandingView:
-    """What an account's fees depend on: its tier, 0 for none, its volume of 30 days in units of the
+    """The basis of an account's fees: its tier, 0 for none, its volume of 30 days in units of the
     volume token, and who brought it."""
 
     tier: int = 0

@@ -34,7 +34,7 @@ _NEGATIVE_G1 = -G1Point()
 
 
 class AnchorKey:
-    """A private key derived from at least 32 secret bytes (KeyGen of the draft, section 2.3)."""
+    """A BLS private key from at least 32 secret bytes (KeyGen of the draft, section 2.3)."""
 
     __slots__ = ("_secret", "public")
 

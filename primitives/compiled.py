@@ -63,7 +63,7 @@ def digest_of_sources(package: Path) -> str:
 
 
 class CompiledFinder:
-    """Finds compiled modules of the `package` whose sources are those that they were made from."""
+    """An import finder for the `package`'s compiled modules whose sources are unchanged."""
 
     def __init__(self, package: Path) -> None:
         self._package = package

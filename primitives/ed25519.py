@@ -28,7 +28,7 @@ PUBLIC_BYTES: int = crypto_sign_PUBLICKEYBYTES
 
 
 class SigningKey:
-    """A private key made from a 32-byte seed."""
+    """An Ed25519 private key made from a 32-byte seed."""
 
     __slots__ = ("_secret", "public")
 

@@ -43,8 +43,8 @@ class Fault(Exception):
 
 
 class RemoteFault(Fault):
-    """The sender broke a rule; this process is unharmed."""
+    """The base of errors in which the sender broke a rule; this process is unharmed."""
 
 
 class LocalFault(Fault):
-    """This process cannot go on without risking a contradiction."""
+    """The base of errors after which this process cannot go on without risking a contradiction."""

@@ -56,7 +56,7 @@ class _Graph(msgspec.Struct, frozen=True, array_like=True):
 
 
 class Unreadable(ValueError):
-    """The bytes are no such graph."""
+    """Raised when bytes are not an object graph of the first release."""
 
 
 class Thing:

@@ -1,4 +1,4 @@
-"""How the 32 bytes that name a version of the protocol say that it is a fix.
+"""The mark of a fix in the 32 bytes that name a version of the protocol.
 
 A fix starts without the usual notice. The mark is part of the name that validators announce, so a
 node finds the first epoch of a fix even if its program does not know the rules, and stops in time.

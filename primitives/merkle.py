@@ -21,7 +21,7 @@ _ROW_BYTES = ARITY * 32
 
 
 class MerkleTree:
-    """The tree over leaves 0..n-1; `root` is always that of the last `update`."""
+    """A 16-ary Merkle tree over leaves 0..n-1; `root` is always that of the last `update`."""
 
     def __init__(self) -> None:
         self._levels: list[bytearray] = [bytearray(_ROW_BYTES)]

@@ -8,7 +8,7 @@ BURST_S: Final = 2.0  # a bucket holds this many seconds' worth of tokens, at le
 
 
 class TokenBucket:
-    """Grants `per_second` tokens a second and stores at most BURST_S seconds' worth."""
+    """A rate limiter that grants `per_second` tokens a second and stores up to BURST_S seconds'."""
 
     __slots__ = ("_capacity", "_per_second", "_tokens", "_updated_s")
 
@@ -30,7 +30,7 @@ class TokenBucket:
 
 
 class RateTable:
-    """One bucket per key; the key used longest ago is forgotten at `keys_max`.
+    """A table of token buckets by key; the key used longest ago is forgotten at `keys_max`.
 
     Forgetting refills a bucket, so `keys_max` must be above the number of peers times what
     each of them can name.

@@ -31,11 +31,11 @@ T = TypeVar("T")
 
 
 class Unreadable(ValueError):
-    """The bytes are no state that this program can read; the text says why."""
+    """Raised when bytes are no state that this program can read; the text says why."""
 
 
 class Section(Record):
-    """One part's record as bytes."""
+    """A section of stored state: one part's record as bytes."""
 
     name: str
     version: int
@@ -44,7 +44,7 @@ class Section(Record):
 
 @dataclass(frozen=True)
 class Form(Generic[T]):
-    """How a part's record is kept now. `older` makes one of the bytes of each earlier version."""
+    """The current storage format of a part's record; `older` decodes each earlier version."""
 
     name: str
     version: int

@@ -5,7 +5,7 @@ from collections.abc import Hashable
 
 
 class SeenKeys:
-    """The `keys_max` keys used most recently; older ones count as never seen.
+    """An LRU set of the `keys_max` keys used most recently; older ones count as never seen.
 
     Its methods are those that libp2p's gossip expects of such a cache.
     """

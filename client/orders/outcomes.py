@@ -41,7 +41,7 @@ _NOT_FOUND, _TOO_MANY = 404, 429
 
 
 class Outcomes(Renewing):
-    """Waits for envelopes of an account."""
+    """The methods of `Trader` that wait for envelopes of an account."""
 
     address: bytes
     _number: int

@@ -50,7 +50,7 @@ SLICE_S_DEFAULT = 10  # default time between slices; longer if they would be too
 
 
 class Orders(Viewer):
-    """Places orders for an account. docs/trading/orders.md describes each kind."""
+    """The methods of `Trader` that place orders. docs/trading/orders.md describes each kind."""
 
     address: bytes
 

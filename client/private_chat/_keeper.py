@@ -79,7 +79,7 @@ class Identity(NamedTuple):
 
 
 class Keeper:
-    """Runs a private chat device, stores its state at `path`, and handles its traffic."""
+    """The runner of a private chat device: stores its state at `path`, and handles its traffic."""
 
     def __init__(self, path: Path, me: Identity, ask: Ask, traffic: Traffic) -> None:
         """`ask` is as of `Keys`. Errors: `DeviceDamaged`, OSError."""

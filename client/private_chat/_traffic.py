@@ -26,7 +26,7 @@ FOLLOWED_ITEMS_MAX: Final = 64  # more rooms are looked into once a minute
 
 
 class Traffic:
-    """Moves sealed messages between a device and the nodes, which see only rooms and bytes."""
+    """A device's transport of sealed messages via the nodes, which see only rooms and bytes."""
 
     def __init__(self, nodes: Nodes) -> None:
         self._nodes = nodes

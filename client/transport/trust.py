@@ -1,4 +1,4 @@
-"""Which certificate authorities HTTPS connections trust.
+"""The certificate authorities that HTTPS connections trust.
 
     httpx.AsyncClient(verify=authorities(endpoints), trust_env=False)
 

@@ -61,7 +61,7 @@ class GuardedRecord(Record):
 
 
 class HaltsRecord(Record):
-    """Markets that open with an auction, or have a band, in ascending order."""
+    """The stored state of `Halts`: markets with an opening auction or a band, ascending."""
 
     markets: list[GuardedRecord]
 

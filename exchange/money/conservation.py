@@ -21,7 +21,7 @@ Count = Callable[[list[int]], None]
 
 
 class Conservation:
-    """Checks that the money of all accounts is conserved."""
+    """The check that the money of all accounts is conserved."""
 
     def __init__(self, context: ExchangeContext) -> None:
         self._context = context

@@ -42,8 +42,8 @@ class InboxStatistics:
 
 
 class ReporterRecord(Record):
-    """The validator at a place: who holds it, its power, what it reported beyond the entries that
-    are consumed, and the newest rollup block that it saw in the vault."""
+    """The stored inbox reports of a validator's place: who holds it, its power, what it reported
+    beyond the entries that are consumed, and the newest rollup block that it saw in the vault."""
 
     holder: bytes
     power: Unsigned

@@ -11,7 +11,7 @@ from outcry.exchange.orders.parents import Parents
 
 
 class Minimums(Feature):
-    """Makes the engine and the money functions check their arguments."""
+    """The feature that makes the engine and the money functions check their arguments."""
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class Money:
-    """Moves units. `touched` collects the accounts whose balances have changed in this block.
+    """The ledger that moves units; `touched` are the accounts whose balances this block changed.
 
     If it `checks_minimums` (`exchange.money.minimums`), a negative amount is a `StateCorrupt`: the
     caller may have changed something already, so the block fails. A balance may be negative for a

@@ -16,7 +16,7 @@ from outcry.exchange.orders.offers import Offers
 
 
 class RoundedDown(Feature):
-    """Rounds the fees on all orders down, on those that are open already for what is left."""
+    """The feature that rounds all orders' fees down; for those already open, on what is left."""
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)

@@ -23,13 +23,13 @@ def counter_max(time_ms: int) -> int:
 
 
 class SequencesRecord(Record):
-    """The indexes of the accounts whose sequence was lowered, ascending."""
+    """The stored indexes of the accounts whose authorization sequence was lowered, ascending."""
 
     lowered: list[Unsigned]
 
 
 class BoundedSequences(Feature):
-    """Refuses jumps beyond `counter_max`, and in its first block lowers higher sequences to that.
+    """The feature that bars sequence jumps beyond `counter_max`; its first block caps higher ones.
 
     An account whose sequence was lowered can never jump again: otherwise an authorization that it
     has executed before could be replayed as soon as the block time reaches its sequence.

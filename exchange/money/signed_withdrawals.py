@@ -32,13 +32,13 @@ NONCES_PER_OWNER_ITEMS_MAX = 64  # the highest are kept; a nonce below all of th
 
 
 class SignedWithdrawalsRecord(Record):
-    """Each owner's address and highest nonces, ascending."""
+    """The stored nonces of signed withdrawals: each owner's address and highest ones, ascending."""
 
     nonces: list[tuple[Bytes20, list[Unsigned]]]
 
 
 class SignedWithdrawals(Feature):
-    """Turns a `SignedWithdrawal` into a `Withdraw` of its account, once."""
+    """The feature that turns a `SignedWithdrawal` into a `Withdraw` of its account, once."""
 
     form = Form("signed_withdrawals", 1, SignedWithdrawalsRecord)
 

@@ -24,7 +24,7 @@ from outcry.exchange.types.faults import KeyNotAuthorized, UnknownAccount, VoidB
 
 
 class VoidBonds(Feature):
-    """The bonds by token; a token without one does not count."""
+    """The feature for void envelopes' bonds, by token; a token without one does not count."""
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)

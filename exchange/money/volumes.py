@@ -29,8 +29,8 @@ FORGOTTEN_PER_BLOCK_ITEMS_MAX = 10_000  # accounts whose volume of a day ends; t
 
 
 class VolumesRecord(Record):
-    """The owners who ever traded, by the index of their main accounts, and what they traded on each
-    day that still counts, the oldest first."""
+    """The stored state of `Volumes`: the owners who ever traded, by the index of their main
+    accounts, and what they traded on each day that still counts, the oldest first."""
 
     owners: list[Unsigned]
     days: list[tuple[Unsigned, list[tuple[Unsigned, int]]]]

@@ -34,8 +34,8 @@ def _rank(parent: Parent) -> _Rank:
 
 
 class TriedRecord(Record):
-    """One side of a market in which orders wait, or did: the state of the book against which they
-    were `tried`, None if they were not, and the place of the first that still has to be."""
+    """The stored state of a book side where all-or-none orders wait, or did: the book state against
+    which they were `tried`, or None, and the place of the first that still has to be."""
 
     market: Unsigned
     side: Side

@@ -72,7 +72,7 @@ class ExitRecord(Record):
 
 
 class EntryRecord(Record):
-    """An `Entry`, and whether it has not ended yet."""
+    """The stored form of a bracket's `Entry`, and whether it has not ended yet."""
 
     number: Unsigned
     side: Side
@@ -84,7 +84,7 @@ class EntryRecord(Record):
 
 
 class BracketsRecord(Record):
-    """The entries in ascending order of their first exits, and the last price in each market."""
+    """The stored `Brackets`: entries, ascending by first exit, and each market's last price."""
 
     entries: list[EntryRecord]
     last: list[Unsigned]

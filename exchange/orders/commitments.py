@@ -116,7 +116,7 @@ Delayed: TypeAlias = (
 
 
 class HiddenRecord(Record):
-    """A commitment, and the order behind it once that was revealed."""
+    """The stored form of a commitment, and the order behind it once that was revealed."""
 
     request: ActionContextRecord
     action: Commit
@@ -124,7 +124,7 @@ class HiddenRecord(Record):
 
 
 class AuctionRecord(Record):
-    """What takes part in the next auction of a market, and what waits for it, in order."""
+    """A market's stored next auction: what takes part in it, and what waits for it, in order."""
 
     market: Unsigned
     is_closed: bool
@@ -134,7 +134,7 @@ class AuctionRecord(Record):
 
 
 class CommitmentsRecord(Record):
-    """The markets that take commitments, ascending."""
+    """The stored state of `Commitments`: the markets that take commitments, ascending."""
 
     auctions: list[AuctionRecord]
 
@@ -209,7 +209,7 @@ class _Auction:
 
 
 class Commitments(Feature):
-    """The markets that take commitments, and what waits in those whose book has closed."""
+    """The commit-reveal feature: its markets, and what waits in those whose book has closed."""
 
     actions = (Commit, Reveal)
     coupled = (Reveal,)

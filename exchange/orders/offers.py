@@ -59,7 +59,7 @@ class OfferRecord(Record):
 
 
 class OffersRecord(Record):
-    """All open offers in ascending order, and when they end."""
+    """The stored state of `Offers`: all open offers in ascending order, and when they end."""
 
     offers: list[OfferRecord]
     ends: TimetableRecord

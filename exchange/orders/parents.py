@@ -97,7 +97,7 @@ class ParentRecord(Record):
 
 
 class ParentsRecord(Record):
-    """All parent orders in ascending order, and what each kind remembers of its turns."""
+    """The stored state of `Parents`: all parent orders, ascending, and each kind's turns."""
 
     parents: list[ParentRecord]
     twaps: TwapsRecord
@@ -422,7 +422,7 @@ class FollowingOthers(Feature):
 
 
 class TurnForEveryMarket(Feature):
-    """Markets share the children of a block, and each may place one, however many they are.
+    """The rule that markets share a block's child orders, and that each may always place one.
 
     Without this, the share of each is none if parent orders wait in hundreds of markets.
     """

@@ -82,9 +82,9 @@ class WaitingRecord(Record):
 
 
 class TriggersRecord(Record):
-    """The orders that wait, in ascending order. `due`, and `held` where a market has halted, have
-    what was triggered by market, in the order of their turns: the index of the account, the number
-    of the order."""
+    """The stored state of `Triggers`: the orders that wait, in ascending order. `due`, and `held`
+    where a market has halted, have what was triggered by market, in the order of their turns: the
+    index of the account, the number of the order."""
 
     waiting: list[WaitingRecord]
     due: list[tuple[Unsigned, list[tuple[Unsigned, Unsigned]]]]

@@ -15,7 +15,7 @@ T = TypeVar("T")
 
 
 class Turns(Generic[T]):
-    """Items by market; the markets are in the order of their turns, and each has an item."""
+    """A round-robin queue of items by market; markets are in turn order, and each has an item."""
 
     def __init__(self) -> None:
         self._markets: dict[int, deque[T]] = {}

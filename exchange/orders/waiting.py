@@ -96,7 +96,7 @@ class Waiting:
 
 
 class Group:
-    """Orders whose triggers move together, by place; a fixed one is alone.
+    """A group of conditional orders whose triggers move together, by place; a fixed one is alone.
 
     `best` is the best signed price that they have seen. `rank` is the place of the next one among
     all that wait: its signed trigger, and its age.

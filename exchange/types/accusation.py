@@ -20,7 +20,7 @@ AnchorSignature = Annotated[
 
 
 class SignedRollup(Record):
-    """What a rollup block says beside its number (see `primitives.evm.anchors`), and a
+    """A signed rollup block: its content beside its number (see `primitives.evm.anchors`), and a
     signature."""
 
     content: Bytes32
@@ -28,7 +28,7 @@ class SignedRollup(Record):
 
 
 class Accusation(Record):
-    """The holder of `anchor` signed both under one `number`; `first` has the smaller content."""
+    """A proof that `anchor` signed two rollup blocks as `number`; `first`'s content is smaller."""
 
     anchor: AnchorPublic
     number: Unsigned

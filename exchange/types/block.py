@@ -197,7 +197,7 @@ class Rollup(Record):
 
 
 class OpeningBalance(NamedTuple):
-    """What an account held of a token, free and reserved, when a day of block time (UTC) began."""
+    """An account's balance of a token, free and reserved, when a day of block time (UTC) began."""
 
     account: bytes
     token: int

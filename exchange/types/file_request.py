@@ -32,7 +32,7 @@ FileName = Annotated[str, msgspec.Meta(min_length=1, max_length=FILE_NAME_CHARS_
 
 
 class KeepFile(Record):
-    """Keep the file `cid` of `size` bytes for `account`, which calls it `name`.
+    """A request to keep the file `cid` of `size` bytes for `account`, which calls it `name`.
 
     `time_ms` is the clock of who asks.
     """
@@ -47,7 +47,7 @@ class KeepFile(Record):
 
 
 class RemoveFile(Record):
-    """Let go of the file `cid`, under whatever names `account` has it."""
+    """A request to remove the file `cid`, under whatever names `account` has it."""
 
     account: Bytes20
     key: Bytes32

@@ -114,7 +114,7 @@ def group_of(found: ValidatorSet) -> "Group":
 
 
 class TokenContract(Record):
-    """Where a token lives on the EVM chain; one exchange unit is `scale` of its smallest."""
+    """A token's contract on the EVM chain; one exchange unit is `scale` of its smallest."""
 
     address: Bytes20
     scale: Annotated[int, msgspec.Meta(ge=1, le=10**18)]

@@ -15,7 +15,7 @@ NodeUrl = Annotated[
 
 
 class Moving(Record):
-    """A move that was resolved. The old network runs until block time `ends_ms` at least."""
+    """A resolved move to a successor; the old network runs until block time `ends_ms` at least."""
 
     network: Bytes32
     vault: Bytes20

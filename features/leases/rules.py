@@ -75,7 +75,7 @@ class LeaseStatistics:
 
 
 class LeaseRecord(Record):
-    """A `LeasedFile`; its place is that in the list."""
+    """The stored form of a `LeasedFile`; its place is that in the list."""
 
     number: Unsigned
     account: Bytes20
@@ -89,8 +89,8 @@ class LeaseRecord(Record):
 
 
 class LeasesRecord(Record):
-    """The leases in epoch `epoch`, by place. `keyed`, `next` are numbers of leases. `ending` has
-    those that end with each epoch, in the order in which they do."""
+    """The stored state of the leases in epoch `epoch`, by place. `keyed`, `next` are numbers of
+    leases. `ending` has those that end with each epoch, in the order in which they do."""
 
     epoch: Unsigned
     keyed: Unsigned

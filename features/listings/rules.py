@@ -73,7 +73,7 @@ class ListingRecord(Record):
 
 
 class ListingsRecord(Record):
-    """The markets that are open, those that are closed, and those of them with orders in them."""
+    """The stored state of `Listings`: open markets, closed ones, and closed ones with orders."""
 
     open: list[ListingRecord]
     closed: list[Unsigned]
@@ -81,7 +81,7 @@ class ListingsRecord(Record):
 
 
 class Listings(StakedFeature):
-    """The markets that are not in the genesis. `bond` units are reserved for each open one."""
+    """The feature for markets opened after genesis; each open one has `bond` units reserved."""
 
     actions = (OpenMarket, CloseMarket)
     form = Form("listings", 1, ListingsRecord)

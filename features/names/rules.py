@@ -28,7 +28,7 @@ NAMES_PER_OWNER_ITEMS_MAX: Final = 2  # one more, while former names rest: Names
 
 
 class LeftRecord(Record):
-    """A name that the owner at an index has left, and until when it rests."""
+    """A stored former name of the owner at an index, and until when it rests."""
 
     owner: Unsigned
     name: str
@@ -36,8 +36,8 @@ class LeftRecord(Record):
 
 
 class NamesRecord(Record):
-    """The names that were left, by owner, in the order in which each left them; what owners are
-    called stands in their accounts."""
+    """The stored state of `Names`: the names that were left, by owner, in the order in which each
+    left them; what owners are called stands in their accounts."""
 
     left: list[LeftRecord]
 

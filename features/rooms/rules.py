@@ -58,8 +58,8 @@ class Room:
 
 
 class RoomsRecord(Record):
-    """The open rooms, the oldest first: the index of the account that owns it, since when, and as
-    it was asked for last."""
+    """The stored state of `Rooms`: for each open room, the oldest first, the index of the account
+    that owns it, since when, and its last request."""
 
     rooms: list[tuple[Unsigned, Unsigned, SetRoom]]
 

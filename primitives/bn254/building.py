@@ -46,7 +46,7 @@ _BY_MACHINE: Final[Mapping[str, tuple[Flavour, ...]]] = {"x86_64": (FAST, PLAIN)
 
 
 class BuildFailed(Exception):
-    """There is no compiler, it has refused the sources, or the result cannot be written."""
+    """Raised when there is no compiler, it refuses the sources, or the result cannot be written."""
 
 
 def flavours() -> tuple[Flavour, ...]:

@@ -1,4 +1,4 @@
-"""The groups G1 and G2. A point is bytes as the EVM has it; many points are joined.
+"""The groups G1 and G2 of BN254. A point is bytes as the EVM has it; many points are joined.
 
     public = G1.multiply(G1.generator, secret)
     powers = G2.multiples(G2.generator, [1, tau, tau * tau])
@@ -19,7 +19,7 @@ from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES, pack_scalars, to_
 
 @dataclass(frozen=True)
 class Group:
-    """The group G1 or G2; `name` begins the names of its functions in the kernel."""
+    """The group G1 or G2 of BN254; `name` begins the names of its functions in the kernel."""
 
     name: str
     generator: bytes

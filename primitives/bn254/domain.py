@@ -17,7 +17,7 @@ _GENERATOR: Final = 5  # of all scalars but 0
 
 @dataclass(frozen=True)
 class Domain:
-    """The `size` powers of `root`; row j of a circuit belongs to the j-th."""
+    """An evaluation domain: the `size` powers of `root`; row j of a circuit belongs to the j-th."""
 
     size: int
 

@@ -84,7 +84,7 @@ def balance_root(accounts_root: bytes, commitment: PoolCommitment | None) -> byt
 
 
 class Balances:
-    """All leaves and their tree after one rollup block; none before the first.
+    """The balance tree with all its leaves after one rollup block; empty before the first.
 
     `annex` is that of the same rollup block, and `entries` is the pool's log up to it.
     """

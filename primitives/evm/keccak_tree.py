@@ -72,7 +72,7 @@ _PADDINGS = tuple(accumulate(repeat(_PADDING, DEPTH_MAX + 1), lambda node, _: _n
 
 
 class KeccakTree:
-    """The tree over leaves 0..n-1; `root` is always that of the last `update`.
+    """A binary keccak tree over leaves 0..n-1; `root` is always that of the last `update`.
 
     Only nodes that have leaves below are held, 32 bytes each.
     """

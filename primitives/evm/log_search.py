@@ -20,8 +20,8 @@ Counters = tuple[int, ...]
 
 @dataclass(frozen=True)
 class Part:
-    """The next thing to find out: the counters after block `look_at`, or if that is None the logs
-    from block `first` on. `news` are to be found up to `last`."""
+    """The next step of a log search: the counters after block `look_at`, or if that is None the
+    logs from block `first` on. `news` are to be found up to `last`."""
 
     first: int
     last: int
@@ -30,7 +30,7 @@ class Part:
 
 
 class LogSearch:
-    """All logs from block `first` to `last`, which take the `counters` to `total`."""
+    """A search for all logs from block `first` to `last`, which take the `counters` to `total`."""
 
     def __init__(self, first: int, last: int, counters: Counters, total: Counters) -> None:
         self.counters = counters

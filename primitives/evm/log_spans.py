@@ -20,7 +20,7 @@ GAP_PART = 8  # no closer to the limit than 1/N: each step costs a refusal
 
 
 class LogSpans:
-    """What one endpoint gives at once; `blocks` is what to ask it for now."""
+    """The block range of logs that one endpoint gives at once; `blocks` is what to ask for now."""
 
     def __init__(self, blocks: int = SPAN_BLOCKS_FIRST) -> None:
         self.blocks = blocks

@@ -34,7 +34,7 @@ class LaterToken(Record):
 
 
 class Loans(Record):
-    """What the vault needs to settle positions and to pay lenders.
+    """The loan state that the vault needs to settle positions and to pay lenders.
 
     token    the one that is lent
     shares   the token of the lenders' shares, which is on no chain

@@ -33,7 +33,7 @@ Mined = tuple[bytes, dict[str, Any]]  # a transaction's hash and receipt
 
 
 class NonceTaken(Exception):
-    """Another transaction has this nonce, and no endpoint has ours."""
+    """Raised when another transaction has this nonce, and no endpoint has ours."""
 
 
 def gas_limit(estimate: int) -> int:

@@ -37,7 +37,7 @@ class NotDagPb(RemoteFault, code="E004"):
 
 @dataclass(frozen=True, slots=True)
 class NodeLink:
-    """A link as it is written: `hash` is a binary CID of either version."""
+    """A DAG-PB link as it is written: `hash` is a binary CID of either version."""
 
     hash: bytes
     name: str | None
@@ -51,7 +51,7 @@ class NodeLink:
 
 @dataclass(frozen=True, slots=True)
 class Node:
-    """Links, and data whose meaning depends on the format above."""
+    """A DAG-PB node: links, and data whose meaning depends on the format above."""
 
     links: tuple[NodeLink, ...]
     data: bytes | None

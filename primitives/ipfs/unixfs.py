@@ -25,7 +25,7 @@ FILE_TYPE: Final = 2
 
 @dataclass(frozen=True, slots=True)
 class Profile:
-    """How a file becomes blocks: the same bytes under the same profile have the same CID.
+    """A file's chunking profile: the same bytes under the same profile have the same CID.
 
     In `version` 1 the chunks themselves are the leaves, and links are CIDv1. In version 0, the
     older one, each chunk is wrapped into a node, and links are CIDv0.
@@ -54,7 +54,7 @@ class _Branch:
 
 
 class Cutter:
-    """Takes a file piece by piece, and gives its blocks, each after those that it links to.
+    """A chunker: it takes a file piece by piece, and gives each block after those it links to.
 
     The tree grows from left to right. What `add` and `finish` give must be taken to its end.
     """

@@ -30,7 +30,7 @@ Proof = Annotated[bytes, msgspec.Meta(min_length=PROOF_BYTES, max_length=PROOF_B
 
 
 class TransactionClaim(NamedTuple):
-    """Two notes and a position have become two notes, that position, and `out` public units.
+    """The claim that two notes and a position became two notes, that position, `out` public units.
 
     The fields behind `context` are for loans; as they stand, they say that no position changed.
     `lent` and `debt` may be below 0, and are written modulo the order.
@@ -63,7 +63,7 @@ class TransactionClaim(NamedTuple):
 
 
 class LiquidationClaim(NamedTuple):
-    """A position that is not covered has lost what is due, which the hidden sums have gained."""
+    """The claim that an uncovered position has lost what is due, and the hidden sums gained it."""
 
     root: int
     nullifier: int
@@ -80,7 +80,7 @@ class LiquidationClaim(NamedTuple):
 
 
 class OpeningClaim(NamedTuple):
-    """A position holds this; and if `mine` is 1, it is the prover's. For the vault."""
+    """The claim to the vault of what a position holds; if `mine` is 1, that it is the prover's."""
 
     root: int
     nullifier: int
@@ -94,7 +94,7 @@ class OpeningClaim(NamedTuple):
 
 
 class AssociationClaim(NamedTuple):
-    """The origin in the `blank` of a transaction is in the set of accounts with this `root`."""
+    """The claim that the origin in a transaction's `blank` is in the account set with `root`."""
 
     root: int
     blank: int

@@ -45,7 +45,7 @@ Three: TypeAlias = tuple[Bytes32, Bytes32, Bytes32]
 
 
 class Shielding(Record, tag=1):
-    """`units` of an account became one note at `address`, in a block of `time_ms`."""
+    """The log entry that made an account's `units` a note at `address`, in a block of `time_ms`."""
 
     time_ms: Unsigned
     account: Bytes20
@@ -56,7 +56,7 @@ class Shielding(Record, tag=1):
 
 
 class Spending(Record, tag=2):
-    """A proof turned what the `nullifiers` stand for into the `leaves` and `out` public units.
+    """The log entry of a proof that spent `nullifiers` for new `leaves` and `out` public units.
 
     `fee` of these paid the network and the `carrier`, the rest went to the account `recipient`.
     """
@@ -114,7 +114,7 @@ class Round(Record, tag=5):
 
 
 class Purchase(Record, tag=6):
-    """The bid of an account has bought seized `units` of a token, for `paid` of the lent one."""
+    """The log entry of an account's bid buying seized `units`, for `paid` of the lent token."""
 
     time_ms: Unsigned
     account: Bytes20
@@ -125,7 +125,7 @@ class Purchase(Record, tag=6):
 
 
 class Reward(Record, tag=7):
-    """A liquidator got `units` from the sale of what its rounds had taken."""
+    """The log entry of a liquidator's reward: `units` from the sale of what its rounds took."""
 
     time_ms: Unsigned
     account: Bytes20
@@ -134,7 +134,7 @@ class Reward(Record, tag=7):
 
 
 class Sold(Record, tag=8):
-    """All that rounds had taken is sold, for `proceeds` where lenders had a `claim`.
+    """The log entry that all seized collateral is sold, for `proceeds` against lenders' `claim`.
 
     Of what was left over, liquidators got `rewards` and the reserve the rest. Of what was missing,
     the reserve bore `reserve_loss` and all lenders the rest.
@@ -148,7 +148,7 @@ class Sold(Record, tag=8):
 
 
 class Exposed(Record, tag=9):
-    """A validator has published the `secret` z of a position, so that anybody can liquidate it."""
+    """The log entry of a validator publishing a position's `secret` z, so anybody can liquidate."""
 
     time_ms: Unsigned
     secret: Bytes32

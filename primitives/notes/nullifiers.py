@@ -24,7 +24,7 @@ _HIGHEST: Final = b"\xff" * WORD_BYTES
 
 
 class Gap(NamedTuple):
-    """No nullifier between `low` and `high` was used, says the leaf at `place`."""
+    """A proof, by the leaf at `place`, that no nullifier between `low` and `high` was used."""
 
     low: bytes
     high: bytes

@@ -82,8 +82,8 @@ class Change(Record, tag=2):
 
 
 class Conversion(Record, tag=3):
-    """The public units go to the lenders, who give a note of the token `into` for them: their
-    shares for money, or money for their shares."""
+    """The loan operation in which the public units go to the lenders, who give a note of the token
+    `into` for them: their shares for money, or money for their shares."""
 
     into: Unsigned
 

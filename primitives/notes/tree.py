@@ -132,7 +132,7 @@ class Frontier(_GrowingTree):
 
 
 class NoteTree(_GrowingTree):
-    """The whole tree, in 43 bytes a leaf. `depth` is at most `DEPTH`."""
+    """The whole note tree, in 43 bytes a leaf. `depth` is at most `DEPTH`."""
 
     def __init__(self, depth: int = DEPTH) -> None:
         super().__init__(0, _cut(b"", _finished(0, depth)))

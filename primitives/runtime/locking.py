@@ -23,7 +23,7 @@ class Lock(Protocol):
 
 
 class FileLock:
-    """Holds `<path>.lock` until `release` or the end of the process, however it ends."""
+    """A lock on `<path>.lock`, held until `release` or the end of the process, however it ends."""
 
     def __init__(self, path: Path, in_use: Callable[[Path, str], LocalFault]) -> None:
         """Errors: what `in_use(path, process id)` makes, when another process holds it."""

@@ -1,4 +1,4 @@
-"""Which certificate authorities an HTTP client loads."""
+"""The certificate authorities that an HTTP client loads."""
 
 import ssl
 from collections.abc import Callable, Iterable

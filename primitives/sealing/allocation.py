@@ -8,7 +8,7 @@ from itertools import accumulate, count, pairwise, starmap
 
 @dataclass(frozen=True)
 class Allocation:
-    """Shares by place, 0 where nobody is or the power is too small, and how many give the key."""
+    """A sealing key's shares by place (0 if vacant or of too little power), and their threshold."""
 
     shares: tuple[int, ...]
     threshold: int

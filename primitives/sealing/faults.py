@@ -1,4 +1,4 @@
-"""Why a sealed envelope is rejected, or a proof of how it was opened.
+"""The errors that reject a sealed envelope, or a proof of how it was opened.
 
 RemoteFault
   SealFault

@@ -1,4 +1,4 @@
-"""What does not fit in a document that people wrote, in their words.
+"""Validation errors of a document that people wrote, in their words.
 
     Listen = Annotated[str, Meta(pattern=..., description='host and port, as "127.0.0.1:4001"')]
     ...
@@ -38,7 +38,7 @@ _KINDS: Final[dict[type, str]] = {
 
 
 class Mismatch(NamedTuple):
-    """`place` leads there from the document's top; the sentence names it, too."""
+    """A validation error at a `place`, the path from the document's top; the sentence names it."""
 
     place: tuple[Step, ...]
     sentence: str

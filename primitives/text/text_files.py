@@ -31,7 +31,7 @@ _CURLY: Final = "\u201c\u201d\u201e\u201f\u2018\u2019\u201a\u201b\u00ab\u00bb"
 
 
 class TextUnreadable(ValueError):
-    """What is wrong with a text, and what to do; its sentence begins with the line, if any."""
+    """An error in a text, and what to do; its sentence begins with the line, if any."""
 
     def __init__(self, why: str, line: int = 0) -> None:
         super().__init__(f"line {line}: {why}" if line else why)

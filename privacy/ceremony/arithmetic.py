@@ -68,7 +68,7 @@ def butterflies(group: Group, first: bytes, second: bytes) -> Butterflies:
 
 
 class Multiplier:
-    """Multiplies points, and counts each product as a step."""
+    """A multiplier of curve points, which counts each product as a step of progress."""
 
     def __init__(self, pool: ThreadPoolExecutor, on_progress: Callable[[int], None]) -> None:
         self._pool = pool

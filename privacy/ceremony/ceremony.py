@@ -44,7 +44,7 @@ Round = Annotated[tuple[Contribution, ...], msgspec.Meta(max_length=CONTRIBUTORS
 
 
 class Plan(Record):
-    """What a ceremony is for: the hashes of the `statements`. No two have the same `nonce`."""
+    """A ceremony's plan: the hashes of its `statements`. No two have the same `nonce`."""
 
     nonce: Bytes32
     statements: Annotated[dict[str, Bytes32], msgspec.Meta(max_length=STATEMENTS_MAX)]
@@ -80,7 +80,7 @@ class Standing(NamedTuple):
 
 
 class Ceremony(Record):
-    """All contributions, and the points after the last one. `keys` is empty in the first round.
+    """A trusted set-up: all contributions and the points after the last; no `keys` in round one.
 
     Each step checks all that it is given, and all that it has made. So each has the errors of
     `check`, and `OutOfTurn`.

@@ -26,7 +26,7 @@ _RUNNING: Final = "outcry/ceremony/running/1"
 
 
 class Factor(Record):
-    """A new `mark`, and the proof that its maker knows what multiple of the old one it is."""
+    """A contribution to one secret: a new `mark`, and a proof of knowing its ratio to the old."""
 
     mark: Bytes64
     commitment: Bytes64

@@ -23,7 +23,7 @@ SECRETS: Final = ("tau", "alpha", "beta")
 
 
 class Powers(Record):
-    """Multiples of the generators, for domains of up to n points. k is below n.
+    """The powers of tau times the generators, for domains of up to n points. k is below n.
 
     tau         in G1: tau^k, and on up to tau^(2n - 2)
     alpha       in G1: alpha tau^k

@@ -23,7 +23,7 @@ _DOMAIN: Final = "outcry/notes/circuit/1"
 
 
 class Step(IntEnum):
-    """What a row says about its target, the first wire that no row before it has given a value."""
+    """A row's rule for solving its target, the first wire that no row before has given a value."""
 
     CHECK = 0  # there is no target
     PRODUCT = 1  # it stands in C, times one
@@ -45,7 +45,7 @@ class Matrix(Record):
 
 
 class Guard(Record):
-    """The rows from `start` and before `stop` hold only if what `name` says is true."""
+    """A named condition: the rows from `start` and before `stop` hold only if `name` is true."""
 
     name: str
     start: Unsigned

@@ -1,4 +1,4 @@
-"""Poseidon and paths in its trees, as rows."""
+"""Circuit gadgets: Poseidon and paths in its trees, as constraints."""
 
 from collections.abc import Sequence
 from functools import cache

@@ -11,7 +11,7 @@ from outcry.privacy.circuit.compiled import Compiled
 
 
 class Solution(NamedTuple):
-    """The wires, 32 little-endian bytes each, and the names of the guards that they break."""
+    """A witness: the wires, 32 little-endian bytes each, and the names of the guards they break."""
 
     wires: bytes
     broken: list[str]

@@ -21,7 +21,7 @@ class Anchors(NamedTuple):
 
 
 class ProvingKey(Record):
-    """The secrets tau, alpha, beta and delta of a set-up, as multiples of the generators.
+    """A Groth16 proving key: a set-up's secrets tau, alpha, beta and delta, times the generators.
 
     A_i, B_i and C_i are the polynomials whose values are the factors of wire i in each row, and
     Z is the one that is 0 on all the domain. Points are as the EVM has them.

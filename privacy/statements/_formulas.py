@@ -1,4 +1,4 @@
-"""`primitives.notes.formulas` as rows."""
+"""The formulas of `primitives.notes.formulas` as circuit constraints."""
 
 from collections.abc import Sequence
 

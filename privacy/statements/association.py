@@ -21,7 +21,7 @@ ASSOCIATION_DEPTH: Final = 10  # a set has room for 2^20 accounts
 
 @dataclass(frozen=True, slots=True)
 class AssociationSecrets:
-    """What a transaction's blank is made of, and where its origin stands in the set."""
+    """An association proof's secrets: the blank's parts, and its origin's place in the set."""
 
     origin: int
     address: int

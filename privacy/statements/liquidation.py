@@ -29,7 +29,7 @@ WHOLE: Final = 1 << PART_BITS
 
 @dataclass(frozen=True, slots=True)
 class LiquidationSecrets:
-    """The position, and what the round took before it: of each collateral token, then of debts."""
+    """A liquidation's secrets: the position; the round's prior sums by collateral, then of debt."""
 
     position: Position
     sums: Sequence[int]

@@ -16,7 +16,7 @@ WORTH_BITS: Final = UNITS_BITS + PRICE_BITS + (COLLATERAL_SLOTS - 1).bit_length(
 
 @dataclass(frozen=True, slots=True)
 class Position:
-    """What the leaf at `place` holds; `debt` is in shares, `secret` is z."""
+    """A loan position: what the leaf at `place` holds; `debt` is in shares, `secret` is z."""
 
     pledges: Sequence[int]
     debt: int
@@ -42,7 +42,7 @@ class Position:
 
 
 class Holdings(NamedTuple):
-    """What a position holds, where a circuit keeps that secret."""
+    """A position's collateral and debt, as secret values of a circuit."""
 
     pledges: Sequence[Value]
     debt: Value

@@ -55,7 +55,7 @@ class SpentNote:
 
 @dataclass(frozen=True, slots=True)
 class MadeNote:
-    """A new note. Its `origin` is 0, or the one that all spent notes with units have."""
+    """A transaction's output note. Its `origin` is 0, or that of all spent notes with units."""
 
     units: int
     origin: int
@@ -64,7 +64,7 @@ class MadeNote:
 
 @dataclass(frozen=True, slots=True)
 class Blank:
-    """What the exchange may fill in, and what an association is about; `origin` as in a note."""
+    """A blank note, for the exchange to fill in and for associations; `origin` as in any note."""
 
     origin: int
     address: int
@@ -72,7 +72,7 @@ class Blank:
 
 @dataclass(frozen=True, slots=True)
 class NoPosition:
-    """Fresh randomness, from which comes what looks like the change of a position."""
+    """The fresh randomness from which a transaction makes a dummy change of a position."""
 
     randomness: int = field(repr=False)
 
@@ -106,7 +106,7 @@ class TransactionSecrets:
 
 @dataclass(frozen=True, slots=True)
 class Loan:
-    """What a transaction says in public about a position; as it stands, that there is none.
+    """A transaction's public inputs about a position; the defaults say that there is none.
 
     gains  1 if no collateral leaves it
     lent   the units that lenders give, for `debt` more shares; both below 0 for a repayment

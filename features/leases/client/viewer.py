@@ -11,7 +11,7 @@ class LeasesView(types.LeasesOfAccount, frozen=True):
 
 
 class LeasesViewer(Namespace):
-    """A network's leases. docs/trading/files.md has their rules."""
+    """The SDK's queries about storage leases. docs/trading/files.md has their rules."""
 
     async def of(self, account: bytes) -> LeasesView:
         """An account's files that validators store, where they are, and the price of more."""

@@ -13,7 +13,7 @@ STORAGE_SHOWN: Final = Shown(frozenset({"fetched", "failed", "answered"}))
 
 
 class LeasesService(Service):
-    """Runs `LeaseStorage` on a validator whose network has leases."""
+    """The service that runs `LeaseStorage` on a validator whose network has leases."""
 
     _storage: LeaseStorage | None = None
 

@@ -45,7 +45,7 @@ class LockedPosition:
 
 
 class LoanHoldings(Holdings):
-    """The `positions` of a wallet, and what it has lent.
+    """A wallet's loan holdings in an emergency exit: its `positions`, and what it has lent.
 
     Errors of all methods: those of the chain.
     """

@@ -29,7 +29,7 @@ _TIMES_MS: Final = range(1 << 47)  # a later one has no date
 
 
 class LoansViewer(Namespace):
-    """One network's loans. docs/trading/loans.md has their rules."""
+    """The SDK's queries about a network's loans. docs/trading/loans.md has their rules."""
 
     async def __call__(self) -> LoansView:
         """What lenders own and earn, the prices of collateral, and what is on sale.

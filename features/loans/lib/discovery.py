@@ -28,7 +28,7 @@ STEP_MS_MAX: Final = 5_000  # a longer time between two looks counts as this: th
 
 
 class Discovery:
-    """Tracks the weak positions; `quote` is that of the last check, if it had one."""
+    """The tracker of weak positions; `quote` is that of the last check, if it had one."""
 
     def __init__(self, positions: Positions) -> None:
         self._positions = positions

@@ -1,4 +1,4 @@
-"""A liquidation round, but for its proofs.
+"""The proposal of a liquidation round: all of it but its proofs.
 
     made = propose(positions, quote, network, liquidator)
     action = made.liquidate([keys.prove(LIQUIDATION, *task) for task in made.tasks])
@@ -21,7 +21,7 @@ from outcry.privacy.statements import LiquidationSecrets, Position, liquidation_
 
 
 class Task(NamedTuple):
-    """One proof to make."""
+    """The claim and the secrets of one liquidation proof to make."""
 
     claim: LiquidationClaim
     secrets: LiquidationSecrets

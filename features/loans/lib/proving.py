@@ -26,7 +26,7 @@ RELEASE: Final = "outcry/liquidations/1"
 
 
 class Setup(Record):
-    """Prove for these `keys`, with those in the `file`; if it is empty, with the user's own."""
+    """A proving worker's settings: verifying `keys`, proving key `file` (if empty, the user's)."""
 
     keys: VerifyingKeys
     file: str

@@ -22,8 +22,8 @@ SecretOf = Callable[[Opening], int | None]
 
 
 class Watcher:
-    """The `positions` after the first `entries` of the log. `unread` counts the others;
-    `exposed` are the public secrets."""
+    """A reader of the pool's log: the `positions` whose secrets it knows, after the first
+    `entries`. `unread` counts the others; `exposed` are the public secrets."""
 
     def __init__(self, secret_of: SecretOf) -> None:
         self._secret_of = secret_of

@@ -52,7 +52,7 @@ class LoansRecord(Record):
 
 
 class Loans(LoanFeature):
-    """The lenders, the watch over positions, the rounds and the sale of one network."""
+    """The loans feature: a network's lenders, watch over positions, liquidation rounds and sale."""
 
     actions = (Deal, Liquidate, Bid, Enlist, HandKey, Vouch, Expose)
     needs = ("notes",)

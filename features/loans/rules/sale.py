@@ -38,7 +38,7 @@ BIDS_ITEMS_MAX: Final = 256  # of a token and size class; one more displaces the
 
 
 class BidSizeClasses(LoanFeature):
-    """Bids compete for room only within their size class: 10 to 20 dollars, 20 to 40, and so on.
+    """The rule that bids compete for room only in their size class: $10 to 20, 20 to 40, and so on.
 
     Within a class the largest discount loses. So large bids at a deep discount displace no better
     price, and small bids no large one. Each further class takes twice the money to fill.

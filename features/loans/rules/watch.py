@@ -40,7 +40,7 @@ class Box(Record):
 
 
 class WatchKey(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
-    """A key under the `name` of the action that brought it. Its `holders` have vouched for it."""
+    """A watch key, under the `name` of the action that brought it; `holders` vouched for it."""
 
     name: Bytes32
     public: Bytes32

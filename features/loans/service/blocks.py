@@ -11,7 +11,7 @@ SENT_S_MAX: Final = 10.0  # an own envelope that takes longer is given up; it ma
 
 
 class Blocks:
-    """Wakes the tasks that wait for the next block, as long as `run` runs."""
+    """A notifier that wakes the tasks that wait for the next block, as long as `run` runs."""
 
     def __init__(self, feed: Feed) -> None:
         self._feed = feed

@@ -18,7 +18,7 @@ class RoundsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class BidsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Selects a page of bids: `after` is the number to skip for each token."""
+    """The query for a page of bids: `after` is the number to skip for each token."""
 
     after: GivenNumber = 0
 

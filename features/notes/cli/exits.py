@@ -32,8 +32,8 @@ PAGE_ENTRIES: Final = 5_000  # between two steps of the progress bar
 
 
 class NoteExit:
-    """The notes that the vault has not paid yet, as the `steps` that take them out; and all
-    `positions` of the wallet with this `account`, as the last rollup block has them."""
+    """A wallet's emergency exit: the `steps` that take out the notes that the vault has not paid
+    yet, and all `positions` of the wallet with this `account`, as of the last rollup block."""
 
     def __init__(self, way: PoolExit, owner: Wallet) -> None:
         """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""

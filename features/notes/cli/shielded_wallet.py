@@ -1,4 +1,4 @@
-"""From the options of `outcry private` to a shielded wallet, and its progress on the terminal."""
+"""The shielded wallet that the options of `outcry private` name, and its terminal progress line."""
 
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -74,7 +74,7 @@ class SpendOptions(OwnerOptions, _ProvingOptions):  # the help lists the last ba
 
 
 class StatusLine:
-    """Shows a shielded wallet's progress: in one terminal line, else in occasional
+    """The display of a shielded wallet's progress: in one terminal line, else in occasional
     lines."""
 
     def __init__(self) -> None:

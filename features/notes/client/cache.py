@@ -14,7 +14,7 @@ log = get_logger("outcry.client.notes")
 
 
 class FileCache:
-    """Files by name, in the user's cache."""
+    """A store of files by name, in the user's cache directory."""
 
     def __init__(self, network: bytes) -> None:
         self._folder = cache_folder() / "pools" / network.hex()

@@ -28,7 +28,7 @@ class ShownPayment:
 
 @dataclass(frozen=True)
 class ShownOrigin:
-    """In `entry` of the log, `account` got `units` that a listed account had shielded."""
+    """A proven origin: in log `entry`, `account` got `units` that a listed account had shielded."""
 
     entry: int
     time_ms: int

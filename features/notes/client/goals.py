@@ -46,7 +46,7 @@ class Dealt:
 
 
 class Aim(Record):
-    """Movements of a `kind` and `token`, in a `position` or else 0, for `units` or else all.
+    """A goal: movements of a `kind` and `token`, in a `position` or 0, for `units` or else all.
 
     A token has one goal at a time in each position, and one outside of them.
     """
@@ -68,7 +68,7 @@ class Aim(Record):
 
 
 class PlanningState(NamedTuple):
-    """All that a step is planned from. `tried` are the places of the last attempt's notes."""
+    """The input for planning a goal's step. `tried` are the places of the last attempt's notes."""
 
     wallet: Wallet
     loans: LoansView

@@ -31,7 +31,7 @@ KEEP_DEADLINE_S: Final = 120.0  # for all nodes, if no proof waits; then the nex
 
 
 class Prover:
-    """Proves with the keys of the pool whose log this is; a `file` with them saves fetching."""
+    """A wallet's prover, with the keys of its log's pool; a `file` with them saves fetching."""
 
     def __init__(self, nodes: Nodes, pool: ProvenLog, file: Path | None, progress: Stages) -> None:
         self._nodes = nodes

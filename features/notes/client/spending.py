@@ -63,7 +63,7 @@ class TransferRequest:
 
 
 class StepRunner(Generic[T]):
-    """The steps of one call, whose caller plans them; `fees` is what it has paid for them."""
+    """The runner of one call's steps, which its caller plans; `fees` is what it paid for them."""
 
     def __init__(
         self,

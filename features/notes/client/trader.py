@@ -13,7 +13,7 @@ from outcry.features.notes.types.actions import Shield
 
 
 class NotesTrader(NotesViewer, TraderNamespace):
-    """An account that pays into the shielded pool."""
+    """The SDK's methods with which an account pays into the shielded pool."""
 
     async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
         """Turn free money into a private note of the wallet (`notes.wallet`). The network's fee

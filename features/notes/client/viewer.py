@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class NotesViewer(Namespace):
-    """One network's private payments. docs/trading/private-payments.md has their rules."""
+    """The SDK's queries about private payments. docs/trading/private-payments.md has the rules."""
 
     async def pool(self) -> PoolView:
         """The sums in the pool of private notes, its fees, and the node's offer to carry proofs.

@@ -37,7 +37,7 @@ _ADDRESS: Final = re.compile(r"(?:0x)?([0-9a-f]{40})", re.IGNORECASE)
 
 
 class AssociationSet:
-    """Some `accounts`, ascending. Their order in a list, and repetitions, do not change `root`."""
+    """An association set of `accounts`, ascending; input order and repeats do not change `root`."""
 
     def __init__(self, accounts: Iterable[bytes]) -> None:
         """Errors: `ListUnusable`."""
@@ -85,7 +85,7 @@ class AssociationSet:
 
 
 class Association(Record):
-    """The withdrawal in the log's `entry` comes from the association set with this `root`."""
+    """A proof that the withdrawal in log `entry` comes from the association set with `root`."""
 
     entry: Unsigned
     root: Bytes32

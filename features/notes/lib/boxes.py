@@ -54,7 +54,7 @@ class Letter(NamedTuple):
 
 
 class Stub(NamedTuple):
-    """What a payer keeps: whom it paid, and the `change` that stayed, with its `origin`."""
+    """A payer's record: whom it paid, and the `change` that stayed, with its `origin`."""
 
     seed: bytes
     payee: PrivateAddress

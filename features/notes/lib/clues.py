@@ -27,7 +27,7 @@ MATCHES_TRIED_MAX: Final = 64  # if more shieldings are equal to a withdrawal, n
 
 
 class Withdrawal(NamedTuple):
-    """`out` units left the pool, of which `recipient` got all but the `fee`."""
+    """A withdrawal of `out` units from the pool, of which `recipient` got all but the `fee`."""
 
     time_ms: int
     token: int
@@ -37,7 +37,7 @@ class Withdrawal(NamedTuple):
 
 
 class Sign(IntEnum):
-    """Why an account is suspected, the most telling first."""
+    """A reason to link an account to a withdrawal, the most telling first."""
 
     RECIPIENT = 0  # it gets the withdrawal
     EQUAL = 1  # it shielded this amount, or has this much left
@@ -49,7 +49,7 @@ class Sign(IntEnum):
 
 
 class Clue(NamedTuple):
-    """The `accounts` that bear a `sign`."""
+    """A clue to a withdrawal's owner: the `accounts` that bear a `sign`."""
 
     sign: Sign
     accounts: frozenset[bytes]
@@ -135,7 +135,7 @@ class _Token:
 
 
 class Trail:
-    """All that the entries so far have shown."""
+    """An observer's record of all that the pool's log has shown so far."""
 
     def __init__(self) -> None:
         self._tokens: defaultdict[int, _Token] = defaultdict(_Token)

@@ -19,7 +19,7 @@ from outcry.primitives.notes.entries import PoolEntry, Spending
 
 
 class Shown(NamedTuple):
-    """A note of these `units` was made out to the `payee`.
+    """A disclosed payment: a note of these `units` was made out to the `payee`.
 
     Only a disclosure `by_payer` also proves that the payee's wallet finds the note.
     """
@@ -33,7 +33,7 @@ class Shown(NamedTuple):
 
 
 class Disclosure(Record):
-    """The `secret` of the letter in the log's `entry`.
+    """The disclosure of a private payment: the `secret` of the letter in the log's `entry`.
 
     That of a payer is the ephemeral key; a payee knows only what that shares with its own.
     """

@@ -18,7 +18,7 @@ from outcry.primitives.faults import RemoteFault
 
 
 class WalletFault(RemoteFault):
-    """Nothing was sent, and the wallet is as it was."""
+    """The base of a shielded wallet's errors: nothing was sent, and the wallet is as it was."""
 
 
 class Mistyped(WalletFault, code="E170"):

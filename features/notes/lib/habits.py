@@ -19,7 +19,7 @@ from outcry.primitives.notes.entries import PoolEntry
 
 
 class Habit(StrEnum):
-    """What connects a withdrawal with where its money came from."""
+    """A habit that links a withdrawal with where its money came from."""
 
     SHIELDING_ACCOUNT = "shielding_account"
     EQUAL_AMOUNTS = "equal_amounts"

@@ -50,7 +50,7 @@ def agree(secret: bytes, public: bytes) -> bytes | None:
 
 
 class PrivateAddress(Record):
-    """What a payer needs: the `owner` of the new note, and the X25519 key for its box."""
+    """A shielded address: the `owner` of a payer's new note, and the X25519 key for its box."""
 
     owner: Bytes32
     box_key: Bytes32
@@ -78,7 +78,7 @@ class _Viewing(Record):
 
 
 class ViewingKey:
-    """Reads all that a wallet has received, holds and has spent, and spends nothing."""
+    """A key that reads all that a wallet has received, holds and has spent, and spends nothing."""
 
     def __init__(self, authority: int, reading: int) -> None:
         self.authority = authority
@@ -117,7 +117,7 @@ class ViewingKey:
 
 
 class SpendingKey:
-    """Spends the notes of a wallet. It has no text: it is derived whenever it is needed."""
+    """The key that spends a wallet's notes. It has no text: it is derived whenever it is needed."""
 
     def __init__(self, spending: int) -> None:
         self.spending = spending

@@ -12,7 +12,7 @@ from outcry.primitives.notes.tree import NoteTree
 
 
 class SavedTree(codec.Record):
-    """The nodes that were hashed, and what waits: leaves, and shieldings that make one each."""
+    """A stored `LateTree`: hashed nodes, and waiting leaves and shieldings (one leaf each)."""
 
     hashed: bytes
     waiting: list[bytes | Shielding]

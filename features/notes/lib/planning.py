@@ -31,7 +31,7 @@ NOTES_PER_PROOF: Final = 2
 
 
 class Payment(Record, tag="payment"):
-    """`units` become a note of the `payee`, who also reads the `memo`."""
+    """A private payment: `units` become a note of the `payee`, who also reads the `memo`."""
 
     token: int
     units: int
@@ -40,7 +40,7 @@ class Payment(Record, tag="payment"):
 
 
 class Withdrawal(Record, tag="withdrawal"):
-    """`units` leave the pool for the account `recipient`."""
+    """A planned withdrawal: `units` leave the pool for the account `recipient`."""
 
     token: int
     units: int

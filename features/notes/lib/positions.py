@@ -41,7 +41,7 @@ class OwnPosition:
 
 
 class SavedPosition(Record):
-    """An `OwnPosition`; `scalars` are its randomness, its secret and `since`."""
+    """The stored form of an `OwnPosition`; `scalars` are its randomness, its secret and `since`."""
 
     scalars: tuple[Bytes32, Bytes32, Bytes32]
     pledges: list[int]

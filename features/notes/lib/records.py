@@ -14,7 +14,7 @@ GIVEN_UP: Final = bytes(20)
 
 
 class Note(Record):
-    """The leaf at `place`, made by the log's `entry`. The account `origin` shielded its money."""
+    """A wallet's note: leaf `place`, made by log `entry`. Account `origin` shielded its money."""
 
     place: int
     token: int
@@ -26,7 +26,7 @@ class Note(Record):
 
 
 class Kind(StrEnum):
-    """What a movement did to the wallet."""
+    """The kind of a movement: what it did to the wallet."""
 
     SHIELDED = "shielded"
     RECEIVED = "received"
@@ -44,7 +44,7 @@ class Kind(StrEnum):
 
 
 class Movement(Record):
-    """What an `entry` of the log means to a wallet. One that pays itself is two movements, and
+    """The effect of a log `entry` on a shielded wallet. One that pays itself is two movements, and
     a liquidation is one for each token that it takes.
 
     units    what came or left, without the fee; for a merge, what the new note holds

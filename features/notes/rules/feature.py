@@ -77,8 +77,8 @@ class NotesRecord(Record):
 
 
 class Notes(Feature):
-    """The pool, which is open once it has `terms`. `features.loans.rules` builds on its public
-    face."""
+    """The feature of the shielded pool, which is open once it has `terms`. `features.loans.rules`
+    builds on its public face."""
 
     actions = (Shield, Spend)
     coupled = actions

@@ -29,7 +29,7 @@ UNHASHED_ITEMS_MAX: Final = 1_000  # more nullifiers enter their tree now, not w
 
 
 class LogRecord(Record):
-    """All entries, and the frontier of their tree, which would take long to hash again."""
+    """The stored state of the `Log`: all entries, and their tree's frontier, slow to hash again."""
 
     entries: list[bytes]
     leaves: Unsigned

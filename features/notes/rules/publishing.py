@@ -32,7 +32,7 @@ class Lending(Protocol):
 
 
 class Publisher:
-    """Publishes the shielded pool's log and its commitment in rollup blocks.
+    """The publisher of the shielded pool's log and its commitment in rollup blocks.
 
     Rollup blocks have the first `published` entries of the log, and the last one has `commitment`.
     `unsettled` are those that the vault lacked then: the number of each, and its count of entries.

@@ -39,7 +39,7 @@ class Case(NamedTuple):
 
 
 class Verifier:
-    """Verifies the proofs of actions, within their rate limits.
+    """The verifier of actions' proofs, within their rate limits.
 
     `rate` is the one that everybody shares. `wrong` counts the proofs that did not hold.
     """

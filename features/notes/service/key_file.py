@@ -19,7 +19,7 @@ PIECE_BYTES: Final = 1 << 18
 
 @dataclass(frozen=True)
 class KeyFile:
-    """The file at `path`, as it was when the node started."""
+    """The proving key file at `path`, as it was when the node started."""
 
     path: Path
     size: int

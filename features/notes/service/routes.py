@@ -37,7 +37,7 @@ class EntriesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class OneSpend(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`spend`: a `Spend` or `Deal` whose proof names this node's relayer, its bytes in hex."""
+    """A request to relay `spend`: a hex `Spend` or `Deal` whose proof names this node's relayer."""
 
     spend: GivenHex
 

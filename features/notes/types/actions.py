@@ -62,7 +62,7 @@ class Spend(Action, tag=61):
 
 
 class PoolCounters(Record, tag="notes"):
-    """What the state root binds of an open pool: one item of its counters, which begins "notes".
+    """An open pool's part of the state root: one item of its counters, which begins "notes".
 
     entries  how many its log has, and their `running` hash
     root     of the tree of notes

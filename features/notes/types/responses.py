@@ -67,7 +67,7 @@ class PoolView(msgspec.Struct, frozen=True):
 
 
 class PoolPage(msgspec.Struct, frozen=True):
-    """The entries of the log from number `first` on, each as its bytes; the log has `total`."""
+    """A page of the pool's log: entries from number `first` on, as bytes; the log has `total`."""
 
     first: Number
     total: Number
@@ -75,7 +75,7 @@ class PoolPage(msgspec.Struct, frozen=True):
 
 
 class CarriedView(msgspec.Struct, frozen=True):
-    """A spend is on its way as the action at `position` of `envelope`.
+    """A relayer's response: a spend is on its way as the action at `position` of `envelope`.
 
     That envelope is executed up to the height `last_valid`, or never.
     """

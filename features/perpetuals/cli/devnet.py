@@ -26,7 +26,7 @@ app = App()
 
 
 class SourceFault(StrEnum):
-    """How the sources of a validator fail."""
+    """The failure mode of a validator's simulated price sources."""
 
     OK = "ok"
     SILENT = "silent"

@@ -60,7 +60,7 @@ _WHOLE = "position"  # the exits of a whole position are "position-profit" and "
 
 
 class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
-    """A trader's margin and positions. docs/trading/perpetuals.md has the rules."""
+    """The SDK's methods for margin and positions. docs/trading/perpetuals.md has the rules."""
 
     async def add_margin(self, token: str, amount: Amount) -> Submission:
         """Move free tokens into the account's margin: dollars, or whole lots of collateral."""

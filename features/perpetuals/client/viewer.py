@@ -16,7 +16,7 @@ ROWS_DEFAULT = 100
 
 
 class PerpetualsViewer(Namespace):
-    """One network's perpetual futures. docs/trading/perpetuals.md has their rules."""
+    """The SDK's queries about perpetual futures. docs/trading/perpetuals.md has their rules."""
 
     async def __call__(self) -> list[responses.PerpetualView]:
         """All perpetual markets, with their prices and funding. If the network has got them after

@@ -24,7 +24,7 @@ DEPARTURES_PER_UPDATE_MAX: Final = 50  # accounts; with the safeguards, more tak
 
 
 class Departures:
-    """Closes the positions of owners who leave.
+    """The part of `Perpetuals` that closes the positions of owners who leave.
 
     `leaving` are the margins whose positions are being closed, each with the request.
     """

@@ -15,7 +15,7 @@ from outcry.features.perpetuals.types.events import MarginMoved
 
 
 class Funds:
-    """Moves money into and out of the margins of a clearing house."""
+    """The transfers of money into and out of the margins of a clearing house."""
 
     def __init__(self, clearing: Clearinghouse) -> None:
         self._clearing = clearing

@@ -23,7 +23,7 @@ from outcry.features.perpetuals.types.events import Isolated, LeverageSet
 
 
 class Isolation:
-    """Opens and closes the subaccounts of isolated margin, which are its `accounts`."""
+    """The manager of isolated margin, which opens and closes its subaccounts, the `accounts`."""
 
     def __init__(self, clearing: Clearinghouse, funds: Funds) -> None:
         self.accounts: set[Account] = set()

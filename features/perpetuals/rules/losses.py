@@ -46,7 +46,7 @@ class _Cause(NamedTuple):
 
 
 class Losses:
-    """Covers the debts of bankrupt accounts, and counts who has paid them.
+    """The loss waterfall, which covers bankrupt accounts' debts, and counts who has paid them.
 
     Since the `day` began, the insurance has paid so much `today`, by market.
 

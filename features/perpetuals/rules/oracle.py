@@ -54,7 +54,7 @@ class Report(Record):
 
 
 class OracleRecord(Record):
-    """Reports by market, then by place; `holders` of the places when they were made."""
+    """The stored `Oracle`: reports by market, then place; the places' `holders` when reported."""
 
     reports: list[Report]
     holders: list[bytes]

@@ -58,7 +58,7 @@ Named = tuple[Party, int]
 
 
 class OrderEntry:
-    """Takes the orders for a `contract`."""
+    """The order entry of one perpetual market, which takes the orders for its `contract`."""
 
     def __init__(self, clearing: Clearinghouse, contract: Contract) -> None:
         self.contract = contract

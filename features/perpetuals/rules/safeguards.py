@@ -23,15 +23,15 @@ from outcry.primitives.sections import Form
 
 
 class SafeguardsRecord(Record):
-    """The indexes of accounts, the one whose turn is next first: those whose orders are `reviewed`,
-    and those that are `leaving`."""
+    """The stored state of `PerpetualSafeguards`: the indexes of accounts, the one whose turn is
+    next first: those whose orders are `reviewed`, and those that are `leaving`."""
 
     reviewed: list[Unsigned]
     leaving: list[Unsigned]
 
 
 class PerpetualSafeguards(Feature):
-    """Turns the safeguards on, also for open orders and positions, and stores the turns."""
+    """The feature that turns safeguards on, for open orders and positions too, and stores turns."""
 
     form = Form("safeguards", 1, SafeguardsRecord)
 

@@ -79,7 +79,7 @@ class PositionView:
 
 @dataclass(frozen=True, slots=True)
 class PostedView:
-    """`units` of a token in a margin, which count as `worth`; `withdrawable` of them may leave."""
+    """Posted collateral: `units` of a token, counted as `worth`; `withdrawable` ones may leave."""
 
     token: int
     units: int
@@ -89,7 +89,7 @@ class PostedView:
 
 @dataclass(frozen=True, slots=True)
 class BackstopView:
-    """The backstop offer `order`, which the envelope `source` asked for, has `left` lots."""
+    """A backstop offer: number `order`, which envelope `source` asked for, with `left` lots."""
 
     source: bytes
     order: int

@@ -93,7 +93,7 @@ def liquidation_rows(events: Iterable[Event], height: int, time_ms: int) -> list
 
 
 class MarginRecorder(Recorder):
-    """Records margin entries, funding and liquidations."""
+    """The recorder of margin entries, funding and liquidations."""
 
     def add_block(
         self, record: ChainRecord, events: Sequence[Event], by_type: Events
@@ -110,7 +110,7 @@ class MarginRecorder(Recorder):
 
 
 class BackstopRecorder(Recorder):
-    """Records backstop offers in the order history."""
+    """The recorder of backstop offers in the order history."""
 
     def add_block(
         self, record: ChainRecord, _events: Sequence[Event], by_type: Events

@@ -32,8 +32,8 @@ class MarginHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True
 
 
 class PreviewQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Without a `price` the order is at the market, and without `leverage` at the account's. With
-    `isolated` units it is in a subaccount that has them as its margin."""
+    """The query for an order preview. Without a `price` it is at the market, without `leverage` at
+    the account's. With `isolated` units it is in a subaccount that has them as its margin."""
 
     address: GivenHex20
     market: GivenSymbol

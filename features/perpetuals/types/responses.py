@@ -87,7 +87,7 @@ class Perpetuals(msgspec.Struct, frozen=True):
 
 
 class InstalmentView(msgspec.Struct, frozen=True):
-    """Longs paid shorts a 480th of `rate_ppm` on their value at `mark`."""
+    """A funding payment: longs paid shorts a 480th of `rate_ppm` on their value at `mark`."""
 
     number: Number
     time_ms: Number
@@ -105,8 +105,8 @@ class Instalments(msgspec.Struct, frozen=True):
 
 
 class LiquidationView(msgspec.Struct, frozen=True):
-    """`size` lots of an account's position were bought or sold, as `side` says, for lack of margin.
-    If nobody wanted them, they were `deleveraged`: closed against the other side."""
+    """A liquidation: `size` lots of an account's position, bought or sold (`side`) for lack of
+    margin. If nobody wanted them, they were `deleveraged`: closed against the other side."""
 
     number: Number
     time_ms: Number
@@ -218,7 +218,7 @@ class PositionView(msgspec.Struct, frozen=True):
 
 
 class PostedView(msgspec.Struct, frozen=True):
-    """`units` of collateral, which count as `worth`. `withdrawable` of them may leave."""
+    """Posted collateral: `units` that count as `worth`. `withdrawable` of them may leave."""
 
     token: Number
     symbol: str
@@ -279,7 +279,7 @@ class OwnMargins(msgspec.Struct, frozen=True):
 
 
 class PreviewView(msgspec.Struct, frozen=True):
-    """The margin `after` an order was filled whole at `price`, for a taker's `fee`.
+    """An order preview: the margin `after` it was filled whole at `price`, for a taker's `fee`.
 
     It takes `needed` more initial margin. `refusal` says why the order would be refused now, or is
     null.
@@ -294,7 +294,7 @@ class PreviewView(msgspec.Struct, frozen=True):
 
 
 class MarginEntryView(msgspec.Struct, frozen=True):
-    """Something that has changed an account's margin by `units` of `token`, and cost it `fee`.
+    """An entry of an account's margin history: a change by `units` of `token`, which cost `fee`.
 
     margin         money came from the free balance, or below 0 went there
     trade          `size` lots were bought at `price`, below 0 sold; `units` are the profit realised

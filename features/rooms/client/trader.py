@@ -9,7 +9,7 @@ from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, C
 
 
 class RoomsTrader(RoomsViewer, TraderNamespace):
-    """The community rooms of a wallet."""
+    """The SDK's methods for the community rooms of a wallet."""
 
     async def set_room(
         self,

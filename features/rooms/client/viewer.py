@@ -6,7 +6,7 @@ from outcry.features.rooms import types
 
 
 class RoomsViewer(Namespace):
-    """A network's public chat rooms."""
+    """The SDK's query for a network's public chat rooms."""
 
     async def __call__(self) -> list[RoomView]:
         """All public chat rooms."""

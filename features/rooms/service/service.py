@@ -13,7 +13,7 @@ from outcry.storage import ChainRecord, RoomRow
 
 
 class RoomsRecorder(Recorder):
-    """Records each change of a community room."""
+    """The recorder of each change of a community room."""
 
     def add_block(
         self, record: ChainRecord, events: Sequence[Event], by_type: Events
@@ -28,7 +28,7 @@ class RoomsRecorder(Recorder):
 
 
 class RoomsService(Service):
-    """Gives the chat the community rooms that are open when the node starts."""
+    """The service that gives the chat the community rooms that are open when the node starts."""
 
     async def prepare(self) -> None:
         self._node.chat_node.speakers.follow(_open_rooms(self._node.exchange))

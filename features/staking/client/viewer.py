@@ -30,7 +30,7 @@ class ValidatorsView(ListingView, frozen=True):
 
 
 class StakingViewer(Namespace):
-    """A network's validators. docs/operations/validating.md has their rules."""
+    """The SDK's queries about validators. docs/operations/validating.md has their rules."""
 
     async def __call__(self) -> ValidatorsView:
         """All registered validators."""

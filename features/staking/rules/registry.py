@@ -60,7 +60,7 @@ class RegistrantRecord(Record):
 
 
 class ReservedKey(Record):
-    """Nobody but `operator` may use this key, or name, before `epoch`; names are in UTF-8."""
+    """A key, or a name in UTF-8, that nobody but `operator` may use before `epoch`."""
 
     field: str
     value: bytes
@@ -69,8 +69,8 @@ class ReservedKey(Record):
 
 
 class RegistryRecord(Record):
-    """All registrations in the order in which they were made, of which there were `count` so far,
-    and the replaced keys, in ascending order of their bytes."""
+    """The stored state of the `Registry`: all registrations, oldest first, of which there were
+    `count` so far, and the replaced keys, in ascending order of their bytes."""
 
     count: Unsigned
     registrants: list[RegistrantRecord]
@@ -78,7 +78,7 @@ class RegistryRecord(Record):
 
 
 class Registrant:
-    """One registration. What it has staked is in its account: `bonded`, then `unbonding`.
+    """A validator's registration. Its stake is in its account: `bonded`, then `unbonding`.
 
     unbacked       units of a genesis stake that no deposit has brought yet
     leaving        why it ends ("leave", "displaced", "convicted"), empty while it does not

@@ -47,7 +47,7 @@ MAJORITY_PPM: Final = 800_000  # of the power, as for a version of the protocol
 
 
 class ResolutionsRecord(Record):
-    """Each vote with its operator, as they were cast; and the move that was resolved last."""
+    """The stored `Resolutions`: each vote with its operator, as cast; the last resolved move."""
 
     votes: list[tuple[Bytes20, AnyMotion]]
     moving: Moving | None
@@ -169,7 +169,7 @@ class Resolutions(StakedFeature):
 
 
 class ResumeVotes(StakedFeature):
-    """From this feature on operators can also resolve to end a pause."""
+    """The feature that lets operators also resolve to end a pause."""
 
     actions = (Resume,)
     needs = ("resolutions", "epochs")

@@ -62,7 +62,7 @@ _LEAVE, _DISPLACED, _CONVICTED = "leave", "displaced", "convicted"
 
 
 class StakesRecord(Record):
-    """Registrations in `epoch`, and the block time up to which rewards were emitted."""
+    """The stored `Staking`: registrations in `epoch`, and the block time rewards are emitted to."""
 
     epoch: Unsigned
     since_ms: Unsigned | None

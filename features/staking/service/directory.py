@@ -38,7 +38,7 @@ _SCORES_SHOWN: Final = Shown(frozenset({"looks", "blocks", "refused"}))
 
 
 class Validators(Service):
-    """Answers a node's queries about validators; without `participation` it refuses them all."""
+    """The service for queries about validators; without `participation` it refuses them all."""
 
     def __init__(self, node: Node) -> None:
         super().__init__(node)

@@ -95,7 +95,7 @@ class _Epoch:
 
 
 class Scores:
-    """Answers queries about scores; `height` is the newest executed one."""
+    """The handler of queries about scores; `height` is the newest executed one."""
 
     def __init__(
         self,

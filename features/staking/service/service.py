@@ -14,7 +14,7 @@ from outcry.node.telemetry.metrics import Metric
 
 
 class StakingService(Service):
-    """Reports the standing of this node's validator, and the announced end of its network."""
+    """The service that reports the standing of this validator, and its network's announced end."""
 
     async def prepare(self) -> None:
         self._node.rollups.recalled.is_reused = self._is_reused

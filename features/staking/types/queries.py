@@ -20,21 +20,21 @@ Who = Annotated[str, msgspec.Meta(pattern="^[A-Za-z0-9-]{1,42}$")]
 
 
 class ValidatorQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Selects a validator: `who` is a name, or an operator's address."""
+    """The query for a validator: `who` is a name, or an operator's address."""
 
     who: Who
 
 
 class ScoreQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Selects a score: without `epoch`, of the validator's last finished epoch in the set."""
+    """The query for a score: without `epoch`, of the validator's last finished epoch in the set."""
 
     who: Who
     epoch: GivenNumber | None = None
 
 
 class SealingQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Selects the set to which orders are sealed now, or were in `epoch`: a client can
-    follow the certificates from a set that it knows."""
+    """The query for the validator set to which orders are sealed now, or were in `epoch`: a client
+    can follow the certificates from a set that it knows."""
 
     epoch: GivenNumber | None = None
 

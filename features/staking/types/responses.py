@@ -70,7 +70,7 @@ class ValidatorView(msgspec.Struct, frozen=True):
 
 
 class NextMemberView(msgspec.Struct, frozen=True):
-    """A member of the next set."""
+    """A member of the next validator set."""
 
     operator: str
     name: str
@@ -79,8 +79,8 @@ class NextMemberView(msgspec.Struct, frozen=True):
 
 
 class NextSetView(msgspec.Struct, frozen=True):
-    """The next set. `agreed` is true once a committed block holds the signatures of more than two
-    thirds of the power under it."""
+    """The next validator set. `agreed` is true once a committed block holds the signatures of more
+    than two thirds of the power under it."""
 
     epoch: int
     agreed: bool
@@ -184,8 +184,8 @@ class DutyView(msgspec.Struct, frozen=True):
 
 
 class ConvictionView(msgspec.Struct, frozen=True):
-    """The block at `height` proves that the validator signed two statements of this `kind` where it
-    may sign one, in `epoch`."""
+    """A conviction: the block at `height` proves that the validator signed two statements of this
+    `kind` where it may sign one, in `epoch`."""
 
     kind: str
     epoch: int

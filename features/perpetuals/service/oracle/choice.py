@@ -30,7 +30,7 @@ _WHERE: Final = "source under [oracle]"
 
 @dataclass(frozen=True)
 class Choice:
-    """The sources `outside` the network, and whether its own book is one more.
+    """A validator's price sources: those `outside` the network, and whether its book is one more.
 
     `warnings` say what will keep the validator's prices from counting, and what to do.
     """

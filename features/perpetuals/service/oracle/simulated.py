@@ -43,7 +43,7 @@ def drawn(reach: int, *names: str | int) -> int:
 
 
 class Simulated(Source):
-    """A `series` that begins at `genesis_ms`, with the lag, noise and fault of the node `node`."""
+    """A simulated source: a `series` from `genesis_ms` on, with `node`'s lag, noise and fault."""
 
     kind = "simulated"
 

@@ -34,7 +34,7 @@ Time = Annotated[int, msgspec.Meta(ge=0)]
 
 
 class Shock(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """From `since_ms` on a price moves evenly, within `length_ms`, to `factor` times itself."""
+    """A price shock: an even move to `factor` times the price, from `since_ms` over `length_ms`."""
 
     factor: Positive
     since_ms: Time
@@ -50,8 +50,8 @@ class Shock(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Course(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """How one asset is steered. It costs `price` dollars, if that is set, and moves again from
-    there since `released_ms`, unless that is 0. The `shocks` come on top."""
+    """The steering of one asset's simulated price. It costs `price` dollars, if that is set, and
+    moves again from there since `released_ms`, unless that is 0. The `shocks` come on top."""
 
     price: Positive | None = None
     released_ms: Time = 0
@@ -66,7 +66,7 @@ class Course(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Failure(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The sources of a node have a `fault` since a time; `courses` are those of that time."""
+    """A simulated `fault` of a node's sources since a time; `courses` are those of that time."""
 
     fault: SourceFault
     since_ms: Time
@@ -132,7 +132,7 @@ def read_steering(path: Path) -> Steering:
 
 
 class SteeringFile:
-    """Reads the file at `path` again whenever it has changed.
+    """The steering file at `path`, which is read again whenever it has changed.
 
     If it cannot be read, the last one that could stays in force, and `trouble` says so.
     """

@@ -59,7 +59,7 @@ class Top(NamedTuple):
 
 
 class Unusable(Exception):
-    """An answer gives no price; the message says why, and is safe to print."""
+    """Raised when an answer gives no price; the message says why, and is safe to print."""
 
 
 @dataclass(slots=True)
