@@ -1,4 +1,4 @@
-"""Rooms: signed messages, one history on every node.
+"""Chat rooms: signed messages, one history on every node.
 
     chat = ChatService(index, network, authority)
     chat.set_rooms(["OUT-USD"])

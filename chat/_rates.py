@@ -1,4 +1,4 @@
-"""How fast an account may post here: a token bucket each."""
+"""Rate limits on posting to this node's chat: a token bucket for each account."""
 
 from collections import OrderedDict
 from typing import Final

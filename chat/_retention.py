@@ -1,4 +1,4 @@
-"""Which messages a room keeps: a function of the set of all that it ever saw, in any order.
+"""The retention rule of a room: a function of the set of all messages it ever saw, in any order.
 
 Three nested bounds hold: messages of an author in one minute of their own clock, of an author,
 of the room. Where one is exceeded, the oldest message inside it leaves, by (time, CID) as signed.
@@ -16,7 +16,7 @@ MINUTE_MS: Final = 60_000
 
 
 class Bounds(NamedTuple):
-    """How many messages are kept; one more, and the oldest leaves.
+    """A room's retention limits, in messages; one more, and the oldest leaves.
 
     per_minute   of one author, with times in one minute
     per_author   of one author

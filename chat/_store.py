@@ -1,4 +1,4 @@
-"""What a node's index keeps of its rooms, and changes of rooms on their way there."""
+"""The storage of chat rooms in a node's index, and changes of rooms on their way there."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -31,7 +31,7 @@ class KeptMessage:
 
 
 class Changes:
-    """What one call did to rooms; `admitted` are the messages that it brought."""
+    """The changes that one call made to rooms; `admitted` are the messages that it brought."""
 
     def __init__(self) -> None:
         self.admitted: dict[bytes, Admitted] = {}

@@ -48,7 +48,7 @@ class Edit(Record, tag=2):
 
 
 class Retract(Record, tag=3):
-    """Take back a message of one's own, whatever it says: nodes delete it."""
+    """The retraction of a message of one's own, whatever it says: nodes delete it."""
 
     target: Cid
 
@@ -61,21 +61,21 @@ class React(Record, tag=4):
 
 
 class Share(Record, tag=5):
-    """Show an order of one's own, by the id of its transaction; readers ask the chain for it."""
+    """A message that shows one's own order by transaction id; readers ask the chain for it."""
 
     transaction: Bytes32
     text: str
 
 
 class Pin(Record, tag=16):
-    """Keep a message in sight, or (`pinned` false) no longer; the newest decision counts."""
+    """A decision to pin a message, or (`pinned` false) to unpin it; the newest counts."""
 
     target: Cid
     pinned: bool
 
 
 class Hide(Record, tag=17):
-    """Hide a message from readers, or (`hidden` false) show it again."""
+    """A decision to hide a message from readers, or (`hidden` false) to show it again."""
 
     target: Cid
     hidden: bool
@@ -83,7 +83,7 @@ class Hide(Record, tag=17):
 
 
 class Ban(Record, tag=18):
-    """Hide what an account says from now until `until_ms` (Unix); 0 lifts it."""
+    """A ban, which hides what an account says from now until `until_ms` (Unix); 0 lifts it."""
 
     account: Bytes20
     until_ms: Unsigned
@@ -91,11 +91,11 @@ class Ban(Record, tag=18):
 
 
 class Typing(Record, tag=32):
-    """The author is writing."""
+    """A typing indicator: the author is writing."""
 
 
 class Seen(Record, tag=33):
-    """The author has read up to and including a message."""
+    """A read receipt: the author has read up to and including a message."""
 
     target: Cid
 

@@ -10,7 +10,7 @@ from outcry.primitives.codec import Record
 
 
 class Kind(IntEnum):
-    """How a message concerns others."""
+    """The kinds of chat message, by how they affect other messages."""
 
     PLAIN = 0
     EDIT = 1  # other words for `target`: goes when that is taken back

@@ -54,7 +54,7 @@ PASSED_ITEMS_MAX: Final = 4_096  # messages that are not kept, remembered; older
 
 @dataclass(frozen=True, slots=True)
 class Accepted:
-    """What `accept` did with a message.
+    """The result of `accept` for one chat message.
 
     `is_new` is False for one that was here already: do not pass it on again. `shown` are the
     messages that the history gained, in causal order: none while this one waits for what it
@@ -68,7 +68,7 @@ class Accepted:
 
 @dataclass(frozen=True, slots=True)
 class Absorbed:
-    """What a page of a synchronisation brought.
+    """The result of taking in one page of a room's synchronisation.
 
     `kept` are the CIDs that were new, `shown` what the history gained, `refused` counts by the
     code of the fault. `next_request` goes to the same peer, at most SYNC_PAGES_MAX times.

@@ -1,4 +1,4 @@
-"""How two nodes find out which messages one of them lacks.
+"""Chat synchronisation: how two nodes find out which messages one of them lacks.
 
 First the one who asks sends a digest of each room (`Overview`), and hears in which of them the
 other has something else. For each of these it cuts what it shows into ranges by (time, CID) and
@@ -53,7 +53,7 @@ class Overview(Record, tag=1):
 
 
 class Differing(Record):
-    """In which of the named rooms another node has something else."""
+    """The response to an `Overview`: those of its rooms in which another node differs."""
 
     network: Bytes32
     rooms: Annotated[list[RoomName], msgspec.Meta(max_length=OVERVIEW_ROOMS_MAX)]

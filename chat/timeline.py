@@ -52,7 +52,7 @@ _Place = tuple[int, bytes]  # (time, CID): of several changes of one thing the l
 
 
 class Timeline:
-    """All that a reader has heard of a room, as far as it changes what is shown."""
+    """A reader's view of a room: all received messages, as far as they change what is shown."""
 
     def __init__(self) -> None:
         self._messages: dict[bytes, Heard] = {}

@@ -1,4 +1,4 @@
-"""How commands print: tables for people, JSON for programs, progress on standard error."""
+"""The output of commands: tables for people, JSON for programs, progress on standard error."""
 
 import os
 import sys

@@ -1,4 +1,4 @@
-"""All commands. Each is imported only when it is named, so that a quick command starts quickly.
+"""Command registry. Each is imported only when it is named, so that a quick command starts quickly.
 
     typer.Typer(cls=Commands)      # `outcry book` imports `cli.book`, `outcry --help` all
 

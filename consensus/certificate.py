@@ -71,7 +71,7 @@ class TimeoutSignature(Record):
 
 
 class TimeoutCertificate(Record):
-    """More than two thirds of the power gave up `round`; `high_qc` is the highest they reported."""
+    """Proof that over 2/3 of the power gave up `round`; `high_qc` is the highest they reported."""
 
     epoch: Unsigned
     round: Unsigned

@@ -75,7 +75,7 @@ def check_checkpoint_certificate(certificate: CheckpointCertificate, committee: 
 
 
 class CheckpointCollector:
-    """Votes for checkpoints, the newest certificate, and others of late."""
+    """A collector of checkpoint votes, with the newest certificate and other recent ones."""
 
     def __init__(self, committees: Committees) -> None:
         self._committees = committees

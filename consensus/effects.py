@@ -75,7 +75,7 @@ class Persist:
 
 @dataclass(frozen=True, slots=True)
 class Broadcast:
-    """Send to every other validator."""
+    """The effect that sends a message to every other validator."""
 
     kind: Kind
     payload: bytes
@@ -90,7 +90,7 @@ class Send:
 
 @dataclass(frozen=True, slots=True)
 class Finalized:
-    """`block` is final, and makes the envelopes of `circles` executable, in this order.
+    """A notice that `block` is final, and makes the envelopes of `circles` executable, in order.
 
     Inside a circle the order is open until its envelopes are: see `consensus.final_order`.
     """
@@ -112,7 +112,7 @@ class Finalized:
 
 @dataclass(frozen=True, slots=True)
 class FetchEnvelopes:
-    """These envelopes are needed before a vote; each of `reporters` says to have them."""
+    """A request for envelopes needed before a vote; each of `reporters` claims to have them."""
 
     ids: tuple[bytes, ...]
     reporters: tuple[int, ...]
@@ -120,7 +120,7 @@ class FetchEnvelopes:
 
 @dataclass(frozen=True, slots=True)
 class FetchChain:
-    """Blocks above `height` are missing; `peer` knows a certified chain beyond it."""
+    """A request for missing blocks above `height`; `peer` knows a certified chain beyond it."""
 
     peer: int
     height: int
@@ -133,7 +133,7 @@ class CheckpointReached:
 
 @dataclass(frozen=True, slots=True)
 class EpochStarted:
-    """`epoch` has begun above `height`, with the validators of `set` (None: it never changes)."""
+    """A notice that `epoch` began above `height`, with validator `set` (None: it never changes)."""
 
     epoch: int
     height: int
@@ -142,20 +142,20 @@ class EpochStarted:
 
 @dataclass(frozen=True, slots=True)
 class WatchBegan:
-    """The journal lacks `mark`, which another validator has heard: nothing is signed until an epoch
-    begins, also after a further start."""
+    """A notice that the journal lacks `mark`, which another validator has heard: nothing is signed
+    until an epoch begins, also after a further start."""
 
     mark: Mark
 
 
 @dataclass(frozen=True, slots=True)
 class WatchEnded:
-    """No other process signs with this validator's key; from now on it signs again."""
+    """A notice that no other process signs with this validator's key, so it signs again."""
 
 
 @dataclass(frozen=True, slots=True)
 class DoubleSeen:
-    """Another process signs with this validator's key; this one must stop (E352)."""
+    """A notice that another process signs with this validator's key; this one must stop (E352)."""
 
     evidence: Evidence
 
@@ -199,7 +199,7 @@ class EnvelopesSeen:
 
 @dataclass(frozen=True, slots=True)
 class Observed:
-    """What this validator sees of the EVM chain, to go into its next report link."""
+    """This validator's observation of the EVM chain, to go into its next report link."""
 
     observation: bytes
 
@@ -214,7 +214,7 @@ class Answered:
 
 @dataclass(frozen=True, slots=True)
 class Announced:
-    """What this validator says in `epoch` of the versions that it knows; one report link has it."""
+    """This validator's announcement in `epoch` of the versions it knows, for one report link."""
 
     epoch: int
     announcement: bytes
@@ -243,7 +243,7 @@ class ChainArrived:
 
 @dataclass(frozen=True, slots=True)
 class Executed:
-    """The batch at `height` was executed; `checkpoint` says whether the root is to be signed."""
+    """The event that the batch at `height` was executed; if `checkpoint`, sign the root."""
 
     height: int
     root: bytes
@@ -252,7 +252,7 @@ class Executed:
 
 @dataclass(frozen=True, slots=True)
 class SetComputed:
-    """Executing the epoch's first block gave `wire`: the set of the next epoch."""
+    """The next epoch's validator set, `wire`, as executing this epoch's first block gave it."""
 
     wire: bytes
 
@@ -267,8 +267,8 @@ class SeedDealt:
 
 @dataclass(frozen=True, slots=True)
 class SharesCounted:
-    """Of a batch of `epoch` these validators, bit masks by place, sent their shares in time, or
-    withheld them."""
+    """The validators, as bit masks by place, that sent their decryption shares for a batch of
+    `epoch` in time, and those that withheld them."""
 
     epoch: int
     gave: int
@@ -277,15 +277,15 @@ class SharesCounted:
 
 @dataclass(frozen=True, slots=True)
 class LinkUp:
-    """A connection to a validator came up; what was sent before may be lost."""
+    """The event that a connection to a validator came up; what was sent before may be lost."""
 
     validator: int
 
 
 @dataclass(frozen=True, slots=True)
 class MarksArrived:
-    """What other validators have heard this one sign, by their places in `epoch`; None of one whose
-    release cannot tell."""
+    """This validator's high-water marks as the others have heard them, by their places in `epoch`;
+    None of one whose release cannot tell."""
 
     answers: tuple[tuple[int, Marks | None], ...]
     epoch: int
@@ -293,7 +293,7 @@ class MarksArrived:
 
 @dataclass(frozen=True, slots=True)
 class Tick:
-    """Time has passed; nothing else happened."""
+    """The event that time has passed, and nothing else has happened."""
 
 
 Event = (

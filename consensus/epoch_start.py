@@ -39,9 +39,9 @@ class Turns(Record):
 
 
 class EpochStart(Record):
-    """`epoch` starts on `block` of `height` and `time_ms`, the end block of the epoch before,
-    which began above height `before`. `sets` are those of the epoch before and of this one, empty
-    where the set never changes."""
+    """The record of the start of `epoch` on `block` of `height` and `time_ms`, the end block of the
+    epoch before, which began above height `before`. `sets` are those of the epoch before and of
+    this one, empty where the set never changes."""
 
     epoch: Unsigned
     block: BlockId

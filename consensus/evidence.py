@@ -56,7 +56,7 @@ _DOMAINS = {
 
 
 class Said(Record):
-    """One side of a contradiction."""
+    """A statement's content and signature, such as one side of an equivocation."""
 
     content: Annotated[bytes, msgspec.Meta(max_length=CONTENT_BYTES_MAX)]
     signature: Bytes64

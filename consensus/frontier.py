@@ -1,4 +1,4 @@
-"""How far each validator's report has come in a chain of blocks, and the time that follows.
+"""The frontier: how far each validator's report has come in a chain, and the time that follows.
 
 A frontier is one tip per validator. A block extends the frontier of its parent by its links;
 its time is the power-weighted median of the tips' times, never before its parent's.

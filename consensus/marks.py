@@ -29,7 +29,7 @@ MARKS_BYTES_MAX = 2_048  # a longer answer is refused
 
 
 class Mark(Record):
-    """`said` in the slot `number` of a kind."""
+    """A high-water mark: the signed statement `said` in the slot `number` of a kind."""
 
     slot: Annotated[int, msgspec.Meta(ge=1, le=len(Slot))]
     number: Unsigned

@@ -80,7 +80,7 @@ class ReportLink(Record):
 
 
 class LinksWanted(Record):
-    """Ask a validator for its own report links from `sequence` on."""
+    """A request to a validator for its own report links from `sequence` on."""
 
     sequence: Unsigned
 

@@ -1,4 +1,4 @@
-"""From committed report links to one order of envelopes (docs/fairness.md).
+"""The sequencer, which makes one order of envelopes of committed report links (docs/fairness.md).
 
 An envelope is *ready* when more than two thirds of the power have reported it and can help to open
 it. It takes its place with the first committed block at which nothing else can claim to come before

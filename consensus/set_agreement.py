@@ -27,7 +27,7 @@ _DOMAIN = Slot.SET.domain
 
 
 class SetVote(Record):
-    """In `epoch` a validator says whom it computed for the next one: a set with this digest."""
+    """A validator's vote in `epoch` for the next set that it computed, named by its digest."""
 
     epoch: Unsigned
     content: Bytes32

@@ -11,7 +11,7 @@ from outcry.consensus.faults import ForbiddenStep
 
 
 class Ballot(Enum):
-    """Where a validator stands in one round."""
+    """A validator's voting state in one round."""
 
     OPEN = "open"
     VOTED = "voted"
@@ -26,7 +26,7 @@ class Signed(Enum):
 
 
 class Voice(Enum):
-    """Whether a validator signs anything.
+    """A validator's signing state: whether it signs anything.
 
     ASKING    it has just started, and asks the others what its key has signed
     WATCHING  its journal was imported or begun anew, or lacks what others heard

@@ -23,7 +23,7 @@ REQUEST_TIMEOUT_S = 20.0
 
 
 class Finding(msgspec.Struct, frozen=True):
-    """One comparison: what, whether it holds, and what was seen."""
+    """The result of one check of a demo: what was compared, whether it holds, what was seen."""
 
     what: str
     holds: bool

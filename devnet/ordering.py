@@ -57,7 +57,7 @@ class Sighting:
 
 @dataclass(frozen=True)
 class Comparison:
-    """Why `first` came before `second`; by validator, its place, where its report has each."""
+    """The reason why `first` preceded `second`; by validator's place, where its report has each."""
 
     first: PlacedEnvelope
     second: PlacedEnvelope

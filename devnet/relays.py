@@ -25,7 +25,7 @@ Pair = tuple[str, str]
 
 
 class RelayPlan(msgspec.Struct, frozen=True):
-    """Connections of `source` to `listen` (port 0: any) lead to `target` at `to`."""
+    """A relay's route: `source` connects to `listen` (port 0: any) and reaches `target` at `to`."""
 
     source: str
     target: str
@@ -34,19 +34,19 @@ class RelayPlan(msgspec.Struct, frozen=True):
 
 
 class Setup(msgspec.Struct, frozen=True):
-    """The first line: all relays. It is answered with `Ports`."""
+    """The first line to the relay process: all relays. It is answered with `Ports`."""
 
     relays: list[RelayPlan]
 
 
 class Ports(msgspec.Struct, frozen=True):
-    """Where the relays listen, in the order of the setup."""
+    """The ports on which the relays listen, in the order of the setup."""
 
     ports: list[int]
 
 
 class Cuts(msgspec.Struct, frozen=True):
-    """A later line: all directions (from, to) that are cut from now on. Answered with itself."""
+    """A later command: all directions (from, to) cut from now on. Answered with itself."""
 
     cut: list[Pair]
 

@@ -39,7 +39,7 @@ _DOMAIN_BYTES = 18  # at most so many, with the heads of the list and of the tex
 
 @dataclass(frozen=True)
 class Replayed:
-    """The outcome: roots by height, and what was on the way.
+    """The result of an offline replay: roots by height, blocks, and totals.
 
     supply: by token, deposits less withdrawals, from the events
     held: by token, what all accounts hold at the end, free, reserved, staked and as margin

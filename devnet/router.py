@@ -44,7 +44,7 @@ class Device(msgspec.Struct, frozen=True):
 
 
 class RouterSetup(msgspec.Struct, frozen=True):
-    """The first line. `host` is the device of the machine itself: neither delayed nor cut.
+    """The router's first line. `host` is the device of the machine itself: neither delayed nor cut.
 
     delay_ms, jitter_ms: one way, jitter evenly in +-; order within a direction is kept
     loss_ppm: packets lost in a million
@@ -59,7 +59,7 @@ class RouterSetup(msgspec.Struct, frozen=True):
 
 
 class RouterReady(msgspec.Struct, frozen=True):
-    """The devices exist, and may be moved to their namespaces."""
+    """The router's reply that the devices exist, and may be moved to their namespaces."""
 
     devices: list[str]
 

@@ -22,7 +22,7 @@ _SHORTENED = re.compile(r"\d([.,]\d+)?E\+\d+", re.ASCII | re.IGNORECASE)
 
 
 class Row(NamedTuple):
-    """`cells` by column, empty where the file has none; numbers have a point at most."""
+    """A file's row: `cells` by column, empty where it has none; numbers have a point at most."""
 
     line: int
     time_ms: int

@@ -45,7 +45,7 @@ _UNUSED_TEXT = b"The keys beside this note have signed nothing yet. Never copy o
 
 @dataclass(frozen=True)
 class NodeKeys:
-    """Five secrets of 32 bytes. A gateway uses only `network`, and `consensus` for receipts.
+    """A node's five 32-byte keys. A gateway uses only `network`, and `consensus` for receipts.
 
     `consensus` and `evm` are empty if others keep them. Then `signer` has the consensus key, and
     `evm_account` is the address of the EVM key.

@@ -34,7 +34,7 @@ _FAILURES = (OSError, EOFError, trio.BrokenResourceError, trio.TooSlowError, msg
 
 @dataclass(frozen=True)
 class Job:
-    """The `module` that a worker runs, and what its `items` are called in the log.
+    """A worker pool's job: the `module` that workers run, and the log's name for its `items`.
 
     It gets `turn_items_max` of them at a time; more are shared with the others, or wait. A worker
     that takes longer than `answer_s_max` for its turn is replaced.

@@ -71,7 +71,7 @@ log = structlog.get_logger(__name__)
 
 
 class Blocks:
-    """Serves blocks and asks for them."""
+    """A node's Bitswap service, which serves blocks and asks for them."""
 
     def __init__(
         self,

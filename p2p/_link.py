@@ -22,7 +22,7 @@ log = structlog.get_logger(__name__)
 
 
 class Link:
-    """An outbox, the task that opens the stream, and two ways to empty the one into the other.
+    """A link to a validator: an outbox, the task that opens its stream, and two ways to send.
 
     `flush` sends at once what fits into one packet, which is nearly everything. The task sends the
     rest, waiting for its turn and for credit, and heartbeats.

@@ -37,7 +37,7 @@ class PeerFrame:
 
 @dataclass(frozen=True, slots=True)
 class LinkUp:
-    """The stream to `validator` is open (again): what was sent before may be lost."""
+    """The event that the stream to `validator` is open (again): earlier messages may be lost."""
 
     validator: int
 

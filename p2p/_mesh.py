@@ -25,7 +25,7 @@ PROTOCOLS: Final = (PROTOCOL_ID_V12,)
 
 
 class WideQueues(dict[ID, RpcQueue]):
-    """libp2p makes each peer's queue 32 RPCs long and drops in silence; these are longer."""
+    """Per-peer gossip queues longer than libp2p's, which hold 32 RPCs and drop in silence."""
 
     def __setitem__(self, peer: ID, queue: RpcQueue) -> None:
         queue._queue.max_size = RPC_QUEUE_MESSAGES_MAX

@@ -11,7 +11,7 @@ BEHIND_S_MAX: Final = 3.0  # with more, those who want little wait, too
 
 
 class Pace:
-    """Lets `per_second` units through a second."""
+    """A throttle that lets `per_second` units through a second."""
 
     def __init__(self, per_second: float) -> None:
         self._per_second = per_second
@@ -25,7 +25,7 @@ class Pace:
 
 
 class SharedPace:
-    """Lets `per_second` units through a second, for all together.
+    """A shared throttle that lets `per_second` units through a second, for all together.
 
     If that is too little, those wait who take more than an equal part. Others do not, unless all
     together are `BEHIND_S_MAX` behind.

@@ -58,7 +58,7 @@ class _Service:
 
 
 class Requests:
-    """Asks peers and answers them."""
+    """A node's request-response service, which asks peers and answers them."""
 
     def __init__(
         self, host: BasicHost, peers: PeerTable, dialler: Dialler, budget: Budget, limits: Limits

@@ -16,7 +16,7 @@ _IPV6_PREFIX_BITS: Final = 64  # a subscriber has all addresses behind it
 
 @dataclass(frozen=True)
 class PeerAddress:
-    """Where to dial (without the peer id), and who must answer there."""
+    """A peer's address: where to dial (without the peer id), and who must answer there."""
 
     peer: ID
     transport: Multiaddr

@@ -36,7 +36,7 @@ log = structlog.get_logger(__name__)
 
 
 class Network:
-    """What the upper layers see of the network; made by `open_network`.
+    """The peer-to-peer network's interface to the upper layers; made by `open_network`.
 
     peer_id: this node's peer id
     address: its multiaddr, /p2p/<peer id> included

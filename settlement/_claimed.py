@@ -1,4 +1,4 @@
-"""Which withdrawals of many rollup blocks the vault has paid, in few calls. Synchronous."""
+"""A batched query of which withdrawals of many rollup blocks the vault has paid. Synchronous."""
 
 from collections.abc import Collection
 

@@ -35,7 +35,7 @@ class TokenDeployment(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Deployment(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Where the exchange's contracts are. A token's id is its position in `tokens`.
+    """The addresses of the exchange's contracts. A token's id is its position in `tokens`.
 
     `block` is the one that holds the vault's creation: no entry of its inbox is older.
     """

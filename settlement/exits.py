@@ -72,7 +72,7 @@ class Payment(msgspec.Struct, frozen=True):
 
 
 class Standing(msgspec.Struct, frozen=True):
-    """Whether the exchange was stopped, and when it can be; times are seconds since 1970.
+    """A vault's status: whether the exchange was stopped, and when it can be, in Unix seconds.
 
     After `stoppable_s` anybody may stop it with `stop_data`, unless another rollup block comes.
     """
@@ -89,7 +89,7 @@ class Standing(msgspec.Struct, frozen=True):
 
 
 class Exits(Closing):
-    """A vault as `owner` (20 bytes; None for nobody) sees it; `deployment` says what it is."""
+    """The emergency exits of `owner` (20 bytes; None for nobody) from the vault of `deployment`."""
 
     def __init__(self, endpoints: Sequence[str], vault: bytes, owner: bytes | None = None) -> None:
         """Errors: `ChainMismatch` where there is no contract, `ChainContradiction` where it is no

@@ -1,4 +1,4 @@
-"""What a rollup block publishes on chain: who may withdraw, and which balances changed.
+"""The data that a rollup block publishes on chain: who may withdraw, and which balances changed.
 
     parts = publication.parts(rollup.withdrawals, rollup.changes)     # what validators send
     found = publication.read(parts)                                   # what anybody reads

@@ -86,7 +86,7 @@ class KindSummary:
 
 @dataclass(frozen=True, slots=True)
 class JournalSummary:
-    """Whose journal it is, whether it may be signed with, and how far each kind has come."""
+    """A journal's summary: its owner, whether it may be signed with, and each kind's progress."""
 
     owner: bytes
     network: bytes

@@ -62,7 +62,7 @@ class Layout:
 
 @dataclass(frozen=True, slots=True)
 class MigrationProgress:
-    """How far the file at `path` has come: `what` changes in step `step` of `steps`."""
+    """The progress of migrating the file at `path`: `what` changes in step `step` of `steps`."""
 
     path: Path
     what: str

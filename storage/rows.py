@@ -103,7 +103,7 @@ class OrderRow(NamedTuple):
 
 
 class OrderFilled(NamedTuple):
-    """An order has traded outside the book; see `OrderRow`."""
+    """The row of an order's fill outside the book; see `OrderRow`."""
 
     market: int
     order: int
@@ -113,8 +113,8 @@ class OrderFilled(NamedTuple):
 
 
 class OrderClosed(NamedTuple):
-    """An order left the book, or never entered it; `status` is the reason, or the code with which
-    it was refused when its turn came."""
+    """The row of an order that left the book, or never entered it; `status` is the reason, or the
+    code with which it was refused when its turn came."""
 
     market: int
     order: int
@@ -122,7 +122,7 @@ class OrderClosed(NamedTuple):
 
 
 class OrderResized(NamedTuple):
-    """An open order has another size, of which as much is filled as before."""
+    """The row of an open order's new size, of which as much is filled as before."""
 
     market: int
     order: int
@@ -130,7 +130,7 @@ class OrderResized(NamedTuple):
 
 
 class TransactionRow(NamedTuple):
-    """What became of a transaction: its place in its block, and its `code` if it was refused.
+    """A transaction's outcome: its place in its block, and its `code` if it was refused.
 
     `ended` is the height at which the last of its actions was carried out, 0 while one waits.
     """
@@ -144,7 +144,7 @@ class TransactionRow(NamedTuple):
 
 
 class TransactionStatus(NamedTuple):
-    """A transaction of an earlier block has another status now, and ended with this one."""
+    """The new status of an earlier block's transaction, which ended with this block."""
 
     source: bytes
     status: str
@@ -152,7 +152,7 @@ class TransactionStatus(NamedTuple):
 
 
 class RejectionRow(NamedTuple):
-    """Action number `action` of a transaction was refused with `code`."""
+    """The refusal, with `code`, of action number `action` of a transaction."""
 
     source: bytes
     action: int
@@ -261,7 +261,7 @@ class CandleRow(NamedTuple):
 
 
 class OpeningBalanceRow(NamedTuple):
-    """What an account held of a token when the day that begins at `day_ms` began.
+    """An account's balance of a token at the start of the day that begins at `day_ms`.
 
     There is one for each day on which that changed; so a day without one began like the next day
     with one, or like the present. Balances after every block would cost a write for each account
@@ -275,7 +275,7 @@ class OpeningBalanceRow(NamedTuple):
 
 
 class FlowRow(NamedTuple):
-    """What came into an account and left it on a day other than by trading, in units of a token.
+    """An account's inflow and outflow on a day other than by trading, in units of a token.
 
     `net` is what came less what left, `peak` the most that this was in the course of the day, at
     least 0. `height` is that of the last block that added to it. Neither sum goes beyond 2^63 - 1.
@@ -291,7 +291,7 @@ class FlowRow(NamedTuple):
 
 
 class MarginEntryRow(NamedTuple):
-    """The margin of an account has changed by `units` of a token, which may be `MARGIN_TOKEN`.
+    """A change of an account's margin by `units` of a token, which may be `MARGIN_TOKEN`.
 
     With a trade it has bought `size` lots at `price`, below 0 sold them, and paid `fee` besides.
     `market` is None for what belongs to none. `position` is this node's cursor for paging: 0 when
@@ -312,7 +312,7 @@ class MarginEntryRow(NamedTuple):
 
 
 class InstalmentRow(NamedTuple):
-    """Longs have paid shorts one instalment of `rate_ppm`; see `MarginEntryRow` for `position`."""
+    """A funding instalment of `rate_ppm`, longs to shorts; see `MarginEntryRow` for `position`."""
 
     height: int
     time_ms: int
@@ -323,7 +323,7 @@ class InstalmentRow(NamedTuple):
 
 
 class LiquidationRow(NamedTuple):
-    """Lots of an account were traded for lack of margin; `side` is the account's.
+    """A liquidation: lots of an account traded for lack of margin; `side` is the account's.
 
     `deleveraged` is 1 if they were closed against the other side. See `MarginEntryRow` for
     `position`.

@@ -1,4 +1,4 @@
-"""What a device knows of one group: who belongs, in which rooms it talks, and all keys.
+"""A device's state of one private group: its members, its rooms, and all keys.
 
 Who belongs is a count for each account, odd for those who do. Devices that learn of changes in any
 order, or of several at once, keep the highest count: so all of them come to the same.
@@ -52,7 +52,7 @@ class Room(msgspec.Struct):
 
 
 class Call(msgspec.Struct):
-    """A device that shall come to the group's room; `times` counts its invitations.
+    """A pending invitation of a device to the group's room; `times` counts how often it was sent.
 
     Its account belongs since `since_ms`.
     """
@@ -69,7 +69,7 @@ class Call(msgspec.Struct):
 
 
 class Recent(msgspec.Struct):
-    """A message lately said, and those that its author had seen."""
+    """A recent group message's time, and the messages that its author had seen."""
 
     time_ms: int
     heads: list[bytes]

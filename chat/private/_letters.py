@@ -1,4 +1,4 @@
-"""What one device writes to others: the content once, and for each of them what opens it, over Olm.
+"""Letters between devices: the content once, and for each recipient what opens it, over Olm.
 
 Olm changes its keys with every answer, so what has been read cannot be opened again, not even with
 all that the reader's device remembers afterwards. Only the first letters to a device depend on the
@@ -40,7 +40,7 @@ class Peer(msgspec.Struct):
 
 
 class Opened(NamedTuple):
-    """What a letter says, and the Olm sessions with its sender afterwards."""
+    """A decrypted letter, and the Olm sessions with its sender afterwards."""
 
     note: Note
     sessions: list[str]

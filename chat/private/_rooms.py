@@ -1,4 +1,4 @@
-"""A room is a key: who has its seed can write there, and see what kind of thing others write.
+"""Keys of private rooms: a room's seed lets one write there, and see the kinds of others' messages.
 
     key = RoomKey(network, seed)
     wire = key.cover(content).sign(time_ms)       # 0.13 s, for the stamp
@@ -43,7 +43,7 @@ class Outgoing:
 
 
 class RoomKey:
-    """Writes to a room and reads what stands there."""
+    """The key of a private room, which encrypts and decrypts its messages."""
 
     __slots__ = ("_cover", "_network", "_signing")
 

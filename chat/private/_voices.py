@@ -27,7 +27,7 @@ _SESSION: Final = "outcry/private-session/1"
 
 
 class Session(msgspec.Struct):
-    """The keys to what a device said. `accounts` may have them, if the device is this one."""
+    """A device's Megolm session keys. `accounts` may have them, if the device is this one."""
 
     account: bytes
     key: bytes

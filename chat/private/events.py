@@ -7,7 +7,7 @@ from outcry.chat.bodies import PrivateBody
 
 @dataclass(frozen=True, slots=True)
 class Invited:
-    """`account` would like to have this device in a group; `Device.join` accepts."""
+    """The event that `account` has invited this device to a group; `Device.join` accepts."""
 
     group: bytes
     name: str
@@ -16,7 +16,7 @@ class Invited:
 
 @dataclass(frozen=True, slots=True)
 class Moved:
-    """A group talks in another room, or did so: feed the device what nodes keep of it."""
+    """The event that a group uses or used another room: feed the device what nodes keep of it."""
 
     group: bytes
     room: bytes
@@ -24,7 +24,7 @@ class Moved:
 
 @dataclass(frozen=True, slots=True)
 class Joined:
-    """The first device of an account has come."""
+    """The event that an account's first device has joined a group."""
 
     group: bytes
     account: bytes
@@ -32,7 +32,7 @@ class Joined:
 
 @dataclass(frozen=True, slots=True)
 class Left:
-    """An account went by itself. If it is this device's own, the group is forgotten here, too."""
+    """An account's own departure. If it is this device's own, the group is forgotten here, too."""
 
     group: bytes
     account: bytes
@@ -40,7 +40,7 @@ class Left:
 
 @dataclass(frozen=True, slots=True)
 class Removed:
-    """The owner removed an account."""
+    """The event that a group's owner has removed an account."""
 
     group: bytes
     account: bytes
@@ -68,7 +68,7 @@ class Said:
 
 @dataclass(frozen=True, slots=True)
 class Undecryptable:
-    """The keys to a message have not come. If they do, `Said` follows with the same id."""
+    """The event that a message's keys are missing. If they do, `Said` follows with the same id."""
 
     group: bytes
     id: bytes
@@ -76,8 +76,8 @@ class Undecryptable:
 
 @dataclass(frozen=True, slots=True)
 class Doubled:
-    """Another program speaks in a group with this device's chat key, or has done so since this one
-    stored what it remembers. Each of them misses what is sent to the other."""
+    """The event that another program uses this device's chat key in a group, or has since this one
+    stored its state. Each of them misses what is sent to the other."""
 
     group: bytes
 

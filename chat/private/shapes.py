@@ -1,4 +1,4 @@
-"""What private rooms hold, from the outside in; all of it is canonical records.
+"""The wire formats of private rooms, from the outside in; all are canonical records.
 
     payload of a room       a `Letter` or a `Speech`, hidden from who does not know the room
       Letter                from one device to some: `Keys` or `Words`, opened over Olm
@@ -30,7 +30,7 @@ Count = Annotated[int, msgspec.Meta(ge=1, le=CHANGES_ITEMS_MAX)]
 
 
 class Ticket(Record):
-    """By the signature of an owner's device `key`, an account belongs to a group.
+    """A credential, signed by an owner's device `key`, of whether an account belongs to a group.
 
     It does when `count` is odd: it grows with each time that the account comes or goes.
     """
@@ -58,7 +58,7 @@ class Card(Record):
 
 
 class Slot(Record):
-    """For one device, named by the start of its chat key: what opens a letter's content."""
+    """The encrypted key to a letter for one device, named by the start of its chat key."""
 
     device: Bytes8
     kind: Annotated[int, msgspec.Meta(ge=0, le=1)]  # of Olm: 0 begins a session
@@ -66,7 +66,7 @@ class Slot(Record):
 
 
 class Letter(Record, tag=1):
-    """From the device of `card` to those with a slot; without slots it only says hello.
+    """A message from the device of `card` to those with a slot; without slots it only says hello.
 
     `lacks` are sessions whose keys the sender asks for.
     """
@@ -91,13 +91,13 @@ class Payload(Record):
 
 
 class Keys(Record, tag=1):
-    """The start of a session in which the sender speaks."""
+    """The keys to one of the sender's Megolm sessions, from its start."""
 
     start: bytes
 
 
 class Words(Record, tag=2):
-    """What somebody says. A reader deletes it at `until_ms`, or `read_ms` after reading.
+    """A group message's plaintext. A reader deletes it at `until_ms`, or `read_ms` after reading.
 
     `author` is the chat key: without it, a member could claim the session of another one.
     """
@@ -117,14 +117,14 @@ class Note(Record):
 
 
 class Standing(Record):
-    """How often an account came and went; see `Ticket`."""
+    """A count of how often an account has joined and left a group; see `Ticket`."""
 
     account: Bytes20
     count: Count
 
 
 class Invitation(Record):
-    """From a device of the owner, or of the invited account itself, to one chat key.
+    """A group invitation to one chat key, from a device of the owner or of the invited account.
 
     The account belongs since `since_ms`; `generation` and `made_ms` are the room's. The signature
     is by `key` over the invited chat key and all other fields.

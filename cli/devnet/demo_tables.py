@@ -1,4 +1,4 @@
-"""What `outcry devnet demo` shows of its report."""
+"""The tables in which `outcry devnet demo` shows its report."""
 
 from decimal import Decimal
 from typing import TYPE_CHECKING

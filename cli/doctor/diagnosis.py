@@ -1,4 +1,4 @@
-"""Why a node does not do what its operator expects, from the node's own status.
+"""A diagnosis, from a node's own status, of why it does not do what its operator expects.
 
     for finding in diagnose(status):      # nothing if all is well
         print(finding.what, finding.advice)

@@ -1,4 +1,4 @@
-"""Whether small trades in a new network pay the fees that its founders chose.
+"""Checks that small trades in a new network pay the fees that its founders chose.
 
 A fee is a whole number of units of the token that a trader receives. Version 1 of the protocol
 rounds it up: if a unit has much value, because a token has few decimals, 0.2% can become half of a

@@ -1,4 +1,4 @@
-"""Whether a genesis agrees with its vault on the chain, and its first validators."""
+"""Checks that a genesis agrees with its vault on the chain, and its first validators."""
 
 from collections.abc import Iterator, Sequence
 

@@ -146,7 +146,7 @@ class Duty(ABC, Generic[R]):
 
 
 class VoteDuty(Duty[VotesRecord]):
-    """The own vote in a certificate that a block carries, or late within `LATE_ROUNDS_MAX` rounds.
+    """The duty to vote: in a certificate that a block carries, or late within `LATE_ROUNDS_MAX`.
 
     Chances are the blocks whose certificates are carried by blocks of the epoch.
     """
@@ -204,7 +204,7 @@ class DecidedDuty(Duty[CountedRecord]):
 
 
 class ProposeDuty(DecidedDuty):
-    """Own rounds that became committed blocks.
+    """The duty to propose: a leader's rounds have to become committed blocks.
 
     A turn for which a leader is passed over is missed like one that failed: otherwise who never
     proposes would be asked once, then be excused.
@@ -221,7 +221,7 @@ class ProposeDuty(DecidedDuty):
 
 
 class ReportDuty(Duty[ReportsRecord]):
-    """Order reports in time: a link of the own in one of the last `REPORT_BLOCKS_MAX` blocks.
+    """The duty to report order: an own link in one of the last `REPORT_BLOCKS_MAX` blocks.
 
     The first blocks of an epoch are no chances: reports begin anew with it.
     """
@@ -255,7 +255,7 @@ class ReportDuty(Duty[ReportsRecord]):
 
 
 class OpenDuty(Duty[SharesRecord]):
-    """Shares of sealed envelopes, sent in time.
+    """The duty to send decryption shares of sealed envelopes in time.
 
     Blocks do not hold shares, so this goes by what the links of others say of them. The peers are
     ranked by how much of it they saw withheld, and the one in the middle is believed: liars are
@@ -324,7 +324,7 @@ class OpenDuty(Duty[SharesRecord]):
 
 
 class StoreDuty(DecidedDuty):
-    """Files that a validator has to keep: it was asked for a piece, and showed it in time.
+    """The duty to keep files: a validator that is asked for a piece has to show it in time.
 
     Which files there are is not consensus' business: `Facts` say who was asked.
     """
@@ -338,7 +338,7 @@ class StoreDuty(DecidedDuty):
 
 
 class OracleDuty(Duty[PricesRecord | None]):
-    """Prices near those of the others, in each round of `PRICES_ROUND_MS`.
+    """The duty to report prices near those of the others, in each round of `PRICES_ROUND_MS`.
 
     A round begins with a block that has prices, and each member's last report in it counts. Every
     market that more than half of the members have priced is a chance for all: liars are fewer, so

@@ -18,7 +18,7 @@ class Tally:
 
 @dataclass(frozen=True, slots=True)
 class Conviction:
-    """Evidence in a committed block proved that `operator` signed two statements in one slot.
+    """A conviction by evidence in a committed block: `operator` signed twice in one slot.
 
     `epoch` is that of the statements, `slot` their kind (see `consensus.evidence.Slot`), `height`
     that of the block which holds the proof.
@@ -32,7 +32,7 @@ class Conviction:
 
 @dataclass(frozen=True, slots=True)
 class Measurement:
-    """What the members of `epoch` did, by operator and name of the duty.
+    """The measured participation of the members of `epoch`, by operator and name of the duty.
 
     `convicted` are those against whom blocks of this epoch brought proofs, whichever epoch the
     proofs are about: each operator once per epoch of its offence.

@@ -15,8 +15,8 @@ from outcry.primitives.validator_set import ValidatorSet
 
 
 class OpeningRecord(Record):
-    """An epoch begins above `height`, with these validators; `standing` is that of their places as
-    leaders."""
+    """The stored start of an epoch above `height`, with its validators; `standing` is that of their
+    places as leaders."""
 
     height: Unsigned
     members: ValidatorSet
@@ -24,7 +24,7 @@ class OpeningRecord(Record):
 
 
 class ConvictionRecord(Record):
-    """The block of `height` proves that `operator` contradicted itself in a slot of `epoch`."""
+    """A stored conviction: block `height` proves `operator` equivocated in a slot of `epoch`."""
 
     operator: Bytes20
     epoch: Unsigned
@@ -40,7 +40,7 @@ class CertifiedRecord(Record):
 
 
 class VotesRecord(Record):
-    """`blocks` for which no vote counts any more, and how many of them each member missed."""
+    """The vote duty's record: `blocks` closed to votes, and how many each member missed."""
 
     blocks: Unsigned
     missed: list[Unsigned]
@@ -48,14 +48,14 @@ class VotesRecord(Record):
 
 
 class CountedRecord(Record):
-    """By member how often it had a duty, and how often it was missed."""
+    """A duty's record: by member how often it was due, and how often it was missed."""
 
     chances: list[Unsigned]
     missed: list[Unsigned]
 
 
 class ReportsRecord(Record):
-    """`blocks` that had to have reports before them, and by member how many had none.
+    """The report duty's record: `blocks` due to follow reports, and by member how many had none.
 
     `linked` are the members with a report in each of the last blocks.
     """
@@ -66,14 +66,14 @@ class ReportsRecord(Record):
 
 
 class SharesRecord(Record):
-    """By member that says so, then by member: how many shares were due, how many were withheld."""
+    """The record of decryption shares due and withheld, by reporting member, then by member."""
 
     chances: list[list[Unsigned]]
     withheld: list[list[Unsigned]]
 
 
 class PricesRecord(Record):
-    """`chances` that all members had to report a price, and by member how many it missed.
+    """The oracle duty's record: all members' `chances` to report a price, and each one's misses.
 
     `said` is by member its newest report in the round that began at block time `since_ms`, as
     (market, ticks); `since_ms` is None between two rounds.
@@ -86,7 +86,7 @@ class PricesRecord(Record):
 
 
 class DutiesRecord(Record):
-    """All that is counted in the epoch that runs; a new duty comes last, and has a default."""
+    """The records of all duties in the current epoch; a new one comes last, with a default."""
 
     vote: VotesRecord
     propose: CountedRecord
@@ -97,7 +97,7 @@ class DutiesRecord(Record):
 
 
 class WitnessRecord(Record):
-    """The epoch that runs, as far as its blocks have been seen.
+    """A witness's record of the current epoch, as far as its blocks have been seen.
 
     `round` is that of the newest block, 0 before the first. `standing` is that of the leaders after
     it, `settled` the one by which skipped rounds are held against them. `following` are the

@@ -1,4 +1,4 @@
-"""What each duty weighs in the quality of an epoch (docs/internals/participation.md).
+"""The weights of duties in the quality of an epoch (docs/internals/participation.md).
 
 A duty that had no chance in an epoch gives its weight to the others: only ratios matter.
 """

@@ -1,4 +1,4 @@
-"""How far this machine's clock is from those of the other validators.
+"""An estimate of the skew between this machine's clock and those of the other validators.
 
     clocks.said(author, link.time_ms, now_ms)     # whenever a link comes in
     clocks.ahead_ms()                             # 3_600_000: an hour fast, as the others see it
@@ -14,7 +14,7 @@ SPAN_MS = 30_000  # links of this and the span before count; what is older is fo
 
 
 class Clocks:
-    """The least lead over each author's clock, in the present span of time and in the last."""
+    """A clock skew estimate: the least lead over each author, in this time span and the last."""
 
     def __init__(self) -> None:
         self._leads: dict[int, int] = {}

@@ -12,7 +12,7 @@ from outcry.consensus.replica.tree import Node
 
 
 class Proposer:
-    """Knows whether this validator has the turn, and makes the block."""
+    """The block proposer: it knows whether this validator has the turn, and makes the block."""
 
     def __init__(self, state: ReplicaState, evidence: EvidencePool) -> None:
         self._state = state

@@ -51,7 +51,7 @@ Journal = Mapping[str, Mapping[bytes, bytes]]
 
 @dataclass(frozen=True)
 class Genesis:
-    """What the agreement starts from: `cid` names the genesis document.
+    """The initial state of consensus; `cid` names the genesis document.
 
     An epoch ends with the first block whose time is `epoch_ms` after the epoch's beginning;
     0: the first one lasts for ever.

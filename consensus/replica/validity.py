@@ -1,5 +1,4 @@
-"""Whether a block is valid: by itself, and on its parent (docs/internals/consensus.md, The
-rules)."""
+"""Block validity checks: by itself, and on its parent (docs/internals/consensus.md, The rules)."""
 
 from outcry.consensus.block import Block
 from outcry.consensus.certificate import (

@@ -17,7 +17,7 @@ class Moved(msgspec.Struct, frozen=True):
 
 
 class Liquidated(msgspec.Struct, frozen=True):
-    """`size` of a position was closed for lack of margin, `seconds` after the beginning.
+    """A liquidation: `size` of a position closed for lack of margin, `seconds` after the beginning.
 
     `name` is that of the account, or its address. `price` is the mean of a number of `trades` in
     one block. If nobody wanted the lots, they were `deleveraged`: closed against the other side.

@@ -1,5 +1,5 @@
-"""How many traders of a crowd are on the losing side, and how many borrow. The command line reads
-this at each start, so it imports nothing."""
+"""The sizes of a crash's crowd: how many traders are on the losing side, and how many borrow. The
+command line reads this at each start, so it imports nothing."""
 
 CROWD_TRADERS = 6  # if nobody holds a position
 CROWD_TRADERS_MAX = 24

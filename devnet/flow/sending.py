@@ -26,8 +26,8 @@ PROGRESS_INTERVAL_S = 5.0  # between two words on how far it is
 
 @dataclass(frozen=True)
 class FlowPlan:
-    """How to send lines: `speed` times as fast as they were. Unless `sealed`, validators can read
-    them before their order is fixed."""
+    """The plan for sending lines of order flow, `speed` times as fast as they were. Unless
+    `sealed`, validators can read them before their order is fixed."""
 
     market: str
     speed: float = 1.0
@@ -35,7 +35,7 @@ class FlowPlan:
 
 
 class FlowReport(msgspec.Struct, frozen=True):
-    """The results of the lines.
+    """The results of sending lines of order flow.
 
     trades    of the market meanwhile, those of others included
     refused   lines by the code that says why; also those whose outcome is unknown

@@ -56,7 +56,7 @@ class DriverStatistics:
 
 
 class Driver:
-    """One replica, its journal, and the network it speaks through.
+    """The driver of one replica, which connects it to its journal and the network.
 
     `fetch_envelopes` and `fetch_chain` start work elsewhere and return at once.
     """

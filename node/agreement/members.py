@@ -14,7 +14,7 @@ from outcry.exchange.types.network import NetworkGenesis, NodeRecord, decode_nod
 
 
 class Members:
-    """Names and peer ids by place; a place that nobody holds has empty ones."""
+    """The validators' names and peer ids by place; a place that nobody holds has empty ones."""
 
     def __init__(self, genesis: NetworkGenesis, own: bytes) -> None:
         """`own` is this node's consensus key, whether it is in the set or not."""

@@ -23,7 +23,7 @@ HALF_LIFE_S = 0.5  # what was measured so long ago counts half
 
 
 class Pace(trio.abc.Instrument):
-    """How busy the event loop is, and the pause that follows from it."""
+    """A meter of the event loop's load, and the pause that follows from it."""
 
     def __init__(self) -> None:
         self.busy_share = 0.0

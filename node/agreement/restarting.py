@@ -43,7 +43,7 @@ LISTED_ITEMS_MAX: Final = 100_000  # envelopes in one list of a loss; later ones
 
 @dataclass(frozen=True)
 class Loss:
-    """What this node knows above the block of a restart.
+    """The loss from a joint restart: what this node knows above the restart's block.
 
     blocks      how many certified blocks are given up
     executed    ids of envelopes that this node has executed in them

@@ -44,7 +44,7 @@ _QUERIES: Final[dict[str, Integers]] = {"": "numbers", **{f"?{PARAMETER}={to}": 
 
 
 class Post(NamedTuple):
-    """The beginning of an ordinary post."""
+    """The parsed head of an ordinary POST request."""
 
     route: Route
     kind: str

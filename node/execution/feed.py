@@ -23,9 +23,9 @@ FEED_ITEMS_MAX = 1_024  # a listener further behind is cut off
 
 @dataclass(frozen=True, slots=True)
 class BlockUpdate:
-    """A block was executed. `transactions` are the envelope ids of its batch, in sequence, and
-    `fees` the parts of its fees that no event tells. `refused` are the accounts of the envelopes
-    that it refused whole, by id, which no event tells either."""
+    """The update for an executed block. `transactions` are the envelope ids of its batch, in
+    sequence, and `fees` the parts of its fees that no event tells. `refused` are the accounts of
+    the envelopes that it refused whole, by id, which no event tells either."""
 
     height: int
     cid: bytes
@@ -42,7 +42,7 @@ class BlockUpdate:
 
 @dataclass(frozen=True, slots=True)
 class ChatUpdate:
-    """Messages became part of the history of their rooms; those of one room in its order."""
+    """The update for messages that entered their rooms' history; those of a room in its order."""
 
     messages: tuple[KeptMessage, ...]
 
@@ -65,7 +65,7 @@ class FeedStatistics:
 
 
 class Feed:
-    """One publisher, any number of listeners."""
+    """An in-process feed of updates, with one publisher and any number of listeners."""
 
     def __init__(self) -> None:
         self._listeners: set[trio.MemorySendChannel[Update]] = set()

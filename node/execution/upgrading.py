@@ -1,4 +1,4 @@
-"""Which versions of the protocol this program knows, and what that means for its node.
+"""The protocol versions that this program knows, and what they mean for its node.
 
     check_known(upgrades, KNOWN)                    # raises before a block of an unknown version
     epoch = unknown_from(index, upgrades, KNOWN)    # at the start: from then on nothing is signed

@@ -43,7 +43,7 @@ class _Queue:
 
 
 class PackedLine:
-    """Envelopes that validators push. Checking their signatures never delays a vote."""
+    """A queue of envelopes pushed by validators. Checking their signatures never delays a vote."""
 
     def __init__(self) -> None:
         self._queues: defaultdict[int, _Queue] = defaultdict(_Queue)

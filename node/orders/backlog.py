@@ -44,8 +44,8 @@ class _Reported(NamedTuple):
 
 
 class Passed(NamedTuple):
-    """What a block changed: how many envelopes were executed, the newest of them after `waited_ms`,
-    and those that are `due` can be reported now."""
+    """A block's effect on the backlog: how many envelopes were executed, the newest of them after
+    `waited_ms`, and those that are `due` can be reported now."""
 
     executed: int
     waited_ms: int

@@ -18,8 +18,8 @@ from outcry.primitives.sealing import agree
 
 
 class Setup(msgspec.Struct, frozen=True):
-    """The newest version of the protocol that the node knows, its network, and its X25519 sealing
-    key; `b""` if it opens no boxes."""
+    """A worker's setup: the newest version of the protocol that the node knows, its network, and
+    its X25519 sealing key; `b""` if it opens no boxes."""
 
     version: int
     chain_id: int

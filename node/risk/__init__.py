@@ -1,4 +1,4 @@
-"""What an account is worth, and how risky it is, from what the network publishes.
+"""Valuation and risk assessment of an account, from what the network publishes.
 
     holder = Holder(address, free, reserved, height, time_ms)
     found = assess(index, genesis.exchange.markets, holder, reference=1)

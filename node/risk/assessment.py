@@ -14,7 +14,7 @@ DAYS_MAX: Final = 365  # what is older counts no more
 
 @dataclass(frozen=True, slots=True)
 class Holder:
-    """What an account has by token, free and reserved, after the block at `height`.
+    """An account's balances by token, free and reserved, after the block at `height`.
 
     `margin_token` is the network's, if it has one.
     """

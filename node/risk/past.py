@@ -34,7 +34,7 @@ Amounts = Counter[int | Lots]
 
 @dataclass
 class Reading:
-    """An index, and how many more `rows` may be read of it; beyond that the past is unknown."""
+    """An index reader with a budget of `rows` left to read; beyond that the past is unknown."""
 
     index: Index
     markets: Sequence[Market]

@@ -1,4 +1,4 @@
-"""What all accounts of an owner were worth over time, with their margins and positions."""
+"""The value over time of all accounts of an owner, with their margins and positions."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -28,7 +28,7 @@ class Portfolio:
 
 
 class Point(NamedTuple):
-    """The `value` of everything, of which so much is in `margin`; in units of the reference."""
+    """A portfolio's `value` at one time, and the part in `margin`; in units of the reference."""
 
     time_ms: int
     value: float

@@ -1,4 +1,4 @@
-"""Who signs rollup blocks: the anchor keys of a set of validators, with their powers.
+"""The signers of rollup blocks: the anchor keys of a set of validators, with their powers.
 
     signers = signers_in(validator_set)          # by ascending place
     row.signers = encode_signers(signers)

@@ -58,7 +58,7 @@ def statement_in(domain: str, body: bytes) -> Statement:
 
 
 class Heard(Record):
-    """Something that the key was heard to sign; its signature proves it."""
+    """A statement that a consensus key was heard to sign; its signature proves it."""
 
     domain: Domain
     body: Body

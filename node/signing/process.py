@@ -28,7 +28,7 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True)
 class SignerFiles:
-    """What a signer needs: key, network, the secret that its node has, too, and its journal."""
+    """A signer's files: key, network, the secret that it shares with its node, and its journal."""
 
     keystore: Path
     genesis: Path

@@ -91,7 +91,7 @@ class SyncStatistics:
 
 
 class Sync:
-    """Fetching and serving for one node."""
+    """One node's sync service: it fetches missing data from peers, and serves their requests."""
 
     def __init__(
         self,

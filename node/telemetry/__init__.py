@@ -1,1 +1,1 @@
-"""What an operator sees: logs, metrics, status."""
+"""A node's telemetry for its operator: logs, metrics, status."""

@@ -42,7 +42,7 @@ class Metric(NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class Shown:
-    """How the fields of one statistics dataclass, and of those in it, are shown.
+    """The mapping to metrics of the fields of one statistics dataclass, and of those in it.
 
     counters   fields that count from the start of the process and never fall
     labels     by field that is a mapping: the name of the label that its keys become

@@ -1,4 +1,4 @@
-"""How far a stored file of an older release has come: a line in a terminal, events in a log."""
+"""The progress display of a stored file's migration: a line in a terminal, events in a log."""
 
 import sys
 from collections.abc import Callable, Iterator

@@ -64,7 +64,7 @@ _NO_CHALLENGES = Shown(0, 0, 0)
 
 @dataclass(frozen=True)
 class Proof:
-    """A block of `height` holds `evidence` against `member`, as it was in the epoch in question."""
+    """The `evidence` in block `height` against `member`, as it was in the epoch in question."""
 
     height: int
     evidence: Evidence

@@ -20,7 +20,7 @@ from outcry.primitives.sections import Form
 
 
 class TalliesRecord(Record):
-    """By member how often a duty was done, and how often it was due."""
+    """A duty's stored tallies: by member how often it was done, and how often it was due."""
 
     duty: str
     hits: list[Unsigned]
@@ -104,7 +104,7 @@ class SeedsRecord(Record):
 
 
 class QuestionRecord(Record):
-    """The validator at `place` has to show a piece of a file, see `Question`, or has shown it."""
+    """A stored `Question`: the piece of a file that validator `place` has to show, or has shown."""
 
     place: Unsigned
     lease: Unsigned
@@ -116,7 +116,7 @@ class QuestionRecord(Record):
 
 
 class ChallengesRecord(Record):
-    """Pieces to show in `epoch`, until the time of a block is `closes_ms`; `shown` afterwards."""
+    """The stored storage challenges of `epoch`, open until block time `closes_ms`, then `shown`."""
 
     epoch: Unsigned
     closes_ms: Unsigned
@@ -125,7 +125,7 @@ class ChallengesRecord(Record):
 
 
 class ProofRecord(Record):
-    """The block of `height` holds `evidence` against `member`."""
+    """The stored `evidence` against `member` that the block of `height` holds."""
 
     height: Unsigned
     evidence: Evidence
@@ -133,7 +133,7 @@ class ProofRecord(Record):
 
 
 class ParticipationRecord(Record):
-    """All that later sets, verdicts and answers depend on.
+    """The stored state of participation: all that later sets, verdicts and answers depend on.
 
     before      the set of the epoch before the oldest one in here, None if that was the first
     epochs      those that are over, as far as they are kept, the oldest first

@@ -46,7 +46,7 @@ def with_jitter(delay_ms: int) -> float:
 
 
 class Dialler:
-    """Dials by itself: libp2p would try one address per peer and then refuse it for 60 s."""
+    """A dialler replacing libp2p's, which tries one address a peer, then refuses it for 60 s."""
 
     def __init__(self, host: BasicHost, own_text: str) -> None:
         self._swarm = swarm_of(host)

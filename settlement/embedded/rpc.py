@@ -59,7 +59,7 @@ class RpcError(Exception):
 
 
 class Rpc:
-    """The methods over one chain, and counters of what was asked."""
+    """The JSON-RPC methods of one embedded chain, and counters of what was asked."""
 
     def __init__(self, chain: EmbeddedChain) -> None:
         self._chain = chain

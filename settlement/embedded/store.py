@@ -1,4 +1,4 @@
-"""What the embedded chain keeps on disk: py-evm's keys, and what JSON-RPC asks for most.
+"""The embedded chain's database on disk: py-evm's keys, and what JSON-RPC asks for most.
 
 One SQLite transaction holds everything that one block changes, and it is flushed to the disk
 before the block's sender is answered: a killed process never forgets an acknowledged

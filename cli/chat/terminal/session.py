@@ -33,8 +33,8 @@ MARKED_MEMBERS_MAX: Final = 5  # larger groups get no read receipts
 
 
 class Session:
-    """One user in a room. Without a `panel` there is no trading. If `quiet`, others do not see when
-    the user is typing, or what the user has read."""
+    """One user's terminal session in a room. Without a `panel` there is no trading. If `quiet`,
+    others do not see when the user is typing, or what the user has read."""
 
     def __init__(self, room: Room, panel: TradingPanel | None, *, quiet: bool = False) -> None:
         self.room = room

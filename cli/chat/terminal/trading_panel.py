@@ -17,7 +17,7 @@ ALERTS_ITEMS_MAX: Final = 20  # prices to watch; then the first is forgotten
 
 
 class TradingPanel:
-    """One market, and the orders of one trader there."""
+    """A chat room's trading panel: one market, and the orders of one trader there."""
 
     def __init__(self, viewer: "Viewer", market: str) -> None:
         self.market = market

@@ -1,4 +1,4 @@
-"""How often attackers win races against honest traders, under five ways to order.
+"""The attack lab: how often attackers win races against honest traders, under five ordering rules.
 
     report = attack(validators=5, trials=100_000, seed=1)
     report.rows, report.figures, report.passed

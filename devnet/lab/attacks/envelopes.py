@@ -22,7 +22,7 @@ _CONTEXT = "outcry/attack-lab/1"
 
 
 class Vault:
-    """Validators with equal power and their sealing keys; the colluders are the last of them."""
+    """A simulated set of validators with equal power and sealing keys; the last ones collude."""
 
     def __init__(self, validators: int, rng: Generator) -> None:
         self._random: Callable[[int], bytes] = rng.bytes

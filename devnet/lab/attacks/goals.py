@@ -1,4 +1,4 @@
-"""When an attack counts as successful.
+"""The success criteria of attacks on the order.
 
     GOALS["front-run"](order, undisturbed)       # by trial: True or False
 

@@ -35,7 +35,7 @@ _ANSWERS = [FRONT, *BACKS]
 
 @dataclass(frozen=True, slots=True)
 class Play:
-    """One means against one way to order: what came of it, and of the same worlds without it.
+    """The outcome of one attack strategy against one ordering rule, and of the same worlds without.
 
     said  trial, validator, item: where reports have an item, in ms, where there are reports
     seen  the same for when it really came

@@ -21,7 +21,7 @@ BLIND_OF_LEADER_PERCENT_MAX = 50  # of what the same attacker wins against a pla
 
 @dataclass(frozen=True, slots=True)
 class Figure:
-    """One thing that is owed: in words, what was seen, and whether it holds."""
+    """A requirement of the attack lab: in words, what was seen, and whether it holds."""
 
     name: str
     asked: str
@@ -31,7 +31,7 @@ class Figure:
 
 @dataclass(frozen=True, slots=True)
 class Speed:
-    """Front-runs, 0 to 1, if the attacker's links are so many times faster, by kind of order."""
+    """Front-running rates, 0 to 1, by ordering rule, if the attacker's links are `times` faster."""
 
     times: float
     leader: float

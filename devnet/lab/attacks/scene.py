@@ -35,7 +35,7 @@ FOLLOWER_MS = 50.0  # one more honest order comes so much later
 
 @dataclass(frozen=True)
 class Scene:
-    """Worlds without an attack; nothing in them depends on what the attacker does.
+    """Simulated trials without an attack; nothing in them depends on what the attacker does.
 
     speed     how many times faster the colluders' links are
     places    trial, validator, coordinate; one more at last: the attacker's gateway

@@ -26,7 +26,7 @@ MEANS = {
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """`won` of `tried` trials, by the play that served best."""
+    """A cell of the attack table: `won` of `tried` trials, by the play that served best."""
 
     won: int
     tried: int

@@ -30,7 +30,7 @@ Key = tuple[str, str, str]
 
 @dataclass
 class Counts:
-    """How often each goal was reached, of how many trials."""
+    """The counts of trials, and of those in which the attacker reached its goal, for each goal."""
 
     won: Counter[Key] = field(default_factory=Counter)
     tried: Counter[Key] = field(default_factory=Counter)
@@ -53,7 +53,7 @@ def speed_play(speed: float) -> str:
 
 
 class Trials:
-    """The lab for so many validators, of which up to the largest number below a quarter collude."""
+    """The attack trials for a number of validators, with up to just under a quarter colluding."""
 
     def __init__(
         self, *, validators: int, seed: int, progress: Callable[[int], None] | None = None

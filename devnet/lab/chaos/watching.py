@@ -32,14 +32,14 @@ class StatusSample(msgspec.Struct, frozen=True):
 
 
 class Evidence(msgspec.Struct, frozen=True):
-    """A node said that somebody signed two different things for one slot."""
+    """A node's report that somebody signed two different things for one slot."""
 
     seen_by: str
     count: int
 
 
 class Watch:
-    """The newest look at every node, by name; nodes that do not answer are not `up`."""
+    """A monitor of each node's newest status, by name; those that do not answer are not `up`."""
 
     def __init__(self, http: httpx.AsyncClient, cluster: Cluster) -> None:
         self._http = http

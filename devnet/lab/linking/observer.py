@@ -6,7 +6,7 @@ from outcry.features.notes.lib.clues import Sign, Trail, Withdrawal
 
 
 class Suspicion(NamedTuple):
-    """The `accounts` that fit best, all equally; the most telling `sign` that they bear, if any."""
+    """An observer's guess: the `accounts` tied for best fit, and their clearest `sign`, if any."""
 
     accounts: frozenset[bytes]
     sign: Sign | None

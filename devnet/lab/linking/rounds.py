@@ -27,8 +27,8 @@ SHUFFLES: Final = 20_000  # from which it is estimated what blind guesses achiev
 
 @dataclass(frozen=True)
 class Verdict:
-    """Of all `positions` the observer has `linked` some to their owners; blind guesses would
-    link `expected`, and at least as many with the probability `by_chance`."""
+    """The observer's score: of all `positions` it has `linked` some to their owners; blind guesses
+    would link `expected`, and at least as many with the probability `by_chance`."""
 
     positions: int
     linked: int

@@ -104,8 +104,8 @@ class Part:
 
 @dataclass(frozen=True)
 class Cast:
-    """Everybody: those with a validator of the genesis first, by number. `traders` give the
-    network something to order, and fees. Part 0 is diligent; the world looks through its eyes."""
+    """A simulation's operators, those of the genesis first, by number. `traders` give the network
+    something to order, and fees. Part 0 is diligent; the world looks through its eyes."""
 
     parts: tuple[Part, ...]
     traders: tuple[Operator, Operator]

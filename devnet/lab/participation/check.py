@@ -1,4 +1,4 @@
-"""One thing that must hold in a history, and what was seen of it."""
+"""The result of checking one invariant of a participation history."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -9,7 +9,7 @@ Figures = Mapping[str, object]
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """One thing that must hold: in words, what was seen, and its figures.
+    """The result of checking one invariant: in words, what was seen, and its figures.
 
     `passed` is None where the run was too short to show it.
     """

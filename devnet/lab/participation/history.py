@@ -38,7 +38,7 @@ class Offence:
 
 @dataclass(frozen=True, slots=True)
 class Money:
-    """Units after the first block of an epoch.
+    """The network's token totals after the first block of an epoch, in units.
 
     held        of the stake token in all accounts, free, reserved and staked
     reserve     what of them can still be emitted

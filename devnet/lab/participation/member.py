@@ -66,7 +66,7 @@ class Arrived:
 
 @dataclass(frozen=True, slots=True)
 class Linked:
-    """The link to another member came up."""
+    """The event that the link to another member came up."""
 
     other: int
 
@@ -82,7 +82,7 @@ class Said:
 
 @dataclass(frozen=True, slots=True)
 class Wanted:
-    """Blocks above `height`, or these envelopes, are wanted from the members `of`."""
+    """A request to the members `of` for blocks above `height`, or for these envelopes."""
 
     of: tuple[int, ...]
     height: int

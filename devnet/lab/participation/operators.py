@@ -43,7 +43,7 @@ class RegisteredKey(StandInKey):
 
 @dataclass(frozen=True, slots=True)
 class Keys:
-    """A validator's secrets that a registration speaks of."""
+    """A simulated validator's secret keys, with the node record and proof that register them."""
 
     consensus: SigningKey
     peer: SigningKey

@@ -56,7 +56,7 @@ NEVER = Window(0, 0)
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """Where a message is said or heard: the speaker's operator, and the node's committee."""
+    """The context of a sent or received message: the sender's operator, the node's committee."""
 
     speaker: bytes
     place: int
@@ -64,7 +64,7 @@ class Setting:
 
 
 class Habit:
-    """A diligent validator; others change what they must.
+    """The base profile, that of a diligent validator; others override what they must.
 
     `listens`, `speaks` tell whether `hears`, `says` have to be asked at all.
     """
@@ -109,7 +109,7 @@ class Habit:
 
 
 class Flaky(Habit):
-    """Down at random a fifth of the time: one crash in each epoch, except in `pauses`."""
+    """A validator down at random a fifth of the time: one crash an epoch, except in `pauses`."""
 
     def __init__(self, operator: Operator, pauses: Window = NEVER) -> None:
         super().__init__(operator)
@@ -128,8 +128,8 @@ class Flaky(Habit):
 
 
 class Lazy(Habit):
-    """Votes and reports half of the time: `REST_ROUNDS` rounds yes, as many not, and in each epoch
-    chance decides which come first.
+    """A validator that votes and reports half of the time: `REST_ROUNDS` rounds yes, as many not,
+    and in each epoch chance decides which come first.
 
     A block that it does not look at in time it does not vote for; it fetches it later. (A vote
     that it had signed and kept to itself would come out with its next own block.)
@@ -162,7 +162,7 @@ class Lazy(Habit):
 
 
 class Late(Habit):
-    """All that it says arrives too late by far, in the epochs of `acts`."""
+    """A validator whose messages all arrive far too late, in the epochs of `acts`."""
 
     def __init__(self, operator: Operator, acts: Window) -> None:
         super().__init__(operator)
@@ -179,8 +179,8 @@ class Late(Habit):
 
 
 class Censoring(Habit):
-    """Leaves the report links of all but `friends` out of its blocks, and their late votes as far
-    as no certificate shows them.
+    """A validator that leaves the report links of all but `friends` out of its blocks, and their
+    late votes as far as no certificate shows them.
 
     A leader's block holds what its replica knows. So the censor keeps links and votes of others
     from its replica; it does not need to forge anything. Certificates it gets from those who make
@@ -198,7 +198,7 @@ class Censoring(Habit):
 
 
 class Stopping(Habit):
-    """Its process does not run in the epochs of `down`; afterwards it asks to be released."""
+    """A validator that is stopped in the epochs of `down`, and then asks to be released."""
 
     def __init__(self, operator: Operator, down: Window) -> None:
         super().__init__(operator)
@@ -212,9 +212,9 @@ class Stopping(Habit):
 
 
 class Shirking(Habit):
-    """In the epochs of `acts` it neither reports nor proposes, nor helps a round to its end, and
-    votes just enough not to be jailed; from `silent_from` on it does not vote at all. Later it
-    repents."""
+    """A validator that in the epochs of `acts` neither reports nor proposes, nor helps a round to
+    its end, and votes just enough not to be jailed; from `silent_from` on it does not vote at all.
+    Later it repents."""
 
     speaks = True
 
@@ -243,8 +243,8 @@ class Shirking(Habit):
 
 
 class Equivocating(Habit):
-    """Signs a second vote in one round of epoch `at`, and shows both to everybody. When its time
-    in jail is over it wants to come back, and is diligent."""
+    """A validator that signs a second vote in one round of epoch `at`, and shows both to everybody.
+    When its time in jail is over it wants to come back, and is diligent."""
 
     speaks = True
 
@@ -270,7 +270,7 @@ class Equivocating(Habit):
 
 
 class Joining(Habit):
-    """Registers when epoch `at` begins; its node starts shortly before, and is diligent."""
+    """A diligent validator that registers as epoch `at` begins; its node starts just before."""
 
     def __init__(self, operator: Operator, at: int) -> None:
         super().__init__(operator)
@@ -284,7 +284,7 @@ class Joining(Habit):
 
 
 class Leaving(Habit):
-    """Announces its leave when epoch `at` begins, and runs as long as it may be in a set."""
+    """A validator that gives notice as epoch `at` begins, and runs while it may be in a set."""
 
     STAYS_EPOCHS = 5
 
@@ -300,7 +300,7 @@ class Leaving(Habit):
 
 
 class Growing(Habit):
-    """Stakes `units` more when epoch `at` begins."""
+    """A validator that stakes `units` more when epoch `at` begins."""
 
     def __init__(self, operator: Operator, at: int, units: int) -> None:
         super().__init__(operator)
@@ -312,7 +312,7 @@ class Growing(Habit):
 
 
 class Registered(Joining):
-    """Only a registration: nobody ever runs its node."""
+    """A validator that is only registered: nobody ever runs its node."""
 
     def runs(self, _epoch: int) -> bool:
         return False

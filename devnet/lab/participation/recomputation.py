@@ -1,4 +1,4 @@
-"""How long it takes to compute a whole epoch's participation again from its blocks.
+"""A benchmark of computing a whole epoch's participation again from its blocks.
 
     found = measure_recomputation()
     found.seconds, found.blocks, found.validators

@@ -90,7 +90,7 @@ Happening = Input | _Turn
 
 
 class World:
-    """`blocks` is about how many an epoch has."""
+    """The simulated network of a participation run; an epoch has about `blocks` blocks."""
 
     def __init__(self, cast: Cast, *, blocks: int, seed: int) -> None:
         self._cast = cast

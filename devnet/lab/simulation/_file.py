@@ -26,7 +26,7 @@ class Write:
 
 @dataclass(slots=True)
 class SimulatedFile:
-    """`content` is what reads see; undoing `changes` gives what the platter held before them.
+    """A simulated file: reads see `content`; undoing `changes` gives what the platter held before.
 
     Durable changes are dropped, unless they came after one that is doomed.
     """

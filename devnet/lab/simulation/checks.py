@@ -35,7 +35,7 @@ class Violation:
 
 
 class Check(Protocol):
-    """One property. `name` is stable."""
+    """The interface of a check of one invariant of a simulation. `name` is stable."""
 
     name: str
 
@@ -47,7 +47,7 @@ class Check(Protocol):
 
 
 class Agreement(Quiet):
-    """No two honest validators ever executed different blocks or batches at one height."""
+    """The check that honest validators never execute different blocks or batches at one height."""
 
     name = "agreement"
 
@@ -70,7 +70,7 @@ class Agreement(Quiet):
 
 
 class Validity(Quiet):
-    """Executed envelopes were signed and submitted by a trader, and are executed once."""
+    """The check that executed envelopes were signed and submitted by a trader, and run once."""
 
     name = "validity"
 
@@ -93,7 +93,7 @@ class Validity(Quiet):
 
 
 class OneSignaturePerSlot(Quiet):
-    """An honest key never signs two statements for one slot, restarts included."""
+    """The check that no honest key signs two statements for one slot, restarts included."""
 
     name = "one-signature-per-slot"
 
@@ -114,7 +114,7 @@ class OneSignaturePerSlot(Quiet):
 
 
 class Conservation(Quiet):
-    """All money adds up, and equal heights have equal roots."""
+    """The check that all money adds up, and that equal heights have equal roots."""
 
     name = "conservation"
 
@@ -135,7 +135,7 @@ class Conservation(Quiet):
 
 
 class EqualCheckpoints(Quiet):
-    """Certified roots are those that every honest validator computed."""
+    """The check that certified roots are those that every honest validator computed."""
 
     name = "equal-checkpoints"
 
@@ -154,7 +154,7 @@ class EqualCheckpoints(Quiet):
 
 
 class NoLocalFault(Quiet):
-    """Honest validators never stop because of themselves."""
+    """The check that honest validators never stop because of themselves."""
 
     name = "no-local-fault"
 
@@ -165,7 +165,7 @@ class NoLocalFault(Quiet):
 
 
 class BlockTime(Quiet):
-    """No block that an honest validator proposes is later than all of genesis and honest clocks."""
+    """The check that no honest leader's block is later than all of genesis and honest clocks."""
 
     name = "block-time"
 
@@ -189,7 +189,7 @@ class BlockTime(Quiet):
 
 
 class EvidenceOnce(Quiet):
-    """A chain accuses a validator at most once per epoch."""
+    """The check that a chain accuses a validator at most once per epoch."""
 
     name = "evidence-once"
 
@@ -212,8 +212,8 @@ class EvidenceOnce(Quiet):
 
 
 class HandoverProof(Quiet):
-    """The end of an epoch is proved by two certified blocks in consecutive rounds, one on the
-    other."""
+    """The check that the end of an epoch is proved by two certified blocks in consecutive rounds,
+    one on the other."""
 
     name = "handover-proof"
 
@@ -237,8 +237,8 @@ class HandoverProof(Quiet):
 
 
 class LockNamed(Quiet):
-    """A timeout names a certificate at least as high as that in any block that its author voted
-    for in its round or an earlier one, whichever of the two was said first."""
+    """The check that a timeout names a certificate at least as high as that in any block that its
+    author voted for in its round or an earlier one, whichever of the two was said first."""
 
     name = "lock-named"
 

@@ -12,7 +12,7 @@ COPIES_MAX = 2  # a duplicated message arrives this many times
 
 @dataclass(frozen=True, slots=True)
 class Weather:
-    """How links behave.
+    """The conditions of simulated links: loss, duplication, delay and reordering.
 
     drop_ppm       messages that are lost
     duplicate_ppm  messages that arrive twice

@@ -77,7 +77,7 @@ class ProcessEnded(Exception):
 
 
 class SimulatedNode(Protocol):
-    """One validator. `replica` is None while the process is down."""
+    """The interface of a simulated validator. `replica` is None while the process is down."""
 
     index: int
     replica: Replica | None

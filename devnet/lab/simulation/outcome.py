@@ -1,4 +1,4 @@
-"""How a simulation ended."""
+"""The outcome of a simulation."""
 
 from dataclasses import dataclass
 

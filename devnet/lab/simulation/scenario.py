@@ -84,7 +84,7 @@ class Disturbance:
 
 @dataclass(frozen=True, slots=True)
 class Submission:
-    """A trader hands envelope `number` to nodes; a forged one nobody may execute."""
+    """A trader's submission of envelope `number` to nodes; nobody may execute a forged one."""
 
     at_ms: int
     number: int

@@ -19,7 +19,7 @@ Verify = Callable[[bytes, bytes, bytes], bool]
 
 
 class SameSet(Quiet):
-    """In every epoch all honest nodes have the same set in force, restarts included."""
+    """The check that honest nodes have the same set in force in each epoch, restarts included."""
 
     name = "same-set"
 
@@ -35,8 +35,8 @@ class SameSet(Quiet):
 
 
 class SameComputation(Quiet):
-    """All that executed an epoch's first block computed the same scores and the same next set,
-    and compute them again after a restart."""
+    """The check that all nodes that executed an epoch's first block computed the same scores and
+    the same next set, and compute them again after a restart."""
 
     name = "same-computation"
 
@@ -86,8 +86,8 @@ class _Chain(Quiet):
 
 
 class CertifiedSet(_Chain):
-    """A set in force was certified in a committed block of the epoch before, by more than two
-    thirds of its power; without such a block the set stays as it is."""
+    """The check that a set in force was certified in a committed block of the epoch before, by more
+    than two thirds of its power; without such a block the set stays as it is."""
 
     name = "certified-set"
 
@@ -133,7 +133,7 @@ class CertifiedSet(_Chain):
 
 
 class MembersOnly(_Chain):
-    """Only members of an epoch sign what its committed blocks carry."""
+    """The check that only members of an epoch sign what its committed blocks carry."""
 
     name = "members-only"
 

@@ -6,7 +6,7 @@ TRACE_LINES_MAX = 2_000_000  # later ones still count in the digest, but are not
 
 
 class Trace:
-    """Lines of `<ms> <node> <what>`. Equal digests mean equal simulations."""
+    """A trace in lines of `<ms> <node> <what>`. Equal digests mean equal simulations."""
 
     def __init__(self, *, keep: bool) -> None:
         self._digest = sha256()

@@ -19,8 +19,8 @@ Notifications = Iterable[tuple[bytes, EventView]]
 
 @dataclass(frozen=True)
 class Names:
-    """What views need beside an event: the markets' symbols by id, the account that gets lost
-    bonds, and that of the insurance."""
+    """The context that views need beside an event: the markets' symbols by id, the account that
+    gets lost bonds, and that of the insurance."""
 
     markets: list[str]
     fee_account: bytes

@@ -1,4 +1,4 @@
-"""How far a node has come with fetching a snapshot: a bar in a terminal, lines in a log."""
+"""The progress display of a snapshot download: a bar in a terminal, lines in a log."""
 
 import sys
 import time

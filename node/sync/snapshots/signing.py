@@ -29,7 +29,7 @@ Root = Annotated[bytes, msgspec.Meta(min_length=36, max_length=36)]
 
 
 class SnapshotSignature(Record):
-    """The validator at `voter` has written the snapshot `root` before `epoch` began."""
+    """The signature by validator `voter` of snapshot `root`, written before `epoch` began."""
 
     epoch: Unsigned
     root: Root

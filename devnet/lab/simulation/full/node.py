@@ -69,7 +69,7 @@ class FullGenesis:
 
 
 class FullNode:
-    """Validator `index`; fulfils `SimulatedNode` and `FaultyDisk`. The disk outlives crashes.
+    """Full node `index`, a `SimulatedNode` and `FaultyDisk`. The disk outlives crashes.
 
     `image` are the files that it begins with (`empty_image`); without, the first start makes
     them. `journal` opens the vote journal, for tests with one that is broken. `known` are the rules

@@ -7,7 +7,7 @@ from outcry.primitives import codec
 
 
 class FullRecord:
-    """Heights in order, certified roots, and sets of validators where they change."""
+    """A simulated full node's record: heights in order, certified roots, validator set changes."""
 
     def __init__(self) -> None:
         self.checkpoints: dict[int, bytes] = {}

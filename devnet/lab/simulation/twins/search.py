@@ -51,8 +51,8 @@ _VOTES = {
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """Which scenarios to play: `scenarios` of the seeded order, from place `start` on; without
-    a seed the indexes themselves from `start` on, which goes by the depth of faults."""
+    """The plan of a Twins sweep: `scenarios` of the seeded order, from place `start` on; without a
+    seed the indexes themselves from `start` on, which goes by the depth of faults."""
 
     validators: int = 4
     rounds: int = 0

@@ -30,7 +30,7 @@ STATEMENT_BYTES_MAX = 1 << 20  # what a replica sent itself: larger is a crash
 
 @dataclass(frozen=True, slots=True)
 class Violation:
-    """One broken promise: the check's name, the slot of the replica (-1: all), a sentence."""
+    """A violated invariant: the check's name, the slot of the replica (-1: all), a sentence."""
 
     check: str
     slot: int

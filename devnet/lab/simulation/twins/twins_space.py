@@ -45,7 +45,7 @@ Partition = tuple[tuple[int, ...], ...]
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """The replicas: validator i < twinned runs as slot i and again as slot validators + i."""
+    """The layout of Twins replicas: validator i < twinned runs as slots i and validators + i."""
 
     validators: int
 
