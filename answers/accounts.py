@@ -150,7 +150,7 @@ class Names(msgspec.Struct, frozen=True):
 
 
 class MeasureView(msgspec.Struct, frozen=True):
-    """A risk or performance figure, computed from so many `days`. If too little is known it is
+    """A risk or performance figure, computed from `days` days. If too little is known it is
     null, and `reason` says why."""
 
     figure: float | None

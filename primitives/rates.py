@@ -8,7 +8,7 @@ BURST_S: Final = 2.0  # a bucket holds this many seconds' worth of tokens, at le
 
 
 class TokenBucket:
-    """A rate limiter that grants `per_second` tokens a second and stores up to BURST_S seconds'."""
+    """A token bucket: `per_second` tokens a second, and at most BURST_S seconds' worth."""
 
     __slots__ = ("_capacity", "_per_second", "_tokens", "_updated_s")
 

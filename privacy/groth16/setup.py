@@ -1,4 +1,4 @@
-"""A Groth16 set-up on one machine. Whoever knows its `Trapdoor` can prove anything with its keys.
+"""A Groth16 set-up on one machine. Anyone with its `Trapdoor` can prove anything with its keys.
 
     key = derive(statement.compile(), Trapdoor.from_seed(b"a test"))
 
