@@ -80,7 +80,10 @@ class FlowWriter:
 
 
 def _line(row: Row, grid: Grid) -> FlowLine:
-    """Errors: `_InvalidLine`, `AmountOffGrid`, `MalformedEnvelope`."""
+    """Parse one row of an order flow file.
+
+    Errors: `_InvalidLine`, `AmountOffGrid`, `MalformedEnvelope`.
+    """
     cells = row.cells | {name: _word(row.cells[name]) for name in _WORDS}
     if not cells["trader"]:
         raise _InvalidLine("the trader is missing")

@@ -153,7 +153,10 @@ class Deals:
     # ---- checks -------------------------------------------------------------------------------
 
     def _check(self, deal: Deal, relayer: bytes, height: int) -> Case:
-        """Errors: those of `Notes.check`, and of the loan operation's own check."""
+        """Validate a loan operation, except for its proof.
+
+        Errors: those of `Notes.check`, and of the loan operation's own check.
+        """
         notes, operation, token = self._notes, deal.deed, self.fee_token(deal)
         network_fee = notes.network_fee(token) + self.surcharge(deal)
         check_form(deal, height)

@@ -131,7 +131,10 @@ class GoalRunner(Spender):
     """The part of a shielded wallet that carries out goals of several proofs."""
 
     async def _pursue(self, strategy: Strategy) -> Dealt:
-        """Errors: those of the `strategy` and of `StepRunner.take`; `Overtaken`."""
+        """Prove and send the steps that `strategy` plans, until its goal is reached.
+
+        Errors: those of the `strategy` and of `StepRunner.take`; `Overtaken`.
+        """
         aim = strategy.aim
         subject = self._viewer.network + f"goal {aim.position} {aim.token}".encode()
         async with self._turn:
