@@ -8,7 +8,7 @@ MAKEFLAGS += --no-builtin-rules --no-print-directory
 ARGS ?=
 BUILDS := build-compile build-kernel build-generate build-page
 # Processes that share the tests. Many tests wait, so two cores need more than two.
-TEST_WORKERS ?= $(if $(filter test,$@),4,3)
+TEST_WORKERS ?= 4
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=

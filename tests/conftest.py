@@ -1,4 +1,4 @@
-"""What holds for every test: hypothesis' profile, two clusters at a time, no silent skips.
+"""What holds for every test: hypothesis' profile, three clusters at a time, no silent skips.
 
 A skipped test proves nothing, so a run fails when a test is skipped that
 `tests/allowed_skips.txt` does not name. Tests marked `extras` are skipped, with a reason, when
@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import cache
 from pathlib import Path
+from zlib import crc32
 
 import httpx
 import psutil
@@ -31,7 +32,7 @@ from outcry.primitives import keystore
 from outcry.primitives.runtime.collector import collect_rarely
 from tests.sizes import sized
 
-pytest_plugins = ["outcry.testing", "tests.node_logs"]
+pytest_plugins = ["outcry.testing", "tests.forking.plugin", "tests.node_logs"]
 
 ROOT = Path(__file__).resolve().parent.parent
 ALLOWED_SKIPS = Path(__file__).with_name("allowed_skips.txt")
@@ -44,7 +45,7 @@ EXTRAS = {
     "promtool": PROMTOOL,
 }
 
-CLUSTERS = ("clusters 1", "clusters 2")
+CLUSTERS = ("clusters 1", "clusters 2", "clusters 3")
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
 
@@ -142,8 +143,8 @@ def end_survivors() -> None:
 def group_of(item: pytest.Item, files: dict[Path, str]) -> str:
     """The tests of a group run one after the other, in one process.
 
-    The tests of a file share what its fixtures made. Clusters mostly wait, so two may run at a
-    time; their `files` take turns at the two groups.
+    The tests of a file share what its fixtures made. Clusters mostly wait, so three may run at a
+    time; their `files` take turns at the three groups.
     """
     if mark := item.get_closest_marker("xdist_group"):
         return str(mark.args[0])
@@ -188,10 +189,13 @@ def longest_first(items: list[pytest.Item]) -> list[pytest.Item]:
     return sorted(items, key=lambda item: places[item.path])
 
 
-def place(item: pytest.Item) -> int:
+def place(item: pytest.Item) -> tuple[int, int]:
+    """Clusters come first, in their order. Other files are mixed, alike in each run: the tests of
+    some folders mostly wait, and the cores would idle while all workers are there."""
     if item.get_closest_marker("cluster"):
-        return 0
-    return 1 if any(map(item.get_closest_marker, ("process", "long", "smoke"))) else 2
+        return 0, 0
+    is_slow = any(map(item.get_closest_marker, ("process", "long", "smoke")))
+    return 1 if is_slow else 2, crc32(item.path.name.encode())
 
 
 def pytest_collection_finish() -> None:
