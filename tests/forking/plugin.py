@@ -7,8 +7,8 @@ that these programs start themselves, and everything if OUTCRY_TEST_FULL=1.
 """
 
 import ctypes
+import json
 import os
-import pickle
 import socket
 import subprocess
 import sys
@@ -157,10 +157,11 @@ def fork_or_exec(*arguments):
     program = start.program()
     if not (start.is_plain() and can_fork(program)):
         return _fork_exec(*arguments)
+    request = json.dumps(program._asdict()).encode()
     with _lock:
         channel = channel_to(next(_turns))
         with adopting_orphans():
-            socket.send_fds(channel, [pickle.dumps(program._asdict())], start.streams())
+            socket.send_fds(channel, [request], start.streams())
             pid = int(channel.recv(16) or 0)
     assert pid, f"the fork server could not start {program.command}"
     return pid

@@ -2,7 +2,7 @@
 
     python -P tests/forking/server.py SOCKET_DESCRIPTOR PADDING
 
-A request is a pickled `Program` as a dict, with the descriptors of its three standard streams. The
+A request is a `Program` as a JSON object, with the descriptors of its three standard streams. The
 answer is its pid. The server imports nothing of Outcry, so each program imports that in its own
 order, from its own PYTHONPATH. PADDING makes room for the programs' command lines.
 """
@@ -10,8 +10,8 @@ order, from its own PYTHONPATH. PADDING makes room for the programs' command lin
 import ctypes
 import gc
 import importlib
+import json
 import os
-import pickle
 import runpy
 import socket
 import sys
@@ -56,7 +56,7 @@ def serve(channel):
         if (parent := os.fork()) == 0:
             if os.fork():
                 os._exit(0)  # the client adopts the orphan
-            program = pickle.loads(request)
+            program = json.loads(request)
             take_on(program, streams)
             os.write(writing, b"%d" % os.getpid())
         for descriptor in (writing, *streams):
