@@ -1,4 +1,4 @@
-"""What holds for every test: hypothesis' profile, three clusters at a time, no silent skips.
+"""What holds for every test: hypothesis' profile, two clusters at a time, no silent skips.
 
 A skipped test proves nothing, so a run fails when a test is skipped that
 `tests/allowed_skips.txt` does not name. Tests marked `extras` are skipped, with a reason, when
@@ -45,7 +45,7 @@ EXTRAS = {
     "promtool": PROMTOOL,
 }
 
-CLUSTERS = ("clusters 1", "clusters 2", "clusters 3")
+CLUSTERS = ("clusters 1", "clusters 2")
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
 
@@ -143,8 +143,8 @@ def end_survivors() -> None:
 def group_of(item: pytest.Item, files: dict[Path, str]) -> str:
     """The tests of a group run one after the other, in one process.
 
-    The tests of a file share what its fixtures made. Clusters mostly wait, so three may run at a
-    time; their `files` take turns at the three groups.
+    The tests of a file share what its fixtures made. Clusters mostly wait, so two may run at a
+    time; their `files` take turns at the two groups.
     """
     if mark := item.get_closest_marker("xdist_group"):
         return str(mark.args[0])
