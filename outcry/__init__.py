@@ -20,9 +20,11 @@ from typing import TYPE_CHECKING
 from outcry import aliases
 from outcry.primitives import lazy_exports
 from outcry.primitives.compiled import prefer_compiled
+from outcry.primitives.runtime.recursion import RecursionLimitGuard
 
 prefer_compiled()
 sys.meta_path.insert(0, aliases.MovedModules())
+sys.meta_path.insert(0, RecursionLimitGuard())
 
 if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import *  # noqa: F403

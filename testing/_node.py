@@ -31,7 +31,7 @@ STALLED_S_MAX = 60  # a call is given up if no block comes for so long
 STEPS_MAX = 100_000  # of one `advance`, which is minutes of work; more are refused
 POLL_MS = 100  # the node reads the vault this often
 GAS_WEI = 10**18  # what `mint` gives an account
-# py_ecc raises Python's limit to 100,000 when it is imported. A stack does not hold that many
+# If py_ecc is imported before Outcry, it raises Python's limit to 100,000. No stack holds that many
 # frames, so an endless recursion in a test would end pytest. The embedded chain needs this many.
 RECURSION_FRAMES_MAX = 10_240
 
