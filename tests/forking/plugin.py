@@ -13,9 +13,8 @@ import socket
 import subprocess
 import sys
 import threading
+from collections import deque
 from contextlib import contextmanager
-from functools import cache
-from itertools import cycle
 from pathlib import Path
 from typing import NamedTuple
 
@@ -29,11 +28,15 @@ SERVERS = 2  # they take turns, so the validators of a network do not all hash s
 COMMAND_BYTES_MAX = 2_048  # a longer command gets a new interpreter
 ANSWER_S_MAX = 120
 PR_SET_CHILD_SUBREAPER = 36
-READ_AT_START = ("PYTHON", "LANG", "LC_", "LD_", "TZ", "COVERAGE_")  # beginnings of variables
+# Beginnings of the variables that the interpreter reads, or a library when it is imported.
+READ_AT_START = (
+    *("PYTHON", "LANG", "LC_", "LD_", "TZ"),
+    *("COVERAGE_", "ETH_", "FORCE_COLOR", "LIBP2P_", "NO_COLOR", "WEBSOCKETS_"),
+)
 READ_BY_SERVER = ("PYTHONPATH", "PYTHONSAFEPATH")
 
 _fork_exec = subprocess._fork_exec
-_turns = cycle(range(SERVERS))
+_channels = deque()  # to the servers that owe no answer
 _lock = threading.Lock()
 _environment = {}  # of the session, before any test has changed it
 
@@ -124,15 +127,14 @@ def can_fork(program):
     )
 
 
-@cache
-def channel_to(_turn):
+def start_server():
     """Start a fork server, which ends with this process; the socket that leads to it."""
     ours, its = socket.socketpair(type=socket.SOCK_SEQPACKET)
     with its:
         subprocess.Popen(
             [sys.executable, "-P", SERVER, str(its.fileno()), " " * COMMAND_BYTES_MAX],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
+            stdin=subprocess.PIPE,  # so that `sys.stdin` and `sys.stdout` never seek
+            stdout=subprocess.PIPE,
             pass_fds=[its.fileno()],
             env=_environment | {"PYTHONPATH": ""},
         )
@@ -159,10 +161,11 @@ def fork_or_exec(*arguments):
         return _fork_exec(*arguments)
     request = json.dumps(program._asdict()).encode()
     with _lock:
-        channel = channel_to(next(_turns))
+        channel = _channels.popleft() if len(_channels) == SERVERS else start_server()
         with adopting_orphans():
             socket.send_fds(channel, [request], start.streams())
             pid = int(channel.recv(16) or 0)
+        _channels.append(channel)
     assert pid, f"the fork server could not start {program.command}"
     return pid
 

@@ -39,11 +39,13 @@ LIBRARIES = (
 
 
 def import_libraries():
+    limit = sys.getrecursionlimit()
     gc.disable()
     for name in LIBRARIES:
         importlib.import_module(name)
     gc.freeze()
     gc.enable()
+    sys.setrecursionlimit(limit)  # py_ecc and py-evm raise it
 
 
 def serve(channel):
@@ -78,6 +80,7 @@ def take_on(program, streams):
     os.environ.clear()
     os.environ.update(program["environment"])
     sys.stdout.reconfigure(line_buffering=sys.stdout.isatty())
+    sys.modules["trio._core._run"]._r.seed()  # shuffles tasks; only `random` itself is seeded anew
     show_command(program["command"])
 
 

@@ -3,8 +3,10 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 import sys
+from unittest.mock import patch
 
 import pytest
 
@@ -28,6 +30,7 @@ seen = {
     "name": __name__,
     "parent": os.getppid(),
     "path": sys.path,
+    "recursion limit": sys.getrecursionlimit(),
     "signals": [str(signal.getsignal(one)) for one in signal.Signals],
 }
 atexit.register(print, json.dumps(seen))
@@ -78,8 +81,9 @@ def test_a_signal_ends_it(probe, number):
     assert process.returncode == -number
 
 
-def test_programs_draw_their_own_numbers_and_do_not_all_hash_alike(probe):
-    probe.write_text("import random; print(random.random(), hash('outcry'))")
+@pytest.mark.parametrize("generator", ["random", "trio._core._run._r"])
+def test_programs_draw_their_own_numbers_and_do_not_all_hash_alike(probe, generator):
+    probe.write_text(f"import random, trio; print({generator}.random(), hash('outcry'))")
     lines = [subprocess.check_output(PROBE).split() for _ in range(2 * plugin.SERVERS)]
     numbers, hashes = map(set, zip(*lines, strict=True))
     assert len(numbers) == len(lines)
@@ -102,6 +106,21 @@ def test_programs_draw_their_own_numbers_and_do_not_all_hash_alike(probe):
 def test_what_the_server_cannot_reproduce_gets_a_new_interpreter(probe, command, options):
     probe.write_text(IS_FORKED)
     assert subprocess.check_output(command, **options) == b"False\n"
+
+
+def test_the_answer_to_an_abandoned_request_is_not_taken_for_the_next(probe):
+    probe.write_text("import os; print(os.getpid())")
+    send = socket.send_fds
+
+    def send_and_give_up(*arguments):
+        send(*arguments)
+        raise TimeoutError
+
+    with patch.object(socket, "send_fds", send_and_give_up), pytest.raises(TimeoutError):
+        subprocess.check_call(PROBE)
+    for _ in range(plugin.SERVERS):
+        with subprocess.Popen(PROBE, stdout=subprocess.PIPE) as process:
+            assert int(process.stdout.read()) == process.pid
 
 
 def test_a_missing_folder_raises_as_usual(probe):
