@@ -1,8 +1,8 @@
 """Keeps Python's recursion limit when py_ecc is imported, as web3 and eth-account do.
 
-py_ecc raises the limit to 100,000 frames, which no stack holds. Deeply nested JSON from an EVM
-endpoint or a price source would then end the process instead of raising RecursionError. Those
-libraries are imported late and in many places, so the limit is restored by the import itself.
+py_ecc raises the limit to 100,000 frames, which no stack holds. A decoder of deeply nested JSON
+would then end the process instead of raising RecursionError. Those libraries are imported late and
+in many places, so the import itself restores the limit.
 """
 
 import sys
