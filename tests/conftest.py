@@ -190,12 +190,13 @@ def longest_first(items: list[pytest.Item]) -> list[pytest.Item]:
 
 
 def place(item: pytest.Item) -> tuple[int, int]:
-    """Clusters come first, in their order. Other files are mixed, alike in each run: the tests of
-    some folders mostly wait, and the cores would idle while all workers are there."""
+    """Clusters come first, then other slow tests. Quick files are mixed, alike in each run: those
+    of some folders mostly wait, and the cores would idle while all workers are there."""
     if item.get_closest_marker("cluster"):
         return 0, 0
-    is_slow = any(map(item.get_closest_marker, ("process", "long", "smoke")))
-    return 1 if is_slow else 2, crc32(item.path.name.encode())
+    if any(map(item.get_closest_marker, ("process", "long", "smoke"))):
+        return 1, 0
+    return 2, crc32(item.path.name.encode())
 
 
 def pytest_collection_finish() -> None:
