@@ -6,6 +6,7 @@ A skipped test proves nothing, so a run fails when a test is skipped that
 """
 
 import gc
+import logging
 import os
 import signal
 import subprocess
@@ -274,6 +275,11 @@ def _cheap_stamps(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatc
 
 @pytest.fixture(autouse=True)
 def _logs_as_before() -> Iterator[None]:
+    """A node silences httpx: a later test would find no secret in its log, whatever it held."""
     kept = structlog.get_config()
+    levels = {logger: logger.level for logger in map(logging.getLogger, ("", "httpx", "httpcore"))}
     yield
     structlog.configure(**kept)
+    for logger, level in levels.items():
+        if logger.level != level:
+            logger.setLevel(level)
