@@ -32,7 +32,10 @@ def changed(*changes: tuple[str, str]) -> AbstractContextManager[None]:
         source = source.replace(text, other)
     module = ModuleType(_MODULE)
     sys.modules[_MODULE] = module
-    exec(compile(source, str(ENGINE), "exec"), module.__dict__)  # noqa: S102  # our own source
+    try:
+        exec(compile(source, str(ENGINE), "exec"), module.__dict__)  # noqa: S102  # our own source
+    finally:
+        del sys.modules[_MODULE]  # other tests read the source of each module of the exchange
     return patched((outcry.exchange.context, "Engine", module.Engine))
 
 
