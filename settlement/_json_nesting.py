@@ -1,8 +1,8 @@
 """A bound on how deep foreign JSON may be nested, before any decoder recurses into it.
 
-Decoders stop at the interpreter's recursion limit. Libraries for Ethereum raise that limit,
-when they are imported, beyond what the stack of a thread holds: a body of brackets then ends
-the process instead of raising an error.
+Decoders stop at the interpreter's recursion limit. If a program imports web3 before Outcry, that
+limit is beyond what the stack of a thread holds: a body of brackets then ends the process
+instead of raising an error.
 """
 
 import re

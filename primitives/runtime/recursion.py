@@ -1,4 +1,4 @@
-"""Keeps Python's recursion limit when py_ecc is imported, as web3 and eth-account do.
+"""Keeps Python's recursion limit when web3 or eth-account imports py_ecc.
 
 py_ecc raises the limit to 100,000 frames, which no stack holds. A decoder of deeply nested JSON
 would then end the process instead of raising RecursionError. Those libraries are imported late and
