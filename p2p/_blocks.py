@@ -35,7 +35,6 @@ from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.statistics import BlockStatistics
 from outcry.p2p.transport.dialler import Dialler
 from outcry.p2p.transport.streams import (
-    PACKET_BYTES_MAX,
     STREAM_ERRORS,
     CreditReader,
     finish,
@@ -287,7 +286,7 @@ class Blocks:
             with trio.CancelScope() as scope, self._budget.hold(ledger.peer, scope.cancel, size):
                 await ledger.writing.spend(cost)
                 await self._writing.spend(cost)
-                await _send(stream, encode(message))
+                await send_all(stream, encode(message))
             if scope.cancelled_caught:
                 raise faults.StreamBroken("the memory for its blocks was needed for other peers")
 
@@ -329,16 +328,10 @@ class Blocks:
 
 
 async def _say(stream: INetStream, wants: list[Want]) -> None:
-    """Write a wantlist; a write that is cut off would cost the connection."""
+    """Write a wantlist; one that is cut off could not be taken back."""
     with trio.CancelScope(shield=True):
         for start in range(0, len(wants), WANTS_PER_FRAME):
-            await _send(stream, encode(Message(wants=wants[start : start + WANTS_PER_FRAME])))
-
-
-async def _send(stream: INetStream, frame: bytes) -> None:
-    """Write a frame in pieces, so that each has its own deadline."""
-    for start in range(0, len(frame), PACKET_BYTES_MAX):
-        await send_all(stream, frame[start : start + PACKET_BYTES_MAX])
+            await send_all(stream, encode(Message(wants=wants[start : start + WANTS_PER_FRAME])))
 
 
 async def _read_length(reader: CreditReader, buffer: bytearray) -> int:

@@ -50,7 +50,7 @@ class FrameReader:
 
     def _take(self, data: bytes) -> bool:
         """Take what has come; False if that is for `run` to do."""
-        if self._is_behind or self._frames.is_full or not self._reader.passed(len(data)):
+        if self._is_behind or self._frames.is_full:
             self._is_behind = True
             return False
         self._heard_s = trio.current_time()
@@ -61,6 +61,7 @@ class FrameReader:
             self._fault = fault
             self._is_behind = True
             return False
+        self._reader.consumed(len(data))
         return True
 
     def _put(self, messages: list[Message]) -> None:

@@ -22,6 +22,7 @@ from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.transport.credit import unread_bytes
 from outcry.p2p.transport.host import swarm_of
 from outcry.p2p.transport.incoming import Incoming
+from outcry.p2p.transport.outgoing import Outgoing
 from outcry.p2p.transport.streams import STREAM_ERRORS, close_connection, reset
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.rates import RateTable
@@ -82,7 +83,13 @@ class Guard:
     async def _add_guarded(self, muxed_conn: IMuxedConn, direction: str = "unknown") -> SwarmConn:
         """Let libp2p take a new connection, in either direction."""
         peer = self._peers.of(muxed_conn.peer_id)
-        Incoming(muxed_conn, peer.refuse, lambda reads: self._budget.spend(peer, reads * READ_MS))
+        outgoing = Outgoing(muxed_conn, peer.refuse)
+
+        async def pause(reads: int) -> None:
+            await self._budget.spend(peer, reads * READ_MS)
+            await outgoing.wait_for_room()
+
+        Incoming(muxed_conn, peer.refuse, pause)
         return await self._add(muxed_conn, direction)
 
     async def _admit(self, peer: Peer) -> None:

@@ -27,8 +27,7 @@ class Link:
     `flush` sends at once what fits into one packet, which is nearly everything. The task sends the
     rest, waiting for its turn and for credit, and heartbeats.
 
-    A link that was told to stop leaves the connection whole: it lets a write under way end, or
-    resets the stream so that it does, and never cuts one off in the middle of a packet.
+    A link that stops or overflows resets its stream, and leaves the connection whole.
     """
 
     def __init__(
@@ -166,8 +165,7 @@ class Link:
             return
         messages = self.outbox.take()
         frame = encode_frame(messages)
-        if not streams.write_now(self._free, frame):
-            self._called.set()
+        streams.write_now(self._free, frame)
         self._count(frame, messages)
 
     async def _write(self, stream: INetStream, over: trio.Event) -> Exception | None:

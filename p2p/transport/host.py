@@ -6,6 +6,7 @@ What a stock host of libp2p 0.8.1 does, and this one does not:
 - dial any peer it heard of until half of `high_watermark` peers are connected;
 - believe what peers push about themselves (identify/push), and ask each of them (identify);
 - refuse all connections for a minute after five that were refused;
+- keep the slot of a stream whose opening was cancelled, until none is left;
 - let silent peers take the places of newcomers;
 - store what a peer sends beyond the credit that it was given.
 """
@@ -104,6 +105,7 @@ def make_host(
     swarm.auto_connector = _NoAutoConnector(swarm)
     swarm.retry_config = RetryConfig(max_retries=0)  # our own loop waits and tries again
     _guard_arrivals(swarm, limiter, is_refused)
+    _shield_new_streams(swarm)
     return host
 
 
@@ -195,6 +197,27 @@ def _guard_arrivals(
         raise _ConnectionEnded("the connection has ended")
 
     swarm.upgrade_inbound_raw_conn = upgrade_then_wait  # type: ignore[method-assign]
+
+
+def _shield_new_streams(swarm: Swarm) -> None:
+    """Keep cancellation out of the steps in which a new stream holds a slot and has no owner.
+
+    A connection has 256 slots. These steps wait for nothing else, so if none is free, they fail.
+    """
+    open_stream = swarm._open_stream_on_connection
+
+    async def open_shielded(
+        connection: INetConn,
+        connections: list[INetConn],  # noqa: ARG001  # libp2p would wait for their slots
+        peer_id: ID,
+    ) -> INetStream:
+        muxed: Any = connection.muxed_conn
+        if not muxed.stream_backlog_semaphore.value:
+            raise SwarmException("too many streams are open")
+        with trio.CancelScope(shield=True):
+            return await open_stream(connection, [connection], peer_id)
+
+    swarm._open_stream_on_connection = open_shielded  # type: ignore[method-assign]
 
 
 def remote_host(connection: Any) -> str:

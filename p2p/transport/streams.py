@@ -17,11 +17,11 @@ from libp2p.stream_muxer.yamux.yamux import (
     DEFAULT_WINDOW_SIZE,
     HEADER_SIZE,
     TYPE_DATA,
+    TYPE_WINDOW_UPDATE,
     YAMUX_HEADER_FORMAT,
 )
 
 from outcry.p2p.faults import StreamBroken, WriteStalled
-from outcry.p2p.transport.tcp import ReadAheadStream
 
 READ_BYTES: Final = 262_144  # most that one read returns
 STREAM_WINDOW_BYTES: Final = 1_048_576  # credit of a long-lived stream
@@ -57,7 +57,7 @@ class CreditReader:
     async def receive_some(self) -> bytes:
         """At least one byte, at most READ_BYTES; nothing when the stream has ended.
 
-        Errors: `StreamBroken`, or any of STREAM_ERRORS when it was reset; `WriteStalled`.
+        Errors: `StreamBroken`, or any of STREAM_ERRORS when it was reset.
         """
         try:
             data = await self._take()
@@ -67,10 +67,7 @@ class CreditReader:
             raise
         except Exception as error:  # guard: libp2p raises any type
             raise _broken("reading", error) from error
-        self._owed += len(data)
-        if self._owed >= self._window_bytes // 2:
-            owed, self._owed = self._owed, 0
-            await self._give_credit(owed)
+        self.consumed(len(data))
         return data
 
     @property
@@ -90,23 +87,16 @@ class CreditReader:
         finally:
             self._muxed.take = None
 
-    def passed(self, size: int) -> bool:
-        """Count bytes that are taken before they wait here; False if they have to be received,
-        since then credit is due."""
-        if self._owed + size >= self._window_bytes // 2:
-            return False
+    def consumed(self, size: int) -> None:
+        """Count bytes that were taken, and give their credit back if that is due."""
         self._owed += size
-        return True
-
-    async def _give_credit(self, owed: int) -> None:
-        """Write a window update; cancelling the reader must not cut its packet in two."""
-        self._muxed.recv_window += owed
-        with trio.move_on_after(WRITE_MS_MAX / 1_000) as scope:
-            scope.shield = True
-            await self._muxed.send_window_update(owed)
+        if self._owed < self._window_bytes // 2:
             return
-        await close_connection(self._stream)
-        raise WriteStalled(WRITE_MS_MAX)
+        muxed = self._muxed
+        update = _YAMUX_HEADER.pack(0, TYPE_WINDOW_UPDATE, 0, muxed.stream_id, self._owed)
+        muxed.conn.outgoing.write_now(update)
+        muxed.recv_window += self._owed
+        self._owed = 0
 
     async def end_connection(self) -> None:
         """Close the connection under the stream: both ends begin anew with the next one."""
@@ -167,72 +157,49 @@ async def open_stream(host: BasicHost, peer: ID, *protocols: TProtocol) -> INetS
 
 
 async def send_all(stream: INetStream, data: bytes) -> None:
-    """Write `data` whole.
+    """Write `data`, one packet in a turn.
 
-    A write that was cut off leaves half an encrypted packet behind, so its connection is of no
-    use any more and is closed.
-
-    Errors: `WriteStalled` after WRITE_MS_MAX, `StreamBroken`, any of STREAM_ERRORS.
+    If that is cancelled, the caller has to reset the stream; the connection stays whole.
+    Errors: `WriteStalled` if a packet takes WRITE_MS_MAX, `StreamBroken`, any of STREAM_ERRORS.
     """
-    done = False
+    for start in range(0, len(data), PACKET_BYTES_MAX):
+        if start:
+            await trio.lowlevel.checkpoint()
+        part = data[start : start + PACKET_BYTES_MAX]
+        if can_write(stream, len(part)):
+            write_now(stream, part)
+        else:
+            await _wait_and_write(stream, part)
+
+
+async def _wait_and_write(stream: INetStream, data: bytes) -> None:
+    """Write through libp2p, which waits for credit and takes four locks."""
     try:
         with trio.move_on_after(WRITE_MS_MAX / 1_000):
-            if not await _send_at_once(stream, data):
-                await stream.write(data)
-            done = True
-    except trio.Cancelled:
-        await close_connection(stream)
-        raise
+            await stream.write(data)
+            return
     except STREAM_ERRORS:
         raise
     except Exception as error:  # guard: libp2p raises any type
         raise _broken("writing", error) from error
-    if not done:
-        await close_connection(stream)
-        raise WriteStalled(WRITE_MS_MAX)
-
-
-async def _send_at_once(stream: INetStream, data: bytes) -> bool:
-    """Write `data` as one packet when credit and size allow; False when they do not.
-
-    The straight way through libp2p: the other takes four more locks, each a turn of the
-    scheduler. Nothing here runs between the look at the window and taking from it.
-    """
-    muxed: Any = stream.muxed_stream  # type: ignore[attr-defined]
-    if not _has_credit(muxed, len(data)):
-        return False
-    packet = _packet(muxed, data)
-    async with muxed.conn._write_lock:
-        await muxed.conn.secured_conn.write(packet)
-    return True
+    await close_connection(stream)
+    raise WriteStalled(WRITE_MS_MAX)
 
 
 def can_write(stream: INetStream, size: int) -> bool:
     """Whether `write_now` may be called with this many bytes."""
     muxed: Any = stream.muxed_stream  # type: ignore[attr-defined]
-    return _has_credit(muxed, size) and not muxed.conn._write_lock.locked()
-
-
-def write_now(stream: INetStream, data: bytes) -> bool:
-    """Write `data` as one packet without waiting, see `can_write`.
-
-    False when the kernel did not take it all: the rest goes with the next `send_all`.
-    """
-    muxed: Any = stream.muxed_stream  # type: ignore[attr-defined]
-    noise = muxed.conn.secured_conn.conn
-    sealed = noise.encrypt(_packet(muxed, data))
-    tcp: ReadAheadStream = noise.read_writer.read_write_closer.stream
-    return tcp.write_now(noise.read_writer.encode_msg(sealed))
-
-
-def _has_credit(muxed: Any, size: int) -> bool:
     is_open = not (muxed.closed or muxed.send_closed)
-    return is_open and size <= PACKET_BYTES_MAX and size <= muxed.send_window
+    fits = size <= PACKET_BYTES_MAX and size <= muxed.send_window
+    return is_open and fits and muxed.conn.outgoing.is_free
 
 
-def _packet(muxed: Any, data: bytes) -> bytes:
+def write_now(stream: INetStream, data: bytes) -> None:
+    """Write `data` as one packet without waiting, see `can_write`."""
+    muxed: Any = stream.muxed_stream  # type: ignore[attr-defined]
     muxed.send_window -= len(data)
-    return _YAMUX_HEADER.pack(0, TYPE_DATA, 0, muxed.stream_id, len(data)) + data
+    header = _YAMUX_HEADER.pack(0, TYPE_DATA, 0, muxed.stream_id, len(data))
+    muxed.conn.outgoing.write_now(header + data)
 
 
 async def close_connection(of: INetStream | INetConn) -> None:
@@ -248,9 +215,8 @@ async def close_connection(of: INetStream | INetConn) -> None:
 
 
 async def reset(stream: INetStream) -> None:
-    """End `stream` in both directions at once; it may be gone already."""
-    with trio.move_on_after(CLOSE_MS_MAX / 1_000) as scope:
-        scope.shield = True
+    """End `stream` in both directions without waiting for the peer; it may be gone already."""
+    with trio.CancelScope(shield=True):
         try:
             await stream.reset()
         except STREAM_ERRORS:

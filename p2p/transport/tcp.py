@@ -23,14 +23,13 @@ READ_AHEAD_BYTES: Final = 131_072  # most that waits here; more stays in the ker
 class ReadAheadStream(TrioTCPStream):
     """libp2p's TCP stream with a buffer in front of `read`, and without its two locks.
 
-    There is one reader, the muxer's, and writers hold the muxer's own lock.
+    There is one reader, the muxer's, and one writer, see `Outgoing`.
     """
 
     def __init__(self, stream: trio.SocketStream) -> None:
         super().__init__(stream)
         self._ahead = memoryview(b"")
         self._is_over = False
-        self._rest = b""  # of `write_now`
 
     def cut(self) -> None:
         """Close the connection at once; a reader finds it at its end."""
@@ -69,25 +68,21 @@ class ReadAheadStream(TrioTCPStream):
                 break
         return b""
 
-    def write_now(self, data: bytes) -> bool:
-        """Send what the kernel takes at once; whether that was all.
+    def write_now(self, data: bytes) -> int:
+        """Send what the kernel takes at once; how many bytes that were.
 
-        The rest goes with the next `write`, which says, too, if the connection is gone.
+        If the connection is gone they are none, and `write` says so.
         """
         try:
-            sent = os.write(self.stream.socket.fileno(), data) if not self._rest else 0
+            return os.write(self.stream.socket.fileno(), data)
         except OSError:
-            sent = 0
-        self._rest += data[sent:]
-        return not self._rest
+            return 0
 
     async def write(self, data: bytes) -> None:
         """Send all of `data`; nothing when this end has closed the connection.
 
         Errors: `ConnectionClosedError` when the peer reset the connection.
         """
-        if self._rest:
-            data, self._rest = self._rest + data, b""
         try:
             await self.stream.send_all(data)
         except trio.BrokenResourceError as error:

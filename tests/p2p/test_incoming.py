@@ -11,7 +11,6 @@ from outcry.p2p import open_network, parse_address
 from outcry.p2p._links import PROTOCOL
 from outcry.p2p.frames import encode_frame
 from outcry.p2p.transport.incoming import READS_AT_ONCE, Incoming
-from outcry.p2p.transport.tcp import ReadAheadStream
 
 MESSAGES = [(1, bytes([number]) * (number * 37 % 900)) for number in range(100)]
 
@@ -76,21 +75,3 @@ async def test_a_flood_of_tiny_frames_pauses_as_often_as_one_of_large_ones():
     assert muxed.streams[2].recv_window == 5_000
     assert all(reads == READS_AT_ONCE for reads in paused)
     assert len(paused) == (1_001 + 101) // READS_AT_ONCE
-
-
-async def test_what_the_kernel_does_not_take_at_once_goes_before_the_next_write():
-    here, there = trio.socket.socketpair()
-    stream = ReadAheadStream(trio.SocketStream(here))
-    parts = [bytes([number]) * 100_000 for number in range(20)]
-    assert stream.write_now(parts[0][:10])
-    taken = [stream.write_now(part) for part in parts]
-    assert taken[-1] is False
-    received = b""
-    async with trio.open_nursery() as nursery:
-        nursery.start_soon(stream.write, b"the end")
-        with trio.fail_after(60):
-            while not received.endswith(b"the end"):
-                received += await there.recv(1_000_000)
-    assert received == parts[0][:10] + b"".join(parts) + b"the end"
-    here.close()
-    there.close()
