@@ -2,7 +2,7 @@
 
 import math
 from collections.abc import Callable
-from typing import Generic, TypeVar
+from typing import Generic, NoReturn, TypeVar
 
 import trio
 
@@ -25,6 +25,7 @@ class Arrivals(trio.abc.ReceiveChannel[Item], Generic[Value, Item]):
         self._waiting = 0
         self._room = trio.Event()
         self._under = under
+        self._handler: Callable[[Item], None] | None = None
         self.discarded = 0
 
     @property
@@ -40,27 +41,58 @@ class Arrivals(trio.abc.ReceiveChannel[Item], Generic[Value, Item]):
             await self._room.wait()
 
     def put(self, peer: Peer, value: Value) -> None:
-        """Append what `peer` caused, even to a full queue: the caller has asked before."""
-        self._in.send_nowait((peer, value))
-        self._waiting += 1
+        """Hand over what `peer` caused, or append it, even to a full queue: the caller asked."""
+        if self._handler is None:
+            self._in.send_nowait((peer, value))
+            self._waiting += 1
+        elif (item := self._named(peer, value)) is not None:
+            self._handler(item)
+
+    async def handle(self, handler: Callable[[Item], None]) -> NoReturn:
+        """Call `handler` with the items that wait, then have `put` call it, until cancelled.
+
+        What it raises is raised here, not in the task that puts, and later items wait again.
+        """
+        if self._handler is not None:
+            raise trio.BusyResourceError("another task handles these items")
+        report, failures = trio.open_memory_channel[Exception](1)
+
+        def guarded(item: Item) -> None:
+            try:
+                handler(item)
+            except Exception as error:  # noqa: BLE001  # guard: libp2p would blame the connection
+                self._handler = None
+                report.send_nowait(error)
+
+        while self._waiting:
+            if (item := self._taken(*self._out.receive_nowait())) is not None:
+                handler(item)
+        self._handler = guarded
+        try:
+            raise await failures.receive()
+        finally:
+            self._handler = None
 
     async def receive(self) -> Item:
         """The next item, waiting for it."""
         while True:
-            found = self._named(*await self._out.receive())
+            found = self._taken(*await self._out.receive())
             if found is not None:
                 return found
 
     def receive_nowait(self) -> Item:
         """The next item; `trio.WouldBlock` when none waits."""
         while True:
-            found = self._named(*self._out.receive_nowait())
+            found = self._taken(*self._out.receive_nowait())
             if found is not None:
                 return found
 
-    def _named(self, peer: Peer, value: Value) -> Item | None:
+    def _taken(self, peer: Peer, value: Value) -> Item | None:
         self._waiting -= 1
         self._room.set()
+        return self._named(peer, value)
+
+    def _named(self, peer: Peer, value: Value) -> Item | None:
         if peer.validator is None:
             self.discarded += 1
             return None

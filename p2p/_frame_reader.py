@@ -16,7 +16,7 @@ READ_IDLE_MS_MAX: Final = 10_000  # longer without a byte: the connection is clo
 
 
 class FrameReader:
-    """Puts frames into a queue, in the turn in which the connection brings them.
+    """Gives frames to a queue or its handler, in the turn in which the connection brings them.
 
     While the queue is full, bytes wait in the stream for `run`, and the peer runs out of credit.
     """

@@ -4,6 +4,7 @@ libp2p runs stream handlers in the nursery that holds the host: one exception fr
 whichever peer caused it, ends the process. Here they end, are logged and counted.
 """
 
+from collections.abc import Callable
 from typing import Any, Final
 
 import structlog
@@ -38,13 +39,21 @@ class Guard:
     """Wraps the one entry point of inbound streams, and watches the buffers behind it."""
 
     def __init__(
-        self, host: BasicHost, peers: PeerTable, bans: BanPolicy, budget: Budget, limits: Limits
+        self,
+        host: BasicHost,
+        peers: PeerTable,
+        bans: BanPolicy,
+        budget: Budget,
+        limits: Limits,
+        *,
+        after_read: Callable[[], None],
     ) -> None:
         self._swarm = swarm_of(host)
         self._peers = peers
         self._bans = bans
         self._budget = budget
         self._limits = limits
+        self._after_read = after_read
         self._rates = RateTable(limits.streams_per_second, PEERS_MAX)
         self._handle = self._swarm.common_stream_handler
         self.contained = 0
@@ -89,7 +98,7 @@ class Guard:
             await self._budget.spend(peer, reads * READ_MS)
             await outgoing.wait_for_room()
 
-        Incoming(muxed_conn, peer.refuse, pause)
+        Incoming(muxed_conn, peer.refuse, pause, self._after_read)
         return await self._add(muxed_conn, direction)
 
     async def _admit(self, peer: Peer) -> None:

@@ -2,9 +2,10 @@
 
     post = Post({VOTE: MessageKind("vote"), CHECKPOINT: MessageKind("checkpoint", wait_ms=30)})
     post.send(CHECKPOINT, payload, links)    # waits 30 ms at most,
-    post.send(VOTE, payload, links)          # and leaves in one frame with this one
+    post.send(VOTE, payload, links)          # and leaves in one frame with this one,
+    post.flush()                             # now; without this call, in the next turn
 
-One task sends for all links in one turn; a link that cannot send at once has a task of its own.
+All links send in one turn; a link that cannot send at once has a task of its own.
 """
 
 import math
@@ -24,7 +25,7 @@ class Post:
         self._kinds = kinds
         self._due_s: dict[Link, float] = {}
         self._next_s = math.inf
-        self._called = trio.Event()  # something is due earlier than all before
+        self._timer = trio.CancelScope()  # unlike an event, a deadline can be taken back
         self._messages: Counter[int] = Counter()
         self._bytes: Counter[int] = Counter()
 
@@ -41,24 +42,27 @@ class Post:
         for link in taking:
             self._due_s[link] = min(due_s, self._due_s.get(link, math.inf))
         if due_s < self._next_s:
-            self._next_s = due_s
-            self._called.set()
+            self._timer.deadline = self._next_s = due_s
         return True
 
+    def flush(self) -> None:
+        """Have links send what is due."""
+        if not self._due_s:
+            return
+        now_s = trio.current_time()
+        if now_s < self._next_s:
+            return
+        for link in [link for link, due_s in self._due_s.items() if due_s <= now_s]:
+            del self._due_s[link]
+            link.flush()
+        self._timer.deadline = self._next_s = min(self._due_s.values(), default=math.inf)
+
     async def run(self) -> None:
-        """Have links send what is due, for ever."""
+        """Flush what falls due and nobody else has flushed, for ever."""
         while True:
-            if self._next_s == math.inf:
-                await self._called.wait()
-            else:
-                with trio.CancelScope(deadline=self._next_s):
-                    await self._called.wait()
-            self._called = trio.Event()
-            now_s = trio.current_time()
-            for link in [link for link, due_s in self._due_s.items() if due_s <= now_s]:
-                del self._due_s[link]
-                link.flush()
-            self._next_s = min(self._due_s.values(), default=math.inf)
+            with trio.CancelScope(deadline=self._next_s) as self._timer:
+                await trio.sleep_forever()
+            self.flush()
 
     def messages(self) -> dict[str, int]:
         """How many were sent, by the kind's name."""

@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
-from typing import Any, Final
+from typing import Any, Final, NoReturn
 
 import structlog
 import trio
@@ -66,8 +66,10 @@ class Network:
         self.validator = self._validators.get(self.peer_id)
         self._dialler = Dialler(self._host, self.peer_id)
         budget = Budget()
-        self._guard = Guard(self._host, self._peers, self._bans, budget, config.limits)
         self._post = Post(config.kinds)
+        self._guard = Guard(
+            self._host, self._peers, self._bans, budget, config.limits, after_read=self._post.flush
+        )
         self._links = Links(
             self._host,
             config.protocol(PROTOCOL),
@@ -145,6 +147,18 @@ class Network:
     def broadcast(self, kind: int, payload: bytes) -> None:
         """Queue one message for every other validator, as `send` does."""
         self._links.broadcast(kind, payload)
+
+    def flush(self) -> None:
+        """Write the messages that are due now, which saves the task step that would do it next."""
+        self._post.flush()
+
+    async def handle_frames(self, handler: Callable[[PeerFrame], None]) -> NoReturn:
+        """Call `handler` with each frame in the task step that reads it, until cancelled.
+
+        It first gets those that wait in `frames`, which stays empty meanwhile. What it sends is
+        written at the end of the same step, and what it raises is raised here.
+        """
+        await self._links.frames.handle(handler)
 
     # Everybody
 

@@ -16,7 +16,7 @@ from outcry.node.settlement.rollups import Rollups
 from outcry.node.sync.snapshots.service import Snapshots
 from outcry.node.sync.wire import NodeKind
 from outcry.node.telemetry.repetition import Repeated
-from outcry.p2p import Network
+from outcry.p2p import Network, PeerFrame
 from outcry.primitives.faults import RemoteFault
 
 log = structlog.get_logger(__name__)
@@ -47,13 +47,15 @@ class Frames:
         """Read for ever; a wrong message costs its sender, never us."""
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._intake.pushes.run, self._intake.take)
-            async for frame in self._network.frames:
-                for kind, payload in frame.messages:
-                    try:
-                        self._take(kind, payload, frame.validator, driver)
-                    except RemoteFault as fault:
-                        sender = frame.validator
-                        self._refused.log((sender, fault.code), validator=sender, code=fault.code)
+            await self._network.handle_frames(lambda frame: self._dispatch(frame, driver))
+
+    def _dispatch(self, frame: PeerFrame, driver: Driver) -> None:
+        sender = frame.validator
+        for kind, payload in frame.messages:
+            try:
+                self._take(kind, payload, sender, driver)
+            except RemoteFault as fault:
+                self._refused.log((sender, fault.code), validator=sender, code=fault.code)
 
     def _take(self, kind: int, payload: bytes, sender: int, driver: Driver) -> None:
         if kind == NodeKind.ENVELOPES:

@@ -1,6 +1,6 @@
 """Decrypts the incoming data of a connection, and demultiplexes it by stream.
 
-    Incoming(muxed, blame=peer.refuse, pause=wait)    # before the connection is started
+    Incoming(muxed, blame=peer.refuse, pause=wait, after_read=flush)    # before it is started
 
 libp2p's Noise and Yamux take a small frame in nine reads. Here all that one read from the kernel
 brought is sorted in one turn. Only plain data for open streams goes this way; libp2p is given every
@@ -36,7 +36,7 @@ class Incoming:
 
     `blame` hears of a peer that sends more than the windows of all its streams together: libp2p's
     Yamux notes that, and stores the bytes all the same. `pause(reads)` is awaited now and then,
-    whatever the frames are.
+    whatever the frames are. `after_read()` is called when all that came has been handed over.
     """
 
     def __init__(
@@ -44,11 +44,13 @@ class Incoming:
         muxed: Any,
         blame: Callable[[FlowViolated], None],
         pause: Callable[[int], Awaitable[None]],
+        after_read: Callable[[], None],
     ) -> None:
         session = muxed.secured_conn
         self._muxed = muxed
         self._blame = blame
         self._pause = pause
+        self._after_read = after_read
         self._decrypt: Callable[[bytes], bytes] = session.conn.decrypt
         self._stream: ReadAheadStream = session.conn.read_writer.read_write_closer.stream
         self._packets = bytearray()
@@ -139,6 +141,7 @@ class Incoming:
             self._opened += opened
 
     async def _receive(self) -> None:
+        self._after_read()
         data = await self._stream.read()
         if not data:
             raise ConnectionClosedError("the connection is over", transport="tcp")

@@ -69,7 +69,7 @@ async def test_a_flood_of_tiny_frames_pauses_as_often_as_one_of_large_ones():
     async def pause(reads):
         paused.append(reads)
 
-    Incoming(muxed, pytest.fail, pause)
+    Incoming(muxed, pytest.fail, pause, lambda: None)
     assert await muxed.secured_conn.read(12) == ping
     assert muxed.stream_buffers[2] == bytes(1_000)
     assert muxed.streams[2].recv_window == 5_000

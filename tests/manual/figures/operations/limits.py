@@ -29,7 +29,7 @@ from outcry.p2p import _budget, _conduct, _gossip, _guard
 from outcry.p2p.limits import Limits
 from outcry.p2p.logs import WARNING_PAUSE_S
 from outcry.p2p.peers import FAULTS_MAX
-from outcry.p2p.transport import handshakes, host, ping
+from outcry.p2p.transport import handshakes, host, outgoing, ping, streams
 from outcry.settlement._claimed import CLAIMED_THREADS_MAX, NUMBERS_PER_CALL_MAX
 
 _KIB, _MIB = 1 << 10, 1 << 20
@@ -70,6 +70,8 @@ FIGURES = [
     f"at most {PEERS.connections_max + handshakes.HANDSHAKES_MAX} file descriptors: "
     f"{PEERS.connections_max} of known peers, "
     f"and {handshakes.HANDSHAKES_MAX} during the handshake",
+    f"takes no packet for {streams.WRITE_MS_MAX // 1_000} seconds",
+    f"more than {outgoing.UNSENT_BYTES_MAX // _KIB} KiB wait for a peer's socket",
     # Work and memory
     f"| {_budget.STRANGERS_MS_PER_SECOND / 1_000:g} of a core |",
     f"more than {_budget.DEBT_S_MAX:.0f} s behind",
