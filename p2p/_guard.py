@@ -31,6 +31,7 @@ from outcry.primitives.rates import RateTable
 UNREAD_BYTES_MAX: Final = 33_554_432  # of all strangers together; more: who holds most is closed
 PING_MS_MAX: Final = 20_000  # a ping unanswered for longer: closed with E507
 WATCH_MS: Final = 250  # between two looks at the connections
+WATCH_TRUSTED_MS: Final = 2_000  # the same while there are no strangers: only pings are checked
 
 log = structlog.get_logger(__name__)
 
@@ -56,6 +57,7 @@ class Guard:
         self._after_read = after_read
         self._rates = RateTable(limits.streams_per_second, PEERS_MAX)
         self._handle = self._swarm.common_stream_handler
+        self._connected = trio.Event()
         self.contained = 0
         self._swarm.set_stream_handler(self._guarded)
         self._add = self._swarm.add_conn
@@ -99,7 +101,9 @@ class Guard:
             await outgoing.wait_for_room()
 
         Incoming(muxed_conn, peer.refuse, pause, self._after_read)
-        return await self._add(muxed_conn, direction)
+        connection = await self._add(muxed_conn, direction)
+        self._connected.set()
+        return connection
 
     async def _admit(self, peer: Peer) -> None:
         if peer.streams > self._limits.streams_per_peer_max:
@@ -120,7 +124,7 @@ class Guard:
         unanswered: dict[trio.Event, float] = {}
         looked_s = trio.current_time()
         while True:
-            await trio.sleep(WATCH_MS / 1_000)
+            await self._wait_to_look()
             now_s = trio.current_time()
             still: dict[trio.Event, float] = {}
             for connection in self._swarm.get_connections():
@@ -137,6 +141,15 @@ class Guard:
                     await self.shut_out(peer, fault)
             looked_s = now_s
             await self._make_room()
+
+    async def _wait_to_look(self) -> None:
+        if any(peer.connected and not peer.is_trusted for peer in self._peers):
+            await trio.sleep(WATCH_MS / 1_000)
+            return
+        self._connected = trio.Event()
+        with trio.move_on_after(WATCH_TRUSTED_MS / 1_000):
+            await self._connected.wait()
+            await trio.sleep(WATCH_MS / 1_000)
 
     async def _make_room(self) -> None:
         """If too much of strangers waits to be read, close the connection of which most does.

@@ -134,7 +134,9 @@ def connected(network):
     return {peer.peer_id for peer in network.peers() if peer.connected}
 
 
-async def test_a_peer_that_goes_on_with_wrong_payloads_is_shut_out(open_star):
+async def test_a_peer_that_goes_on_with_wrong_payloads_is_shut_out(open_star, monkeypatch):
+    monkeypatch.setattr("outcry.p2p._guard.WATCH_TRUSTED_MS", 3_600_000)  # strangers end this wait
+
     async def take(_message):
         raise GossipRefused
 
