@@ -105,6 +105,14 @@ class _Wire(Pubsub):
             again = [rpc_pb2.RPC.SubOpts(subscribe=True, topicid=each) for each in self.topic_ids]
             queue.push(rpc_pb2.RPC(subscriptions=again))
 
+    def _forget_all_subscriptions(self, peer_id: ID) -> None:
+        """Keep a peer's subscriptions while the stream stands on which it said them.
+
+        libp2p forgets them if a write to it waits for five seconds, and the peer says them once.
+        """
+        if not (self._owner.is_reading(peer_id) and self._peer_is_connected(peer_id)):
+            super()._forget_all_subscriptions(peer_id)
+
     async def push_msg(self, msg_forwarder: ID, msg: rpc_pb2.Message) -> None:
         await self._owner.push(msg_forwarder, msg)
 
@@ -197,6 +205,10 @@ class Gossip:
             finally:
                 if self._reading.get(peer) is scope:
                     del self._reading[peer]
+
+    def is_reading(self, peer: ID) -> bool:
+        """Whether a stream with the RPCs of `peer` is open."""
+        return peer in self._reading
 
     async def _read(self, peer: Peer, reader: CreditReader) -> None:
         buffer = bytearray()

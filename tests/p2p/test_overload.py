@@ -181,3 +181,27 @@ async def test_a_peer_that_takes_nothing_from_its_socket_is_disconnected(open_me
             await write_for_ever(muxer)
         assert first.statistics().refused["E510"] >= 1
         await until(lambda: muxer.is_closed)
+
+
+async def test_a_subscriber_that_was_too_slow_gets_gossip_again(open_mesh, mock_clock):
+    resume, heard = trio.Event(), []
+
+    async def take(message):
+        heard.append(message.payload)
+        await resume.wait()
+        return 1
+
+    mock_clock.rate = 1
+    async with open_pair(open_mesh) as (first, second):
+        second.subscribe("orders", take)
+        wire, peer = first._gossip.wire, muxer_of(first).peer_id
+        await until(lambda: wire.peer_topics)
+        stream = wire.peers[peer]
+        await first.publish("orders", b"first")
+        await first.publish("orders", LARGE)
+        while wire.peers.get(peer, stream) is stream:  # libp2p gives it up, and opens another
+            await trio.testing.wait_all_tasks_blocked()
+            mock_clock.jump(0.5)
+        resume.set()
+        await first.publish("orders", b"later")
+        await until(lambda: b"later" in heard)
