@@ -249,7 +249,8 @@ def delete_blocks(connection: apsw.Connection, cids: Iterable[bytes]) -> Freed:
 
 def _add_to_totals(connection: apsw.Connection, count: int, size: int) -> None:
     if count or size:
-        connection.executemany(
-            "UPDATE totals SET value = value + ? WHERE name = ?",
-            [(count, "blocks"), (size, "bytes")],
+        connection.execute(
+            """UPDATE totals SET value = value + iif(name = 'blocks', ?, ?)
+               WHERE name IN ('blocks', 'bytes')""",
+            (count, size),
         )

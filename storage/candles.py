@@ -28,7 +28,7 @@ STORED_MS: Final = (MINUTE_MS, 900_000, 14_400_000)  # each divides the next
 _INTEGER_MAX: Final = 2**63 - 1
 
 UPSERT: Final = f"""
-INSERT INTO candles VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+INSERT INTO candles {{rows}}
 ON CONFLICT(market, interval_ms, start_ms) DO UPDATE SET
     high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close,
     volume = CASE WHEN volume > {_INTEGER_MAX} - excluded.volume THEN {_INTEGER_MAX}

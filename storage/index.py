@@ -19,7 +19,7 @@ from outcry.storage._database import CommitTimes, Readers, Writer, WriterReads
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT
 from outcry.storage._pruning import prune
-from outcry.storage._recording import is_recorded, write_record
+from outcry.storage._recording import unrecorded, write_records
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage._versions import Progress, establish, silent
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
@@ -33,6 +33,7 @@ from outcry.storage.view import IndexView, open_readers
 INDEX_BYTES_MAX: Final = 1_099_511_627_776  # default; a file that would grow larger: DiskFull
 UNFLUSHED_MS_MAX: Final = 1_000  # of block time that a loss of power may take away, and
 UNFLUSHED_BLOCKS_MAX: Final = 32  # so many blocks; validators have their envelopes for longer
+CACHE_KB: Final = 16_384  # of pages that the writer keeps in memory
 
 
 class Index(IndexView):
@@ -79,6 +80,9 @@ class Index(IndexView):
             writer = Writer(path, IndexDamaged, bytes_max, alone=alone, medium=medium)
             establish(writer, LAYOUT, lambda: _newest(writer, network), progress)
             _bind_network(writer, network)
+            with writer.reading() as connection:
+                connection.pragma("cache_size", -CACHE_KB)
+                connection.pragma("temp_store", "MEMORY")  # for the undo logs of bulk statements
             readers: Readers
             block_readers: Readers
             if alone:
@@ -101,9 +105,9 @@ class Index(IndexView):
         """
         verify_blocks(record.blocks)
         with self._writer.transaction() as connection:
-            if is_recorded(connection, record.block):
+            if not unrecorded(connection, [record]):
                 return False
-            write_record(connection, record)
+            write_records(connection, [record])
         self._flushed = record.block
         return True
 
@@ -116,9 +120,7 @@ class Index(IndexView):
         """
         is_flushed = self._has_to_last(records)
         with self._writer.transaction(is_flushed=is_flushed) as connection:
-            for record in records:
-                if not is_recorded(connection, record.block):
-                    write_record(connection, record)
+            write_records(connection, unrecorded(connection, records))
         if is_flushed:
             self._flushed = records[-1].block
 
@@ -204,7 +206,11 @@ class Index(IndexView):
         Errors: `DiskFull`, `StorageUnusable`; then nothing has changed.
         """
         with self._writer.reading() as connection:
-            connection.execute("VACUUM")
+            connection.pragma("temp_store", "FILE")  # the copy may not fit into memory
+            try:
+                connection.execute("VACUUM")
+            finally:
+                connection.pragma("temp_store", "MEMORY")
             connection.pragma("wal_checkpoint(TRUNCATE)")
 
     def check(self) -> None:

@@ -14,6 +14,8 @@ from outcry.primitives.faults import LocalFault
 from outcry.primitives.runtime.durable import sync_directory
 from outcry.primitives.runtime.locking import FileLock, Lock
 
+PREPARED_ITEMS_MAX = 256  # statements of a connection; older ones are prepared again
+
 InUse = Callable[[Path, str], LocalFault]
 
 
@@ -45,7 +47,7 @@ class Files:
         return path.exists()
 
     def connect(self, path: Path) -> apsw.Connection:
-        return apsw.Connection(str(path))
+        return apsw.Connection(str(path), statementcachesize=PREPARED_ITEMS_MAX)
 
     def sync_directory(self, path: Path) -> None:
         sync_directory(path)

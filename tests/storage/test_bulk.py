@@ -1,0 +1,54 @@
+"""Rows and blocks share their statements, and leave what they would leave one by one."""
+
+
+import apsw
+import pytest
+
+from outcry.storage import BlockRow, ChainRecord, OrderClosed, OrderResized, OrderRow
+from outcry.storage._bulk import execute_rows
+from outcry.storage.rows import OrderFilled
+
+
+@pytest.mark.parametrize("count", [0, 1, 8, 9, 16, 17, 512, 513, 1_100])
+def test_any_number_of_rows_arrives_in_order(count):
+    rows = [(None, -number, b"\0", "'") for number in range(count)]
+    assert execute_rows(apsw.Connection(":memory:"), "{rows}", rows) == rows
+
+
+def order(number, status="open", **more):
+    return OrderRow(number, b"a" * 20, 0, 0, 7, 10, 0, status, "", b"s", 1, **more)
+
+
+def record(height, **rows):
+    name = bytes([height])
+    return ChainRecord(BlockRow(height, name, name, height, name), **rows)
+
+
+def test_hundreds_of_orders_take_as_many_statements_as_one(index):
+    statements = []
+    index._writer._connection.exec_trace = lambda *_: statements.append(1) or True
+    index.record_block(record(1, orders=[order(1)]))
+    of_one = len(statements)
+    index.record_block(record(2, orders=[order(number) for number in range(2, 500)]))
+    assert len(statements) == 2 * of_one
+
+
+@pytest.mark.parametrize("together", [1, 2, 3, 5])
+def test_orders_end_alike_however_their_blocks_are_grouped(index, together):
+    parents = [order(1, "waiting", kind="conditional"), order(2, "waiting", placed_for=1)]
+    records = [
+        record(1, orders=parents),
+        record(2, orders=[order(3, placed_for=2)], filled=[OrderFilled(0, 3, 2, 14, 1)]),
+        record(3, resized=[OrderResized(0, 3, 5)]),
+        record(4, filled=[OrderFilled(0, 3, 3, 21, 1)], closed=[OrderClosed(0, 3, "filled")]),
+        record(5, orders=[order(2, "waiting")], closed=[OrderClosed(0, 2, "E105")]),
+    ]
+    for start in range(0, len(records), together):
+        index.record_executed(records[start : start + together])
+    found = [index.order(0, number) for number in (1, 2, 3)]
+    assert [(row.status, row.ended_ms, row.size, row.placed_for) for row in found] == [
+        ("waiting", 0, 10, 0),
+        ("E105", 5, 10, 1),
+        ("filled", 4, 5, 2),
+    ]
+    assert {(row.filled, row.traded, row.notional, row.fee) for row in found} == {(5, 5, 35, 2)}
