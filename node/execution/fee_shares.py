@@ -16,6 +16,7 @@ from typing import NamedTuple
 from outcry.exchange import Event, Exchange
 from outcry.exchange.types.events import FeeShared
 from outcry.exchange.types.events.base import Posting, PostingContext
+from outcry.node.execution.flows import has_postings
 
 Totals = tuple[tuple[int, ...], tuple[int, ...]]
 """Units of all fees so far by token: the fund's, and the company's."""
@@ -56,5 +57,5 @@ def _movements(exchange: Exchange, events: Iterable[Event]) -> Iterator[Posting]
     for event in events:
         if type(event) is FeeShared:
             yield event.account, event.token, event.units
-        else:
+        elif has_postings(type(event)):
             yield from event.postings(context)

@@ -15,7 +15,10 @@ class Recorder:
     def add_block(
         self, record: ChainRecord, _events: Sequence[Event], _by_type: Events, /
     ) -> ChainRecord:
-        """The record of an executed block, with the rows for the feature's events."""
+        """The record of an executed block, with the rows for the feature's events.
+
+        A block without any events may be left out.
+        """
         return record
 
     def add_snapshot(self, record: ChainRecord, _exchange: Exchange, /) -> ChainRecord:

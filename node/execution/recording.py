@@ -80,13 +80,17 @@ def chain_record(
     data = batch.encode(network)
     batch_cid = cid_of(data)
     height, time_ms = block.height, block.time_ms
+    row = storage.BlockRow(height, block.cid, batch_cid, time_ms, result.root)
+    blocks = [(block.cid, block.wire), (batch_cid, data)]
+    if not transactions and _is_empty(result):
+        return storage.ChainRecord(row, blocks, marks=_marks(block))
     day_ms = time_ms - time_ms % storage.DAY_MS
     events: defaultdict[type, list[Any]] = defaultdict(list)
     for event in result.events:
         events[type(event)].append(event)
     record = storage.ChainRecord(
-        block=storage.BlockRow(height, block.cid, batch_cid, time_ms, result.root),
-        blocks=[(block.cid, block.wire), (batch_cid, data)],
+        block=row,
+        blocks=blocks,
         orders=order_rows(result.events, events, height),
         trades=[_trade(event, height, time_ms) for event in events[Filled]],
         private_trades=[_private_trade(event, height, time_ms) for event in events[OfferTaken]],
@@ -126,6 +130,12 @@ def chain_record(
     for recorder in recorders():
         record = recorder.add_block(record, result.events, events)
     return record
+
+
+def _is_empty(result: BlockResult) -> bool:
+    """Whether a result has nothing of which rows are made."""
+    sources = result.events, result.told, result.resumed, result.opening_balances
+    return result.rollup is None and not any(sources)
 
 
 def _marks(block: Block) -> list[tuple[str, bytes]]:
