@@ -3,9 +3,9 @@
 A block's envelopes are taken from the mempool, or fetched from a peer that executed them before;
 those that are sealed are opened meanwhile, while earlier blocks are still executed. The proofs of
 private payments in them are checked away from the event loop. After execution the block, its batch
-and all that it did are recorded in one transaction, together with others if several are there; then
-subscribers hear of it and the replica gets the state root to sign. What a block does is in
-`node.execution.executor`; here is the waiting.
+and all that it did are recorded by a thread, while the next blocks are executed; those then share
+one transaction. Only after that do subscribers hear of a block, and are its state root and its
+rollup block signed. What a block does is in `node.execution.executor`; here is the waiting.
 """
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -32,6 +32,7 @@ from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate, Feed
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of
+from outcry.node.execution.write_queue import WriteQueue
 from outcry.node.orders.groups import Groups
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.unsealing import Unsealing
@@ -41,8 +42,7 @@ from outcry.storage import ChainRecord, Index, RollupRow
 log = structlog.get_logger(__name__)
 
 UNOPENED_BATCHES_MAX = 64  # more final blocks wait before the shares in them are released
-
-TOGETHER_BLOCKS_MAX = 16  # that are recorded in one transaction, if execution is behind
+UNRECORDED_BLOCKS_MAX = 16  # execution waits for the index at this distance
 
 FetchBatch = Callable[[int, set[bytes]], Awaitable[dict[bytes, bytes]]]
 VerifyProofs = Callable[
@@ -173,20 +173,25 @@ class Ledger:
         """Execute commits in order until cancelled. Errors: `BlockFailed`, in a group."""
         gathered, ready = trio.open_memory_channel[Gathered](UNOPENED_BATCHES_MAX)
         self._fee_totals = fee_totals(self.exchange)
+        unrecorded = WriteQueue(self._record)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._gather, commits, gathered)
-            executed: list[_PendingUpdate] = []
+            nursery.start_soon(unrecorded.run)
             async for commit, wires, verdicts in ready:
-                # A snapshot needs a complete index, and nobody waits for the shares of others.
-                block = commit.block
-                if block.handover is not None or not self._unsealing.is_open(block.height):
-                    await self._record(executed)
-                executed.append(await self._execute(commit, wires, verdicts))
-                is_behind = ready.statistics().current_buffer_used > 0
-                # If a later block fails too, this one has to come from storage, with its pauses.
-                was_rehearsed = block.height == self._execution.failed_height
-                if not is_behind or was_rehearsed or len(executed) >= TOGETHER_BLOCKS_MAX:
-                    await self._record(executed)
+                await unrecorded.drain(self._unrecorded_before(commit.block))
+                unrecorded.put(await self._execute(commit, wires, verdicts))
+            await unrecorded.drain()
+            nursery.cancel_scope.cancel()
+
+    def _unrecorded_before(self, block: Block) -> int:
+        """How many blocks the index may lack when this one is executed.
+
+        The snapshot before an epoch needs a complete index. A rehearsed block has to come from
+        storage, with its pauses, if a later one fails too.
+        """
+        if block.handover is not None or block.height - 1 == self._execution.failed_height:
+            return 0
+        return UNRECORDED_BLOCKS_MAX - 1
 
     async def _gather(
         self,
@@ -228,15 +233,16 @@ class Ledger:
         before, self._fee_totals = self._fee_totals, fee_totals(self.exchange)
         return fee_shares(before, self._fee_totals, self.exchange, events)
 
-    async def _record(self, executed: list[_PendingUpdate]) -> None:
-        """Keep these blocks, then tell everybody of each; none is left."""
-        if not executed:
-            return
+    async def _record(self, executed: Sequence[_PendingUpdate]) -> None:
+        """Keep these blocks, then tell everybody of each."""
         records = [item.done.record for item in executed]
-        await trio.to_thread.run_sync(self._index.record_executed, records, limiter=self._thread)
+        # If a later block fails, the node must not serve its half-changed exchange while it waits
+        # for this thread. `Index.close` waits for it.
+        await trio.to_thread.run_sync(  # type: ignore[call-arg]
+            self._index.record_executed, records, limiter=self._thread, abandon_on_cancel=True
+        )
         for item in executed:
             await self._publish(item)
-        executed.clear()
 
     async def _publish(self, item: _PendingUpdate) -> None:
         block, done = item.commit.block, item.done

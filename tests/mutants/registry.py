@@ -28,6 +28,7 @@ GROUPS = (
     "consensus.epochs",
     "consensus.order",
     "storage",
+    "recording",
     "money",
     "markets",
     "consensus.participation",

@@ -1,6 +1,9 @@
 """Executing, recording and replaying committed blocks, without a network."""
 
 import os
+import threading
+from contextlib import asynccontextmanager
+from dataclasses import replace
 from types import SimpleNamespace
 
 import msgspec
@@ -24,7 +27,7 @@ from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.pauses import Pause
 from outcry.node.execution.batch import Batch, NotABatch, decode_batch
 from outcry.node.execution.feed import Feed
-from outcry.node.execution.ledger import TOGETHER_BLOCKS_MAX, Ledger
+from outcry.node.execution.ledger import UNRECORDED_BLOCKS_MAX, Ledger
 from outcry.node.execution.state import State, first_upgrades
 from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import BlockFailed, StorageMismatch, VersionUnknown
@@ -52,8 +55,10 @@ class House:
         self.genesis = make_genesis(keys=[self.keys])
         self.agreed = agreement(self.genesis)
         self.network = self.genesis.network_id()
+        self.path = path
         self.index = Index.open(path, self.network)
         self.mempool = Mempool()
+        self.feed = Feed()
         self.refetched = {}
         self.ledger = self.make_ledger()
 
@@ -68,7 +73,7 @@ class House:
             State(exchange, None, Upgrades(record)),
             self.index,
             self.mempool,
-            Feed(),
+            self.feed,
             self.genesis.domain(),
             unsealing=Crowd([self.keys]),
             on_rollup=lambda *_: None,
@@ -76,6 +81,11 @@ class House:
         )
         ledger.fetch = self.fetch
         return ledger
+
+    def restart(self):
+        self.index.close()
+        self.index = Index.open(self.path, self.network)
+        self.ledger = self.make_ledger()
 
     async def fetch(self, _height, missing):
         return {name: self.refetched[name] for name in missing}
@@ -147,12 +157,49 @@ async def test_a_block_is_executed_recorded_and_replayed_to_the_same_root(house)
     assert again.exchange.root == house.ledger.exchange.root
 
 
+@asynccontextmanager
+async def stalled_index(house, commits):
+    """Execute as far as possible while nothing can be recorded; afterwards, the rest."""
+    record, released = house.index.record_executed, threading.Event()
+    house.index.record_executed = lambda records: released.wait() and record(records)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(house.run, commits)
+        try:
+            await trio.testing.wait_all_tasks_blocked()
+            yield
+        finally:
+            released.set()
+
+
+async def test_execution_goes_a_bounded_way_ahead_of_the_index_and_tells_nothing(house):
+    told = []
+    house.ledger.driver = SimpleNamespace(post=told.append, envelopes_finished=told.append)
+    async with stalled_index(house, house.commits(UNRECORDED_BLOCKS_MAX + 2, [])):
+        assert house.ledger.height == UNRECORDED_BLOCKS_MAX
+        assert (told, house.feed.statistics().published) == ([], 0)
+    assert house.feed.statistics().published == UNRECORDED_BLOCKS_MAX + 2
+
+
+async def test_an_epoch_begins_only_on_a_complete_index(house):
+    *commits, last = house.commits(3, [])
+    commits.append(replace(last, block=replace(last.block, handover=object())))
+    async with stalled_index(house, commits):
+        assert house.ledger.height == 2
+
+
+async def test_nothing_follows_a_rehearsed_block_until_it_is_recorded(house):
+    house.ledger.rehearse_at(2)
+    async with stalled_index(house, house.commits(3, [])):
+        assert house.ledger.height == 2
+
+
 async def test_blocks_that_wait_are_recorded_together_and_told_one_by_one(house):
     told, before = [], house.index.statistics().commits
     house.ledger.driver = SimpleNamespace(post=told.append, envelopes_finished=lambda _: None)
-    await house.run(house.commits(2 * TOGETHER_BLOCKS_MAX, []))
+    async with stalled_index(house, house.commits(2 * UNRECORDED_BLOCKS_MAX, [])):
+        pass
     heights = [event.height for event in told if isinstance(event, Executed)]
-    assert heights == list(range(1, 2 * TOGETHER_BLOCKS_MAX + 1))
+    assert heights == list(range(1, 2 * UNRECORDED_BLOCKS_MAX + 1))
     assert house.index.newest().height == heights[-1]
     assert house.index.statistics().commits - before < len(heights)
     assert house.make_ledger().replay() == heights[-1]
@@ -274,7 +321,7 @@ async def recover(house, monkeypatch):
         pytest.RaisesExc(BlockFailed, match="block 2 has failed with KeyError")
     ):
         await house.run(commits)
-    house.ledger = house.make_ledger()
+    house.restart()
     house.ledger.rehearse_at(2)
     await house.run(commits[house.ledger.replay() :])
     return commits
@@ -319,6 +366,16 @@ async def test_a_rehearsed_block_is_stored_before_the_next_one_can_fail(house, m
     with pytest.RaisesGroup(pytest.RaisesExc(BlockFailed, match="block 4")):
         await house.run(commits)
     assert stored_batch(house, 2).pauses
+
+
+async def test_a_failed_block_ends_the_ledger_without_waiting_for_the_index(house, monkeypatch):
+    fail_at_height_2(monkeypatch, KeyError("a defect"))
+    house.ledger = house.make_ledger()
+    house.ledger.verify = slow_verdicts
+    with pytest.RaisesGroup(BlockFailed, flatten_subgroups=True), trio.fail_after(10) as limit:
+        async with stalled_index(house, house.commits(2, [])):
+            await trio.sleep_forever()
+    assert not limit.cancel_called
 
 
 async def slow_verdicts(*_):

@@ -205,7 +205,7 @@ def test_what_ends_the_node_is_raised_in_the_test(monkeypatch):
         raise OSError("the disk is full")
 
     with pytest.raises(OSError, match="disk is full"), local_node() as node:  # noqa: PT012
-        monkeypatch.setattr(Ledger, "_record", fail)
+        monkeypatch.setattr(Ledger, "_publish", fail)
         node.advance(1)
 
 
@@ -213,7 +213,7 @@ def test_a_node_that_makes_no_blocks_is_reported_with_its_log(outcry_node, monke
     async def hang(*_):
         await trio.sleep_forever()
 
-    monkeypatch.setattr(Ledger, "_record", hang)
+    monkeypatch.setattr(Ledger, "_publish", hang)
     monkeypatch.setattr(_node, "STALLED_S_MAX", 0.01)
     with pytest.raises(NotReadyInTime, match="api_listening"):
         outcry_node.advance(1)
