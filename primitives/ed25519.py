@@ -6,6 +6,8 @@ module is the one place that verifies.
 What is sealed to a key, only its holder opens: the same keys serve for X25519, in another form.
 """
 
+from collections.abc import Sequence
+
 from nacl.bindings import (
     crypto_box_seal,
     crypto_box_seal_open,
@@ -20,7 +22,8 @@ from nacl.bindings import (
 )
 from nacl.exceptions import BadSignatureError, CryptoError
 
-from outcry.primitives.hashing import digest
+from outcry.primitives import batching
+from outcry.primitives.hashing import DIGEST_BYTES, digest
 
 SEED_BYTES = 32
 SIGNATURE_BYTES: int = crypto_sign_BYTES
@@ -41,6 +44,13 @@ class SigningKey:
     def sign(self, message: bytes) -> bytes:
         """The 64-byte signature of `message`."""
         return crypto_sign(message, self._secret)[:SIGNATURE_BYTES]
+
+    def sign_many(self, digests: list[bytes]) -> list[bytes]:
+        """`sign` for each 32-byte digest, in one call without the GIL."""
+        if len(digests) <= 1 or batching.library() is None:
+            return [self.sign(message) for message in digests]
+        messages = batching.column(digests, DIGEST_BYTES)
+        return batching.call("batch_sign", len(digests), SIGNATURE_BYTES, messages, self._secret)
 
     def sign_as(self, domain: str, network: bytes, body: bytes, _whole: bytes = b"") -> bytes:
         """See `primitives.signer`."""
@@ -69,6 +79,16 @@ def verify(public: bytes, message: bytes, signature: bytes) -> bool:
     except BadSignatureError:
         return False
     return True
+
+
+def verify_many(signed: Sequence[tuple[bytes, bytes, bytes]]) -> list[bool]:
+    """`verify` for each key, message and signature; for digests in one call without the GIL."""
+    sizes = {(len(public), len(message), len(signature)) for public, message, signature in signed}
+    is_batch = len(signed) > 1 and sizes == {(PUBLIC_BYTES, DIGEST_BYTES, SIGNATURE_BYTES)}
+    if not is_batch or batching.library() is None:
+        return [verify(*item) for item in signed]
+    columns = map(b"".join, zip(*signed, strict=True))
+    return [found == b"\1" for found in batching.call("batch_verify", len(signed), 1, *columns)]
 
 
 def box_key(public: bytes) -> bytes:

@@ -51,8 +51,9 @@ class MadeFiles(BuildHookInterface[Any]):
     def _kernel(self) -> dict[str, str]:
         """All flavours, because a wheel may go to another processor."""
         building = self._script("primitives/bn254/building.py")
+        flavours = *building["flavours"](), building["BATCHING"]
         try:
-            libraries = [building["build"](flavour) for flavour in building["flavours"]()]
+            libraries = [building["build"](flavour) for flavour in flavours]
         except building["BuildFailed"] as error:
             self.app.display_warning(f"{error}\nthis goes on without private payments: no kernel")
             return {}

@@ -1,5 +1,7 @@
 """Compiles the kernel: all C files in `c/` become one library for each flavour.
 
+The library of `primitives.batching` is built in the same way, from sources of its own.
+
 A library is named by the contents of its sources, so an edit or a checkout never runs an older
 one. This imports nothing of Outcry, because the build of a wheel runs it.
 """
@@ -29,11 +31,15 @@ _FLAGS: Final = (
 
 
 class Flavour(NamedTuple):
-    """A way to compile the kernel, for processors that have all these `features`."""
+    """A way to compile the kernel, for processors that have all these `features`.
+
+    With `sources` it is another library, made of the files in that folder.
+    """
 
     name: str
     flags: tuple[str, ...] = ()
     features: frozenset[str] = frozenset()
+    sources: Path | None = None
 
 
 PLAIN: Final = Flavour("plain")
@@ -43,6 +49,7 @@ FAST: Final = Flavour(
     ("-DKERNEL_FAST", "-mbmi2", "-madx", "-mavx2", "-mfma", "-frounding-math", "-mtune=amdfam10"),
     frozenset({"bmi2", "adx", "avx2", "fma"}),
 )
+BATCHING: Final = Flavour("batching", sources=SOURCES.parents[1] / "batching" / "c")
 _BY_MACHINE: Final[Mapping[str, tuple[Flavour, ...]]] = {"x86_64": (FAST, PLAIN)}
 
 
@@ -60,7 +67,7 @@ def flavours() -> tuple[Flavour, ...]:
 def path_of(flavour: Flavour, folder: Path = FOLDER) -> Path:
     """Where the library is that the present sources give, if it was built."""
     state = hashlib.sha256(repr((platform.machine(), _FLAGS, flavour.flags)).encode())
-    for source in sorted(SOURCES.rglob("[!.]*.*")):
+    for source in sorted((flavour.sources or SOURCES).rglob("[!.]*.*")):
         content = source.read_bytes()
         state.update(f"{source.name} {len(content)}\n".encode() + content)
     return folder / f"{flavour.name}-{state.hexdigest()[:32]}.so"
@@ -94,8 +101,9 @@ def build(flavour: Flavour, folder: Path = FOLDER) -> Path:
 
 def _compile(flavour: Flavour, target: Path) -> None:
     compiler = shlex.split(os.environ.get("CC") or "cc")
+    sources = sorted((flavour.sources or SOURCES).glob("[!.]*.c"))
     done = subprocess.run(
-        [*compiler, *_FLAGS, *flavour.flags, "-o", target, *sorted(SOURCES.glob("[!.]*.c"))],
+        [*compiler, *_FLAGS, *flavour.flags, "-o", target, *sources],
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,

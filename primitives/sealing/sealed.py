@@ -5,8 +5,9 @@ account, trading key, nonce and last valid height: copied under another sender, 
 """
 
 import secrets
+from bisect import bisect_left
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from hashlib import sha256, shake_256
 
 from nacl.bindings import (
@@ -19,6 +20,7 @@ from nacl.bindings import (
 )
 from nacl.exceptions import CryptoError
 
+from outcry.primitives import batching
 from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.sealing.allocation import Allocation
 from outcry.primitives.sealing.faults import BadBox, BadSeal, TooLongToSeal
@@ -30,7 +32,7 @@ PLAIN_BYTES_MAX = PADDED_BYTES[-1] - _LENGTH_BYTES  # longer: refused with E023
 _COMMITMENT_BYTES = 32
 _COMMITTED = b"outcry/seal/commitment/1%b%c%b"  # context, place, its shares
 _X25519_BYTES = 32  # private keys, public keys and what two of them agree on
-_TAG_BYTES = crypto_aead_xchacha20poly1305_ietf_ABYTES
+TAG_BYTES = crypto_aead_xchacha20poly1305_ietf_ABYTES
 _NONCE = bytes(crypto_aead_xchacha20poly1305_ietf_NPUBBYTES)  # fixed: a key encrypts only once
 
 
@@ -61,6 +63,21 @@ class Sealed(Record):
     cipher: bytes
 
 
+@dataclass(frozen=True)
+class Ephemeral:
+    """A sender's X25519 public key, and the secret that it shares with each holder, by place."""
+
+    public: bytes
+    secrets: dict[int, bytes] = field(repr=False)
+
+
+def new_ephemeral(group: Group, random: Callable[[int], bytes] = secrets.token_bytes) -> Ephemeral:
+    """A random ephemeral key for `group`; its private half is not kept."""
+    private = random(_X25519_BYTES)
+    shared = {place: agree(private, group.keys[place]) for place in group.allocation.holders}
+    return Ephemeral(crypto_scalarmult_base(private), shared)
+
+
 def seal(
     plain: bytes,
     context: bytes,
@@ -72,20 +89,30 @@ def seal(
     `random(n)` gives n secret bytes; only a simulation passes its own.
     Errors: `TooLongToSeal`.
     """
+    return seal_under(new_ephemeral(group, random), plain, context, group, random)
+
+
+def seal_under(
+    ephemeral: Ephemeral,
+    plain: bytes,
+    context: bytes,
+    group: Group,
+    random: Callable[[int], bytes] = secrets.token_bytes,
+) -> Sealed:
+    """`seal` under a key that must never have sealed `context` before: `Sealer` sees to that."""
     padded = _pad(plain)
-    private, key = random(_X25519_BYTES), random(KEY_BYTES)
+    key = random(KEY_BYTES)
     while int.from_bytes(key, "big") >= PRIME:
         key = random(KEY_BYTES)
-    ephemeral = crypto_scalarmult_base(private)
     shares = deal(key, context, group.allocation)
     boxes = [
-        _crypt(shares[place], agree(private, group.keys[place]), ephemeral, context, place)
-        for place in group.allocation.holders
+        _crypt(shares[place], secret, ephemeral.public, context, place)
+        for place, secret in ephemeral.secrets.items()
     ]
     cipher = crypto_aead_xchacha20poly1305_ietf_encrypt(
-        padded, context, _NONCE, _cipher_key(key, context)
+        padded, context, _NONCE, cipher_key(key, context)
     )
-    return Sealed(ephemeral, commit(enumerate(shares), context), b"".join(boxes), cipher)
+    return Sealed(ephemeral.public, commit(enumerate(shares), context), b"".join(boxes), cipher)
 
 
 def check_shape(sealed: Sealed, group: Group) -> None:
@@ -97,7 +124,7 @@ def check_shape(sealed: Sealed, group: Group) -> None:
     if (
         len(sealed.commitments) != _COMMITMENT_BYTES * len(allocation.holders)
         or len(sealed.boxes) != SHARE_BYTES * sum(allocation.shares)
-        or len(sealed.cipher) - _TAG_BYTES not in PADDED_BYTES
+        or len(sealed.cipher) - TAG_BYTES not in PADDED_BYTES
     ):
         raise BadSeal(group.epoch)
 
@@ -145,10 +172,15 @@ def decrypt(sealed: Sealed, context: bytes, key: bytes) -> bytes | None:
     """The payload under the shared `key`; None when it is not one that `seal` would make."""
     try:
         padded = crypto_aead_xchacha20poly1305_ietf_decrypt(
-            sealed.cipher, context, _NONCE, _cipher_key(key, context)
+            sealed.cipher, context, _NONCE, cipher_key(key, context)
         )
     except CryptoError:
         return None
+    return unpad(padded)
+
+
+def unpad(padded: bytes) -> bytes | None:
+    """The payload in a decrypted text; None if `seal` would have padded it otherwise."""
     length = int.from_bytes(padded[:_LENGTH_BYTES], "big")
     plain = padded[_LENGTH_BYTES : _LENGTH_BYTES + length]
     return plain if _pad(plain) == padded else None
@@ -159,10 +191,11 @@ def _pad(plain: bytes) -> bytes:
     if len(plain) > PLAIN_BYTES_MAX:
         raise TooLongToSeal(len(plain), PLAIN_BYTES_MAX)
     body = len(plain).to_bytes(_LENGTH_BYTES, "big") + plain
-    return body.ljust(next(size for size in PADDED_BYTES if size >= len(body)), b"\0")
+    return body.ljust(PADDED_BYTES[bisect_left(PADDED_BYTES, len(body))], b"\0")
 
 
-def _cipher_key(key: bytes, context: bytes) -> bytes:
+def cipher_key(key: bytes, context: bytes) -> bytes:
+    """The 32-byte key of the payload's cipher, from the shared `key`."""
     return sha256(b"outcry/seal/cipher/1" + context + key).digest()
 
 
@@ -174,6 +207,14 @@ def agree(private: bytes, public: bytes) -> bytes:
         # A key of small order. Who publishes one lets everybody read its own boxes, as if it had
         # published the private key; raising would let one validator keep all senders from sealing.
         return bytes(_X25519_BYTES)
+
+
+def agree_many(private: bytes, publics: list[bytes]) -> list[bytes]:
+    """`agree` with each public key, in one call without the GIL."""
+    if len(publics) <= 1 or batching.library() is None:
+        return [agree(private, public) for public in publics]
+    keys = batching.column(publics, _X25519_BYTES), batching.column([private], _X25519_BYTES)
+    return batching.call("batch_agree", len(publics), _X25519_BYTES, *keys)
 
 
 def _crypt(shares: bytes, secret: bytes, ephemeral: bytes, context: bytes, place: int) -> bytes:

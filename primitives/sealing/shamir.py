@@ -20,7 +20,7 @@ from outcry.primitives.sealing.allocation import Allocation
 PRIME = 2**128 - 159  # the largest below 2**128
 SHARE_BYTES = 16
 KEY_BYTES = 16
-_COEFFICIENT_BYTES = 32  # reduced modulo a prime half as long: uniform but for 2**-128
+COEFFICIENT_BYTES = 32  # reduced modulo a prime half as long: uniform but for 2**-128
 _WEIGHTS_CACHED_ITEMS_MAX = 1_024  # one per set of points seen; older ones are recomputed
 
 
@@ -30,17 +30,21 @@ def deal(key: bytes, context: bytes, allocation: Allocation) -> tuple[bytes, ...
     `key` is 16 bytes below `PRIME`, `context` 32 bytes. Share x is f(x) for the polynomial with
     f(0) = key whose other coefficients, the highest first, are SHAKE-256 of context and key.
     """
-    size = _COEFFICIENT_BYTES * (allocation.threshold - 1)
-    stream = shake_256(b"outcry/seal/polynomial/1" + context + key).digest(size)
+    stream = polynomial(key, context, allocation.threshold)
     coefficients = [
-        int.from_bytes(stream[start : start + _COEFFICIENT_BYTES], "big") % PRIME
-        for start in range(0, size, _COEFFICIENT_BYTES)
+        int.from_bytes(stream[start : start + COEFFICIENT_BYTES], "big") % PRIME
+        for start in range(0, len(stream), COEFFICIENT_BYTES)
     ]
-    coefficients.append(int.from_bytes(key, "big"))
     return tuple(
         b"".join([_evaluate(coefficients, point) for point in points])
         for points in allocation.points
     )
+
+
+def polynomial(key: bytes, context: bytes, threshold: int) -> bytes:
+    """The coefficients of `deal`, the highest first, 32 bytes each and not yet reduced."""
+    stream = shake_256(b"outcry/seal/polynomial/1" + context + key)
+    return stream.digest(COEFFICIENT_BYTES * (threshold - 1)) + key.rjust(COEFFICIENT_BYTES, b"\0")
 
 
 def combine(shares: Mapping[int, bytes], allocation: Allocation) -> bytes:
@@ -52,7 +56,7 @@ def combine(shares: Mapping[int, bytes], allocation: Allocation) -> bytes:
     if len(points) < allocation.threshold:
         raise ValueError(f"{len(points)} shares of the {allocation.threshold} that are needed")
     values = b"".join(shares.values())
-    weights = _weights(tuple(points[: allocation.threshold]))
+    weights = lagrange_weights(tuple(points[: allocation.threshold]))
     total = sum(
         weight * int.from_bytes(values[start : start + SHARE_BYTES], "big")
         for weight, start in zip(weights, range(0, len(values), SHARE_BYTES), strict=False)
@@ -68,8 +72,8 @@ def _evaluate(coefficients: list[int], point: int) -> bytes:
 
 
 @lru_cache(_WEIGHTS_CACHED_ITEMS_MAX)
-def _weights(points: tuple[int, ...]) -> tuple[int, ...]:
-    """Lagrange's: f(0) is the sum of weight times value over these points."""
+def lagrange_weights(points: tuple[int, ...]) -> tuple[int, ...]:
+    """The weights with which f(0) is the sum of weight times value over these points."""
     return tuple(
         prod(other for other in points if other != point)
         * pow(prod(other - point for other in points if other != point), -1, PRIME)
