@@ -1,7 +1,7 @@
 """Signed requests: what travels from a trader to the place where it is executed.
 
     wire = sign_envelope(key, network, account, nonce, last_valid, [Place(...)])
-    wire = seal_envelope(key, network, account, nonce, last_valid, [Place(...)], group)
+    wire = seal_envelope(key, network, account, nonce, last_valid, [Place(...)], group, sealer)
 
 An account is an EVM address. Its owner authorises Ed25519 keys by EIP-712 signatures, each with an
 expiry and a scope; such a key signs envelopes, and one envelope may carry many actions. A sealed
@@ -24,7 +24,7 @@ from outcry.primitives import codec, ed25519, secp256k1
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Bytes65, Record, Unsigned
 from outcry.primitives.evm.eip712 import Domain, TypedMessage
 from outcry.primitives.hashing import digest
-from outcry.primitives.sealing import Group, Sealed, seal
+from outcry.primitives.sealing import Group, Sealed, Sealer, seal
 
 ENVELOPE_BYTES_MAX = 16_384  # larger: refused with E106
 SIGNED_WITHDRAWALS_VERSION = 6  # of the protocol; before it a `SignedWithdrawal` is malformed
@@ -228,10 +228,15 @@ def seal_envelope(
     last_valid: int,
     actions: list[Action],
     group: Group,
+    sealer: Sealer | None = None,
 ) -> bytes:
-    """The wire bytes of an envelope that carries `actions` unseen. Errors: `TooLongToSeal`."""
+    """The wire bytes of an envelope that carries `actions` unseen. Errors: `TooLongToSeal`.
+
+    With the same `sealer` for all envelopes of an account, they cost sender and validators less.
+    """
     context = _context(network, group.epoch, account, key.public, nonce, last_valid)
-    sealed = seal(codec.encode(actions), context, group)
+    plain, sender = codec.encode(actions), network + account + key.public
+    sealed = sealer.seal(plain, context, group, sender) if sealer else seal(plain, context, group)
     signature = key.sign(_signed_seal(network, context, sealed))
     return codec.encode(
         SealedEnvelope(

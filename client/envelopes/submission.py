@@ -32,7 +32,7 @@ from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, check_receipt
 from outcry.primitives.codec import Malformed
-from outcry.primitives.sealing import Group
+from outcry.primitives.sealing import Group, Sealer
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text import document
 
@@ -94,6 +94,7 @@ class Submitter:
         """
         self._nodes = nodes
         self._seals = seals
+        self._sealer = Sealer()
         self._bond_witnesses = bond_witnesses
         self._key = wallet.trading
         self.is_perpetual: Callable[[int], bool] = lambda _: False  # of a market's number
@@ -119,6 +120,7 @@ class Submitter:
         """
         other = copy(self)
         other._account = account
+        other._sealer = Sealer()
         other.sent = other.signed_again = 0
         if holder != self.holder:
             other.holder, other.nonces, other._learning = holder, Nonces(), trio.Lock()
@@ -345,7 +347,7 @@ class Submitter:
         signer = self._key, self._network, self._account, nonce, last_valid
         if group is None:
             return sign_envelope(*signer, given)
-        return seal_envelope(*signer, given, group)
+        return seal_envelope(*signer, given, group, self._sealer)
 
     async def _learn(self) -> None:
         requested_at = trio.current_time()

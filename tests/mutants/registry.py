@@ -37,6 +37,7 @@ GROUPS = (
     "stakes",
     "consensus.fairness",
     "consensus.leaving",
+    "consensus.sealing",
     "orders.commitments",
     "bounds",
     "orders.open_orders",

@@ -26,7 +26,7 @@ from tests.mutants import (
     versions,
 )
 from tests.mutants.__main__ import main
-from tests.mutants.consensus import changing
+from tests.mutants.consensus import changing, sealing
 from tests.mutants.consensus.changing import Changing
 from tests.mutants.consensus.society import Society
 from tests.mutants.engines import Directed, Seeded, Twins, scenario
@@ -52,6 +52,7 @@ INVARIANTS = "".join(
         twins_checks,
         invariants,
         changing,
+        sealing,
         treasury,
         markets,
         commitments,

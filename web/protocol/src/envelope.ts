@@ -2,9 +2,9 @@
 
 import { ed25519 } from "@noble/curves/ed25519.js";
 import type { Action } from "./actions.ts";
-import { encode } from "./codec.ts";
+import { concat, encode, hex } from "./codec.ts";
 import { digest } from "./hashing.ts";
-import { type Group, seal, secureRandom } from "./validators/sealing.ts";
+import { type Group, type Random, Sealer, secureRandom } from "./validators/sealing.ts";
 
 /** A trading key and the account that it signs for. */
 export interface Signer {
@@ -33,19 +33,23 @@ export function signEnvelope(
   return encode([1, network, ...fields, signature]);
 }
 
-/** The wire bytes of an envelope that carries `actions` unseen. */
+/**
+ * The wire bytes of an envelope that carries `actions` unseen. `source` gives its keys: with the
+ * same `Sealer` for all envelopes of an account, they cost sender and validators less.
+ */
 export function sealEnvelope(
   { network, account, secret }: Signer,
   nonce: number,
   lastValid: number,
   actions: readonly Action[],
   group: Group,
-  random = secureRandom,
+  source: Sealer | Random = secureRandom,
 ): Uint8Array {
   const key = publicKey(secret);
   const bound = encode([group.epoch, account, key, nonce, lastValid]);
   const context = digest("outcry/seal-context/1", network, bound);
-  const sealed = seal(encode(actions), context, group, random);
+  const sealer = source instanceof Sealer ? source : new Sealer(source);
+  const sealed = sealer.seal(encode(actions), context, group, hex(concat([network, account, key])));
   const message = digest("outcry/sealed-envelope/1", network, context, encode(sealed));
   const signature = ed25519.sign(message, secret);
   return encode([3, network, account, key, nonce, lastValid, group.epoch, sealed, signature]);

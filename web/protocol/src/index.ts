@@ -33,6 +33,7 @@ export { checkedReceipt, type Receipt, type SignedReceipt } from "./receipts.ts"
 export { isRefused, Refused } from "./refused.ts";
 export { Stream, type Topic } from "./stream.ts";
 export { type Eip1193, type Grant, Trader } from "./trader.ts";
+export { Sealer } from "./validators/sealing.ts";
 export { provenSet } from "./validators/seals.ts";
 export { firstSet, isSigned, type Member, type ValidatorSet } from "./validators/set.ts";
 export { hasAtomicOrders } from "./versions.ts";

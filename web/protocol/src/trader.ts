@@ -16,6 +16,7 @@ import type { Network } from "./network.ts";
 import { Nonces } from "./nonces.ts";
 import type { Receipt } from "./receipts.ts";
 import { isRefused, misbehaved, Refused } from "./refused.ts";
+import { Sealer } from "./validators/sealing.ts";
 import { Seals } from "./validators/seals.ts";
 import type { AccountView, EnvelopeView, KeyView, Status } from "./views.ts";
 
@@ -55,6 +56,7 @@ export class Trader {
   readonly #api: Api;
   readonly #network: Network;
   readonly #seals: Seals;
+  readonly #sealer = new Sealer();
   readonly #courier: Courier;
   readonly #nonces: Nonces;
   #changesNonces = true;
@@ -151,7 +153,7 @@ export class Trader {
         this.#api.height(signed.length ? 0 : HEIGHT_AGE_MS_MAX),
       ]);
       const fields = [signer, nonce, height + LIFETIME_BLOCKS, actions] as const;
-      const wire = group ? sealEnvelope(...fields, group) : signEnvelope(...fields);
+      const wire = group ? sealEnvelope(...fields, group, this.#sealer) : signEnvelope(...fields);
       const id = this.#courier.idOf(wire);
       signed.push(id);
       onSigned(id);

@@ -20,22 +20,70 @@ export interface Group {
 const PRIME = 2n ** 128n - 159n;
 const KEY_BYTES = 16;
 const PADDED_BYTES = [256, 1024, 4096];
+export const CONTEXTS_MAX = 1_024; // sealed under one ephemeral key; then the next one is made
 const ascii = new TextEncoder();
 
 export const secureRandom: Random = (size) => crypto.getRandomValues(new Uint8Array(size));
 
+/** An ephemeral key, its secrets by place, and the contexts that it has sealed. */
+interface Session {
+  sender: string;
+  group: Group;
+  ephemeral: Uint8Array;
+  secrets: Map<number, Uint8Array>;
+  contexts: Set<string>;
+}
+
+/**
+ * Seals one sender's payloads under one ephemeral key, which saves X25519 on both sides.
+ *
+ * If a key sealed one context twice, opening one envelope would open the other. So the key exists
+ * only beside its contexts, in a private field that no storage, clone or other tab can get.
+ */
+export class Sealer {
+  readonly #random: Random;
+  #session: Session | null = null;
+
+  constructor(random = secureRandom) {
+    this.#random = random;
+  }
+
+  /** The record `Sealed`. Two senders never share an ephemeral key, which would link them. */
+  seal(plain: Uint8Array, context: Uint8Array, group: Group, sender: string): Value[] {
+    const name = hex(context);
+    let session = this.#session;
+    if (
+      session?.group !== group ||
+      session.sender !== sender ||
+      session.contexts.has(name) ||
+      session.contexts.size >= CONTEXTS_MAX
+    ) {
+      session = newSession(sender, group, this.#random(32));
+    }
+    session.contexts.add(name);
+    this.#session = session;
+    return seal(plain, context, session, this.#random);
+  }
+}
+
+function newSession(sender: string, group: Group, secret: Uint8Array): Session {
+  const secrets = new Map<number, Uint8Array>();
+  for (const [place, held] of group.allocation.shares.entries()) {
+    if (held) secrets.set(place, agree(secret, group.keys[place] ?? new Uint8Array(32)));
+  }
+  return { sender, group, ephemeral: x25519.getPublicKey(secret), secrets, contexts: new Set() };
+}
+
 /** The record `Sealed`: ephemeral, commitments, boxes, cipher. */
-export function seal(
+function seal(
   plain: Uint8Array,
   context: Uint8Array,
-  group: Group,
-  random = secureRandom,
+  { group, ephemeral, secrets }: Session,
+  random: Random,
 ): Value[] {
   const padded = pad(plain);
-  const secret = random(32);
   let key = random(KEY_BYTES);
   while (number(key) >= PRIME) key = random(KEY_BYTES);
-  const ephemeral = x25519.getPublicKey(secret);
   const dealt = deal(key, context, group.allocation);
   const holders = dealt.flatMap((shares, place) => (shares.length ? [{ place, shares }] : []));
   const commitments = holders.map(({ place, shares }) =>
@@ -45,7 +93,8 @@ export function seal(
   );
   const boxes = holders.map(({ place, shares }) => {
     const name = ascii.encode("outcry/seal/box/1");
-    const agreed = agree(secret, group.keys[place] ?? new Uint8Array(32));
+    const agreed = secrets.get(place);
+    if (!agreed) throw new Error("the group has changed since its ephemeral key was made");
     const stream = concat([name, context, bigEndian(place, 1), ephemeral, agreed]);
     const mask = shake256(stream, { dkLen: shares.length });
     return shares.map((byte, at) => byte ^ (mask[at] ?? 0));
