@@ -18,6 +18,7 @@ if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.exchange.admission import claimed as claimed
     from outcry.exchange.admission import judge as judge
     from outcry.exchange.admission import screen as screen
+    from outcry.exchange.admission import screen_many as screen_many
     from outcry.exchange.admission import unsealed as unsealed
     from outcry.exchange.envelope import Admitted as Admitted
     from outcry.exchange.envelope import Refused as Refused

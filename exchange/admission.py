@@ -9,8 +9,8 @@ that holds a bad envelope executes the same everywhere. An answer also names the
 protocol that knows such a transaction: networks on an older one take it for malformed.
 """
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Annotated, Any, Final, Union
 
 import msgspec
@@ -48,6 +48,7 @@ from outcry.exchange.types.faults import (
 from outcry.primitives import codec, ed25519, secp256k1
 from outcry.primitives.codec import Malformed, Oversized
 from outcry.primitives.evm.eip712 import Domain
+from outcry.primitives.faults import RemoteFault
 from outcry.primitives.text.mismatch import record_mismatch
 
 REGISTRATIONS_PER_ENVELOPE_MAX: Final = 1  # their proofs cost milliseconds; more: E101
@@ -124,19 +125,30 @@ def screen(wire: bytes, domain: Domain) -> Admitted | Unproved:
 
     Errors: `OversizedEnvelope`, `MalformedEnvelope`, `WrongNetwork`, `BadSignature`.
     """
-    transaction = _decode(wire)
-    if transaction.network != domain.network:
-        raise WrongNetwork(transaction.network, domain.network)
-    name = envelope_id(wire, domain.network)
-    if isinstance(transaction, Authorization):
-        return _admit_authorization(name, transaction, domain)
-    if isinstance(transaction, SignedWithdrawal):
-        return _admit_withdrawal(name, transaction, domain)
-    if isinstance(transaction, SealedEnvelope):
-        if not ed25519.verify(transaction.key, transaction.signed, transaction.signature):
-            raise BadSignature("the trading key named in the envelope did not sign it")
-        return Admitted(name, transaction)
-    return _admit_envelope(name, transaction)
+    claim = claimed(wire, domain)
+    signed = _signed_by_key(claim)
+    return _authenticate(claim, domain, signed is not None and ed25519.verify(*signed))
+
+
+def screen_many(
+    wires: Collection[bytes], domain: Domain
+) -> dict[bytes, Admitted | Unproved | RemoteFault]:
+    """`screen` or its fault for each; the signatures of trading keys are verified in one batch."""
+    found: dict[bytes, Admitted | Unproved | RemoteFault] = {}
+    claims = {}
+    for wire in wires:
+        try:
+            claims[wire] = claimed(wire, domain)
+        except RemoteFault as fault:
+            found[wire] = fault
+    signed = {wire: item for wire, claim in claims.items() if (item := _signed_by_key(claim))}
+    valid = dict(zip(signed, ed25519.verify_many(list(signed.values())), strict=True))
+    for wire, claim in claims.items():
+        try:
+            found[wire] = _authenticate(claim, domain, valid.get(wire, False))
+        except RemoteFault as fault:
+            found[wire] = fault
+    return found
 
 
 def judge(wire: bytes, domain: Domain) -> Admitted | Refused:
@@ -180,7 +192,7 @@ def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
         return Void(admitted.id, SealedWrongly.code, admitted)
     if any(action.is_slow for action in actions):
         return Void(admitted.id, SealedWrongly.code, admitted)
-    return replace(admitted, actions=tuple(actions), version=version_of(actions))
+    return Admitted(admitted.id, admitted.transaction, tuple(actions), version_of(actions))
 
 
 def by_rules_of(version: int, item: Admitted | Refused) -> Admitted | Refused:
@@ -272,13 +284,24 @@ def _check_together(actions: Sequence[Action]) -> bool:
     return slow > 0
 
 
-def _admit_envelope(name: bytes, envelope: Envelope) -> Admitted | Unproved:
-    actions = _decode_actions(envelope.payload)
-    if not ed25519.verify(envelope.key, envelope.signed, envelope.signature):
+def _signed_by_key(claim: Admitted) -> tuple[bytes, bytes, bytes] | None:
+    """An envelope's trading key, digest and signature; None for what an owner signs."""
+    transaction = claim.transaction
+    if isinstance(transaction, (Envelope, SealedEnvelope)):
+        return transaction.key, transaction.signed, transaction.signature
+    return None
+
+
+def _authenticate(claim: Admitted, domain: Domain, has_key_signed: bool) -> Admitted | Unproved:
+    """The verdict of `screen` on a claim. Errors: `BadSignature`, `MalformedEnvelope`."""
+    transaction = claim.transaction
+    if isinstance(transaction, Authorization):
+        return _admit_authorization(claim.id, transaction, domain)
+    if isinstance(transaction, SignedWithdrawal):
+        return _admit_withdrawal(claim.id, transaction, domain)
+    if not has_key_signed:
         raise BadSignature("the trading key named in the envelope did not sign it")
-    is_slow = _check_together(actions)
-    admitted = Admitted(name, envelope, tuple(actions), version_of(actions))
-    return Unproved(admitted) if is_slow else admitted
+    return Unproved(claim) if claim.actions and _check_together(claim.actions) else claim
 
 
 def _admit_authorization(name: bytes, request: Authorization, domain: Domain) -> Admitted:

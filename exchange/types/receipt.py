@@ -4,6 +4,8 @@ The holder of a receipt for an envelope that was never sequenced can show that t
 it back. The node signs with its consensus key.
 """
 
+from collections.abc import Collection
+
 from outcry.primitives import codec, ed25519
 from outcry.primitives.codec import Bytes32, Bytes64, Record, Unsigned
 from outcry.primitives.hashing import digest
@@ -29,6 +31,15 @@ def sign_receipt(
     return Receipt(
         envelope, height, time_ms, key.public, key.sign_as(RECEIPT_DOMAIN, network, body)
     )
+
+
+def sign_receipts(
+    key: ed25519.SigningKey, network: bytes, taken: Collection[tuple[bytes, int, int]]
+) -> list[Receipt]:
+    """`sign_receipt` for each envelope, height and time, in one batch."""
+    digests = [digest(RECEIPT_DOMAIN, network, codec.encode(item)) for item in taken]
+    signed = zip(taken, key.sign_many(digests), strict=True)
+    return [Receipt(*item, key.public, signature) for item, signature in signed]
 
 
 def check_receipt(receipt: Receipt, network: bytes) -> bool:

@@ -36,7 +36,7 @@ from outcry.exchange.types.faults import (
     StaleAuthorization,
     WrongNetwork,
 )
-from outcry.exchange.types.receipt import Receipt, sign_receipt
+from outcry.exchange.types.receipt import Receipt, sign_receipt, sign_receipts
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.members import Members
 from outcry.node.faults import NotReady, ReceiptMissing, TooManyRequests
@@ -61,6 +61,7 @@ log = structlog.get_logger(__name__)
 PUSH_PAUSE_MS = 4  # envelopes that come within this time leave in one message
 VERIFY_THREADS_MAX = 2  # batches of signatures checked at once; further ones wait
 SHUT_AT_ONCE_ITEMS_MAX = 20  # whose boxes are checked without a thread: most are open already
+OPENED_AT_ONCE_ITEMS_MAX = 512  # that are checked without a thread if all their boxes are open
 GOSSIP_THREADS_MAX = 1  # threads that check what anybody may gossip
 REPEATED_ITEMS_MAX = 4_096  # waiting envelopes pushed again to a validator that comes back
 PUSH_WAITING_ITEMS_MAX = 20_000  # more: clients are refused with E494
@@ -137,8 +138,6 @@ class Intake:
         self._height = height
         self._closed = closed
         self._lane = Lane(VERIFY_THREADS_MAX)
-        is_here = isinstance(key, SigningKey)  # another one may be on another machine
-        self._sign_all = self._lane.run if is_here else self._lane.run_long
         self._gossiped = Lane(GOSSIP_THREADS_MAX, fatal=WRONG)
         self.screening = Screening(domain, unsealing)
         self._registration_limiter = RegistrationLimiter()
@@ -174,8 +173,14 @@ class Intake:
         taken = [answer for answer in answers if isinstance(answer, Taken)]
         if self.driver is not None and self._keeps and taken:
             await self.driver.durable()  # a receipt is a promise that survives kill -9
-        receipts = iter(await self._sign_all(self._sign, taken) if taken else ())
+        receipts = iter(await self._sign_all(taken) if taken else ())
         return [next(receipts) if isinstance(answer, Taken) else answer for answer in answers]
+
+    async def _sign_all(self, taken: list[Taken]) -> Sequence[Receipt | RemoteFault]:
+        if not isinstance(self._key, SigningKey):  # it may be on another machine
+            return await self._lane.run_long(self._sign, taken)
+        sign = partial(sign_receipts, self._key, self._domain.network)
+        return await self._lane.run_batch(sign, taken)
 
     def _sign(self, taken: Taken) -> Receipt:
         """Errors: `ReceiptMissing`."""
@@ -334,10 +339,12 @@ class Intake:
             for item in verdicts
             if isinstance(item, Admitted) and isinstance(item.transaction, SealedEnvelope)
         ]
+        are_open = all(map(self._unsealing.has_opened_box, sealed))
+        at_once_max = OPENED_AT_ONCE_ITEMS_MAX if are_open else SHUT_AT_ONCE_ITEMS_MAX
         groups, judged, helps = self._unsealing.groups, -1, []
         while sealed and judged != groups.newest:  # an epoch may begin meanwhile
             judged = groups.newest
-            helps = await self._lane.run(self._helps, sealed, SHUT_AT_ONCE_ITEMS_MAX)
+            helps = await self._lane.run(self._helps, sealed, at_once_max)
         return {item.id for item, is_open in zip(sealed, helps, strict=True) if is_open is not True}
 
     def _without_part(self, verdicts: Iterable[Admitted | RemoteFault]) -> set[bytes]:

@@ -1,6 +1,7 @@
 """Separate lanes of threads for checking envelopes, so that one source cannot delay another."""
 
 from collections.abc import Callable, Collection
+from functools import partial
 from typing import TypeVar
 
 import trio
@@ -34,9 +35,18 @@ class Lane:
 
         Errors: those that are fatal here.
         """
+        return await self.run_batch(partial(self._verdicts, check), given, at_once_max)
+
+    async def run_batch(
+        self,
+        work: Callable[[Collection[Given]], Result],
+        given: Collection[Given],
+        at_once_max: int = AT_ONCE_ITEMS_MAX,
+    ) -> Result:
+        """The result of `work` on all items together, from a thread unless they are few."""
         if len(given) <= at_once_max:
-            return self._verdicts(check, given)
-        return await self.run_long(check, given)
+            return work(given)
+        return await trio.to_thread.run_sync(work, given, limiter=self._threads)
 
     async def run_long(
         self, check: Callable[[Given], Result], given: Collection[Given]

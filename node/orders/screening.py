@@ -3,13 +3,18 @@
 from collections.abc import Callable, Collection
 from contextlib import suppress
 
-from outcry.exchange import Admitted, Unproved, claimed, screen
+import structlog
+
+from outcry.exchange import Admitted, Unproved, claimed, screen, screen_many
 from outcry.node.orders.lane import AT_ONCE_ITEMS_MAX, Lane
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.orders.workers import Workers
+from outcry.primitives import batching
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import BadBox, BadSeal
+
+log = structlog.get_logger(__name__)
 
 VOUCHED_AT_ONCE_ITEMS_MAX = 32  # that workers have found right are read without a thread
 
@@ -23,38 +28,55 @@ class Screening:
         self._domain = domain
         self._unsealing = unsealing
         self.workers = Workers()
+        if batching.library() is None:  # loaded now, so that no envelope waits for a compiler
+            log.info("batching_missing", meaning="envelopes are checked and opened one by one")
 
     async def offered(self, wires: Collection[bytes], lane: Lane) -> Screened:
         """Verdicts on what a client has sent; a box that this node cannot open is a fault."""
-        return await self._screen(wires, lane, self._vouch, await self.workers.check(wires))
+        return await self._screen(wires, lane, self._vouch)
 
     async def gossiped(self, wires: Collection[bytes], lane: Lane) -> Screened:
         """Verdicts on envelopes from gossip, which get no time of the workers.
 
+        They are verified one by one, so that a packet of forgeries costs a single signature.
         Errors: those that are fatal in `lane`.
         """
-        return await self._screen(wires, lane, self._vouch, {})
+
+        def check(wire: bytes) -> Admitted | Unproved:
+            found = screen(wire, self._domain)
+            if isinstance(found, Admitted):
+                self._vouch(found, b"")
+            return found
+
+        return await lane.run(check, wires)
 
     async def pushed(self, wires: Collection[bytes], lane: Lane) -> Screened:
         """Verdicts on what validators have pushed; the others may open what this node cannot."""
-        return await self._screen(wires, lane, self._try_box, await self.workers.check(wires))
+        return await self._screen(wires, lane, self._try_box)
 
     async def _screen(
         self,
         wires: Collection[bytes],
         lane: Lane,
         look_at_box: Callable[[Admitted, bytes], None],
-        secrets: dict[bytes, bytes],
     ) -> Screened:
-        def check(wire: bytes) -> Admitted | Unproved:
-            found = (claimed if wire in secrets else screen)(wire, self._domain)
-            if isinstance(found, Admitted):
-                look_at_box(found, secrets.get(wire, b""))
-            return found
+        secrets = await self.workers.check(wires)
+
+        def check(batch: Collection[bytes]) -> Screened:
+            found = screen_many([wire for wire in batch if wire not in secrets], self._domain)
+            self._unsealing.prepare(item for item in found.values() if isinstance(item, Admitted))
+            found |= {wire: claimed(wire, self._domain) for wire in secrets}
+            for wire, verdict in found.items():
+                if isinstance(verdict, Admitted):
+                    try:
+                        look_at_box(verdict, secrets.get(wire, b""))
+                    except (BadSeal, BadBox) as fault:
+                        found[wire] = fault
+            return [found[wire] for wire in batch]
 
         is_light = len(wires) - len(secrets) <= AT_ONCE_ITEMS_MAX
         at_once_max = VOUCHED_AT_ONCE_ITEMS_MAX if is_light else AT_ONCE_ITEMS_MAX
-        return await lane.run(check, wires, at_once_max)
+        return await lane.run_batch(check, wires, at_once_max)
 
     def _vouch(self, admitted: Admitted, secret: bytes) -> None:
         """Errors: `BadSeal`, `BadBox`."""

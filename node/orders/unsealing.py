@@ -13,15 +13,14 @@ heard by themselves any more.
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from hashlib import sha256
-from threading import Lock
-from typing import Annotated, Protocol
+from typing import Annotated, Protocol, TypeVar
 
 import msgspec
 import trio
 
 from outcry.consensus import VALIDATORS_ITEMS_MAX, Block, SharesCounted
 from outcry.exchange import Admitted, SealedEnvelope
+from outcry.node.orders.boxes import Boxes
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.punctuality import Punctuality
 from outcry.node.sync.wire import NodeKind
@@ -32,16 +31,13 @@ from outcry.primitives.codec import Malformed, Record, Unsigned
 from outcry.primitives.sealing import (
     SHARE_BYTES,
     BadBox,
-    BadOpening,
     BadSeal,
     Group,
     Opening,
     Sealed,
     check_shares,
-    open_box,
-    open_box_by,
-    open_sealed,
-    verify_opening,
+    open_many,
+    verify_openings,
 )
 from outcry.primitives.validator_set import Place
 
@@ -52,10 +48,11 @@ HEIGHTS_AHEAD_MAX = 512  # shares for blocks further ahead are dropped, and aske
 EARLY_BYTES_MAX = 8 << 20  # of one validator for blocks that are not final here yet; likewise
 RELEASED_HEIGHTS_MAX = 1_024  # shares are repeated for so many of the last blocks
 KEPT_BYTES_MAX = 32 << 20  # of own shares, and again of everybody's; likewise
-OWN_SHARES_ITEMS_MAX = 50_000  # kept for envelopes that wait; of older ones the box is opened again
 PATIENCE_MS = 300  # then shares are asked for again, and others for what they have opened
 FOLLOWER_PATIENCE_MS = 40  # of a node that hears of no shares
 _MESSAGE_BYTES, _ITEM_BYTES = 512, 64  # that an object costs beside what it holds
+
+T = TypeVar("T")
 
 
 class PeerOpenings(Protocol):
@@ -179,16 +176,13 @@ class Unsealing:
     def __init__(self, consensus: bytes, private: bytes, network: Network) -> None:
         self.groups = Groups()
         """The validators for which envelopes may be sealed, as far as agreement has come."""
-        self._private = private
-        self._keys = {consensus: private}
+        self._boxes = Boxes(consensus, private)
         self._network = network
         self._batches: dict[int, _Batch] = {}
         self._early: dict[int, dict[int, list[bytes]]] = {}
         self._early_bytes: dict[int, int] = {}
         self._released = _Kept()
         self._known = _Kept()
-        self._own_shares: dict[bytes, bytes] = {}
-        self._lock = Lock()  # envelopes are checked in threads
         self._newest = 0
         self._arrived = trio.Event()
         self._counts = dict.fromkeys(("opened", "fetched", "void", "wrong"), 0)
@@ -197,24 +191,32 @@ class Unsealing:
 
     def recall(self, consensus: bytes, private: bytes) -> None:
         """Open what was sealed to this node while it had these keys, too."""
-        self._keys = {**self._keys, consensus: private}  # threads read it
-
-    def _part(self, epoch: int, groups: Groups) -> tuple[int, bytes] | None:
-        """This node's place in an epoch, and the sealing key that it had then."""
-        for consensus, private in self._keys.items():
-            place = groups.place(consensus, epoch)
-            if place is not None:
-                return place, private
-        return None
+        self._boxes.recall(consensus, private)
 
     # Before an envelope has its place
+
+    def prepare(self, admitted: Iterable[Admitted]) -> None:
+        """Compute in one batch the secrets that `vouch` will need for these envelopes."""
+        if self._boxes.part(self.groups.newest, self.groups) is not None:
+            self._boxes.secrets.fill(
+                item.transaction.sealed.ephemeral
+                for item in admitted
+                if isinstance(item.transaction, SealedEnvelope)
+            )
 
     def vouch(self, admitted: Admitted, epoch: int, secret: bytes = b"") -> None:
         """Check a sealed envelope as far as this node can; `secret` is that of its box by the
         present sealing key, if a worker has computed it. Errors: `BadSeal`, `BadBox`."""
         envelope = admitted.transaction
         if isinstance(envelope, SealedEnvelope):
-            self._own(envelope, self.groups.opening(envelope, epoch), self.groups, secret)
+            group = self.groups.opening(envelope, epoch)
+            if admitted.id not in self._boxes:
+                shares = self._boxes.open(envelope, group, self.groups, secret)
+                self._boxes.keep(admitted.id, shares)
+
+    def has_opened_box(self, admitted: Admitted) -> bool:
+        """Whether this node has its shares in an envelope, so that `helps` takes no time."""
+        return admitted.id in self._boxes
 
     def opens_seed(self, block: Block, network: bytes) -> bool:
         """Whether the seed in a proposal can be opened as far as this node sees: it votes for no
@@ -222,7 +224,7 @@ class Unsealing:
         try:
             seed = seed_in(block, network)
             if seed is not None:
-                self._own(seed, self.groups.opening(seed, block.epoch), self.groups)
+                self._boxes.open(seed, self.groups.opening(seed, block.epoch), self.groups)
         except (Malformed, BadSeal, BadBox):
             return False
         return True
@@ -239,7 +241,7 @@ class Unsealing:
             group = self.groups.opening(envelope, epoch)
         except BadSeal:
             return False
-        return self._part(group.epoch, self.groups) is not None
+        return self._boxes.part(group.epoch, self.groups) is not None
 
     def helps(self, admitted: Admitted, epoch: int) -> bool:
         """Whether this node will do its part in opening an envelope: its report says so."""
@@ -248,30 +250,6 @@ class Unsealing:
         except (BadSeal, BadBox):
             return False
         return self.has_part(admitted, epoch)
-
-    def _own(self, locked: Locked, group: Group, groups: Groups, secret: bytes = b"") -> bytes:
-        """This node's shares, if it has any. Errors: `BadBox`.
-
-        Asked for twice, before an envelope is reported and once it has its place: the box is opened
-        once, that takes longer than all else.
-        """
-        part = self._part(group.epoch, groups)
-        if part is None:
-            return b""
-        sealed, context = locked.sealed, locked.context
-        name = sha256(context + sealed.commitments).digest()  # they fit one string of shares only
-        shares = self._own_shares.get(name)
-        if shares is None:
-            place, private = part
-            if secret and private == self._private:
-                shares = open_box_by(sealed, context, group, place, secret)
-            else:
-                shares = open_box(sealed, context, group, place, private)
-            with self._lock:
-                self._own_shares[name] = shares
-                while len(self._own_shares) > OWN_SHARES_ITEMS_MAX:
-                    del self._own_shares[next(iter(self._own_shares))]
-        return shares
 
     # Once it has
 
@@ -299,16 +277,17 @@ class Unsealing:
     def _resolve(self, height: int, batch: _Batch, groups: Groups) -> None:
         """Find out who opens what, as far as `groups` know, and release own shares in that."""
         found = False
-        for item in batch.items.values():
+        for name, item in batch.items.items():
             if item.group is not None:
                 continue
-            with suppress(BadSeal):
+            # After a bad box the others had better ones, or the envelope would have no place.
+            with suppress(BadSeal, BadBox):
                 item.group = groups.opening(item, batch.epoch)
                 found = True
-                with suppress(BadBox):  # the others had better ones, or it would have no place
-                    item.own = self._own(item, item.group, groups)
+                item.own = self._boxes.pop(name) or self._boxes.open(item, item.group, groups)
         if not found:
             return
+        self._boxes.secrets.protect(item.sealed.ephemeral for item in batch.items.values())
         owed = [(item, item.group, item.owed) for item in batch.items.values()]
         self._punctuality.expect(height, owed, batch.epoch, _now_ms())
         own = [item.own for item in batch.items.values()]
@@ -317,7 +296,8 @@ class Unsealing:
             self._released.keep(height, wire)
             self._network.broadcast(NodeKind.SHARES, wire)
             # A validator that left last epoch still has its part in what was sealed in it.
-            part = self._part(batch.epoch, groups) or self._part(batch.epoch - 1, groups)
+            boxes = self._boxes
+            part = boxes.part(batch.epoch, groups) or boxes.part(batch.epoch - 1, groups)
             if part is not None:
                 self._take(height, batch, part[0], own)
         for sender, shares in batch.early.items():
@@ -436,6 +416,7 @@ class Unsealing:
     def _take(self, height: int, batch: _Batch, place: int, shares: list[bytes]) -> None:
         """Check a validator's shares, and open what has enough of them."""
         self._punctuality.heard(height, place, shares, _now_ms())
+        complete = []
         for item, held in zip(batch.items.values(), shares, strict=False):
             group = item.group
             if group is None or not held or item.opening is not None or place in item.shares:
@@ -445,16 +426,21 @@ class Unsealing:
                 continue
             item.shares[place] = held
             if sum(map(len, item.shares.values())) >= SHARE_BYTES * group.allocation.threshold:
-                opening = open_sealed(item.sealed, item.context, group, item.shares)
+                complete.append((item, item.shares))
+        for group, items, enough in _by_group(complete):
+            for item, opening in zip(items, open_many(items, group, enough), strict=True):
                 self._open(item, opening, "opened")
 
     def _believe(self, batch: _Batch, proofs: Mapping[bytes, bytes]) -> None:
         """Take what others have opened, as far as their proofs show it."""
-        for name, item in batch.items.items():
-            if item.opening is None and item.group is not None and name in proofs:
-                with suppress(BadOpening):
-                    proof = proofs[name]
-                    opening = verify_opening(item.sealed, item.context, item.group, proof)
+        offered = [
+            (item, proofs[name])
+            for name, item in batch.items.items()
+            if item.opening is None and name in proofs
+        ]
+        for group, items, given in _by_group(offered):
+            for item, opening in zip(items, verify_openings(items, group, given), strict=True):
+                if opening is not None:
                     self._open(item, opening, "fetched")
                     batch.is_fetched = True
 
@@ -467,6 +453,17 @@ class Unsealing:
     def statistics(self) -> UnsealingStatistics:
         waiting = sum(len(batch.items) for batch in self._batches.values())
         return UnsealingStatistics(**self._counts, waiting=waiting)
+
+
+def _by_group(pairs: Iterable[tuple[_Sealed, T]]) -> Iterable[tuple[Group, list[_Sealed], list[T]]]:
+    """Each group with the items that it opens, and the values that came with them."""
+    found: dict[int, tuple[Group, list[_Sealed], list[T]]] = {}
+    for item, value in pairs:
+        if item.group is not None:
+            _, items, values = found.setdefault(item.group.epoch, (item.group, [], []))
+            items.append(item)
+            values.append(value)
+    return found.values()
 
 
 def _now_ms() -> int:

@@ -14,7 +14,7 @@ from outcry.exchange.protocol import NEWEST
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.worker import Handler, work
-from outcry.primitives.sealing import agree
+from outcry.primitives.sealing import SecretCache
 
 
 class Setup(msgspec.Struct, frozen=True):
@@ -31,18 +31,19 @@ def _prepare(message: bytes) -> Handler | None:
     setup = msgspec.msgpack.decode(message, type=Setup)
     if setup.version != NEWEST:  # another release was installed while the node runs
         return None
-    return partial(_finding, domain=Domain(setup.chain_id, setup.network), private=setup.private)
+    secrets = SecretCache(setup.private) if setup.private else None
+    return partial(_finding, domain=Domain(setup.chain_id, setup.network), secrets=secrets)
 
 
-def _finding(wire: bytes, domain: Domain, private: bytes) -> bytes | None:
+def _finding(wire: bytes, domain: Domain, secrets: SecretCache | None) -> bytes | None:
     try:
         found = screen(wire, domain)
     except RemoteFault:
         return None
     if not isinstance(found, Admitted):
         return None
-    if private and isinstance(found.transaction, SealedEnvelope):
-        return agree(private, found.transaction.sealed.ephemeral)
+    if secrets is not None and isinstance(found.transaction, SealedEnvelope):
+        return secrets.secret(found.transaction.sealed.ephemeral)
     return b""
 
 

@@ -3,8 +3,8 @@
     async with open_workers(2, domain, sealing_key) as workers:
         secrets = await workers.check(wires)       # those that are right, each with its secret
 
-A thread needs the GIL back after each signature, and waits for it while the event loop is busy; a
-process does not. The node checks by itself whatever they do not vouch for; see `node.worker_pool`.
+A thread needs the GIL to decode and hash, and waits for it while the event loop is busy; a process
+does not. The node checks by itself whatever they do not vouch for; see `node.worker_pool`.
 """
 
 from collections.abc import AsyncIterator, Collection

@@ -112,7 +112,7 @@ async def test_an_owners_excess_is_journaled_at_once_and_reported_in_its_turn(wo
         for n in range(4)
     ]
     names = [envelope_id(wire, world.network) for wire in wires]
-    world.node.unsealing._keys = {b"new key".ljust(32): bytes(32)}
+    world.node.unsealing._boxes._keys = {b"new key".ljust(32): bytes(32)}
     await world.node.submit(wires)
     assert [name for name, _ in journal.arrived] == names
     assert journal.later == set(names[SHARE:])

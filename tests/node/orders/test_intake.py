@@ -1,5 +1,7 @@
 """What an envelope costs a node before it is known whether anybody stands behind it."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from outcry.exchange.envelope import envelope_id, seal_envelope
@@ -157,7 +159,7 @@ async def test_an_order_that_was_not_sealed_to_this_node_is_reported_so_whoever_
         seal_envelope(EVE.key, world.network, EVE.address, 5 + number, 99, [CancelAll(None)], group)
         for number in range(3)
     ]
-    unsealing._keys = {b"new key".ljust(32): bytes(32)}
+    unsealing._boxes._keys = {b"new key".ljust(32): bytes(32)}
     (answer,) = await world.node.submit(seals[:1])
     assert isinstance(answer, Receipt)
     await intake.on_gossip(gossip(seals[1:2]))
@@ -257,7 +259,7 @@ async def test_an_order_whose_receipt_was_not_signed_may_be_executed(world, monk
     def away(*_):
         raise SignerAway("here", "away")
 
-    monkeypatch.setattr(module, "sign_receipt", away)
+    monkeypatch.setattr(world.node.intake, "_key", SimpleNamespace(public=b"", sign_as=away))
     (answer,) = await world.node.submit([wire])
     assert isinstance(answer, ReceiptMissing)
     assert envelope_id(wire, world.network) in world.node.mempool

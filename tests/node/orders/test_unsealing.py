@@ -18,7 +18,7 @@ from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.network import decode_node_record, group_of
 from outcry.node.execution.executor import sealed_in
 from outcry.node.keys import create_keys
-from outcry.node.orders import groups, unsealing
+from outcry.node.orders import boxes, groups
 from outcry.node.orders.groups import Groups
 from outcry.node.orders.punctuality import GRACE_MS, STALLED_MS
 from outcry.node.orders.unsealing import (
@@ -119,6 +119,18 @@ async def test_all_open_a_batch_whatever_order_they_commit_it_in():
     assert all(item.plain is not None for item in found[0].values())
     assert hall.everybody[0].statistics().opened == 3
     assert hall.everybody[0].statistics().waiting == 0
+
+
+async def test_a_batch_that_is_sealed_to_two_sets_is_opened_by_each():
+    hall = Hall()
+    first, *others = hall.genesis.first_set().members
+    second = ValidatorSet(2, [structs.replace(first, power=2 * first.power), *others])
+    batch = [hall.sealed(0), hall.sealed(1, group_of(second)), hall.sealed(2)]
+    for one in hall.everybody:
+        one.groups.install(second)
+        one.release(7, 2, sealed_in(batch, ()), EVERYBODY)
+    found = await openings(hall.everybody[0])
+    assert [item.plain for item in found.values()] == [codec.encode([buy(1, 1)])] * 3
 
 
 async def test_nobody_opens_anything_with_the_shares_of_less_than_a_third():
@@ -331,23 +343,21 @@ def test_threads_that_look_while_an_epoch_begins_see_the_sets_as_before(monkeypa
 
 
 def test_shares_that_several_threads_keep_at_once_are_trimmed_once(monkeypatch):
-    monkeypatch.setattr(unsealing, "open_box", lambda *_: b"")
-    monkeypatch.setattr(unsealing, "OWN_SHARES_ITEMS_MAX", 8)
-    one, group, sealed = HALL.make(0), HALL.group, SimpleNamespace(commitments=b"")
+    monkeypatch.setattr(boxes, "OWN_SHARES_ITEMS_MAX", 8)
+    one = boxes.Boxes(bytes(32), bytes(32))
     interval = sys.getswitchinterval()
     sys.setswitchinterval(1e-6)
 
     def keep(first):
         for number in range(first, first + 4_000):
-            context = number.to_bytes(32, "big")
-            one._own(SimpleNamespace(context=context, sealed=sealed), group, one.groups)
+            one.keep(number.to_bytes(32, "big"), b"shares")
 
     try:
         with ThreadPoolExecutor(4) as pool:
             list(pool.map(keep, range(0, 16_000, 4_000)))
     finally:
         sys.setswitchinterval(interval)
-    assert len(one._own_shares) == 8
+    assert len(one._shares) == 8
 
 
 @given(st.lists(st.booleans(), min_size=1, max_size=24))

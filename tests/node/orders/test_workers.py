@@ -12,12 +12,12 @@ from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.receipt import Receipt
 from outcry.node import worker_pool
-from outcry.node.orders import unsealing
 from outcry.node.orders.worker import Setup
 from outcry.node.orders.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives import codec
 from outcry.primitives.runtime.worker import framed
+from outcry.primitives.sealing import secret_cache
 from tests.node.api.api_world import Trader, open_world
 from tests.waiting import until
 
@@ -38,7 +38,8 @@ async def world(tmp_path):
 async def working(world, count=1):
     """The node of `world` with workers that have started."""
     node = world.node
-    async with open_workers(count, node.genesis.domain(), node.unsealing._private) as started:
+    private = node.unsealing._boxes._private
+    async with open_workers(count, node.genesis.domain(), private) as started:
         node.intake.screening.workers = started
         await until(lambda: started.running == count)
         yield started
@@ -93,7 +94,8 @@ async def test_a_node_does_not_repeat_what_a_worker_has_computed(world, monkeypa
     offered, pushed = [plain(world), sealed(world, 50)], sealed(world, 51)
     async with working(world):
         monkeypatch.delattr(admission.ed25519, "verify")
-        monkeypatch.delattr(unsealing, "open_box")
+        monkeypatch.delattr(admission, "_signed_by_key")
+        monkeypatch.delattr(secret_cache, "agree_many")
         assert told(await world.node.submit(offered)) == ["taken"] * 2
         await world.node.intake.take({pushed: 1})
     assert world.node.mempool.pushed_by(1) == 1
