@@ -17,6 +17,8 @@ from outcry.node.execution.ledger import UNOPENED_BATCHES_MAX
 from outcry.node.orders.backlog import SHARE_ITEMS_MAX
 from outcry.node.orders.intake import SEAL_LEFT_MS_MIN
 from outcry.primitives.sealing.sealed import PADDED_BYTES
+from outcry.primitives.sealing.sealer import CONTEXTS_ITEMS_MAX
+from outcry.primitives.sealing.secret_cache import SEGMENT_ITEMS_MAX
 from outcry.primitives.sealing.shamir import KEY_BYTES
 
 _SMALL, _MIDDLE, _LARGE = PADDED_BYTES
@@ -26,6 +28,8 @@ _WORDS = {2: "two", 10: "ten", 20: "twentieth", 100: "hundredth"}
 FIGURES = [
     f"a fresh {KEY_BYTES}-byte key",
     f"a padded size of {_SMALL}, {_MIDDLE:,} or {_LARGE:,} bytes",
+    f"for up to {CONTEXTS_ITEMS_MAX:,} envelopes of one account",
+    f"caches {SEGMENT_ITEMS_MAX:,} new secrets",
     f"A node exports up to {EXPORT_HEIGHTS_MAX:,} heights at a time",
     f"A circle of more than {RANKED_ITEMS_MAX} envelopes",
     f"for at most {HELD_MS_MAX} ms of block time",
