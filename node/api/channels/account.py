@@ -6,6 +6,7 @@ from itertools import chain
 from msgspec.structs import replace
 
 from outcry.answers.account_events import AccountSnapshot, AccountUpdate, EventView, RejectedView
+from outcry.exchange.types.events import Closed, Event, Filled, Placed
 from outcry.node.api.channels.account_events import notify_block, notify_fees
 from outcry.node.api.channels.event_table import Names
 from outcry.node.api.channels.stateless import StatelessChannel
@@ -45,11 +46,12 @@ class AccountChannel(StatelessChannel):
         return Snapshot(node.exchange.height, data)
 
     def changes(self, update: Update, topics: Collection[Topic]) -> Iterator[Change]:
-        if not isinstance(update, BlockUpdate):
+        if not isinstance(update, BlockUpdate) or not (update.events or update.fees):
             return
         found: dict[bytes, list[EventView]] = {_address(topic): [] for topic in topics}
         names = Names.of(self._node.exchange)
-        notifications = notify_block(update.events, update.refused, names)
+        events = [event for event in update.events if _may_concern(event, found)]
+        notifications = notify_block(events, update.refused, names)
         for address, view in chain(notifications, map(notify_fees, update.fees)):
             if address in found:
                 found[address].append(self._explained(view))
@@ -67,6 +69,15 @@ class AccountChannel(StatelessChannel):
         position = None if view.whole else view.position
         reason = reason_of(self._node, unhexed(view.envelope), position, view.code)
         return replace(view, message=reason.message, next=reason.next)
+
+
+def _may_concern(event: Event, accounts: Collection[bytes]) -> bool:
+    """False for the most frequent events if they are other accounts': they need no view."""
+    if type(event) is Placed or type(event) is Closed:
+        return event.account in accounts
+    if type(event) is Filled:
+        return event.maker_account in accounts or event.taker_account in accounts
+    return True
 
 
 def _address(topic: Topic) -> bytes:
