@@ -126,6 +126,7 @@ class Application:
         self.middleware = Middleware(services)
         self.hub = Hub(node, make_channels(services))
         self.streams = Streams(services, self.hub, self.middleware)
+        self.hub.on_batch = self.streams.push_outcomes
         self.posts = Posts(self.middleware, self.proxies, self.bodies, ENVELOPE_ROUTES)
         starlette = Starlette(
             routes=[
@@ -151,6 +152,7 @@ class Application:
         """Spread the node's updates to the streams until cancelled; then end the streams."""
         async with trio.open_nursery() as nursery:
             nursery.start_soon(flush_repeated, (self.middleware.log_mistakes, self.hub.log_failed))
+            nursery.start_soon(self.streams.batcher.run)
             try:
                 await self.hub.run(task_status=task_status)
             finally:

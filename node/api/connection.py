@@ -9,6 +9,7 @@ being collected. What waits to be read counts for the client: beyond its share t
 
 import math
 import os
+import select
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, Final
@@ -32,6 +33,7 @@ FRAMES_BYTES_MAX: Final = 4_096  # likewise of a WebSocket: a thousand tiny fram
 AHEAD_BYTES_MAX: Final = 20_480  # of a request for a WebSocket and what follows it; more: closed
 UNREAD_BYTES_MAX: Final = 64 << 20  # answers and updates that wait for all clients: see `Shares`
 SMALL_BYTES_MAX: Final = 16_384  # smaller writes are not counted: the connection stands for them
+AT_ONCE_BYTES_MAX: Final = 2_000  # a socket that is writable takes so much in one piece
 UNREAD_BODY_TIMEOUT_S: Final = 2.0  # for an answer whose request still comes; then it is cut off
 CONNECTION_KEY: Final = "connection"  # where the application finds it, in the scope's state
 _HTTP: Final = b"HTTP/1."
@@ -68,6 +70,7 @@ class Connection(ByteStream):
         self._is_idle = False
         self._is_closing = False
         self._is_last = False
+        self._is_mid_write = False
         self._receiving: trio.CancelScope | None = None
         self._after_close = 0
         self._since_answer = 0
@@ -152,14 +155,31 @@ class Connection(ByteStream):
         rest = self._write(item)
         if not rest:
             return
+        self._is_mid_write = True
         with self._unread.hold(self._client) as held:
             if len(rest) <= SMALL_BYTES_MAX or held.more(len(rest)):
                 with trio.move_on_after(self._send_timeout_s):
                     await self._translated(self._stream.send_all, rest)
+                    self._is_mid_write = False
                     return
         self.timed_out = True
         self.abort()
         raise anyio.BrokenResourceError
+
+    def send_at_once(self, frame: bytes) -> bool:
+        """Write a frame of about `AT_ONCE_BYTES_MAX` at most, or return False if it has to wait."""
+        if self._is_mid_write or self._is_closing:
+            return False
+        try:
+            writable = select.poll()
+            writable.register(self._number(), select.POLLOUT)
+            if not writable.poll(0):
+                return False
+            if self._write(frame):  # the kernel is short of memory, and nothing may follow a part
+                self.abort()
+        except (anyio.ClosedResourceError, anyio.BrokenResourceError):
+            return False
+        return True
 
     async def send_eof(self) -> None:
         await self._translated(self._stream.send_eof)

@@ -21,7 +21,7 @@ from outcry.node.api.integers import Integers, written
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.outbox import LargeUpdate
 from outcry.node.api.topics import RequestId, SnapshotMessage, Topic, UpdateMessage
-from outcry.node.execution.feed import Update
+from outcry.node.execution.feed import BlockUpdate, Update
 from outcry.node.telemetry.repetition import Repeated
 from outcry.primitives.faults import RemoteFault
 
@@ -211,6 +211,7 @@ class Hub:
         self._changes = 0
         self._feeds_lost = 0
         self.log_failed = Repeated("channel_failed", logger=log)
+        self.on_batch: Callable[[BlockUpdate], None] = lambda _: None  # a block with envelopes
 
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Spread the node's updates until cancelled."""
@@ -272,6 +273,11 @@ class Hub:
         return HubStatistics(len(topics), sum(map(len, topics)), self._changes, self._feeds_lost)
 
     def _spread(self, update: Update) -> None:
+        if isinstance(update, BlockUpdate) and update.transactions:
+            try:
+                self.on_batch(update)
+            except Exception:  # guard: clients ask for an outcome that is not pushed
+                self.log_failed.exception("outcomes", channel="outcomes")
         for name, channel in self._channels.items():
             topics = self._topics[name]
             if not topics:

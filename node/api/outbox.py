@@ -65,7 +65,13 @@ class Outbox:
         self._bytes = 0
         self._delay_bytes = 0  # of large updates since nothing waited: as much may pile up behind
         self._wake = trio.Event()
+        self._wake.set()  # it is unset only while `take` waits
         self.ending: RemoteFault | None = None
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether the stream is open, and all its messages are written."""
+        return not self._wake.is_set()
 
     def offer(self, payload: bytes) -> None:
         """Queue a message; if too much waits, the stream ends."""

@@ -35,6 +35,7 @@ from outcry.node.api.connection import CONNECTION_KEY, UNREAD_BYTES_MAX, Connect
 from outcry.node.api.listening import EXHAUSTED, Arrival, Listener, open_listeners
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.origins import SHARING
+from outcry.node.api.pipeline.shortcut import SERVER_KEY
 from outcry.node.api.posts import Posts, Shortcut
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.refusals import headers_of, refusal_of
@@ -274,6 +275,7 @@ class Server:
     async def _serve_admitted(self, connection: Connection) -> None:
         state = ConnectionState({CONNECTION_KEY: connection})
         server = TCPServer(self._app, self._config, self._context, state, connection)  # type: ignore[arg-type]
+        state[SERVER_KEY] = server
         server.idle_task = cast(Any, _Idle(connection))
         if self._posts is not None:
             connection.first = Shortcut(self._posts, server, connection).take

@@ -5,7 +5,8 @@
 
 A request that is refused gets an error message, and the stream goes on, up to a bound. A stream
 that reads more slowly than updates come is cut off: it can begin again from snapshots. Nothing
-here ever waits for a client but the task that writes to it.
+here ever waits for a client but the task that writes to it. Binary messages carry envelopes: see
+`node.api.pipeline`.
 """
 
 from collections import Counter
@@ -20,13 +21,16 @@ from starlette.websockets import WebSocket, WebSocketDisconnect
 
 from outcry.node.api import faults
 from outcry.node.api.allowance import refused
-from outcry.node.api.connection import connection_of
+from outcry.node.api.connection import AT_ONCE_BYTES_MAX, connection_of
 from outcry.node.api.hub import Hub, Subscription
 from outcry.node.api.integers import Integers, form_in, written
 from outcry.node.api.middleware import Middleware, client_of
 from outcry.node.api.outbox import LargeUpdates, Outbox
+from outcry.node.api.pipeline.batching import Batcher
+from outcry.node.api.pipeline.shortcut import divert_binary, text_frame
+from outcry.node.api.pipeline.submissions import BinarySubmit, Submissions, push_outcomes
 from outcry.node.api.refusals import refusal_of
-from outcry.node.api.route import JSON, Services, read_body
+from outcry.node.api.route import JSON, MSGPACK, Services, read_body
 from outcry.node.api.routes.envelopes import submit_many
 from outcry.node.api.shares import Shares
 from outcry.node.api.texts import unhexed
@@ -45,6 +49,7 @@ from outcry.node.api.topics import (
     id_of,
     topic_of,
 )
+from outcry.node.execution.feed import BlockUpdate
 from outcry.node.faults import BadRequest, NotReady, TooManyRequests
 from outcry.primitives.faults import RemoteFault
 
@@ -52,7 +57,7 @@ log = structlog.get_logger(__name__)
 
 STREAMS_MAX: Final = 256  # of all clients; more: refused with E412 or E487 before they begin
 SUBSCRIPTIONS_MAX: Final = 64  # more on one stream: refused with E481
-MESSAGES_PER_SECOND_MAX: Final = 200  # more of a client on one stream: refused with E429
+MESSAGES_PER_SECOND_MAX: Final = 200  # more text messages on one stream: refused with E429
 FAULTS_MAX: Final = 50  # refused messages; then the stream ends with 4029
 IDLE_TIMEOUT_S: Final = 300.0  # without subscriptions and messages: ends with 4009
 OPERATION_DEADLINE_S: Final = 10.0  # an answer that takes longer: E491
@@ -67,6 +72,7 @@ CLOSE_CODES: Final[Mapping[str, int]] = {
     "E490": 1011,
 }
 
+_PAGE: Final = "docs/programming/api.md"
 _encode = msgspec.json.Encoder().encode
 
 
@@ -104,6 +110,7 @@ class Streams:
         self._open: set[_Stream] = set()
         self._received = 0
         self._ended: Counter[str] = Counter()
+        self.batcher = Batcher(services.node, middleware)
 
     async def serve(self, websocket: WebSocket) -> None:
         """One stream, from the handshake to its end."""
@@ -126,10 +133,10 @@ class Streams:
 
     async def _serve_admitted(self, websocket: WebSocket, client: str, integers: Integers) -> None:
         outbox = Outbox(self._services.unread.hold(client), self._large)
-        stream = _Stream(websocket, outbox, integers, self._services, self._hub, self._middleware)
+        shared = self._services, self._hub, self._middleware, self.batcher
+        stream = _Stream(websocket, outbox, integers, *shared)
         self._open.add(stream)
         try:
-            await websocket.accept()
             await stream.run()
         except WebSocketDisconnect:
             pass
@@ -137,6 +144,10 @@ class Streams:
             self._open.discard(stream)
             self._received += stream.received
             self._ended[outbox.ending.code if outbox.ending else "client"] += 1
+
+    def push_outcomes(self, block: BlockUpdate) -> None:
+        """Tell streams of the envelopes in a block that they follow."""
+        push_outcomes(self._services.node, block, (stream.submissions for stream in self._open))
 
     def stop(self) -> None:
         """End all streams: the node stops."""
@@ -167,6 +178,7 @@ class _Stream:
         services: Services,
         hub: Hub,
         middleware: Middleware,
+        batcher: Batcher,
     ) -> None:
         self._websocket = websocket
         self.outbox = outbox
@@ -180,11 +192,15 @@ class _Stream:
         self._second = 0
         self._in_second = 0
         self._faults = 0
+        self._is_over = False
         self.received = 0
+        self.submissions = Submissions(services, batcher, self._client, self._say)
 
     async def run(self) -> None:
-        """Until the client leaves, or the outbox ends."""
+        """From the handshake until the client leaves, or the outbox ends."""
         try:
+            divert_binary(self._websocket.scope, self._take_binary)
+            await self._websocket.accept()
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(self._write, nursery.cancel_scope)
                 await self._read()
@@ -192,6 +208,7 @@ class _Stream:
         finally:
             for subscription in self._subscriptions.values():
                 self._hub.leave(subscription)
+            self._is_over = True
             self.outbox.clear()
 
     # The tasks
@@ -210,27 +227,37 @@ class _Stream:
 
     async def _read(self) -> None:
         while True:
+            received = self.received
             with trio.move_on_after(IDLE_TIMEOUT_S) as waiting:
                 message = await self._websocket.receive()
             if waiting.cancelled_caught:
-                if not self._subscriptions:
+                if not self._subscriptions and self.received == received:
                     self.outbox.end(faults.StreamIdle(IDLE_TIMEOUT_S))
                 continue
             if message["type"] == "websocket.disconnect":
                 return
             self.received += 1
             with self._connection.busy():
-                await self._take(message.get("text"))
+                await self._take(message["text"])
 
-    async def _take(self, text: str | None) -> None:
+    async def _take_binary(self, data: bytes) -> None:
+        if self._is_over or self.outbox.ending is not None:
+            return
+        self.received += 1
+        request = None
+        try:
+            request = read_body(MSGPACK, BinarySubmit, data, page=_PAGE)
+            await self.submissions.take(request)
+        except RemoteFault as fault:
+            self._refuse(fault, None if request is None else request.id)
+
+    async def _take(self, text: str) -> None:
         """Answer one message of the client."""
         request: Any = None
         try:
             self._count_message()
-            if text is None:
-                raise BadRequest("this stream takes no binary messages; send JSON text")
             data = text.encode(errors="surrogatepass")
-            request = read_body(JSON, Request, data, page="docs/programming/api.md")
+            request = read_body(JSON, Request, data, page=_PAGE)
             with trio.move_on_after(OPERATION_DEADLINE_S):
                 await self._answer(request)
                 return
@@ -254,7 +281,12 @@ class _Stream:
             )
 
     def _say(self, message: msgspec.Struct) -> None:
-        self.outbox.offer(written(_encode(message), self._integers))
+        if self._is_over:  # receipts may come after the client has left
+            return
+        payload = written(_encode(message), self._integers)
+        may_pass = self.outbox.is_idle and len(payload) <= AT_ONCE_BYTES_MAX
+        if not (may_pass and self._connection.send_at_once(text_frame(payload))):
+            self.outbox.offer(payload)
 
     def _refuse(self, fault: RemoteFault, request: RequestId) -> None:
         self._say(ErrorMessage(request, refusal_of(fault)))

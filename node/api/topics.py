@@ -14,7 +14,7 @@ import msgspec
 from outcry import features
 from outcry.answers.markets import Interval
 from outcry.answers.node import Refusal
-from outcry.answers.orders import Result
+from outcry.answers.orders import EnvelopeStatus, Result
 from outcry.answers.parameters import GivenHex, GivenHex20, GivenSymbol
 from outcry.answers.texts import Number
 from outcry.exchange import Exchange
@@ -202,6 +202,12 @@ class ReceiptsMessage(msgspec.Struct, frozen=True, tag_field="type", tag="receip
     results: list[Result]
 
 
+class OutcomesMessage(msgspec.Struct, frozen=True, tag_field="type", tag="outcomes"):
+    """The followed envelopes that had their turn in one block."""
+
+    envelopes: list[EnvelopeStatus]
+
+
 class ErrorMessage(msgspec.Struct, frozen=True, tag_field="type", tag="error"):
     """A request was refused; the stream goes on."""
 
@@ -215,5 +221,6 @@ StreamMessage = (
     | UnsubscribedMessage
     | PongMessage
     | ReceiptsMessage
+    | OutcomesMessage
     | ErrorMessage
 )

@@ -93,12 +93,17 @@ async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
         raise NotFound(
             "this node does not know that envelope; ask the node that gave you the receipt"
         )
+    return explained(call.node, status)
+
+
+def explained(node: NodeInterface, status: EnvelopeStatus) -> EnvelopeStatus:
+    """A status with the reason for its first error code, if it has one."""
     position, code = None, status.code
     if not code and status.rejections:
         position, code = status.rejections[0]
     if not code:
         return status
-    reason = reason_of(call.node, unhexed(call.parameters.id), position, code)
+    reason = reason_of(node, unhexed(status.id), position, code)
     return msgspec.structs.replace(status, message=reason.message, next=reason.next)
 
 
@@ -124,7 +129,7 @@ async def submit(call: Call[Nothing, Submission | list[bytes]]) -> ReceiptView |
 
 async def submit_many(services: Services, client: str, wires: list[bytes]) -> Results:
     """Results for several envelopes. Errors: `TooManyRequests`, then none was taken."""
-    return _results(services.node, wires, await _answers(services, client, wires))
+    return results_of(services.node, wires, await _answers(services, client, wires))
 
 
 async def _submit_many(call: Call[Nothing, Any], wires: list[bytes]) -> Results:
@@ -133,7 +138,7 @@ async def _submit_many(call: Call[Nothing, Any], wires: list[bytes]) -> Results:
     busy = [answer for answer in answers if isinstance(answer, NetworkBusy | ShareWaits)]
     if len(busy) == len(wires):
         raise busy[-1]
-    return _results(call.node, wires, answers)
+    return results_of(call.node, wires, answers)
 
 
 async def _answers(
@@ -151,9 +156,10 @@ async def _submit_one(call: Call[Nothing, Any], wire: bytes) -> ReceiptView:
     return msgspec.structs.replace(receipt, last_valid=_last_valid(wire), receipt=receipt)
 
 
-def _results(
+def results_of(
     node: NodeInterface, wires: list[bytes], answers: list[Receipt | RemoteFault]
 ) -> Results:
+    """The node's answers to envelopes, as the API shows them."""
     return Results([_result(node, *pair) for pair in zip(wires, answers, strict=True)])
 
 

@@ -359,7 +359,7 @@ async def test_an_unknown_market_and_a_second_subscription_are_refused(world):
         assert told["error"]["code"] == "E401"
 
 
-async def test_binary_messages_are_refused(world):
+async def test_json_in_a_binary_message_is_refused(world):
     async with connected(world) as client:
         await client.socket.send_message(b'{"op": "ping"}')
         assert (await client.hear())["error"]["code"] == "E401"

@@ -19,6 +19,7 @@ from outcry.node.api.channels.chat import SNAPSHOT_MESSAGES
 from outcry.node.api.channels.trades import SNAPSHOT_TRADES
 from outcry.node.api.channels.watched import LOOK_INTERVAL_S
 from outcry.node.api.hub import PART_BYTES_MAX
+from outcry.node.api.pipeline.submissions import FOLLOWED_ITEMS_MAX, IN_FLIGHT_ITEMS_MAX
 from outcry.node.api.recent import KEPT_S_MIN
 from outcry.node.api.routes.chat import POSTS_ITEMS_MAX
 from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
@@ -69,6 +70,8 @@ FIGURES = [
     f"the best {CHECKSUM_LEVELS} bids and the best {CHECKSUM_LEVELS} asks",
     f"a message above {MESSAGE_BYTES_MAX // 1_024} KiB",
     f"no message for {IDLE_TIMEOUT_S / 60:g} minutes",
+    f"While {IN_FLIGHT_ITEMS_MAX:,} have no answer",
+    f"follows its newest {FOLLOWED_ITEMS_MAX:,} envelopes",
     f"{FAULTS_MAX} operations were refused",
     f"would wait for more than {WAIT_MS_MAX / 1_000:g} seconds",
     f"room for at least {RESTED_PER_SECOND * WAIT_MS_MAX // 1_000:,} envelopes",

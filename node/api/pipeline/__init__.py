@@ -1,0 +1,1 @@
+"""Envelopes that streams send without waiting for answers, and their outcomes."""
