@@ -19,7 +19,7 @@ import { jittered, pause } from "./waiting.ts";
 export { Refused };
 
 const NODES_MAX = 16; // further ones are not added
-const IMPATIENT_MS = 4_000; // for an answer, while another node could give it
+export const IMPATIENT_MS = 4_000; // for an answer, while another node could give it
 const PATIENT_MS = 15_000; // for that of the last node
 const BUSY_MS_MAX = 10_000; // for so long a busy node is sent the same again
 const BUSY_PAUSE_MS = 1_000; // in between, unless it says how long
@@ -27,7 +27,7 @@ const BEHIND_MS_MAX = 10_000; // a node whose newest block is so much older than
 const REVIEW_MS = 3_000; // a node's health is asked for no more often
 const TOO_MANY = 429;
 /** After these a request may have been carried out. */
-const DOUBTFUL = [UNREACHABLE, MISBEHAVED, "E490", "E491", "E496"];
+export const DOUBTFUL = [UNREACHABLE, MISBEHAVED, "E490", "E491", "E496"];
 
 export class Api {
   readonly #added: Endpoint[] = [];

@@ -9,7 +9,7 @@ import { Refused } from "./refused.ts";
 import { KIND } from "./views/encoders.ts";
 
 export const DISCOUNT_PPM_MAX = 990_000; // of a bid for seized pledges
-const ACTIONS_MAX = 64;
+export const ACTIONS_MAX = 64;
 /** Actions that hold an order, or trade: nobody is to read them before their place is fixed. */
 const TRADING: readonly unknown[] = [
   ...[KIND.place, KIND.reduce, KIND.placeUntil, KIND.iceberg, KIND.replace, KIND.isolate],

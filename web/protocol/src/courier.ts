@@ -4,6 +4,7 @@
 import type { Api } from "./api.ts";
 import { hex } from "./codec.ts";
 import { envelopeId } from "./envelope.ts";
+import type { Pipeline } from "./joining/pipeline.ts";
 import { checkedReceipt, type Receipt } from "./receipts.ts";
 import { Refused } from "./refused.ts";
 import type { EnvelopeView } from "./views.ts";
@@ -32,6 +33,9 @@ export class Courier {
   readonly #api: Api;
   readonly #network: Uint8Array;
   readonly #kept = new Map<string, Sent>();
+  readonly #asking = new Map<string, Promise<EnvelopeView | null>>();
+  /** Tried before HTTP, if there is one. */
+  pipeline: Pipeline | null = null;
 
   constructor(api: Api, network: Uint8Array) {
     this.#api = api;
@@ -47,11 +51,13 @@ export class Courier {
     const id = this.idOf(wire);
     const body = { envelope: hex(wire) };
     this.#keep(id, { ...body, earlier });
-    let until: number | null = null; // set by the first attempt that may have arrived
+    const streamed = await this.pipeline?.submit(wire, id);
+    // Set by the first attempt that may have arrived.
+    let until = streamed?.isInDoubt ? Date.now() + DOUBT_MS_MAX : null;
     for (;;) {
       let response: unknown;
       try {
-        response = await this.#api.post(SUBMIT, body);
+        response = streamed?.receipt ?? (await this.#api.post(SUBMIT, body));
       } catch (error) {
         if (!(error instanceof Refused) || (until === null && !error.isInDoubt)) throw error;
         until ??= Date.now() + DOUBT_MS_MAX;
@@ -89,9 +95,11 @@ export class Courier {
   async outcome(id: string, deadlineMs = OUTCOME_MS_MAX): Promise<EnvelopeView> {
     const until = Date.now() + deadlineMs;
     let spreadAt = Date.now() + SPREAD_MS;
+    const pushed = await this.pipeline?.outcome(id, deadlineMs);
+    if (pushed?.state === "executed") return pushed;
     for (let pauseMs = POLL_MS_MIN; ; pauseMs = Math.min(1.25 * pauseMs, POLL_MS_MAX)) {
       await pause(pauseMs);
-      const status = await this.#status(id);
+      const status = await this.#sharedStatus(id);
       if (status?.state === "rejected") {
         // One that a node had refused may have taken the nonce after all.
         const survivor = await this.survivor(this.#kept.get(id)?.earlier ?? []);
@@ -106,6 +114,13 @@ export class Courier {
       const request = { path: SUBMIT, body: { envelope } };
       void Promise.allSettled([this.#api.ask(this.#api.node, request), this.#askOthers(request)]);
     }
+  }
+
+  /** Joined calls ask about the same envelope: one request serves them all. */
+  #sharedStatus(id: string): Promise<EnvelopeView | null> {
+    const asking = this.#asking.get(id) ?? this.#status(id).finally(() => this.#asking.delete(id));
+    this.#asking.set(id, asking);
+    return asking;
   }
 
   /** Whatever is wrong with the question says nothing about the envelope. */

@@ -13,8 +13,14 @@ export interface SignedReceipt {
   signature: string;
 }
 
+/** The positions of one call's actions in an envelope that it may share with others. */
+export interface Part {
+  first: number;
+  count: number;
+}
+
 /** Without a signature if the node's answer was lost, and the envelope was found afterwards. */
-export type Receipt = SignedReceipt | { envelope: string; signature: null };
+export type Receipt = (SignedReceipt | { envelope: string; signature: null }) & { part?: Part };
 
 /** The receipt in `response`, if it is for this envelope and its node has signed it. */
 export function checkedReceipt(

@@ -12,9 +12,11 @@ import { checkActions, hasFence, needSeal } from "./checks.ts";
 import { hex } from "./codec.ts";
 import { Courier } from "./courier.ts";
 import { publicKey, type Signer, sealEnvelope, signEnvelope } from "./envelope.ts";
+import { type Call, JOIN_MS, Joiner, ownStatus } from "./joining/joiner.ts";
+import { Pipeline } from "./joining/pipeline.ts";
 import type { Network } from "./network.ts";
 import { Nonces } from "./nonces.ts";
-import type { Receipt } from "./receipts.ts";
+import type { Part, Receipt } from "./receipts.ts";
 import { isRefused, misbehaved, Refused } from "./refused.ts";
 import { Sealer } from "./validators/sealing.ts";
 import { Seals } from "./validators/seals.ts";
@@ -37,6 +39,10 @@ export interface Conduct {
    * share a key need that. But a lying node that is the only one has them executed several times.
    */
   changesNonces?: boolean;
+  /** Whether orders and cancels that come while an envelope is under way share the next one. */
+  join?: boolean;
+  /** How long after that envelope the next one follows, unless it is full; 50 unless told. */
+  joinMs?: number;
 }
 
 const LIFETIME_BLOCKS = 1_000; // an envelope is executed within so many, or never
@@ -60,6 +66,7 @@ export class Trader {
   readonly #courier: Courier;
   readonly #nonces: Nonces;
   #changesNonces = true;
+  #joiner: Joiner | null = null;
 
   private constructor(api: Api, network: Network, account: string, secret: Uint8Array) {
     this.account = account.toLowerCase();
@@ -78,12 +85,22 @@ export class Trader {
     network: Network,
     account: string,
     secret: Uint8Array,
-    { changesNonces = true }: Conduct = {},
+    { changesNonces = true, join = false, joinMs = JOIN_MS }: Conduct = {},
   ): Promise<Trader> {
     const trader = new Trader(api, network, account, secret);
     trader.#changesNonces = changesNonces;
+    if (join) trader.#join(joinMs);
     await trader.listed().catch(() => null); // learns the nonce; if not, the first order does
     return trader;
+  }
+
+  #join(intervalMs: number): void {
+    const sender = {
+      send: (call: Call) => this.#send(call),
+      needSeal: (actions: readonly Action[]) => needSeal(actions, this.#network),
+    };
+    this.#joiner = new Joiner(sender, intervalMs);
+    this.#courier.pipeline = new Pipeline(this.#api);
   }
 
   /** The key as the account has it; null if it has not. */
@@ -143,6 +160,11 @@ export class Trader {
     account = this.account,
   ): Promise<Receipt> {
     checkActions(actions, this.#network);
+    const call = { account: account.toLowerCase(), actions, onSigned };
+    return this.#joiner ? this.#joiner.submit(call) : this.#send(call);
+  }
+
+  async #send({ account, actions, onSigned }: Call): Promise<Receipt> {
     const signer = { ...this.signer, account: addressBytes(account) };
     const signed: string[] = [];
     let nonce = await this.#nonce(actions);
@@ -175,9 +197,18 @@ export class Trader {
     }
   }
 
-  /** Wait until an envelope is executed or rejected. Throws E447 after 30 seconds, unless told. */
-  outcome(envelopeId: string, deadlineMs?: number): Promise<EnvelopeView> {
-    return this.#courier.outcome(envelopeId, deadlineMs);
+  /**
+   * Wait until an envelope is executed or rejected. Throws E447 after 30 seconds, unless told.
+   *
+   * For a receipt or an error of `submit`, `rejections` are that call's; for an id, the envelope's.
+   */
+  async outcome(
+    sent: string | { envelope: string; part?: Part },
+    deadlineMs?: number,
+  ): Promise<EnvelopeView> {
+    if (typeof sent === "string") return this.#courier.outcome(sent, deadlineMs);
+    const status = await this.#courier.outcome(sent.envelope, deadlineMs);
+    return sent.part ? ownStatus(status, sent.part) : status;
   }
 
   async #nonce(actions: readonly Action[]): Promise<number> {

@@ -229,3 +229,23 @@ test("each listener gets a snapshot, and another when a node that hangs is left"
   assert.deepEqual([early[0], late[0], api.node], [true, true, other.url]);
   assert.deepEqual(live, [true, false, true]);
 });
+
+test("joined orders keep their own results, on a stream and when it ends", async (context) => {
+  const { one, api } = await relayed(context);
+  const trader = await outcry.Trader.connect(api, network, wallet.address, secret, { join: true });
+  const both = async () => {
+    const calls = [bid("joined"), [outcry.cancel(0, "unknown")]];
+    const receipts = await Promise.all(calls.map((actions) => trader.submit(actions)));
+    assert.equal(receipts[0]?.envelope, receipts[1]?.envelope);
+    const outcomes = await Promise.all(receipts.map((receipt) => trader.outcome(receipt)));
+    const positions = outcomes.map(({ rejections }) => rejections.map(([at]) => at));
+    assert.deepEqual(positions, [[], [0]]);
+  };
+  await until(async () => {
+    const before = one.seen.length;
+    await both();
+    return one.seen.length === before;
+  });
+  one.close();
+  await both();
+});

@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Action, cancel, fence, place, together } from "../src/actions.ts";
+import { type Call, Joiner } from "../src/joining/joiner.ts";
+import { Refused } from "../src/refused.ts";
+
+const ORDER = place({ market: 0, side: "buy", price: 1, size: 1 });
+
+/** A joiner that notes the account and size of each envelope, and fails those with `ORDER`. */
+function joining(error?: Refused) {
+  const sent: string[] = [];
+  const needSeal = (actions: readonly Action[]) => actions.includes(ORDER);
+  const send = async ({ account, actions }: Call) => {
+    sent.push(account + actions.length);
+    if (error && needSeal(actions)) throw error;
+    return { envelope: "", signature: null };
+  };
+  const joiner = new Joiner({ send, needSeal }, 0);
+  const submit = (action: Action, account = "a") =>
+    joiner.submit({ account, actions: [action], onSigned: () => {} });
+  return { sent, submit };
+}
+
+test("calls join within their account, and pass none that travels alone", async () => {
+  const { sent, submit } = joining();
+  const calls = [submit(ORDER), submit(ORDER, "b"), submit(ORDER), submit(together())];
+  await Promise.all([...calls, ...Array.from({ length: 65 }, () => submit(ORDER))]);
+  assert.deepEqual(sent, ["a2", "b1", "a1", "a64", "a1"]);
+});
+
+test("a cancel goes on if the order beside it has no bond", async () => {
+  const { submit } = joining(new Refused("E237", "", ""));
+  await Promise.all([assert.rejects(submit(ORDER), { code: "E237" }), submit(cancel(0, 1))]);
+});
+
+test("an error in doubt names the caller's part", async () => {
+  const { submit } = joining(Object.assign(new Refused("E446", "", ""), { isInDoubt: true }));
+  const rejects = (first: number) => assert.rejects(submit(ORDER), { part: { first, count: 1 } });
+  await Promise.all([0, 1].map(rejects));
+});
+
+test("a fence drops the orders that wait", async () => {
+  const { submit } = joining();
+  await Promise.all([assert.rejects(submit(ORDER), { code: "E866" }), submit(fence())]);
+});
