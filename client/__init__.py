@@ -67,6 +67,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import NoSuchGroup as NoSuchGroup
     from outcry.client.faults import NotCredited as NotCredited
     from outcry.client.faults import NotExecuted as NotExecuted
+    from outcry.client.faults import NotSent as NotSent
     from outcry.client.faults import OrderRejected as OrderRejected
     from outcry.client.faults import OutcomeUnknown as OutcomeUnknown
     from outcry.client.faults import PaidToNobody as PaidToNobody

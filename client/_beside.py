@@ -19,3 +19,20 @@ async def beside(work: Callable[[], Awaitable[None]]) -> AsyncIterator[None]:
         if len(group.exceptions) == 1:
             raise group.exceptions[0] from None
         raise
+
+
+@asynccontextmanager
+async def shielded_beside(work: Callable[[], Awaitable[None]]) -> AsyncIterator[None]:
+    """`beside`, for work that the body needs to clean up after a cancellation or Ctrl-C."""
+    scope = trio.CancelScope(shield=True)
+
+    @trio.lowlevel.enable_ki_protection
+    async def run() -> None:
+        with scope:
+            await work()
+
+    async with beside(run):
+        try:
+            yield
+        finally:
+            scope.cancel()

@@ -40,6 +40,7 @@ LocalFault
 """
 
 from collections.abc import Sequence
+from typing import Any
 
 from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.faults import LocalFault, RemoteFault
@@ -151,7 +152,10 @@ class ReceiptInvalid(ClientFault, code="E445"):
 
 
 class OutcomeUnknown(ClientFault, code="E446"):
-    """An envelope was sent without confirmation, and may be executed."""
+    """An envelope was sent without confirmation, and may be executed.
+
+    Give `sent` to `confirm`: it is the envelope's id, or a joined call's part of the envelope.
+    """
 
     def __init__(self, envelope: bytes, reason: str) -> None:
         super().__init__(
@@ -159,6 +163,15 @@ class OutcomeUnknown(ClientFault, code="E446"):
             f"before you send another one: outcry order follow 0x{envelope.hex()}"
         )
         self.envelope = envelope
+        self.reason = reason
+        self.sent: Any = envelope
+
+
+class NotSent(ClientFault, code="E866"):
+    """A call that waited to be joined with others was dropped before anything was signed."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(f"this was not sent, because {reason}; repeat it if you still want it")
 
 
 class NotExecuted(ClientFault, code="E447"):

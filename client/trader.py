@@ -23,12 +23,14 @@ import trio
 from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
-from outcry.client._beside import beside
+from outcry.client._beside import beside, shielded_beside
 from outcry.client._money import Money
 from outcry.client._owner import Owner
 from outcry.client._renewal import Renewal
 from outcry.client.aliases import TraderAliases
 from outcry.client.amounts import milliseconds
+from outcry.client.envelopes.joiner import Joiner
+from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client.evm.chain import Chain
 from outcry.client.faults import AmountOffGrid, NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
@@ -101,6 +103,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         self._number = 0
         self._is_insisting = False
         self._renewal = Renewal()
+        self._joiner: Joiner | None = None
 
     @classmethod
     @asynccontextmanager
@@ -114,6 +117,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         sealed: bool = True,
         busy_s: float = BUSY_S,
         on_busy: Callable[[RefusedByNode], None] = lambda _: None,
+        join: bool = False,
+        join_s: float = JOIN_S,
     ) -> AsyncIterator[Self]:
         """Connect a wallet. `evm` names endpoints of the EVM chain, which deposits and claims need.
         Unless `sealed` is False, nobody can read an order before its place in the sequence is
@@ -122,8 +127,13 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         If the network is busy, an order is sent again for `busy_s` seconds, and `on_busy` is called
         each time. Then `RefusedByNode` is raised, and the order will not be executed.
 
+        With `join`, orders and cancels that come while an envelope is under way share the next one,
+        which follows it after `join_s` seconds unless it is full. Each call keeps its own result.
+
         Errors: `NetworkMismatch`, `ChainUnreachable`, `WrongChain`.
         """
+        if not 0 <= join_s <= JOIN_S_MAX:
+            raise AmountOffGrid(f"join_s is {join_s}; give 0 to {JOIN_S_MAX:g} seconds")
         endpoints = [evm] if isinstance(evm, str) and evm else list(evm)
         async with open_nodes(url) as nodes:
             nodes.busy_s, nodes.on_busy = busy_s, on_busy
@@ -136,7 +146,18 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
                     )
                 trader = cls(nodes, genesis, wallet, chain, sealed=sealed)
                 await trader.learn_markets(status)
+                if join:
+                    await stack.enter_async_context(trader._joining(join_s))
                 yield trader
+
+    @asynccontextmanager
+    async def _joining(self, interval_s: float) -> AsyncIterator[None]:
+        from outcry.client.transport.pipeline import Pipeline  # most of a second to import
+
+        self._submitter.pipeline = pipeline = Pipeline(self._nodes)
+        self._joiner = Joiner(interval_s, self._submitter.needs_seal)
+        async with shielded_beside(pipeline.run), shielded_beside(self._joiner.run):
+            yield
 
     def statistics(self) -> TraderStatistics:
         """Envelopes sent, envelopes signed again, taken nonces, and `http_statistics`."""
@@ -253,11 +274,18 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         They are executed in order within `lifetime_blocks` blocks, or never. A rejected one does
         not stop the others, unless `Together` is among them.
 
-        Errors: `MalformedEnvelope`, `RefusedByNode` and `NodeUnreachable` if nothing happened;
-        `OutcomeUnknown` and `ReceiptInvalid` if it may be executed.
+        Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable` and `NotSent` if nothing
+        happened; `OutcomeUnknown` and `ReceiptInvalid` if it may be executed.
         """
         if self._is_insisting:
             return await self.insist(actions)
+        if self._joiner is None:
+            return await self._send_envelope(actions, lifetime_blocks)
+        return await self._joiner.submit(
+            self.address, actions, lifetime_blocks, self._send_envelope
+        )
+
+    async def _send_envelope(self, actions: Sequence[Action], lifetime_blocks: int) -> Submission:
         return await self._renewing(partial(self._submitter.submit, actions, lifetime_blocks))
 
     async def _bond_witnesses(self, account: bytes) -> set[str]:

@@ -16,6 +16,7 @@ from outcry.exchange.types.actions import Action
 
 if TYPE_CHECKING:
     from outcry.client.envelopes.submission import Submitter
+    from outcry.client.views import EnvelopeView
 
 SENT_ITEMS_MAX = 4_096  # of a program; an older envelope is not signed again
 
@@ -25,6 +26,7 @@ class Sent:
     """An envelope that may have arrived, and the one that was signed in its place, if any.
 
     `nonce` is the trading key's; None for a signed withdrawal, which that key never signs again.
+    Joined calls take turns at `polling`, and share the `outcome` and the `refusal` of a successor.
     """
 
     by: "Submitter"
@@ -34,6 +36,9 @@ class Sent:
     nonce: int | None
     successor: bytes = b""
     signing_again: trio.Lock = field(default_factory=trio.Lock)
+    refusal: Exception | None = None
+    polling: trio.Lock = field(default_factory=trio.Lock)
+    outcome: "EnvelopeView | None" = None
 
 
 class SentLately:

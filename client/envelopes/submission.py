@@ -8,8 +8,8 @@ are asked what became of them. Otherwise one order could be placed twice.
 
 from collections.abc import Awaitable, Callable, Sequence
 from copy import copy
-from dataclasses import dataclass, replace
-from typing import Any
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 import trio
@@ -36,6 +36,9 @@ from outcry.primitives.sealing import Group, Sealer
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text import document
 
+if TYPE_CHECKING:
+    from outcry.client.transport.pipeline import Pipeline
+
 log = get_logger(__name__)
 
 LIFETIME_BLOCKS = 1_000  # how far ahead an envelope's last valid height lies by default
@@ -44,15 +47,17 @@ FIND_ATTEMPTS_MAX = 6  # questions about an envelope that nobody answered for
 FIND_PAUSE_S = 0.25
 FIND_DEADLINE_S = 10.0  # for all of them: nodes may hang
 HEIGHT_AGE_S_MAX = 2.0  # an older height is asked for again
+VERSION_AGE_S_MAX = 30.0  # for so long the receipts of a stream tell the height instead
 COUNT_AGE_S_MAX = 2.0  # an older nonce count is fetched again, if programs share nonces
 WIRES_PER_REQUEST_ITEMS_MAX = 256  # more are sent in several requests
 
 EXECUTED = frozenset({"executed", "committed", "final"})  # an envelope's states after its turn
 
 NONCE_USED = "E104"
+NO_BOND = "E237"
 
 _EXPIRED, _NOT_FOUND = "E103", 404
-_BAD_SEAL, _NO_BOND = "E020", "E237"
+_BAD_SEAL = "E020"
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,6 +69,9 @@ class Submission:
     for a committed order are carried out later. `actions` says how many there are, 0 if it was not
     made here. `begun_ms` is None unless an earlier call for the same had begun it, through the
     vault or in `withdrawing`: then this call has made no second one.
+
+    If the call shares the envelope with others, `joined` has the actions of them all, and its own
+    `actions` begin at position `first`.
     """
 
     id: bytes
@@ -71,6 +79,13 @@ class Submission:
     receipt: Receipt | None
     actions: int = 0
     begun_ms: int | None = None
+    first: int = 0
+    joined: tuple[Action, ...] = field(default=(), repr=False)
+
+    @property
+    def positions(self) -> range:
+        """The positions of this call's actions in the envelope."""
+        return range(self.first, self.first + self.actions)
 
 
 class _Receipts(msgspec.Struct):
@@ -106,10 +121,12 @@ class Submitter:
         self._height = 0
         self._height_at = float("-inf")
         self._version = 1  # of the protocol, at that height
+        self._version_at = float("-inf")
         self.nonces = Nonces()
         self._counted_at = float("-inf")
         self.lately = SentLately()
         self.listed: KeyView | None = None  # the key, as its account had it when asked last
+        self.pipeline: Pipeline | None = None  # of a trader that joins orders
         self.sent = 0
         self.signed_again = 0
 
@@ -141,8 +158,8 @@ class Submitter:
         """
         attempt, seals, curable = 0, self._seals, {NONCE_USED, _EXPIRED, _BAD_SEAL}
         bondless: set[str] = set()  # the nodes that refused it for want of a bond
-        if not any(map(self._needs_seal, actions)):
-            curable.add(_NO_BOND)
+        if not any(map(self.needs_seal, actions)):
+            curable.add(NO_BOND)
         while True:
             attempt += 1
             nonce = await self._nonce(actions)
@@ -158,7 +175,7 @@ class Submitter:
                 is_final = fault.code not in curable or fault.repeated
                 if is_final or attempt >= SIGN_ATTEMPTS_MAX:
                     raise
-                if fault.code == _NO_BOND:
+                if fault.code == NO_BOND:
                     bondless.add(fault.endpoint)
                     if len(bondless) > 1 or await self._is_bondless(fault.endpoint):
                         seals = None
@@ -172,7 +189,7 @@ class Submitter:
                 self.signed_again += 1
                 self._height_at = float("-inf")
 
-    def _needs_seal(self, action: Action) -> bool:
+    def needs_seal(self, action: Action) -> bool:
         """Whether it places an order, unless that order exits a position."""
         order = order_of(action)
         is_closing = isinstance(order, Reduce) and self.is_perpetual(order.market)
@@ -216,6 +233,8 @@ class Submitter:
         if sent is None or sent.nonce is None:
             return None
         async with sent.signing_again:
+            if sent.refusal is not None:
+                raise sent.refusal
             if sent.successor:
                 return self.lately.newest(identity)
             counted = await sent.by._counted()
@@ -227,8 +246,10 @@ class Submitter:
             log.info("signing_again", code=NONCE_USED, nonce=sent.nonce)
             try:
                 return (await sent.by.submit(sent.actions, sent.lifetime_blocks, sent)).id
-            except faults.RefusedByNode:
+            except faults.RefusedByNode as fault:
                 sent.successor = b""  # there is none, for certain
+                if self.pipeline is not None:  # no joined call may send what another has given up
+                    sent.refusal = fault
                 raise
 
     async def _is_executed(self, identity: bytes) -> bool:
@@ -249,7 +270,24 @@ class Submitter:
         """Send one envelope or authorization until a node answers for it; errors as `submit`."""
         identity = envelope_id(wire, self._network)
         try:
-            answer = await self._nodes.post("/v1/envelopes", {"envelope": "0x" + wire.hex()})
+            found = await self.pipeline.submit(wire, identity) if self.pipeline else None
+        except faults.Unanswered:
+            return await self._post(wire, identity, last_valid, repeated=True)
+        if found is None:
+            return await self._post(wire, identity, last_valid, repeated=False)
+        receipt = self._checked(found, identity, self._nodes.endpoints[0])
+        if trio.current_time() - self._version_at < VERSION_AGE_S_MAX:
+            self._height, self._height_at = receipt.height, trio.current_time()
+        self.sent += 1
+        return Submission(identity, last_valid, receipt)
+
+    async def _post(
+        self, wire: bytes, identity: bytes, last_valid: int, *, repeated: bool
+    ) -> Submission:
+        """`deliver` by HTTP; `repeated` if a stream may have brought it to a node."""
+        request = {"envelope": "0x" + wire.hex()}
+        try:
+            answer = await self._nodes.post("/v1/envelopes", request, repeated=repeated)
         except faults.Unanswered as fault:
             return await self._find(identity, last_valid, fault.reason)
         except faults.RefusedByNode as fault:
@@ -323,6 +361,7 @@ class Submitter:
                     status = await self._nodes.get("/v1/status", Status)
                     self._height, self._height_at = status.height, trio.current_time()
                     self._version = 1 if status.protocol is None else status.protocol.version
+                    self._version_at = self._height_at
         return self._height
 
     async def _group(self, actions: Sequence[Action], seals: Seals | None) -> Group | None:

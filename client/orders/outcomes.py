@@ -4,6 +4,7 @@ An outcome is reported as it is. If a node fails while it is asked something abo
 outcome still stands: no fault of that question takes its place.
 """
 
+import math
 from collections import defaultdict
 from contextlib import suppress
 from functools import partial
@@ -29,6 +30,7 @@ from outcry.client.envelopes.refusals import (
 )
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.namespace import Namespace
+from outcry.client.orders.joined import own_orders, own_status
 from outcry.client.orders.results import OrderResult, PlacedOrder
 from outcry.client.transport.pages import back_to
 from outcry.client.transport.polling import poll
@@ -44,6 +46,7 @@ SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, ag
 EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
 
 _REJECTED = "rejected"
+_ENDED = EXECUTED | {_REJECTED}
 _NOT_FOUND, _TOO_MANY = 404, 429
 
 
@@ -60,10 +63,9 @@ class Outcomes(Renewing):
         """Wait until everything in an envelope has been carried out. Errors: `OrderRejected` with
         the code of the first rejected action; those of `wait_executed`.
         """
-        identity, count = _id_of(sent), getattr(sent, "actions", 0)
-        done = await self.wait_executed(identity, deadline_s=deadline_s)
+        done = own_status(sent, await self.wait_executed(_id_of(sent), deadline_s=deadline_s))
         if done.rejections:
-            raise await self._rejection(identity, done, count)
+            raise await self._rejection(sent, done)
         return done
 
     async def wait_executed(
@@ -76,11 +78,12 @@ class Outcomes(Renewing):
         """
         usual_s = HEARD_DEADLINE_S if self._is_insisting else EXECUTED_DEADLINE_S
         until = trio.current_time() + (usual_s if deadline_s is None else deadline_s)
+        given = identity
         while True:
             identity = self._submitter.lately.newest(_id_of(identity))
-            found = await self._ended(identity, until - trio.current_time())
+            found = await self._ended(identity, until)
             if found.state != _REJECTED:
-                return found
+                return own_status(given, found)
             is_taken = found.code == NONCE_USED
             if not is_taken or not await self._submitter.sign_again(identity):
                 why, advice = reason(found, found.code)
@@ -89,8 +92,22 @@ class Outcomes(Renewing):
                     advice = authorizing(sent.actions, self.key)
                 raise faults.RefusedByNode(found.code, f"refused when its turn came: {why}", advice)
 
-    async def _ended(self, identity: bytes, deadline_s: float) -> EnvelopeView:
+    async def _ended(self, identity: bytes, until: float) -> EnvelopeView:
         """An envelope that has had its turn. Errors: `NotExecuted`."""
+        pipeline, sent = self._submitter.pipeline, self._submitter.lately.find(identity)
+        if pipeline is None or sent is None:
+            return await self._poll_ended(identity, until - trio.current_time())
+        pushed = await pipeline.outcome(identity, until)
+        if pushed is not None and pushed.state in _ENDED:
+            return pushed
+        with trio.move_on_at(until):
+            async with sent.polling:
+                sent.outcome = sent.outcome or await self._poll_ended(identity, math.inf)
+                return sent.outcome
+        raise faults.NotExecuted(identity, "without an outcome")
+
+    async def _poll_ended(self, identity: bytes, deadline_s: float) -> EnvelopeView:
+        """`_ended`, by asking again and again."""
         state, spread_at = "unknown to the node", trio.current_time() + SPREAD_AFTER_S
 
         async def ask() -> EnvelopeView | None:
@@ -110,7 +127,7 @@ class Outcomes(Renewing):
                     raise
                 return None
             state = found.state
-            return found if state in EXECUTED or state == _REJECTED else None
+            return found if state in _ENDED else None
 
         found = await poll(ask, max(deadline_s, 0))
         if found is None:
@@ -127,15 +144,17 @@ class Outcomes(Renewing):
 
     async def placed_by(self, identity: Submission | bytes | str) -> list[OrderView]:
         """The orders that an executed envelope placed."""
-        identity = self._submitter.lately.newest(_id_of(identity))
+        sent, identity = identity, self._submitter.lately.newest(_id_of(identity))
         try:
-            height = (await self.envelope(identity)).height
+            status = await self.envelope(identity)
+            height, rejections = status.height, status.rejections
         except faults.RefusedByNode as fault:
-            if fault.status != _NOT_FOUND:
+            if fault.status != _NOT_FOUND or getattr(sent, "joined", ()):
                 raise
-            height = 0  # an order can be open for longer than a node keeps its envelope
+            height, rejections = 0, []  # an order can be open for longer than its envelope is kept
         found = [] if height is None else await self._orders_back_to(height)
-        return [order for order in reversed(found) if order.envelope == "0x" + identity.hex()]
+        orders = [order for order in reversed(found) if order.envelope == "0x" + identity.hex()]
+        return own_orders(sent, orders, rejections, self._known)
 
     async def _orders_back_to(self, height: int) -> list[OrderView]:
         read = partial(self.account_orders, self.address, closed=True)
@@ -152,10 +171,11 @@ class Outcomes(Renewing):
         It reads this account's history back to the envelope; for an isolated order, call it on
         `perpetuals.holder_of_order`. Errors: those of `wait_executed`.
         """
-        done = await self.wait_executed(sent, deadline_s=deadline_s)
+        done = await self.wait_executed(_id_of(sent), deadline_s=deadline_s)
         envelope, height = done.id, done.height or 0
         recent = await self._orders_back_to(height)
         orders = [order for order in reversed(recent) if order.envelope == envelope]
+        orders = own_orders(sent, orders, done.rejections, self._known)
         fills = defaultdict(list)
         for market in sorted({order.market for order in orders if order.filled}):
             read_fills = partial(self.account_trades, self.address, market)
@@ -171,18 +191,20 @@ class Outcomes(Renewing):
             cancelled=[
                 order
                 for order in recent
-                if order.status == "self" and order.envelope != envelope and order.ended_ms in times
+                if order.status == "self" and order not in orders and order.ended_ms in times
             ],
-            rejections=done.rejections,
+            rejections=own_status(sent, done).rejections,
         )
 
     async def _rejection(
-        self, identity: bytes, done: EnvelopeView, count: int
+        self, given: Submission | bytes | str, done: EnvelopeView
     ) -> faults.OrderRejected:
-        """Why the first refused of `count` actions was, as far as it is known here which it is."""
+        """Why the first refused action of a call was, as far as it is known here which it is."""
         position, code = done.rejections[0]
-        sent = self._submitter.lately.find(self._submitter.lately.newest(identity))
-        actions = sent.actions if sent else ()
+        sent = self._submitter.lately.find(self._submitter.lately.newest(_id_of(given)))
+        actions, count = sent.actions if sent else (), getattr(given, "actions", 0)
+        if isinstance(given, Submission) and given.joined:
+            actions = given.joined[given.first : given.first + count]
         why, advice = reason(done, code)
         if position < len(actions):
             with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(faults.ClientFault):

@@ -194,9 +194,14 @@ class Nodes:
         """Until when a request that begins now may wait for a busy network."""
         return trio.current_time() + self.busy_s
 
-    async def post(self, path: str, body: Any, *, busy_until: float | None = None) -> Answer:
-        """Send `body` as JSON. Errors: as `get`, and `Unanswered`."""
-        until, repeated = busy_until or self.busy_until(), False
+    async def post(
+        self, path: str, body: Any, *, busy_until: float | None = None, repeated: bool = False
+    ) -> Answer:
+        """Send `body` as JSON; it is `repeated` if it may have arrived in another way before.
+
+        Errors: as `get`, and `Unanswered`.
+        """
+        until = busy_until or self.busy_until()
         while True:
             try:
                 answer = await self.ask("POST", path, body=body)

@@ -1,4 +1,4 @@
-"""One WebSocket to a node: text frames in and out, every way to end made one exception.
+"""One WebSocket to a node: frames in and out, every way to end made one exception.
 
 Imported only where a stream is opened: the libraries below take most of a second to load.
 """
@@ -28,7 +28,7 @@ class SocketEnded(Exception):
 
 
 class Socket:
-    """A WebSocket that sends and receives JSON. Errors of both: `SocketEnded`."""
+    """A WebSocket that sends and receives JSON. Errors of all methods: `SocketEnded`."""
 
     def __init__(self, connection: AsyncWebSocketSession) -> None:
         self._connection = connection
@@ -38,6 +38,13 @@ class Socket:
         try:
             await self._connection.send_text(msgspec.json.encode(value).decode())
         except _BROKEN as error:
+            raise SocketEnded(_why(error)) from None
+
+    async def send_bytes(self, data: bytes) -> None:
+        """Send one binary frame."""
+        try:
+            await self._connection.send_bytes(data)
+        except Exception as error:  # noqa: BLE001  # guard: a closing socket fails in many ways
             raise SocketEnded(_why(error)) from None
 
     async def receive(self) -> bytes:

@@ -46,6 +46,7 @@ GROUPS = (
     "orders.halts",
     "orders.parents",
     "orders.brackets",
+    "orders.joining",
     "owners",
     "fees",
     "keeping",

@@ -1,5 +1,7 @@
 """Limits and defaults of docs/programming/bots.md."""
 
+from outcry.client.envelopes.joiner import WAIT_S_MAX
+from outcry.client.envelopes.joining import JOIN_S, WAITING_CALLS_MAX
 from outcry.client.envelopes.nonces import LANES
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.orders.outcomes import EXECUTED_DEADLINE_S
@@ -15,4 +17,6 @@ FIGURES = [
     f"further rounds wait up to {PATIENCE_S[-1]:g} seconds",
     f"after two missed heartbeats, {2 * HEARTBEAT_S:g} seconds",
     f"Up to {NUMBERS[LANES]} bots",
+    f"leaves {JOIN_S * 1_000:g} ms after the last",
+    f"has waited for {WAIT_S_MAX:g} seconds, {WAITING_CALLS_MAX:,} calls wait",
 ]
