@@ -236,7 +236,7 @@ class Submitter:
             if sent.refusal is not None:
                 raise sent.refusal
             if sent.successor:
-                return self.lately.newest(identity)
+                return sent.successor
             counted = await sent.by._counted()
             is_fenced = counted - sent.nonce > FENCE_NONCES // 2  # by whatever program
             if is_fenced or await self._is_executed(identity):
@@ -250,6 +250,10 @@ class Submitter:
                 sent.successor = b""  # there is none, for certain
                 if self.pipeline is not None:  # no joined call may send what another has given up
                     sent.refusal = fault
+                raise
+            except faults.NodeUnreachable as fault:
+                if self.pipeline is not None:
+                    sent.successor, sent.refusal = b"", fault
                 raise
 
     async def _is_executed(self, identity: bytes) -> bool:

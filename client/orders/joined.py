@@ -2,6 +2,7 @@
 
 from collections import defaultdict, deque
 from collections.abc import Iterable
+from typing import TypeGuard
 
 from msgspec.structs import replace
 
@@ -11,9 +12,14 @@ from outcry.client.markets.known_markets import KnownMarkets
 from outcry.client.views import EnvelopeView, OrderView
 
 
+def is_joined(sent: object) -> TypeGuard[Submission]:
+    """Whether `sent` stands for a part of an envelope; an id stands for all of it."""
+    return isinstance(sent, Submission) and bool(sent.joined)
+
+
 def own_status(sent: object, whole: EnvelopeView) -> EnvelopeView:
     """The status with only the rejections of `sent`, by their positions in its own actions."""
-    if not (whole.rejections and isinstance(sent, Submission) and sent.joined):
+    if not (whole.rejections and is_joined(sent)):
         return whole
     own = [(at - sent.first, code) for at, code in whole.rejections if at in sent.positions]
     if whole.rejections[0][0] in sent.positions:  # the node explains only the first one
@@ -31,7 +37,7 @@ def own_orders(
 
     An order does not name its action, but those of one level come in the order of their actions.
     """
-    if not (isinstance(sent, Submission) and sent.joined):
+    if not is_joined(sent):
         return orders
     by_level = defaultdict[Level | None, deque[int]](deque)
     for order in orders:

@@ -30,7 +30,7 @@ from outcry.client.envelopes.refusals import (
 )
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.namespace import Namespace
-from outcry.client.orders.joined import own_orders, own_status
+from outcry.client.orders.joined import is_joined, own_orders, own_status
 from outcry.client.orders.results import OrderResult, PlacedOrder
 from outcry.client.transport.pages import back_to
 from outcry.client.transport.polling import poll
@@ -63,7 +63,8 @@ class Outcomes(Renewing):
         """Wait until everything in an envelope has been carried out. Errors: `OrderRejected` with
         the code of the first rejected action; those of `wait_executed`.
         """
-        done = own_status(sent, await self.wait_executed(_id_of(sent), deadline_s=deadline_s))
+        given = sent if is_joined(sent) else _id_of(sent)
+        done = await self.wait_executed(given, deadline_s=deadline_s)
         if done.rejections:
             raise await self._rejection(sent, done)
         return done
@@ -76,21 +77,34 @@ class Outcomes(Renewing):
         Errors: `RefusedByNode` if the whole envelope was rejected; `NotExecuted` after `deadline_s`
         seconds, by default 30, or 600 `through_vault`.
         """
+        return own_status(identity, await self._executed(identity, deadline_s))
+
+    async def _executed(
+        self, given: Submission | bytes | str, deadline_s: float | None
+    ) -> EnvelopeView:
+        """`wait_executed`, with the status of the whole envelope."""
         usual_s = HEARD_DEADLINE_S if self._is_insisting else EXECUTED_DEADLINE_S
         until = trio.current_time() + (usual_s if deadline_s is None else deadline_s)
-        given = identity
+        identity = _id_of(given)
         while True:
-            identity = self._submitter.lately.newest(_id_of(identity))
+            if not is_joined(given):  # else the newest may be one that another caller still sends
+                identity = self._submitter.lately.newest(identity)
             found = await self._ended(identity, until)
             if found.state != _REJECTED:
-                return own_status(given, found)
+                return found
             is_taken = found.code == NONCE_USED
-            if not is_taken or not await self._submitter.sign_again(identity):
+            try:
+                successor = await self._submitter.sign_again(identity) if is_taken else None
+            except faults.OutcomeUnknown as fault:
+                fault.sent = given if is_joined(given) else fault.sent
+                raise
+            if not successor:
                 why, advice = reason(found, found.code)
                 sent = self._submitter.lately.find(identity)
                 if found.code == KEY and sent is not None and not self.acts_for_others:
                     advice = authorizing(sent.actions, self.key)
                 raise faults.RefusedByNode(found.code, f"refused when its turn came: {why}", advice)
+            identity = successor
 
     async def _ended(self, identity: bytes, until: float) -> EnvelopeView:
         """An envelope that has had its turn. Errors: `NotExecuted`."""
@@ -149,7 +163,7 @@ class Outcomes(Renewing):
             status = await self.envelope(identity)
             height, rejections = status.height, status.rejections
         except faults.RefusedByNode as fault:
-            if fault.status != _NOT_FOUND or getattr(sent, "joined", ()):
+            if fault.status != _NOT_FOUND or is_joined(sent):
                 raise
             height, rejections = 0, []  # an order can be open for longer than its envelope is kept
         found = [] if height is None else await self._orders_back_to(height)
@@ -171,7 +185,7 @@ class Outcomes(Renewing):
         It reads this account's history back to the envelope; for an isolated order, call it on
         `perpetuals.holder_of_order`. Errors: those of `wait_executed`.
         """
-        done = await self.wait_executed(_id_of(sent), deadline_s=deadline_s)
+        done = await self._executed(sent, deadline_s)
         envelope, height = done.id, done.height or 0
         recent = await self._orders_back_to(height)
         orders = [order for order in reversed(recent) if order.envelope == envelope]
@@ -203,7 +217,7 @@ class Outcomes(Renewing):
         position, code = done.rejections[0]
         sent = self._submitter.lately.find(self._submitter.lately.newest(_id_of(given)))
         actions, count = sent.actions if sent else (), getattr(given, "actions", 0)
-        if isinstance(given, Submission) and given.joined:
+        if is_joined(given):
             actions = given.joined[given.first : given.first + count]
         why, advice = reason(done, code)
         if position < len(actions):

@@ -3,12 +3,15 @@
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager
+from copy import copy
+from dataclasses import replace
 
 import pytest
 import trio
 
 from outcry import CancelAll, OrderRejected, RefusedByNode, Replace, SelfTrade, Trader
 from outcry.client import aio, synchronous
+from outcry.client.envelopes.nonces import BRIEF_ITEMS_MAX
 from outcry.exchange import envelope_id
 from outcry.node.api import stream
 from outcry.node.api.pipeline.submissions import Submissions
@@ -94,6 +97,22 @@ async def test_an_order_whose_receipt_is_lost_is_not_signed_again(node, monkeypa
         monkeypatch.setattr(trader._nodes, "ask", echo)
         await trader.confirm(await trader._submitter.deliver(order, 0))
         assert len(await trader.orders()) == 1
+
+
+async def test_a_joined_envelope_whose_nonce_was_taken_is_signed_again_once(node):
+    async with streaming(node) as trader:
+        orders = tuple(trader.order(MARKET, "buy", size, 1) for size in (1, 2))
+        nonces = copy(trader._submitter.nonces)
+        for counter in (nonces, trader._submitter.nonces):
+            counter._briefly = BRIEF_ITEMS_MAX
+        rival = await trader.sign([CancelAll(None)])
+        trader._submitter.nonces = nonces
+        _, sent = await trader.send_many([rival, await trader.sign(orders)])
+        async with trio.open_nursery() as nursery:
+            for first in (0, 1):
+                part = replace(sent, actions=1, first=first, joined=orders)
+                nursery.start_soon(trader.confirm, part)
+        assert (trader.statistics().signed_again, len(await trader.orders())) == (1, 2)
 
 
 async def test_no_caller_signs_again_what_another_was_told_is_refused(node, monkeypatch):

@@ -1,4 +1,5 @@
 """Which calls share an envelope, when it leaves, and what each caller gets."""
+# ruff: noqa: ARG001  # pytest-trio finds a clock only among the arguments
 
 import math
 from contextlib import asynccontextmanager
@@ -126,8 +127,7 @@ async def under_way(delay_s=1, error=None):
         yield program
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_cancelled_call_is_withdrawn_unless_it_is_under_way():
+async def test_a_cancelled_call_is_withdrawn_unless_it_is_under_way(autojump_clock):
     async with under_way() as program:
         await program.start(bid(1), patience_s=0.5)
         await program.start(bid(2), patience_s=1.5)
@@ -136,44 +136,38 @@ async def test_a_cancelled_call_is_withdrawn_unless_it_is_under_way():
     assert program.results[bid(3)].positions == range(1, 2)
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_malformed_call_fails_alone():
+async def test_a_malformed_call_fails_alone(autojump_clock):
     async with under_way() as program:
         await program.start(bid(-1), bid())
     assert (program.results[bid(-1)].code, program.sent[1:]) == ("E101", [[bid()]])
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_cancel_goes_on_if_the_order_beside_it_has_no_bond():
+async def test_a_cancel_goes_on_if_the_order_beside_it_has_no_bond(autojump_clock):
     async with under_way(error=outcry.RefusedByNode("E237", "")) as program:
         await program.start(bid(), Cancel(0, 1))
     assert program.results[bid()].code == "E237"
     assert program.results[Cancel(0, 1)].positions == range(1)
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_an_unknown_outcome_names_the_part_of_each_caller():
+async def test_an_unknown_outcome_names_the_part_of_each_caller(autojump_clock):
     async with under_way(error=outcry.OutcomeUnknown(bytes(32), "")) as program:
         await program.start(bid(1), bid(2))
     assert [program.results[bid(price)].sent.first for price in (1, 2)] == [0, 1]
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_fence_drops_the_orders_that_wait():
+async def test_a_fence_drops_the_orders_that_wait(autojump_clock):
     async with under_way() as program:
         await program.start(bid(1), Fence(), bid(2))
     assert (program.results[bid(1)].code, program.sent[1:]) == ("E866", [[Fence()], [bid(2)]])
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_stale_order_is_not_sent():
+async def test_a_stale_order_is_not_sent(autojump_clock):
     async with under_way(delay_s=WAIT_S_MAX + 1) as program:
         await program.start(bid())
     assert (program.results[bid()].code, program.sent[1:]) == ("E866", [])
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_cancelled_program_can_clean_up_until_it_disconnects():
+async def test_a_cancelled_program_can_clean_up_until_it_disconnects(autojump_clock):
     with trio.CancelScope() as scope:
         async with under_way() as program:
             scope.cancel()
