@@ -137,7 +137,8 @@ class Streams:
         stream = _Stream(websocket, outbox, integers, *shared)
         self._open.add(stream)
         try:
-            await stream.run()
+            with divert_binary(websocket.scope, stream.take_binary):
+                await stream.run()
         except WebSocketDisconnect:
             pass
         finally:
@@ -192,14 +193,12 @@ class _Stream:
         self._second = 0
         self._in_second = 0
         self._faults = 0
-        self._is_over = False
         self.received = 0
         self.submissions = Submissions(services, batcher, self._client, self._say)
 
     async def run(self) -> None:
         """From the handshake until the client leaves, or the outbox ends."""
         try:
-            divert_binary(self._websocket.scope, self._take_binary)
             await self._websocket.accept()
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(self._write, nursery.cancel_scope)
@@ -208,7 +207,7 @@ class _Stream:
         finally:
             for subscription in self._subscriptions.values():
                 self._hub.leave(subscription)
-            self._is_over = True
+            self.submissions.close()
             self.outbox.clear()
 
     # The tasks
@@ -240,8 +239,9 @@ class _Stream:
             with self._connection.busy():
                 await self._take(message["text"])
 
-    async def _take_binary(self, data: bytes) -> None:
-        if self._is_over or self.outbox.ending is not None:
+    async def take_binary(self, data: bytes) -> None:
+        """Queue the envelopes of a binary message, or refuse it."""
+        if self.outbox.ending is not None:
             return
         self.received += 1
         request = None
@@ -281,8 +281,6 @@ class _Stream:
             )
 
     def _say(self, message: msgspec.Struct) -> None:
-        if self._is_over:  # receipts may come after the client has left
-            return
         payload = written(_encode(message), self._integers)
         may_pass = self.outbox.is_idle and len(payload) <= AT_ONCE_BYTES_MAX
         if not (may_pass and self._connection.send_at_once(text_frame(payload))):

@@ -4,10 +4,12 @@ Those cost several times as much as the message itself. As with `node.api.posts`
 tell which way a message went.
 """
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from typing import Final
 
 from starlette.types import Message, Scope
+from starlette.websockets import WebSocketDisconnect
 
 SERVER_KEY: Final = "server"  # where anycorn's server of a connection is, in the scope's state
 
@@ -15,11 +17,12 @@ _TEXT_FRAME: Final = 0x81  # FIN and opcode 1, RFC 6455 section 5.2
 _LENGTH_FOLLOWS: Final = 126  # in two bytes
 
 
-def divert_binary(scope: Scope, take: Callable[[bytes], Awaitable[None]]) -> None:
+@contextmanager
+def divert_binary(scope: Scope, take: Callable[[bytes], Awaitable[None]]) -> Iterator[None]:
     """Have the task that reads a WebSocket call `take` for binary messages, and wait for it."""
     stream = scope["state"][SERVER_KEY].protocol.protocol.stream
     if stream is None:  # the client has left
-        return
+        raise WebSocketDisconnect
     put = stream.app_put
 
     async def divert(message: Message) -> None:
@@ -27,6 +30,10 @@ def divert_binary(scope: Scope, take: Callable[[bytes], Awaitable[None]]) -> Non
         await (put(message) if data is None else take(data))
 
     stream.app_put = divert
+    try:
+        yield
+    finally:
+        stream.app_put = put
 
 
 def text_frame(payload: bytes) -> bytes:

@@ -49,6 +49,7 @@ class Submissions:
         self._client = client
         self._in_flight = 0
         self._full = trio.lowlevel.ParkingLot()
+        self._is_closed = False
         self.say = say
         self.followed: dict[bytes, None] = {}
 
@@ -60,6 +61,8 @@ class Submissions:
         services, wires = self._services, request.envelopes
         while self._in_flight + len(wires) > IN_FLIGHT_ITEMS_MAX:
             await self._full.park()
+        if self._is_closed:
+            return
         services.allowance.spend_envelopes(self._client, len(wires))
         if not services.bodies.take(self._client, _size(wires)):
             raise services.bodies.refusal(self._client)
@@ -67,6 +70,11 @@ class Submissions:
         if request.follow:  # now: their block may be recorded before the receipts are signed
             self._follow(wires)
         self._batcher.add(self, wires, partial(self._reply, request))
+
+    def close(self) -> None:
+        """Let go of the stream. What is in flight is still admitted, without an answer."""
+        self._is_closed = True
+        self.say = lambda _: None
 
     def _follow(self, wires: list[bytes]) -> None:
         for wire in wires:
