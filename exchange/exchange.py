@@ -39,6 +39,7 @@ from outcry.exchange.admission import by_rules_of, scope_needed
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.core_state import TimeRecord
 from outcry.exchange.dispatch import Dispatcher
+from outcry.exchange.due import NEVER, RESTING_VERSION
 from outcry.exchange.envelope import (
     Admitted,
     Authorization,
@@ -212,6 +213,12 @@ class Exchange(Queries):
         return BlockResult(
             block.height, events, self.root, rollup, waiting, resumed, balances, names, askers
         )
+
+    def due_ms(self) -> int | None:
+        """The block time up to which it needs no empty block; None if its version needs all."""
+        if self.version < RESTING_VERSION:
+            return None
+        return min((due_ms() for due_ms in self._hooks.due_ms), default=NEVER)
 
     def _begin(self, block: BlockInput) -> None:
         """Let the time of a block, its version and its epoch begin.

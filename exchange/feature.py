@@ -17,6 +17,8 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from outcry.exchange.due import NEVER
+
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
@@ -100,6 +102,13 @@ class Feature:
 
     def look_back(self, events: Sequence[Event]) -> None:
         """Learn from what has happened in the block; nothing more happens in it."""
+
+    def due_ms(self) -> int:
+        """The block time from which on it has work even in an empty block; `NOW`, or `NEVER`.
+
+        Until then the network may rest. Too early only costs blocks. It must change nothing.
+        """
+        return NEVER
 
     def open_market(self, number: int, market: Market) -> None:
         """There is one more market, behind all others; its book is there."""

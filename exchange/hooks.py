@@ -39,6 +39,7 @@ class Hooks:
         self.resume = _methods("resume", running)
         self.end_block = _methods("end_block", running)
         self.look_back = _methods("look_back", running)
+        self.due_ms = _methods("due_ms", running)
         self.count_held = _methods("count_held", features)
         self.counters = _methods("counters", dict.fromkeys([*first, *features]))
 

@@ -32,6 +32,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
+from outcry.exchange.due import NEVER
 from outcry.exchange.loops import endless
 from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import ANY_PRICE_KEY, Book, BookSide, Order
@@ -342,6 +343,11 @@ class Engine(Tape):
             for book in self._with_auctions
             if before_ms // book.auction_ms < now_ms // book.auction_ms
         ]
+
+    def next_auction_ms(self, now_ms: int) -> int:
+        """The next multiple of any open book's `auction_ms`."""
+        intervals = (book.auction_ms for book in self._with_auctions if not book.is_closed)
+        return min((now_ms - now_ms % ms + ms for ms in intervals), default=NEVER)
 
     def hold_auction(self, book: Book) -> None:
         """Have all orders in `book` meet at one price, the older one of each pair as maker.

@@ -34,6 +34,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import Book
@@ -108,6 +109,14 @@ class _Guarded:
         parts = self.rules.band_ppm * min(elapsed_ms, FOLLOW_MS)
         reach = self.reference * parts // (PPM * FOLLOW_MS)
         self.reference += max(-reach, min(reach, last - self.reference))
+
+    def due_ms(self) -> int:
+        """When its call ends, its band moves, or it may halt again."""
+        if self.book.is_calling:
+            return self.book.reopens_ms or NEVER
+        if self.rules.band_ppm and self.reference != self.last * PPM:
+            return NOW
+        return NEVER if self.book.may_halt else self.halts_ms
 
     def draw(self) -> None:
         """Tell the book where the band ends."""
@@ -191,6 +200,9 @@ class Halts(Feature):
                 market.follow(time_ms - before_ms)
                 market.draw()
             book.may_halt = time_ms >= market.halts_ms
+
+    def due_ms(self) -> int:
+        return min((market.due_ms() for market in self._guarded.values()), default=NEVER)
 
     def _note_prices(self, events: Iterable[Event]) -> None:
         """Find the last price of each market that has traded, the newest event first."""

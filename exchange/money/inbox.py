@@ -15,6 +15,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.block import Entry, EntryKind, EpochInput, Observation
 from outcry.exchange.types.faults import EntryMismatch
@@ -178,6 +179,9 @@ class Inbox(Feature):
             self.accumulator = entry.accumulator
             consumed.append(entry)
         return consumed
+
+    def due_ms(self) -> int:
+        return NEVER if self._agreed_next() is None else NOW
 
     def statistics(self) -> InboxStatistics:
         """Counts since the start."""

@@ -31,6 +31,7 @@ from operator import add
 from typing import Protocol
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
@@ -130,17 +131,23 @@ class Rollups(Feature):
 
     def is_due(self) -> bool:
         """Whether this block has to cut one, even if it begins no epoch."""
-        time_ms, settled = self.context.time_ms, self.context.the(Inbox).settled
+        time_ms = self.context.time_ms
         if self._last_ms is None:
             self._last_ms = max(0, time_ms - self._interval_ms)  # nothing is too soon after genesis
-        passed_ms = time_ms - self._last_ms
-        if self.number - settled > UNSETTLED_ITEMS_MAX:
-            return False
+        return self._is_allowed and time_ms >= self.due_ms()
+
+    @property
+    def _is_allowed(self) -> bool:
+        return self.number - self.context.the(Inbox).settled <= UNSETTLED_ITEMS_MAX
+
+    def due_ms(self) -> int:
+        if self._last_ms is None or not self._is_allowed:
+            return NEVER
         is_urgent = self.context.the(WithdrawalQueue).urgent > 0
         is_wanted = is_urgent or len(self._changed) > CHANGED_ITEMS_MAX
         is_wanted = is_wanted or any(item.wants_rollup() for item in self._custodians)
         is_wanted = is_wanted or (self._keeper is not None and self._keeper.wants_rollup())
-        return passed_ms >= SILENCE_MS_MAX or (is_wanted and passed_ms >= self._interval_ms)
+        return self._last_ms + min(SILENCE_MS_MAX, self._interval_ms if is_wanted else NEVER)
 
     def cut(self) -> Rollup:
         """The next rollup block, with what the exchange is after this block.

@@ -15,6 +15,7 @@ from collections import Counter, deque
 from collections.abc import Sequence
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.events import Filled, TierChanged
@@ -85,6 +86,9 @@ class Volumes(Feature):
                 today[owner] = today.get(owner, 0) + units
                 self._change(owner, units)
         self._forget(day - DAYS)
+
+    def due_ms(self) -> int:
+        return (self._days[0][0] + DAYS) * DAY_MS if self._days else NEVER
 
     def _forget(self, last_day: int) -> None:
         """Take off volumes up to and including those of `last_day`."""

@@ -132,6 +132,10 @@ class AllOrNones:
             queue = self._queues[kept.market][kept.side]
             queue.tried, queue.rest = kept.tried, kept.rest
 
+    def has_work(self, market: int) -> bool:
+        """Whether any in this market is still to be tried against the book as it is."""
+        return any(queue.has_changed for queue in self._queues[market].values())
+
     def work(self, markets: Sequence[int], least: int) -> Iterator[None]:
         """Place those that can be filled now in these markets; pauses after each."""
         sides = (queue for market in markets for queue in self._queues[market].values())

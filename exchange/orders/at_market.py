@@ -74,6 +74,11 @@ class AtMarkets:
         """Let an order wait no longer."""
         del self._queue(parent.order)[parent.number]
 
+    def has_work(self, market: int) -> bool:
+        """Whether the first one of a side of this market finds offers."""
+        queues = self._queues[market].values()
+        return any(next(iter(queue.values())).finds_offers for queue in queues if queue)
+
     def work(self, markets: Sequence[int], least: int) -> Iterator[None]:
         """Place those that find offers in these markets; pauses after each."""
         queues = [queue for market in markets for queue in self._queues[market].values() if queue]

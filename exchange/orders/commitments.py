@@ -32,6 +32,7 @@ from typing import Final, TypeAlias, cast
 import msgspec
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NOW
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
@@ -232,6 +233,10 @@ class Commitments(Feature):
         return sum(len(item.hidden) + len(item.waiting) for item in self._next.values())
 
     # ---- auctions -----------------------------------------------------------------------------
+
+    def due_ms(self) -> int:
+        """Also an auction without orders is due: else the next order would get it at once."""
+        return NOW if self.closed else self.context.engine.next_auction_ms(self.context.time_ms)
 
     def end_block(self) -> None:
         """Hold the auctions that are due, and close the book where orders are to be revealed first.

@@ -13,6 +13,7 @@ The engine knows nothing of this.
 """
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Order
 from outcry.exchange.orders.action_context import ActionContext
@@ -105,6 +106,9 @@ class Expiries(Feature):
             for account, number in timetable.take(time_ms, share):
                 self.context.engine.remove(account.orders[market][number], "expired")
                 self.context.touched.add(account)
+
+    def due_ms(self) -> int:
+        return min((timetable.next_ms for _, timetable in self._markets.filled()), default=NEVER)
 
     def record(self) -> ExpiriesRecord:
         return ExpiriesRecord(self._markets.record())

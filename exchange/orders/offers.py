@@ -132,6 +132,9 @@ class Offers(Feature):
             return book.quote, lots * action.order.price * book.tick_units
         return book.base, lots * book.lot_units
 
+    def due_ms(self) -> int:
+        return self._ends.next_ms
+
     def begin_block(self) -> None:
         """End the offers whose time is over."""
         due = self._ends.take(self.context.time_ms, OFFERS_ENDED_PER_BLOCK_ITEMS_MAX)

@@ -24,6 +24,7 @@ from typing import TypeAlias
 import msgspec
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NOW
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import ANY_PRICE_KEY, Book, BookSide
 from outcry.exchange.matching.fillability import too_large
@@ -309,6 +310,12 @@ class Parents(Feature):
             yield from self._participants.work(self.context.time_ms, least)
         if not pauses.of(AllOrNone.__name__):
             yield from self._all_or_nones.work(watched, least)
+
+    def due_ms(self) -> int:
+        for market in (book.market for book in self.books if book.watched):
+            if self._at_markets.has_work(market) or self._all_or_nones.has_work(market):
+                return NOW
+        return min(self._twaps.due_ms(), self._participants.due_ms())
 
     def hear(self, event: Event) -> None:
         """Count what children trade, and notice when they end."""

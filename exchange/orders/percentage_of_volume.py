@@ -19,6 +19,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from outcry.exchange.due import NOW
 from outcry.exchange.orders.places import parent_of
 from outcry.exchange.orders.timetable import Timetable, TimetableRecord, Timetables, waits
 from outcry.exchange.types.genesis import PPM
@@ -146,6 +147,11 @@ class Participants:
                     yield
                 if parent.is_waiting:
                     self._put(parent)
+
+    def due_ms(self) -> int:
+        """The block time of the next turn or end, if nobody trades."""
+        has_turn = any(one.is_due(self._volumes[market]) for market, one in self._turns.filled())
+        return NOW if has_turn else self._ends.next_ms
 
     def record(self) -> ParticipantsRecord:
         return ParticipantsRecord(list(self._volumes), self._turns.record(), self._ends.record())

@@ -74,6 +74,9 @@ class Switches(Feature):
         """When all orders of an account are cancelled unless it is heard of, 0 for never."""
         return self._silent.due_ms(account.index)
 
+    def due_ms(self) -> int:
+        return self._silent.next_ms
+
     def begin_block(self) -> None:
         """Cancel the orders of those who were silent for as long as they said.
 

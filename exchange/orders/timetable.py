@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator, Sequence
 from heapq import heapify, heappop, heappush
 from typing import TYPE_CHECKING
 
+from outcry.exchange.due import NEVER
 from outcry.primitives.codec import Record, Unsigned
 
 if TYPE_CHECKING:
@@ -68,6 +69,11 @@ class Timetable:
         """When a number is due, 0 for never."""
         held = self._items.get(number)
         return 0 if held is None else held[0]
+
+    @property
+    def next_ms(self) -> int:
+        """When there is something to look at."""
+        return self._queue[0][0] if self._queue else NEVER
 
     def is_due(self, time_ms: int) -> bool:
         """Whether there is anything to look at."""

@@ -42,6 +42,7 @@ from typing import TypeAlias
 import msgspec
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Order
 from outcry.exchange.money.accounts import Account
@@ -130,6 +131,9 @@ class Triggers(Feature):
         return sum(market.count for market in self._markets.values())
 
     # ---- blocks -------------------------------------------------------------------------------
+
+    def due_ms(self) -> int:
+        return NOW if self.due else NEVER
 
     def begin_block(self) -> None:
         self._placed = 0

@@ -17,6 +17,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from outcry.exchange.due import NEVER
 from outcry.exchange.orders.places import parent_of
 from outcry.exchange.orders.timetable import Timetable, TimetableRecord, Timetables
 from outcry.exchange.types.actions import Twap
@@ -98,6 +99,11 @@ class Twaps:
                 timetable.put(number, account, next_ms)
             else:
                 parent.end("over")
+
+    def due_ms(self) -> int:
+        """The block time of the next slice, if no clock stands until then."""
+        filled = self._markets.filled()
+        return min((one.next_ms + self.stood_ms[market] for market, one in filled), default=NEVER)
 
     def record(self) -> TwapsRecord:
         return TwapsRecord(list(self.stood_ms), self._markets.record())

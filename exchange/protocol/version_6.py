@@ -30,6 +30,7 @@ RULES: Final = Rules(
     "perpetual futures trade within a band, share debts by the gain since the previous marks, "
     "count only orders that could trade, and review open orders in turns; "
     "a refused order leaves margin and leverage as they were, and an isolated one has exits; "
+    "a network may rest, which is no outage while nobody depends on a mark; "
     "a closed market has no band; "
     "parent orders have a turn in every market",
     (

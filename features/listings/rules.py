@@ -21,6 +21,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.loops import endless
 from outcry.exchange.matching.book import Book
 from outcry.exchange.money.accounts import Account
@@ -118,6 +119,9 @@ class Listings(StakedFeature):
                 assert opener is not None, "who has left has a bond until now"
                 freed = NO_SOURCE, opener.address, number, self._release(listing)
                 self.context.engine.emit(MarketBondFreed(*freed))
+
+    def due_ms(self) -> int:
+        return NOW if self._clearing else NEVER
 
     def begin_block(self) -> None:
         """Cancel what is open in closed markets.

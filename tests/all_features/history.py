@@ -20,6 +20,7 @@ from tests.all_features.findings import Finding, Outcome, Violation, require
 from tests.all_features.ledger import Ledger
 from tests.all_features.readers import Recorder, RollupReader, Streams, recording
 from tests.all_features.released_faults import known_fault, negative_sizes
+from tests.all_features.rest import check_rest
 from tests.all_features.scenario import HISTORY_BLOCKS, Scenario, scenario_of
 from tests.all_features.values import Draw
 from tests.all_features.work import Endless, Proportion, counting_steps, measured
@@ -130,6 +131,8 @@ class History:
             require(execute(self._twin, block)[0] == result, "the twin has another result")
             if is_last or block.height == self._twin_until:
                 require(take(self._twin) == take(exchange), "the twin has another snapshot")
+                self._check = "rest"
+                self.outcome.seen["rest"] += check_rest(self._twin)
                 self._twin = None
         elif is_last or not self._rng.randrange(SNAPSHOT_BLOCKS - TWIN_BLOCKS):
             self._check = "audit"

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from unittest.mock import patch
 
+from outcry.exchange.feature import Feature
 from outcry.exchange.money.money import Money
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.parents import Parents
@@ -62,3 +63,8 @@ def idle_orders_counted() -> AbstractContextManager[object]:
         begin_block(perpetuals)
 
     return patch.object(Perpetuals, "begin_block", counting_first)
+
+
+def parents_never_due() -> AbstractContextManager[object]:
+    """Parent orders do not say when they need a block."""
+    return patch.object(Parents, "due_ms", Feature.due_ms)

@@ -35,6 +35,7 @@ FAULTS = [  # the mistake, the scenarios in which it can show, and its finding
     (planted.exit_in_closed_market, lists_markets_with_bands, r"UnknownMarket.* cut_to_free"),
     (planted.endless_market_end, has_crashes, r"Endless.* > _end"),
     (planted.idle_orders_counted, has_floods, r"proportion: "),
+    (planted.parents_never_due, has_parent_orders, r"rest: "),
 ]
 
 

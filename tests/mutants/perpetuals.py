@@ -112,6 +112,8 @@ ELSEWHERE = [  # number, name, the mistake, where, and what is changed
      (Clearinghouse._move, "self.touch(margin)", "self.touch(margin); _check_solvent(margin)")),
     (2, "no-halt-after-an-outage", "Liquidations go on at once after an outage.", "dYdX 2025",
      (Guard._reason_to_halt, "stood_ms >= OUTAGE_MS_MAX", "False")),
+    (2, "outage-taken-for-a-rest", "The network may rest although there are positions.", "own",
+     (Perpetuals._needs_prices, "one.holders", "False")),
     (3, "withdrawals-before-liquidations", "Prices are updated after the transactions.",
      "Drift 2022",
      (Exchange.apply, "in hooks.begin_block:", "in hooks.begin_block[:-1]:"),

@@ -14,6 +14,7 @@ from operator import sub
 from msgspec.structs import astuple
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.block import EpochInput
@@ -108,6 +109,11 @@ class Loans(LoanFeature):
     def end_block(self) -> None:
         self.deals.note_doubt()
         self.sale.end_block()
+
+    def due_ms(self) -> int:
+        """Debts and a sale need every price, and new positions have little time."""
+        is_selling = self.sale.is_on or any(self.sale.left)
+        return NOW if self.lenders.owed or is_selling or self.watch.applicants else NEVER
 
     # ---- the lenders' part of the pool --------------------------------------------------------
 

@@ -18,6 +18,7 @@ from collections.abc import Iterable, Sequence
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
@@ -169,10 +170,12 @@ class Perpetuals(PerpetualQueries, Custodian):
             for number, market in self._markets.items()
             if market.guard.state != ENDED and number not in paused
         ]
+        could_rest = self.clearing.is_safeguarded and not self._needs_prices()
+        stood_ms = 0 if could_rest else context.time_ms - context.before_ms
         self.liquidations.withdraw()
         self.clearing.gains.begin(self.clearing.contracts.values())
         for market in markets:
-            market.read(oracle.read(market.contract.number), self._opening_updates)
+            market.read(oracle.read(market.contract.number), stood_ms, self._opening_updates)
             market.draw_band()
         for number in paused.intersection(self._markets):
             self._markets[number].read_index(oracle.read(number))
@@ -209,6 +212,21 @@ class Perpetuals(PerpetualQueries, Custodian):
         if events and isinstance(events[-1], RollupCut):
             for market in self._markets.values():
                 market.published = market.guard.mark
+
+    def due_ms(self) -> int:
+        is_undecided = any(market.guard.is_undecided for market in self._markets.values())
+        return NOW if is_undecided or self._needs_prices() else NEVER
+
+    def _needs_prices(self) -> bool:
+        """Whether a mark matters to anybody: for a position, an order, or collateral."""
+        return bool(self.departures.leaving) or any(
+            one.holders
+            or one.posted
+            or one.book.watched
+            or one.book.bids.best
+            or one.book.asks.best
+            for one in self.clearing.contracts.values()
+        )
 
     # ---- actions ------------------------------------------------------------------------------
 

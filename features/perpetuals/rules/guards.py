@@ -60,6 +60,11 @@ class Guard:
             self.reason, self.calm = "", []
             self._follow(reading, time_ms)
 
+    @property
+    def is_undecided(self) -> bool:
+        """Whether the next readings decide if the market halts, or opens."""
+        return bool(self.calm) if self.state == HALTED else self.state not in (GOOD, ENDED)
+
     def halt(self, reason: str) -> None:
         """Keep the mark where it is until prices have calmed."""
         self.state, self.reason, self.good_ms, self.calm = HALTED, reason, 0, []

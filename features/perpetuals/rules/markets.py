@@ -28,13 +28,13 @@ class PerpetualMarket:
     funding: Funding
     published: int = 0
 
-    def read(self, reading: Reading, opening_updates: int) -> None:
+    def read(self, reading: Reading, stood_ms: int, opening_updates: int) -> None:
         """Let the guard judge a reading, and follow it. A book that reopens is still calling.
 
         Effects: `PriceStateChanged`.
         """
         context, guard, before = self.clearing.context, self.guard, self.guard.state
-        guard.update(reading, context.time_ms, context.time_ms - context.before_ms, opening_updates)
+        guard.update(reading, context.time_ms, stood_ms, opening_updates)
         self.follow_guard()
         self.published = self.published or guard.mark
         if guard.state == HALTED:

@@ -5,6 +5,7 @@
 
 from fractions import Fraction
 
+from outcry.exchange.due import NOW, RESTING_VERSION
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin
@@ -49,6 +50,14 @@ def test_02_nobody_is_liquidated_with_the_first_block_after_an_outage():
     result = world.tick(ms=8 * 3_600_000)
     assert (world.market().state, world.market().reason) == ("halted", "outage")
     assert (of(result, Liquidating), world.size(alice)) == ([], 1_000)
+
+
+def test_02_a_time_without_blocks_is_no_rest_if_there_are_positions():
+    world = PerpetualWorld(version=RESTING_VERSION)
+    world.trade(world.trader(1_000 * USD), world.trader(1_000 * USD), 10, 600_000)
+    assert world.exchange.due_ms() == NOW
+    world.tick(ms=10_000)
+    assert world.market().reason == "outage"
 
 
 def test_03_a_winner_takes_out_only_what_losers_have_paid():

@@ -1,0 +1,7 @@
+"""The block times at which parts of the exchange need a block; see `Feature.due_ms`."""
+
+from typing import Final
+
+NOW: Final = 0
+NEVER: Final = 2**63 - 1
+RESTING_VERSION: Final = 6  # of the protocol: from it on, blocks may stay away until they are due
