@@ -25,6 +25,7 @@ from outcry.consensus.effects import ONCE_KINDS as ONCE_KINDS
 from outcry.consensus.effects import RESUME_KINDS as RESUME_KINDS
 from outcry.consensus.effects import Announced as Announced
 from outcry.consensus.effects import Answered as Answered
+from outcry.consensus.effects import BlocksWanted as BlocksWanted
 from outcry.consensus.effects import Broadcast as Broadcast
 from outcry.consensus.effects import ChainArrived as ChainArrived
 from outcry.consensus.effects import CheckpointReached as CheckpointReached

@@ -30,6 +30,7 @@ class Kind(IntEnum):
     HANDOVER = 8
     CERTIFICATE = 9
     SET_VOTE = 10
+    WAKE = 11
 
 
 @dataclass(frozen=True, slots=True)
@@ -243,11 +244,20 @@ class ChainArrived:
 
 @dataclass(frozen=True, slots=True)
 class Executed:
-    """The event that the batch at `height` was executed; if `checkpoint`, sign the root."""
+    """The event that the batch at `height` was executed; if `checkpoint`, sign the root.
+
+    Up to block time `due_ms` execution needs no further block; None if its protocol has no rests.
+    """
 
     height: int
     root: bytes
     checkpoint: bool
+    due_ms: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class BlocksWanted:
+    """The event that somebody waits for the next blocks, even if they are empty."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -305,6 +315,7 @@ Event = (
     | Priced
     | ChainArrived
     | Executed
+    | BlocksWanted
     | SetComputed
     | SeedDealt
     | SharesCounted

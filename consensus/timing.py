@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 ROUND_TIMEOUT_MS_MAX = 30_000  # back-off stops growing here
 RIDE_MS_MAX = 100  # what is to be reported waits no longer for the next vote
+REST_MS_MAX = 20_000  # then blocks are made: 30 s without one count as a stalled network
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,6 +19,9 @@ class Timing:
     round_timeout_ms    patience with a leader; grows by half with each round given up
     resend_ms           a timeout is repeated this often while its round lasts
     ride_ms             a link waits this long for a vote that is expected, to leave with it
+    rest_ms             longest time without a block while nothing is due; 0: it never rests
+    awake_rounds        no rest for so many rounds after anything new: enough for a checkpoint,
+                        and to judge an epoch's votes
     """
 
     block_interval_ms: int = 25
@@ -27,6 +31,8 @@ class Timing:
     round_timeout_ms: int = 1_500
     resend_ms: int = 1_000
     ride_ms: int = RIDE_MS_MAX
+    rest_ms: int = REST_MS_MAX
+    awake_rounds: int = 16
 
     def patience(self, rounds_given_up: int) -> int:
         """How long to wait in a round after this many consecutive rounds were given up."""

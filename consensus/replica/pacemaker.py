@@ -6,6 +6,7 @@ GATHER_MS_MAX = 20  # a leader waits no longer for a quorum to report what some 
 FORWARD_QC_MS = (
     40  # a leader that is this late is sent the certificate on which it should have proposed
 )
+REFRESH_MS_MAX = 250  # after a rest, a leader waits no longer for fresh links
 _IDLE_RIDES = 5  # links without content go with votes this much more often than by themselves
 
 
@@ -19,6 +20,7 @@ class Pacemaker:
     def __init__(self, timing: Timing) -> None:
         self._timing = timing
         self.pause_ms = 0
+        self.woke_ms = 0  # when the last rest ended
         self._entered_ms = 0
         self._last_block_ms = 0
         self._last_link_ms = 0
@@ -78,7 +80,25 @@ class Pacemaker:
         """When to give up the round, or to repeat the timeout."""
         if self._timeout_sent_ms is not None:
             return self._timeout_sent_ms + self._timing.resend_ms
-        return self._entered_ms + self._timing.patience(self._failed_rounds)
+        return max(self._entered_ms, self.woke_ms) + self._timing.patience(self._failed_rounds)
+
+    # Rests
+
+    @property
+    def entered_ms(self) -> int:
+        """When the current round began."""
+        return self._entered_ms
+
+    @property
+    def leader_late_ms(self) -> int:
+        """When even an idle leader should have proposed; it has half of its time left at least."""
+        late_ms = self._timing.idle_interval_ms + FORWARD_QC_MS
+        return self._entered_ms + min(late_ms, self._timing.round_timeout_ms // 2)
+
+    @property
+    def refreshed_ms(self) -> int:
+        """When to propose after a rest if fresh links are missing."""
+        return self.woke_ms + min(REFRESH_MS_MAX, self._timing.round_timeout_ms // 4)
 
     # Proposals
 
@@ -107,7 +127,7 @@ class Pacemaker:
     def forward_due_ms(self, proposal_due_ms: int) -> int:
         """When to send the certificate to a leader that should have proposed by `proposal_due_ms`:
         not at once if it was idle, and has just learned why it should."""
-        return max(proposal_due_ms, self._news_ms or 0) + FORWARD_QC_MS
+        return max(proposal_due_ms, self._news_ms or 0, self.woke_ms) + FORWARD_QC_MS
 
     # Links
 
@@ -119,8 +139,8 @@ class Pacemaker:
 
     @property
     def idle_link_due_ms(self) -> int:
-        """When to make a link by itself if there is nothing."""
-        return self._last_link_ms + self._timing.report_idle_ms
+        """When to make a link by itself if there is nothing; what ended a rest may yet arrive."""
+        return max(self._last_link_ms + self._timing.report_idle_ms, self.woke_ms + GATHER_MS_MAX)
 
     @property
     def idle_ride_due_ms(self) -> int:

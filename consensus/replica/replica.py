@@ -36,6 +36,7 @@ from outcry.consensus.effects import (
     EPOCH_KIND,
     Announced,
     Answered,
+    BlocksWanted,
     Broadcast,
     ChainArrived,
     CheckpointReached,
@@ -86,6 +87,7 @@ from outcry.consensus.replica.meter import Meter, ReplicaStatistics
 from outcry.consensus.replica.pacemaker import Pacemaker
 from outcry.consensus.replica.pauses import Pauses
 from outcry.consensus.replica.proposer import Proposer
+from outcry.consensus.replica.rest import WAKE_BYTES_MAX, Rest, Wake
 from outcry.consensus.replica.safety import slot_key
 from outcry.consensus.replica.state import BLOCK_KIND, PROPOSAL_KIND, Genesis, Journal, ReplicaState
 from outcry.consensus.replica.tail import tail_of
@@ -177,6 +179,7 @@ class Replica:
         self._pacemaker = Pacemaker(timing)
         self._evidence = EvidencePool()
         self._proposer = Proposer(self._state, self._evidence)
+        self._rest = Rest(self._state, self._proposer, self._pacemaker, timing)
         self._watch: Watch | None = None
         self._marking = Marking(self._state)
         self._pending: list[Effect] = []
@@ -269,6 +272,7 @@ class Replica:
         if self._state.silent or last is None or last.round != self._state.safety.round:
             return []
         self._state.timeouts.add(last)
+        self._rest.finish_round()
         self._pacemaker.gave_up(now_ms)
         return [Broadcast(Kind.TIMEOUT, codec.encode(last))]
 
@@ -288,8 +292,13 @@ class Replica:
                 effects = self._on_envelopes(event, now_ms)
             case ChainArrived():
                 effects = self._on_chain(event, now_ms)
-            case Executed() | SetComputed():
+            case Executed():
+                self._rest.due_ms = event.due_ms
                 self._on_computed(event)
+            case SetComputed():
+                self._on_computed(event)
+            case BlocksWanted():
+                self._rest.want_blocks()
             case LinkUp(validator):
                 effects = self._on_link_up(validator)
             case MarksArrived():
@@ -316,6 +325,7 @@ class Replica:
             Kind.LINKS_WANTED: self._on_links_wanted,
             Kind.CHECKPOINT: self._on_checkpoint,
             Kind.SET_VOTE: self._on_set_vote,
+            Kind.WAKE: self._on_wake,
         }
         try:
             handler = handlers.get(message.kind)
@@ -407,6 +417,11 @@ class Replica:
     def is_answered(self) -> bool:
         """Whether a quorum has said what this validator signed before it was started."""
         return self._watch is None or (not self.is_asking and self._marking.has_quorum)
+
+    @property
+    def is_resting(self) -> bool:
+        """Whether this validator expects no block at present."""
+        return self._rest.is_resting
 
     def marks_of(self, key: bytes) -> Marks:
         """The newest things that the validator with consensus key `key` was heard to sign."""
@@ -526,6 +541,7 @@ class Replica:
 
     def _speak(self, now_ms: int) -> None:
         """Sign from now on, in the middle of an epoch."""
+        self._rest.stay_awake()
         self._pacemaker.start(now_ms)
         self._pending += self._repeat_timeout(now_ms)
 
@@ -541,7 +557,10 @@ class Replica:
         state = self._state
         if state.identity is None:
             return NEVER_MS
+        if self.is_resting:
+            return self._rest.until_ms
         times = [self._link_due_ms(), self._pacemaker.timeout_due_ms, self._forward_due_ms()]
+        times.append(self._rest.notice_due_ms)
         if self._along:
             times.append(self._pacemaker.link_due_ms)
         if self._lacks_certified():
@@ -557,7 +576,10 @@ class Replica:
             self._say_computed()
         if self._state.identity is None:
             return []
-        effects: list[Effect] = []
+        effects = self._rest.update(now_ms)
+        if self.is_resting:
+            self._say_along()
+            return []
         if now_ms >= self._link_due_ms():
             effects += self._make_link(now_ms)
         if self._along and now_ms >= self._pacemaker.link_due_ms:
@@ -572,6 +594,21 @@ class Replica:
         if self._lacks_certified() and now_ms >= self._requested_ms + BLOCK_PAUSE_MS:
             effects += self._ask_certified(now_ms)
         return effects
+
+    def _on_wake(self, payload: bytes, sender: int, now_ms: int) -> list[Effect]:
+        """Expect a block, because another validator does.
+
+        From: any validator; it can keep the network at its idle pace, and no more.
+        Checks: shape, epoch.
+        Effects: ends a rest, and then tells all others: the sender may have left out the leader.
+        Errors: `Malformed`, `Oversized`.
+        Source: docs/internals/consensus.md, Rest.
+        """
+        wake = codec.decode(Wake, payload, bytes_max=WAKE_BYTES_MAX)
+        if wake.epoch != self._state.committee.epoch:
+            return self._meet_epoch(wake.epoch, sender, now_ms)
+        self._rest.hear_wake(wake)
+        return []
 
     def _link_due_ms(self) -> int:
         if self._has_news:
@@ -602,6 +639,9 @@ class Replica:
     # Proposing
 
     def _proposal_due_ms(self, parent: Node) -> int:
+        return self._rest.proposal_due_ms(parent, self._usual_proposal_ms(parent))
+
+    def _usual_proposal_ms(self, parent: Node) -> int:
         """At once if there is something to finish, or a quorum reports something to order; soon if
         anybody does; else after an idle interval."""
         if self._state.sequencer.has_queue:
@@ -764,6 +804,7 @@ class Replica:
         self._report_along(now_ms)
         if identity is None or block.round != state.safety.round:
             return []
+        self._rest.finish_round()
         self._unforwarded_qc = None
         if state.tree.get(block.cid) is None or not state.safety.may_vote(block):
             return []
@@ -948,6 +989,7 @@ class Replica:
         power = state.timeouts.add(timeout)
         if timeout.round != state.safety.round:
             return []
+        self._rest.finish_round()
         if not state.committee.is_quorum(power):
             joins = state.committee.has_honest(power) and not self._pacemaker.has_given_up
             return self._give_up(now_ms) if joins else []
@@ -1102,7 +1144,8 @@ class Replica:
         if newest is None:
             return effects
         if not arrived.more:
-            self._hear_clocks(newest, now_ms)
+            for block in chain[-2:]:  # the last one before a rest has no links
+                self._hear_clocks(block, now_ms)
         return effects + self._consider(newest, now_ms)
 
     def _follow_into(self, block: Block, above: Block | QuorumCertificate, now_ms: int) -> None:
@@ -1185,6 +1228,7 @@ class Replica:
         self._meter.start_epoch(state.committee)
         self._marking.start_epoch()
         self._proposer.start_epoch()
+        self._rest.start_epoch()
         self._pacemaker.start(now_ms)
         self._pending += self._repeat_timeout(now_ms)
 
@@ -1217,6 +1261,7 @@ class Replica:
     def _on_envelopes(self, seen: EnvelopesSeen, now_ms: int) -> list[Effect]:
         """Report envelopes that were not sequenced before; a vote may have waited for one."""
         state, ids = self._state, seen.ids
+        self._rest.stay_awake()
         if state.reporter is not None:
             known = state.sequencer.is_sequenced
             fresh = tuple(item for item in ids if item not in seen.later and not known(item))
@@ -1265,6 +1310,7 @@ class Replica:
         entry, wire = made
         self._say((entry,), Broadcast(Kind.LINK, wire))
         link = decode_link(wire)
+        self._rest.hear_link(link, now_ms)
         if link.is_worth_a_block:
             self._pacemaker.heard_news(now_ms)
         with self._counting_own():
@@ -1287,6 +1333,7 @@ class Replica:
             return []
         if link.is_worth_a_block:
             self._pacemaker.heard_news(now_ms)
+        self._rest.hear_link(link, now_ms)
         self._marking.reported(link)
         self._clocks.said(sender, link.time_ms, now_ms)
         gap = self._state.links.gap(sender)
@@ -1307,6 +1354,7 @@ class Replica:
 
     def _on_link_up(self, validator: int) -> list[Effect]:
         """Repeat own links and signatures that a reconnected validator may have missed."""
+        self._rest.stay_awake()
         self._say_along()
         state = self._state
         if state.identity is None:

@@ -56,6 +56,11 @@ class Reporter:
     def has_content(self) -> bool:
         return bool(self._waiting or self._observation or self._answers)
 
+    @property
+    def is_done(self) -> bool:
+        """Whether there is nothing to report, and all reported envelopes have their places."""
+        return not (self.has_content or self._reported)
+
     def resume(self, sequence: int, previous: bytes) -> None:
         """Go on after link `sequence`, whose hash is `previous`."""
         if sequence > self.sequence:

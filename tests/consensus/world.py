@@ -46,6 +46,7 @@ class Member:
     wake: int | None = None
     fast_ms: int = 0  # its clock before the true one
     reports_later: bool = False  # what arrives is not to be reported yet
+    due_ms: int | None = None  # what its execution says of the next block
 
 
 class World:
@@ -106,6 +107,9 @@ class World:
         for index in to if to is not None else range(len(self.members)):
             self._later(self.random.randint(*self.delay_ms), index, ("envelope", name, envelope))
         return name
+
+    def post(self, index, event):
+        self._later(0, index, event)
 
     # Time
 
@@ -170,7 +174,8 @@ class World:
                     member.stored.append(block.wire)
                     member.batches.append(effect.batch)
                     root = digest("outcry/test-root/1", NETWORK, block.cid)
-                    self._later(0, member.index, consensus.Executed(block.height, root, True))
+                    executed = consensus.Executed(block.height, root, True, member.due_ms)
+                    self.post(member.index, executed)
                 case consensus.FetchEnvelopes(ids, reporters):
                     for name in ids:
                         for reporter in reporters:
