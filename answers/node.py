@@ -122,6 +122,8 @@ class PauseView(msgspec.Struct, frozen=True):
 class Status(msgspec.Struct, frozen=True):
     """The state of a node at one moment.
 
+    time_ms                block time: that of the newest block, but it goes on while the network
+                           rests
     agreement_faults_max   validators that may fail before agreement is at risk: n > 3f
     fairness_faults_max    validators that may fail before the fair order is at risk: n > 4f
     ready                  whether it takes orders: it follows the chain and is not catching up

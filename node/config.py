@@ -169,6 +169,7 @@ class TimingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     report_interval_ms: Milliseconds = _USUAL.report_interval_ms
     report_idle_ms: Milliseconds = _USUAL.report_idle_ms
     round_timeout_ms: Milliseconds = _USUAL.round_timeout_ms
+    rest_ms: Annotated[int, msgspec.Meta(ge=0, le=_USUAL.rest_ms)] = _USUAL.rest_ms
 
     def timing(self) -> Timing:
         return Timing(**msgspec.structs.asdict(self))

@@ -42,6 +42,7 @@ from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import envelope_status
 from outcry.node.orders.unsealing import Unsealing
+from outcry.node.rest import Waker, block_time_now
 from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.claims import Page, claims_of
@@ -158,6 +159,7 @@ class Node:
         self.downloads = Downloads(index.blocks, network)
         others = self.snapshots, self.rollups, self.chat_node
         self._frames = Frames(network, self.intake, self.unsealing, *others)
+        self._waker = Waker(network, self.members, self.post)
         self.services: dict[type[Service], Service] = {}
         for kind in service_types():
             self.services[kind] = kind(self)
@@ -295,6 +297,8 @@ class Node:
         nursery.start_soon(self.chat_node.run)
         nursery.start_soon(self.snapshots.run)
         nursery.start_soon(self.pruning.run)
+        nursery.start_soon(self._waker.run)
+        self.want_blocks()  # new links let it compare its clock
         for part in (self._mirror, self.observer, self.anchor, self.gas_account):
             if part is not None:
                 nursery.start_soon(part.run)
@@ -375,6 +379,15 @@ class Node:
     def checkpoint(self, height: int) -> consensus.CheckpointCertificate | None:
         """See `node.api.node_interface`."""
         return self.replica.checkpoint(height)
+
+    def time_ms(self) -> int:
+        """Block time, which goes on while the network rests."""
+        return block_time_now(self.ledger.time_ms, self.ledger.due_ms, self.clock.now_ms())
+
+    def want_blocks(self) -> None:
+        """See `node.api.node_interface`."""
+        if self.ledger.due_ms:  # else they come anyway
+            self._waker.want_blocks()
 
     def closed(self) -> RemoteFault | None:
         """Why no orders are taken; None while the vault lives and execution keeps up."""

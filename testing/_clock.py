@@ -21,6 +21,7 @@ class OnDemand(TimingSection, frozen=True):
             ride_ms=0,
             idle_interval_ms=1,
             report_idle_ms=1,
+            rest_ms=0,
         )
 
 

@@ -19,6 +19,7 @@ groups:
           rate(outcry_consensus_rounds_timed_out_total[2m])
           / (rate(outcry_consensus_rounds_timed_out_total[2m])
           + rate(outcry_consensus_rounds_certified_total[2m])) > 0.05
+          and rate(outcry_consensus_rounds_timed_out_total[2m]) > 0.015
         for: 2m
         labels:
           severity: warning

@@ -67,6 +67,9 @@ class NodeInterface(Protocol):
     def stalled_s(self) -> int:
         """For how long no block has come, if that is longer than usual; otherwise 0."""
 
+    def want_blocks(self) -> None:
+        """Wake the network if it rests: a client waits for a later height."""
+
     def closed(self) -> RemoteFault | None:
         """Why no orders are taken; None while they are."""
 

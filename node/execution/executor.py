@@ -90,6 +90,7 @@ class ExecutedBlock:
 
     `next_set` is the set of the next epoch, as bytes, where the block is the first of its epoch.
     `refused` are the accounts of the envelopes that were refused whole, by id.
+    `due_ms` is the block time up to which the network may rest, if its protocol has rests.
     """
 
     result: BlockResult
@@ -97,6 +98,7 @@ class ExecutedBlock:
     is_checkpoint: bool
     next_set: bytes | None
     refused: Mapping[bytes, bytes]
+    due_ms: int | None = None
 
     @property
     def batch(self) -> tuple[bytes, ...]:
@@ -127,6 +129,7 @@ class Execution:
         self.events = 0
         self.observations_refused = 0
         self.failed_height = 0
+        self.due_ms = self._next_due_ms()
         self._domain = domain
         self._network = domain.network
         self._on_result = on_result
@@ -272,7 +275,8 @@ class Execution:
         self._previous = record.block.batch
         signed = block.height % CHECKPOINT_HEIGHTS == 0 or result.rollup is not None
         next_set = self.next_set if given.epoch is not None else None
-        return ExecutedBlock(result, record, signed, next_set, refused_whole(transactions, record))
+        refused = refused_whole(transactions, record)
+        return ExecutedBlock(result, record, signed, next_set, refused, self.due_ms)
 
     def begin(self, block: Block) -> EpochInput | None:
         """Look at the next block, once: from then on `groups` knows who opens its envelopes.
@@ -332,10 +336,18 @@ class Execution:
             if given.epoch is not None:
                 self.participation.after(self.exchange.roster())
         self.height, self.time_ms = block.height, block.time_ms
+        self.due_ms = self._next_due_ms()
         self.transactions += len(given.transactions)
         self.events += len(result.events)
         self._on_result(result)
         return result
+
+    def _next_due_ms(self) -> int | None:
+        """The block time at which the exchange, the beacon or a challenge needs a block."""
+        due_ms, participation = self.exchange.due_ms(), self.participation
+        if due_ms is None or participation is None:
+            return due_ms
+        return min(due_ms, participation.seeds.due_ms(), participation.challenges.due_ms())
 
     def _observation(self, data: bytes) -> Observation | None:
         """What a validator reported of the chain; a malformed report counts as none."""

@@ -139,6 +139,11 @@ class Ledger:
         return self._execution.time_ms
 
     @property
+    def due_ms(self) -> int | None:
+        """The block time up to which the network may rest; None if its protocol has no rests."""
+        return self._execution.due_ms
+
+    @property
     def upgrades(self) -> Upgrades:
         """By which version of the protocol blocks are executed, and which one comes."""
         return self._execution.upgrades
@@ -254,7 +259,9 @@ class Ledger:
         await self._on_record(done.record)
         if self.driver is not None:
             self.driver.envelopes_finished(finished)
-            self.driver.post(Executed(block.height, done.result.root, done.is_checkpoint))
+            self.driver.post(
+                Executed(block.height, done.result.root, done.is_checkpoint, done.due_ms)
+            )
             for counted in self._unsealing.judged():
                 self.driver.post(counted)
             if done.next_set is not None:

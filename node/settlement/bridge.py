@@ -46,6 +46,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         chain,
         poll_ms=evm.fixed_poll_ms,
         next_entry=lambda: node.exchange.inbox.next_index,
+        settled=lambda: node.exchange.inbox.settled,
         accusation=partial(_accusation, node),
         is_linked=node.replica.is_linked,
         epoch=lambda: node.replica.committee.epoch,

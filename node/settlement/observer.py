@@ -38,7 +38,7 @@ ENTRIES_PER_VIEW_BYTES_MAX = 15_000  # more wait, too: a link has room for 16 Ki
 ENTRIES_AHEAD_ITEMS_MAX = 128  # reported and not consumed yet; more wait for the exchange
 REPORT_PAUSE_MS = 500  # between two reports of a backlog
 ENTRY_BYTES = 112  # at most, without its actions
-HEARTBEAT_MS = 10_000  # the chain's head, and entries not consumed yet, are reported this often
+HEARTBEAT_MS = 10_000  # what the exchange has not taken yet is reported this often
 FAILURE_PAUSE_MS_MIN = 500
 FAILURE_PAUSE_MS_MAX = 10_000  # back-off stops growing here
 PROGRESS_S = 10.0  # between two lines about a long history that is being read
@@ -72,16 +72,20 @@ class Observer:
         accusation: Callable[[], Accusation | None] = lambda: None,
         is_linked: Callable[[bytes], bool] = lambda _observation: True,
         epoch: Callable[[], int] = lambda: 0,
+        settled: Callable[[], int] = lambda: 0,
     ) -> None:
         """`poll_ms` None leaves it to the chain how often to look. `accusation` gives what is to be
         said against another validator, if there is anything. `is_linked` tells whether an
-        observation is in a link of this validator, and `epoch` is that of its next link."""
+        observation is in a link of this validator, and `epoch` is that of its next link. `settled`
+        is the newest rollup block that the exchange knows to be in the vault."""
         self._accusation = accusation
         self._chain = chain
         self._poll_ms = poll_ms
         self._next_entry = next_entry
         self._is_linked = is_linked
         self._epoch = epoch
+        self._settled = settled
+        self._backlog = trio.Event()  # set while the newest view has entries
         self._view: ChainView | None = None
         self._observation = b""  # the newest report
         self._reported = 0  # the entry after its last one
@@ -97,6 +101,7 @@ class Observer:
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._watch)
             while True:
+                await self._backlog.wait()
                 await trio.sleep(REPORT_PAUSE_MS / 1_000)
                 self._report_more()
 
@@ -125,7 +130,12 @@ class Observer:
         limit = 0 if self.driver is None else ENTRIES_PER_LOOK_ITEMS_MAX
         self._view = view = await self._chain.entries_view(self._next_entry(), limit)
         self._number, self._entries = view.number, view.count
-        if trio.current_time() > self._heartbeat_s + HEARTBEAT_MS / 1_000:
+        if view.entries:
+            self._backlog.set()
+        elif self._backlog.is_set():
+            self._backlog = trio.Event()
+        is_due = trio.current_time() > self._heartbeat_s + HEARTBEAT_MS / 1_000
+        if is_due and (view.entries or view.rollup > self._settled() or self._accusation()):
             self._heartbeat_s = trio.current_time()
             self._report(view, _fitting(view, self._next_entry()))
         else:

@@ -155,12 +155,13 @@ class Sync:
         """
         height, moved_at = -1, trio.current_time()
         while True:
-            with trio.move_on_after(POLL_MS / 1_000):
+            pause_ms = QUIET_MS_MAX if self._replica.is_resting else POLL_MS
+            with trio.move_on_after(pause_ms / 1_000):
                 await self._wake.wait()
             self._wake = trio.Event()
             wanted, self._wanted = self._wanted, None
             now = trio.current_time()
-            if self._replica.height != height:
+            if self._replica.height != height or self._replica.is_resting:
                 height, moved_at = self._replica.height, now
             is_quiet = now > moved_at + QUIET_MS_MAX / 1_000
             if wanted is None and self._members.is_member and not is_quiet:
@@ -176,6 +177,8 @@ class Sync:
         for turn in itertools.count():
             height = self._replica.height
             await trio.sleep(QUIET_MS_MAX / 1_000)
+            if self._replica.is_resting:
+                continue
             peers = self._network.peers()
             found = [peer.peer_id for peer in peers if peer.connected and peer.validator is None]
             if found and self._members.is_member and self._replica.height == height:

@@ -42,6 +42,7 @@ PROTOCOL_SNAPSHOTS = "snapshots/1"
 PROTOCOL_SETS = "sets/1"
 PROTOCOL_ROLLUPS = "rollups/1"
 PROTOCOL_SIGNED = "signed/1"
+PROTOCOL_WAKE = "wake/1"
 TOPIC_ENVELOPES = "envelopes"
 TOPIC_CHAT = "chat"
 

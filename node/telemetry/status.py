@@ -53,7 +53,7 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
         height=node.ledger.height,
         epoch=replica.epoch,
         round=replica.round,
-        time_ms=node.ledger.time_ms,
+        time_ms=node.time_ms(),
         root=node.exchange.root.hex(),
         checkpoint=None
         if certificate is None

@@ -17,6 +17,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from outcry.consensus import Block
+from outcry.exchange.due import NEVER
 from outcry.node.validators.remembered import SeedRecord, SeedsRecord
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed
@@ -91,6 +92,10 @@ class Seeds:
                 for item in record.dealt
             )
         return found
+
+    def due_ms(self) -> int:
+        """The block time at which the seeds are opened."""
+        return NEVER if self._found is None else self._closes_ms
 
     def see(self, block: Block) -> tuple[Seed, ...]:
         """The next final block; the seeds that are opened with it, in the order of their blocks."""

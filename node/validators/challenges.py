@@ -22,6 +22,7 @@ import msgspec
 
 from outcry.consensus import Block, ValidatorSet
 from outcry.consensus.participation import keepers
+from outcry.exchange.due import NEVER
 from outcry.features.leases.rules import LeasedFile, Leases
 from outcry.node.validators.remembered import ChallengesRecord, QuestionRecord, ShownRecord
 from outcry.primitives import codec
@@ -118,6 +119,10 @@ class Challenges:
         )
         found.shown = Shown.restored(record.shown)
         return found
+
+    def due_ms(self) -> int:
+        """The block time at which the answers are counted."""
+        return self._closes_ms if self.questions else NEVER
 
     def see(self, block: Block) -> Shown | None:
         """The next final block, before it is executed; what came of the questions if their time is

@@ -14,6 +14,7 @@ from outcry.devnet.lab.simulation.node import DiskFault, History, Outgoing, Proc
 from outcry.devnet.lab.simulation.set_plan import SetPlan
 from outcry.devnet.lab.simulation.standin import StandInKey
 from outcry.devnet.lab.simulation.standin import verify as stand_in_verify
+from outcry.exchange.due import NEVER
 from outcry.primitives import codec, ed25519
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
@@ -62,6 +63,7 @@ class AgreementNode:
         *,
         count: int,
         computing: "Computing | None" = None,
+        rests: bool = False,
     ) -> None:
         """`count` nodes are there; `computing` where the set of validators changes."""
         self.index = index
@@ -72,6 +74,7 @@ class AgreementNode:
         self._timing = timing
         self._count = count
         self._computing = computing
+        self._due_ms = NEVER if rests else None
         self._sets: dict[int, consensus.ValidatorSet] = {}
         self._disk = _Disk()
         self._fault = DiskFault("none")
@@ -254,7 +257,8 @@ class AgreementNode:
         disk.batches.append(commit.batch)
         disk.roots.append(root)
         self._executed.update(commit.batch)
-        self.post(consensus.Executed(block.height, root, block.height % CHECKPOINT_HEIGHTS == 0))
+        is_checkpoint = block.height % CHECKPOINT_HEIGHTS == 0
+        self.post(consensus.Executed(block.height, root, is_checkpoint, self._due_ms))
         self._compute(block, now_ms)
 
     def _compute(self, block: consensus.Block, now_ms: int) -> None:
@@ -335,6 +339,7 @@ class AgreementFleet:
         epoch_ms: int = 0,
         schedule: Callable[[int], int] | None = None,
         sets: SetPlan | None = None,
+        rests: bool = False,
     ) -> None:
         make: Callable[[bytes], consensus.Signer] = StandInKey
         verify = stand_in_verify
@@ -355,6 +360,7 @@ class AgreementFleet:
         self._trader = make(b"\xee" * 32)
         self._verify = verify
         self._timing = timing or consensus.Timing()
+        self._rests = rests
 
     def node(self, index: int) -> AgreementNode:
         return AgreementNode(
@@ -365,6 +371,7 @@ class AgreementFleet:
             self._timing,
             count=len(self.keys),
             computing=self._computing,
+            rests=self._rests,
         )
 
     def envelope(self, number: int) -> tuple[bytes, bytes]:

@@ -339,7 +339,7 @@ class Adversary:
         return random.Random(f"{self.index}/{to}/{slot}").random() < 0.5
 
     def _garbage(self, payload: bytes) -> Message:
-        kind = self._random.choice((*Kind, 0, 99))
+        kind = self._random.choice((*Kind, 99))
         if self._random.random() < 0.5:
             return int(kind), self._random.randbytes(self._random.randrange(SPAM_BYTES_MAX))
         place = self._random.randrange(max(1, len(payload)))

@@ -1,10 +1,18 @@
 """The kinds of node that a scenario can name."""
 
+from dataclasses import replace
+
+from outcry.consensus import Timing
 from outcry.devnet.lab.simulation.agreement_node import AgreementFleet
 from outcry.devnet.lab.simulation.node import Fleet
 from outcry.devnet.lab.simulation.scenario import Scenario
 
 KINDS = ("agreement", "full")
+
+
+def _resting(timing: Timing) -> Timing:
+    """A timing with many rests in a few seconds, each longer than the patience with a leader."""
+    return replace(timing, awake_rounds=1, rest_ms=2 * timing.round_timeout_ms)
 
 
 def fleet_for(scenario: Scenario) -> Fleet:
@@ -13,9 +21,10 @@ def fleet_for(scenario: Scenario) -> Fleet:
         return AgreementFleet(
             scenario.powers,
             signatures=scenario.signatures,
-            timing=scenario.timing,
+            timing=_resting(scenario.timing) if scenario.rests else scenario.timing,
             epoch_ms=scenario.epoch_ms,
             sets=scenario.sets,
+            rests=scenario.rests,
         )
     if scenario.nodes == "full":
         # Imported here: the agreement alone needs neither SQLite nor the exchange.

@@ -29,6 +29,7 @@ HEAL_MS_MIN = 1_500
 HEAL_MS_MAX = 6_000
 PATIENCE_MS = 90_000  # longer after healing: liveness-after-heal fails
 POWER_MIN_UNITS, POWER_MAX_UNITS = 60, 108  # the largest ratio of two powers is 1.8
+RESTS_PERCENT = 30  # of all seeds have a network that rests
 SETS_PERCENT = 25  # of all seeds have a set of validators that changes
 SETS_EPOCHS_MS = (2_500, 4_000)  # how long epochs last where the set changes
 SETS_EAGER_EPOCHS_MS = (600, 1_000, 2_000)  # and with many more rounds in the same time
@@ -112,6 +113,7 @@ class Scenario:
     patience_ms: int = PATIENCE_MS
     sets: SetPlan | None = None
     stakes: bool = False
+    rests: bool = False  # whether agreement nodes rest; full ones go by their protocol version
 
     @property
     def epochs_wanted(self) -> int:
@@ -188,6 +190,7 @@ def _without_sets(seed: int, nodes: str, count: int | None) -> Scenario:
     return Scenario(
         seed=seed,
         nodes=nodes,
+        rests=random.Random(f"outcry/rests/{seed}").randrange(100) < RESTS_PERCENT,
         signatures="stand-in",
         powers=powers,
         timing=Timing() if rng.random() < 0.4 else EAGER,

@@ -44,6 +44,7 @@ class Validators(Service):
         super().__init__(node)
         self._genesis = node.genesis
         self._exchange = node.exchange
+        self._time_ms = node.time_ms
         self._known = node.participation
         self._index = node.index
         self._network = node.network
@@ -72,7 +73,7 @@ class Validators(Service):
         return responses.ListingView(
             epoch=known.epoch,
             height=self._exchange.height,
-            time_ms=self._exchange.time_ms,
+            time_ms=self._time_ms(),
             began_ms=began_ms,
             ends_ms=began_ms + self._genesis.epoch_ms,
             stake_token=self._genesis.exchange.tokens[staking.token].symbol,
@@ -109,7 +110,7 @@ class Validators(Service):
         certificate = self._certified[1]
         return responses.SealingView(
             epoch=FIRST_EPOCH if certificate is None else certificate.following().epoch,
-            left_ms=max(0, began_ms + self._genesis.epoch_ms - self._exchange.time_ms),
+            left_ms=max(0, began_ms + self._genesis.epoch_ms - self._time_ms()),
             certificate="" if certificate is None else "0x" + codec.encode(certificate).hex(),
         )
 

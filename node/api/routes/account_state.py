@@ -196,6 +196,7 @@ async def signed_proof(node: NodeInterface, address: bytes) -> accounts.SignedPr
     Errors: `UnknownAccount`.
     """
     while True:
+        node.want_blocks()
         height = node.exchange.height
         if height % CHECKPOINT_HEIGHTS == 0 or node.checkpoint(height) is not None:
             proof = account_proof(node, address)

@@ -99,6 +99,8 @@ async def read_block(call: Call[BlockQuery, Nothing]) -> BlockDetail:
     query, index = call.parameters, call.node.index
     row = await call.services.read(index.block, query.height)
     if row is None:
+        if query.height > call.node.exchange.height:
+            call.node.want_blocks()
         raise NotFound(f"no block of height {query.height} is recorded here; see /v1/blocks")
     transactions = await call.services.read(
         index.transactions_at, query.height, query.limit, query.after

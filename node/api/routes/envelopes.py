@@ -89,6 +89,8 @@ class EnvelopeQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
     """The status of an envelope. Errors: `NotFound`."""
     status = await call.node.envelope(unhexed(call.parameters.id))
+    if status is None or status.height is None:
+        call.node.want_blocks()  # its sender may be waiting for it to expire
     if status is None:
         raise NotFound(
             "this node does not know that envelope; ask the node that gave you the receipt"

@@ -31,10 +31,17 @@ async def metric(cluster, name, wanted):
     )
 
 
+async def ask_for_block(cluster, name, height):
+    """A request for a block to come ends a rest."""
+    async with httpx.AsyncClient(trust_env=False) as http:
+        await http.get(f"{cluster.node(name).api}/v1/blocks/{height}")
+
+
 async def wait_height(cluster, names, height, seconds=60):
     with trio.fail_after(seconds):
         for name in names:
             while (await status(cluster, name))["height"] < height:
+                await ask_for_block(cluster, name, height)
                 await trio.sleep(0.1)
 
 

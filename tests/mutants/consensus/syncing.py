@@ -50,6 +50,7 @@ class _Height:
 
     def __init__(self, arrived: list[ChainArrived]) -> None:
         self._arrived = arrived
+        self.is_resting = False
 
     @property
     def height(self) -> int:

@@ -136,6 +136,7 @@ class LocalNode:
         self.waiting: list[bytes] = []
         self.why_closed: RemoteFault | None = None
         self.stalled_s = 0
+        self.wishes = 0
         self.epoch_ends_ms = 2**62
         self.settled = Settled()
         self.vault = Vault()
@@ -228,6 +229,12 @@ class LocalNode:
         ]
         signatures = [CheckpointSignature(one.voter, one.signature) for one in votes]
         return CheckpointCertificate(1, height, root, signatures)
+
+    def time_ms(self):
+        return self.exchange.time_ms
+
+    def want_blocks(self):
+        self.wishes += 1
 
     def closed(self) -> RemoteFault | None:
         return self.why_closed

@@ -71,3 +71,11 @@ async def test_a_process_is_alive_before_its_node_is_there(tmp_path):
             async with asking(world) as client:
                 assert (await client.get("/readyz")).status_code == 200
             nursery.cancel_scope.cancel()
+
+
+@pytest.mark.parametrize("path", ["/v1/blocks/999", f"/v1/envelopes/0x{'ab' * 32}"])
+async def test_waiting_for_a_height_ends_a_rest_and_a_health_check_does_not(tmp_path, path):
+    async with serving(tmp_path) as world, asking(world) as client:
+        for asked in ("/v1/status", "/v1/health", "/readyz", path):
+            await client.get(asked)
+            assert world.node.wishes == (asked == path)

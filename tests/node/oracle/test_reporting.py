@@ -6,7 +6,9 @@ from fractions import Fraction
 import pytest
 import trio
 
+from outcry.consensus import BlocksWanted
 from outcry.exchange import BlockInput, Exchange
+from outcry.exchange.due import RESTING_VERSION
 from outcry.exchange.types.genesis import Market, MarketRules, Token
 from outcry.features.perpetuals.service.oracle.own_book import BEHIND_MS_MAX, OwnBook
 from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
@@ -61,6 +63,17 @@ async def test_a_report_is_made_twice_a_second(tmp_path, autojump_clock):
     with trio.move_on_after(1.9):
         await reporter.run(lambda _: posted.append(autojump_clock.current_time()))
     assert posted == [0, 0.5, 1, 1.5]
+
+
+@pytest.mark.parametrize(("later_ms", "wishes"), [(1_000, 0), (4_096_000, 1)])
+@pytest.mark.usefixtures("autojump_clock")
+async def test_a_price_that_has_moved_far_ends_a_rest(tmp_path, later_ms, wishes):
+    posted = []
+    reporter, exchange = reporter_of(tmp_path, now_ms=lambda: GENESIS_MS + later_ms * bool(posted))
+    exchange.apply(BlockInput(1, GENESIS_MS, (), version=RESTING_VERSION))
+    with trio.move_on_after(0.9):
+        await reporter.run(posted.append)
+    assert posted.count(BlocksWanted()) == 1 + wishes, "the first price ends one, too"
 
 
 async def test_nobody_is_contacted_before_there_are_perpetual_markets(tmp_path, autojump_clock):

@@ -14,7 +14,7 @@ from trio.testing import MockClock
 from outcry.consensus.replica.reporter import Reporter
 from outcry.consensus.report import OBSERVATION_BYTES_MAX, decode_link
 from outcry.exchange import BlockInput, EntryKind, Observation
-from outcry.node.settlement.observer import HEARTBEAT_MS, Observer
+from outcry.node.settlement.observer import Observer
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
@@ -41,11 +41,12 @@ class Network:
         self.epoch_s, self.answer_s = epoch_s, answer_s
         self.pause_s, self.looks, self.links, self.epoch = POLL_S, 0, 0, 1
         self.under_way = deque()
+        self.rollup = 0
 
     async def entries_view(self, start, limit):
         self.looks += 1
         await trio.sleep(self.answer_s)
-        told = {"number": 9, "hash": bytes(32), "accumulator": bytes(32), "rollup": 0}
+        told = {"number": 9, "hash": bytes(32), "accumulator": bytes(32), "rollup": self.rollup}
         some = self.entries[start : start + limit]
         return SimpleNamespace(count=len(self.entries), entries=some, **told)
 
@@ -69,6 +70,7 @@ class Network:
             next_entry=lambda: self.exchange.inbox.next_index,
             is_linked=lambda observation: reporter.linked_observation == observation,
             epoch=lambda: self.epoch,
+            settled=lambda: self.exchange.inbox.settled,
         )
         observer.driver = SimpleNamespace(post=lambda told: reporter.observe(told.observation))
         nursery.start_soon(observer.run)
@@ -122,10 +124,12 @@ def test_the_endpoint_is_asked_at_the_pace_of_the_chain(entries):
     assert network.looks <= UP * (SECONDS / POLL_S + 1)
 
 
-def test_an_idle_validator_reports_only_its_heartbeat():
+@pytest.mark.parametrize("rollup", [0, 1])
+def test_a_validator_reports_only_what_the_exchange_does_not_know(rollup):
     network = Network(0)
+    network.rollup = rollup
     network.run()
-    assert UP < network.links <= UP * SECONDS * 1_000 / HEARTBEAT_MS
+    assert (network.links, network.exchange.inbox.settled) == (UP * rollup, rollup)
 
 
 def test_no_report_leaves_a_gap_if_links_are_late():

@@ -33,6 +33,7 @@ from outcry.devnet.lab.simulation import standin
 from outcry.devnet.lab.simulation.standin import StandInKey
 from outcry.devnet.lab.simulation.twins.twins_checks import Checks, Statement, Violation, read
 from outcry.devnet.lab.simulation.twins.twins_space import Move, Shape, Space, Votes
+from outcry.exchange.due import NEVER
 from outcry.primitives import ed25519
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import LocalFault
@@ -63,6 +64,8 @@ ENVELOPES_TIMING = consensus.Timing(
     report_idle_ms=500,
     round_timeout_ms=1_000,
     resend_ms=1_000,
+    rest_ms=2_000,
+    awake_rounds=0,
 )
 
 
@@ -87,6 +90,11 @@ class Case:
     rounds: int
     index: int
     envelopes: bool = False
+
+    @property
+    def due_ms(self) -> int | None:
+        """What execution says: every other case with envelopes rests whenever it can."""
+        return NEVER if self.envelopes and self.index % 2 else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -178,6 +186,9 @@ class TwinsWorld:
         """Play the case to its end, or to the first violation."""
         for member in self._members:
             self._carry_out(member, member.replica.resume({}, self.now_ms), -1)
+            if self.case.due_ms is not None:  # it begins in a rest
+                begun = consensus.Executed(0, bytes(32), False, self.case.due_ms)
+                self._queue.append(_Arrival(member.slot, begun))
             self._distinguish(member)
         if self.case.envelopes:
             self._submit()
@@ -386,9 +397,8 @@ class TwinsWorld:
             member.sequenced += len(commit.batch)
             if self.case.envelopes:
                 root = digest("outcry/twins-root/1", NETWORK, block.cid)
-                self._queue.append(
-                    _Arrival(member.slot, consensus.Executed(block.height, root, True))
-                )
+                executed = consensus.Executed(block.height, root, True, self.case.due_ms)
+                self._queue.append(_Arrival(member.slot, executed))
         if self._trace is not None:
             ends = f"{commits[0].block.height} to {commits[-1].block.height}"
             self._say(f"  {member.slot} commits heights {ends}")

@@ -8,8 +8,9 @@ from outcry.exchange import Exchange
 from outcry.exchange.types.genesis import margin_token
 from outcry.features.perpetuals.service.oracle.source import Quote, Source
 from outcry.features.perpetuals.service.settings import OWN_BOOK
+from outcry.node.rest import block_time_now
 
-BEHIND_MS_MAX: Final = 5_000  # if the newest executed block is older, its books say nothing
+BEHIND_MS_MAX: Final = 5_000  # if block time is further behind the clock, its books say nothing
 
 
 class OwnBook(Source):
@@ -36,7 +37,8 @@ class OwnBook(Source):
     def _middle(self, asset: str, now_ms: int) -> Fraction | str:
         """Dollars for a whole asset, or why there is no price."""
         exchange, tokens = self._exchange, self._exchange.genesis.tokens
-        if self._is_behind() or now_ms - exchange.time_ms > BEHIND_MS_MAX:
+        time_ms = block_time_now(exchange.time_ms, exchange.due_ms(), now_ms)
+        if self._is_behind() or now_ms - time_ms > BEHIND_MS_MAX:
             return "this node is behind"
         number = self._market_of(asset)
         if number is None:

@@ -13,7 +13,7 @@ from fractions import Fraction
 import structlog
 import trio
 
-from outcry.consensus import Priced
+from outcry.consensus import BlocksWanted, Priced
 from outcry.exchange import Exchange
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.network import NetworkGenesis
@@ -38,6 +38,7 @@ log = structlog.get_logger(__name__)
 
 REPORT_INTERVAL_MS = 500  # so often a report replaces the one before
 REPORT_WAIT_MS_MAX = 1_000  # one that has found no link by then is not sent
+MOVE_PPM_MAX = 2_000  # if a price has moved further since the newest block, a rest ends
 
 
 @dataclass(frozen=True)
@@ -81,8 +82,10 @@ class PriceReporter:
         self._version = 0  # of the protocol, when `_markets` were looked up
         self._counted: dict[str, int] = {}
         self._reports = 0
+        self._ticks: dict[int, int] = {}  # by market, in the newest report
+        self._at_block = 0, self._ticks  # a height, and the first prices since
 
-    async def run(self, post: Callable[[Priced], None]) -> None:
+    async def run(self, post: Callable[[Priced | BlocksWanted], None]) -> None:
         """Report until cancelled, from when there are perpetual markets."""
         for warning in self._warnings:
             log.warning("oracle_misconfigured", reason=warning)
@@ -96,6 +99,8 @@ class PriceReporter:
                 nursery.start_soon(source.run)
             while True:
                 post(self.report(self._now_ms()))
+                if self._has_moved() and self._exchange.due_ms():
+                    post(BlocksWanted())
                 await trio.sleep(REPORT_INTERVAL_MS / 1_000)
 
     def report(self, now_ms: int) -> Priced:
@@ -107,8 +112,19 @@ class PriceReporter:
             if price is not None:
                 prices.append(price)
         self._reports += bool(prices)
+        self._ticks = {price.market: price.ticks for price in prices}
         report = codec.encode(PriceReport(prices)) if prices else b""
         return Priced(report, now_ms + REPORT_WAIT_MS_MAX)
+
+    def _has_moved(self) -> bool:
+        """Whether a price has come, gone or moved far since the block that was newest last time."""
+        height, before = self._at_block
+        if height != self._exchange.height:
+            self._at_block = self._exchange.height, self._ticks
+        return before.keys() != self._ticks.keys() or any(
+            abs(self._ticks[market] - ticks) * PPM > ticks * MOVE_PPM_MAX
+            for market, ticks in before.items()
+        )
 
     def _perpetuals(self) -> Mapping[int, Terms]:
         """By market; only a version of the protocol brings new ones."""

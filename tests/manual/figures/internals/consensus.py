@@ -10,13 +10,20 @@ from outcry.consensus.leaders import (
     PENALTY_ROUNDS_MAX,
     SKIPPED_ROUNDS_MAX,
 )
-from outcry.consensus.replica.pacemaker import FORWARD_QC_MS, GATHER_MS_MAX, Pacemaker
+from outcry.consensus.replica.pacemaker import (
+    FORWARD_QC_MS,
+    GATHER_MS_MAX,
+    REFRESH_MS_MAX,
+    Pacemaker,
+)
 from outcry.consensus.replica.replica import BLOCK_PAUSE_MS
 from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.consensus.timing import RIDE_MS_MAX, ROUND_TIMEOUT_MS_MAX
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
+from outcry.features.perpetuals.service.oracle.reporting import MOVE_PPM_MAX
 from outcry.node.agreement.pace import BUSY_PERCENT_MAX, BUSY_PERCENT_MIN, PAUSE_MS_MAX
+from outcry.node.rest import LAG_MS
 from outcry.node.sync.requests import QUIET_MS_MAX
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import CID_BYTES
@@ -39,6 +46,12 @@ FIGURES = [
     f"does not come within {RIDE_MS_MAX} ms",
     f"every {USUAL.report_interval_ms} ms with something to report, "
     f"otherwise {EVERY[USUAL.report_idle_ms]}",
+    f"proposes after {USUAL.idle_interval_ms} ms",
+    f"for {USUAL.awake_rounds} rounds after an envelope",
+    f"moved by more than {MOVE_PPM_MAX / 10_000}%",
+    f"{USUAL.rest_ms // 1_000} s after the newest final block",
+    f"those of all, and at most {REFRESH_MS_MAX} ms",
+    f"{LAG_MS / 1_000} s behind it",
     f"busy for more than {BUSY_PERCENT_MIN}% of its time",
     f"up to {PAUSE_MS_MAX} ms more, at {BUSY_PERCENT_MAX}%",
     f"if that is {FORWARD_QC_MS} ms late with its proposal",

@@ -53,7 +53,7 @@ FIGURES = [
     f"at most {_offset_s // 2} seconds, because `OutcryNoCommits` looks {_offset_s} seconds back",
     row("OutcryNoCommits", f"no block came for {_offset_s} s"),
     f"No leader has more than {ROUND_TIMEOUT_MS_MAX // 1_000} s for a block, and an idle network "
-    f"commits {_NUMBERS[1_000 // Timing().idle_interval_ms]} blocks a second",
+    f"commits blocks at least every {Timing().rest_ms // 1_000} s",
     row("OutcryRoundsTimeOut", "more than {:.0%} of the rounds time out"),
     row("OutcryQuorumSlow", "a certificate takes more than {} s"),
     row("OutcryEvidenceSeen", "a node has proof that a validator signed twice"),

@@ -1,0 +1,80 @@
+"""A node in a resting network: it tells the time, and wakes the network if a client needs blocks.
+
+Source: docs/internals/consensus.md, Rest.
+"""
+
+import random
+from collections.abc import Callable
+from typing import Final
+
+import structlog
+import trio
+
+from outcry.consensus import BlocksWanted
+from outcry.consensus.timing import REST_MS_MAX
+from outcry.node.agreement.members import Members
+from outcry.node.sync.wire import PROTOCOL_WAKE
+from outcry.p2p import Network
+from outcry.primitives.faults import RemoteFault
+
+log = structlog.get_logger(__name__)
+
+LAG_MS: Final = 1_500  # block time is up to so far behind the clock while empty blocks come
+WAKE_PAUSE_MS: Final = 1_000  # between two requests of this node; more wishes count as one
+WAKE_DEADLINE_MS: Final = 2_000  # then the next wish goes to another validator
+WAKES_PER_SECOND: Final = 2.0  # requests of one peer; more are refused
+
+
+def block_time_now(time_ms: int, due_ms: int | None, now_ms: int) -> int:
+    """The time that the newest block would have if the network did not rest.
+
+    `time_ms` is its real one. If blocks are overdue, this time stands still, too.
+    """
+    return max(time_ms, min(now_ms - LAG_MS, due_ms or 0, time_ms + REST_MS_MAX))
+
+
+class Waker:
+    """Passes wishes for blocks to this node's replica, and to a validator in case it is silent."""
+
+    def __init__(
+        self, network: Network, members: Members, post: Callable[[BlocksWanted], None]
+    ) -> None:
+        self._network = network
+        self._members = members
+        self._post = post
+        self._wanted = trio.Event()
+
+    def want_blocks(self) -> None:
+        """Have the next blocks made, even if they are empty."""
+        self._wanted.set()
+
+    async def run(self) -> None:
+        """Serve other nodes and pass wishes on, until cancelled."""
+        self._network.serve(
+            PROTOCOL_WAKE,
+            self._serve,
+            request_bytes_max=1,
+            response_bytes_max=1,
+            per_second=WAKES_PER_SECOND,
+        )
+        while True:
+            await self._wanted.wait()
+            self._wanted = trio.Event()
+            self._post(BlocksWanted())
+            own = self._members.place
+            if others := [peer for peer, place in self._members.peers().items() if place != own]:
+                await self._ask(random.choice(others))
+            await trio.sleep(WAKE_PAUSE_MS / 1_000)
+
+    async def _serve(self, _peer: str, _request: bytes) -> bytes:
+        """Take the wish of any node. It can keep the network at its idle pace, and no more."""
+        self._post(BlocksWanted())
+        return b""
+
+    async def _ask(self, peer: str) -> None:
+        try:
+            await self._network.request(
+                peer, PROTOCOL_WAKE, b"", deadline_ms=WAKE_DEADLINE_MS, response_bytes_max=1
+            )
+        except RemoteFault as fault:
+            log.debug("wake_refused", peer=peer, code=fault.code)
