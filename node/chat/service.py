@@ -31,11 +31,14 @@ from outcry.node.sync.wire import PROTOCOL_CHAT, TOPIC_CHAT, NodeKind
 from outcry.p2p import GossipMessage, Network
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.runtime.ticks import next_tick
 from outcry.storage import ChainRecord, Index
 
 log = structlog.get_logger(__name__)
 
 SYNC_PAUSE_MS = 3_000  # between two rounds of comparing rooms with some other node
+SYNC_QUIET_ROUNDS = 5  # after so many without a message or a connection, pauses are as many times
+#                        as long
 COMPARE_MS_MAX = 20_000  # with one node; longer: the next one's turn, and the rest another time
 SYNC_YOUNG_MS = 5_000  # younger messages are compared only once: gossip brings them
 SYNC_STEP_MS = 5_000  # what is compared ends at a multiple of this, so that digests are made once
@@ -120,6 +123,7 @@ class ChatNode:
         self._outgoing: list[bytes] = []
         self._wake = trio.Event()
         self._checked_until_s = 0.0
+        self._quiet_rounds = 0
         self._connected = trio.Event()
         markets = [market.symbol for market in genesis.exchange.markets]
         self.speakers = Speakers(index, exchange, markets)
@@ -303,17 +307,19 @@ class ChatNode:
 
     def _publish(self, shown: Sequence[chat.KeptMessage]) -> None:
         if shown:
+            self._quiet_rounds = 0
             self._feed.publish(ChatUpdate(tuple(shown)))
 
     async def _tick(self) -> None:
         while True:
-            await trio.sleep(TICK_PAUSE_MS / 1_000)
+            await next_tick(TICK_PAUSE_MS / 1_000)
             self._publish(await read(self.service.tick, _now_ms()))
 
     # ---- what other nodes have -----------------------------------------------------------------
 
     def catch_up(self) -> None:
         """Compare rooms at once: a validator can be reached again, or this node was away."""
+        self._quiet_rounds = 0
         self._connected.set()
 
     async def _serve(self, _peer: str, request: bytes) -> bytes:
@@ -344,7 +350,9 @@ class ChatNode:
                 self._turn += 1
                 with trio.move_on_after(COMPARE_MS_MAX / 1_000):
                     await self._compare(others[self._turn % len(others)])
-            with trio.move_on_after(SYNC_PAUSE_MS / 1_000):
+                self._quiet_rounds += 1
+            pauses = SYNC_QUIET_ROUNDS if self._quiet_rounds > SYNC_QUIET_ROUNDS else 1
+            with trio.move_on_after(pauses * SYNC_PAUSE_MS / 1_000):
                 await self._connected.wait()
 
     async def _compare(self, peer: str) -> None:

@@ -14,6 +14,7 @@ Each signature is checked by itself: any validator can send a wrong one, which w
 of all together.
 """
 
+import math
 import random
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field
@@ -43,6 +44,7 @@ from outcry.p2p import Network
 from outcry.primitives import bls, codec
 from outcry.primitives.evm import anchors
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.runtime.ticks import next_tick
 from outcry.settlement import RollupStatement
 from outcry.storage import Index, Journal, RollupRow
 
@@ -286,7 +288,8 @@ class Rollups:
         Errors: `SlotTaken` when this validator has signed another rollup block of the same number.
         """
         while True:
-            with trio.move_on_after(STEP_MS / 1_000):
+            is_waiting = self._checkpoints or self._pending or self._arrived
+            with trio.move_on_after(STEP_MS / 1_000 if is_waiting else math.inf):
                 await self._wake.wait()
             self._wake = trio.Event()
             await self.step()
@@ -459,7 +462,7 @@ class Rollups:
         """Ask for signatures that rollup blocks have lacked for a while, for ever."""
         missing: list[PendingRollup] = []
         while True:
-            await trio.sleep(COLLECT_MS / 1_000)
+            await next_tick(COLLECT_MS / 1_000)
             missing = [item for item in missing if item.complete_s is None]
             if missing:
                 await self._ask_for(random.choice(missing))

@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable
 from typing import Final
 
-import trio
+from outcry.primitives.runtime.ticks import next_tick
 
 STALLED_S_MIN: Final = 30.0  # as the alert OutcryNoCommits: no leader is waited for longer
 IDLE_INTERVALS_MAX: Final = 10  # without anything to order, blocks come once in such an interval
@@ -40,7 +40,7 @@ class Pulse:
         """Look now and then, until cancelled."""
         while True:
             self.look()
-            await trio.sleep(LOOK_INTERVAL_S)
+            await next_tick(LOOK_INTERVAL_S)
 
     def look(self) -> None:
         """Note whether a block has come."""

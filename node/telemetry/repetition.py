@@ -14,7 +14,8 @@ from dataclasses import dataclass
 from typing import Any
 
 import structlog
-import trio
+
+from outcry.primitives.runtime.ticks import next_tick
 
 log = structlog.get_logger(__name__)
 
@@ -109,6 +110,6 @@ class Repeated:
 async def flush_repeated(logs: Iterable[Repeated]) -> None:
     """Have these tell what was only counted, once it has stopped; until cancelled."""
     while True:
-        await trio.sleep(DUE_S_MIN)
+        await next_tick(DUE_S_MIN)
         for repeated in logs:
             repeated.flush_due()

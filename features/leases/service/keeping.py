@@ -37,6 +37,7 @@ from outcry.node.validators.participation import Participation
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import is_cid, to_text
 from outcry.primitives.ipfs.pieces import PIECE_BYTES, PieceTree
+from outcry.primitives.runtime.ticks import next_tick
 from outcry.storage import BlocksUnavailable, FileInvalid, FileReader, Index, faults
 
 LOOK_MS: Final = 500  # between two looks at what is asked, and at what is to be kept
@@ -122,6 +123,7 @@ class LeaseStorage:
         self._rests: dict[int, _Rest] = {}
         self._missing: list[tuple[float, int]] = []  # a heap: when to try which lease
         self._slow: deque[int] = deque()  # those that kept others waiting
+        self._slowed = trio.Event()
         self._counts = {"fetched": 0, "failed": 0, "answered": 0}
 
     async def run(self, post: Post) -> None:
@@ -154,7 +156,7 @@ class LeaseStorage:
                 if lease is not None and lease.number not in self._kept:
                     await self._try(lease, WAIT_S_MAX + lease.size / RATE_BYTES_MIN)
             else:
-                await trio.sleep(LOOK_MS / 1_000)
+                await next_tick(LOOK_MS / 1_000)
 
     async def _wait_for_slow(self) -> None:
         """Get what comes slowly, one file after the other: a peer that sends one a block at a time,
@@ -165,7 +167,8 @@ class LeaseStorage:
                     await self._try(lease, math.inf)
                 self._slow.popleft()
             else:
-                await trio.sleep(LOOK_MS / 1_000)
+                self._slowed = trio.Event()
+                await self._slowed.wait()
 
     def _sets(self) -> list[ValidatorSet]:
         """Of the epoch before, if there was one, of this one, and of the next once it is known."""
@@ -258,6 +261,7 @@ class LeaseStorage:
         else:
             if turn.cancelled_caught:
                 self._slow.append(number)
+                self._slowed.set()
                 log.info("leased_file_slow", cid=cid, bytes=lease.size)
                 return
             self._rests.pop(number, None)
@@ -326,7 +330,7 @@ class LeaseStorage:
                 else:
                     await trio.to_thread.run_sync(self._forget, question.lease)
                     heappush(self._missing, (0.0, question.lease))
-            await trio.sleep(LOOK_MS / 1_000)
+            await next_tick(LOOK_MS / 1_000)
 
     def _answer(self, number: int, question: Question) -> bytes:
         """Nothing for a file that is not whole any more.

@@ -33,6 +33,7 @@ from outcry.node.agreement.clock import Clock
 from outcry.node.config import Config
 from outcry.primitives import codec
 from outcry.primitives.prices import Price, PriceReport
+from outcry.primitives.runtime.ticks import next_tick
 
 log = structlog.get_logger(__name__)
 
@@ -92,7 +93,7 @@ class PriceReporter:
         if self._terms_notice:
             log.warning("oracle_terms_unsettled", reason=self._terms_notice)
         while not self._perpetuals():
-            await trio.sleep(REPORT_INTERVAL_MS / 1_000)
+            await next_tick(REPORT_INTERVAL_MS / 1_000)
         log.info("oracle_started", sources=[source.name for source in self._sources])
         async with trio.open_nursery() as nursery:
             for source in self._sources:
@@ -101,7 +102,7 @@ class PriceReporter:
                 post(self.report(self._now_ms()))
                 if self._has_moved() and self._exchange.due_ms():
                     post(BlocksWanted())
-                await trio.sleep(REPORT_INTERVAL_MS / 1_000)
+                await next_tick(REPORT_INTERVAL_MS / 1_000)
 
     def report(self, now_ms: int) -> Priced:
         """What this validator says at this time; nothing if it has no price at all."""
