@@ -295,6 +295,7 @@ async def wait_height(http: httpx.AsyncClient, api: str, height: int) -> int:
             seen: int = (await _get(http, f"{api}/v1/status"))["height"]
             if seen >= height:
                 return seen
+            await http.get(f"{api}/v1/blocks/{height}")  # ends a rest
             await trio.sleep(POLL_S)
     raise DemoFailed(f"{api} did not reach height {height} in {AGREE_S_MAX:.0f} s")
 
