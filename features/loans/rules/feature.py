@@ -29,6 +29,7 @@ from outcry.features.loans.rules.watch import Watch, WatchRecord
 from outcry.features.loans.types.actions import Bid, Deal, Enlist, Expose, HandKey, Liquidate, Vouch
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.rules.limits import Rate
+from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.evm import pool_commitment
 from outcry.primitives.notes.entries import Dealing, Round, decode_entry, hidden_by
@@ -69,6 +70,7 @@ class Loans(LoanFeature):
         self._notes.publisher.lending = self
         self._counted = [0] * len(context.supply)  # `owned` when conservation was last checked
         self._assemble(Lenders())
+        context.the(Perpetuals).mark_users.append(self._needs_prices)
 
     def _assemble(self, lenders: Lenders) -> None:
         self.lenders = lenders
@@ -111,9 +113,10 @@ class Loans(LoanFeature):
         self.sale.end_block()
 
     def due_ms(self) -> int:
-        """Debts and a sale need every price, and new positions have little time."""
-        is_selling = self.sale.is_on or any(self.sale.left)
-        return NOW if self.lenders.owed or is_selling or self.watch.applicants else NEVER
+        return NOW if self._needs_prices() or self.watch.applicants else NEVER
+
+    def _needs_prices(self) -> bool:
+        return self.lenders.owed > 0 or self.sale.is_on or any(self.sale.left)
 
     # ---- the lenders' part of the pool --------------------------------------------------------
 

@@ -14,7 +14,7 @@ an account has is in `margin`, what it needs in `requirements`, and all changes 
 """
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
@@ -73,6 +73,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.sections import Form
 
 UPDATE_MS: Final = 1_000  # of block time between two price updates
+RESTED_MS_MAX: Final = 60_000  # a longer time without a block is an outage, whoever needs prices
 ROLLUP_MOVE_PPM: Final = 50_000  # a mark so far from that of the last rollup block wants the next:
 #                                  if the network dies, positions end at those marks
 
@@ -104,6 +105,8 @@ class Perpetuals(PerpetualQueries, Custodian):
         self._isolation = Isolation(clearing, self._funds)
         self.departures = Departures(clearing, self._order_entries, self._funds)
         self.liquidations = Liquidations(clearing, self._order_entries, self.backstops)
+        self.mark_users: list[Callable[[], bool]] = []
+        """For each other feature that uses the marks, whether it depends on them at present."""
 
     @classmethod
     def is_in(cls, genesis: ExchangeGenesis) -> bool:
@@ -170,8 +173,9 @@ class Perpetuals(PerpetualQueries, Custodian):
             for number, market in self._markets.items()
             if market.guard.state != ENDED and number not in paused
         ]
-        could_rest = self.clearing.is_safeguarded and not self._needs_prices()
-        stood_ms = 0 if could_rest else context.time_ms - context.before_ms
+        stood_ms = context.time_ms - context.before_ms
+        if self.clearing.is_safeguarded and stood_ms <= RESTED_MS_MAX and not self._needs_prices():
+            stood_ms = 0  # the network could rest
         self.liquidations.withdraw()
         self.clearing.gains.begin(self.clearing.contracts.values())
         for market in markets:
@@ -218,8 +222,10 @@ class Perpetuals(PerpetualQueries, Custodian):
         return NOW if is_undecided or self._needs_prices() else NEVER
 
     def _needs_prices(self) -> bool:
-        """Whether a mark matters to anybody: for a position, an order, or collateral."""
-        return bool(self.departures.leaving) or any(
+        """Whether a mark matters to anybody: for a position, an order, collateral or a loan."""
+        if self.departures.leaving or any(depends() for depends in self.mark_users):
+            return True
+        return any(
             one.holders
             or one.posted
             or one.book.watched

@@ -127,6 +127,13 @@ def test_a_ceiling_follows_a_jump_upwards_and_doubles_each_day():
         assert world.loans.quotes.ceilings[0] == price(ceiling)
 
 
+def test_a_time_without_blocks_is_no_rest_if_there_are_debts():
+    world = lent(version=6)
+    world.borrower(2_000, ETH=1)
+    world.tick(ms=10_000)
+    assert (world.market(ETH).reason, world.loans.quotes.now) == ("outage", None)
+
+
 def test_no_round_is_held_without_any_good_price():
     world = fallen(0)
     world.lose_price(ETH)
