@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.due import NEVER, NOW
+from outcry.exchange.due import NOW
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
@@ -219,7 +219,7 @@ class Perpetuals(PerpetualQueries, Custodian):
 
     def due_ms(self) -> int:
         is_undecided = any(market.guard.is_undecided for market in self._markets.values())
-        return NOW if is_undecided or self._needs_prices() else NEVER
+        return NOW if is_undecided or self._needs_prices() else self.context.time_ms + RESTED_MS_MAX
 
     def _needs_prices(self) -> bool:
         """Whether a mark matters to anybody: for a position, an order, collateral or a loan."""

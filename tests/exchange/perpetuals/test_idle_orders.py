@@ -64,7 +64,7 @@ def test_a_closing_order_that_would_leave_a_debt_makes_no_premium(version, premi
 @pytest.mark.parametrize(("version", "premium"), [(5, 75_000), (6, 0)])
 def test_orders_that_wait_for_an_auction_make_no_premium(version, premium):
     world, alice = with_traders(90_000, version=version)
-    world.tick(ms=10_000)
+    world.tick(ms=70_000)
     world.must(alice, buy(700_000, 834))
     for _ in range(9):
         world.tick()
