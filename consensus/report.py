@@ -65,8 +65,13 @@ class ReportLink(Record):
     def is_worth_a_block(self) -> bool:
         """Whether it says anything for which a block should be made; announcements and prices can
         wait for the next one."""
+        return bool(self.items) or self.has_urgent_statement
+
+    @property
+    def has_urgent_statement(self) -> bool:
+        """Whether it has an observation of the EVM chain, or the answer to a storage challenge."""
         answer = self.answer and not (is_price_report(self.answer) or is_announcement(self.answer))
-        return bool(self.items or self.observation or answer)
+        return bool(self.observation or answer)
 
     def content(self, network: bytes) -> bytes:
         """32 bytes that name all that the link says."""

@@ -126,6 +126,10 @@ class Sequencer:
         """Whether a batch held this envelope (within `SEQUENCED_HEIGHTS_MAX`)."""
         return envelope in self._sequenced
 
+    def are_sequenced(self, envelopes: Iterable[bytes]) -> bool:
+        """Whether batches held all of these."""
+        return self._sequenced.issuperset(envelopes)
+
     def reporters(self, envelopes: Iterable[bytes], ahead: Iterable[ReportLink]) -> set[int]:
         """The validators that reported any of these, in committed links or in those of `ahead`."""
         wanted = set(envelopes)

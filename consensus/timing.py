@@ -2,6 +2,8 @@
 
 from dataclasses import dataclass
 
+ADAPTIVE_VERSION = 6  # of the protocol: from it on, the times of blocks follow the demand
+BLOCK_INTERVAL_MS = 25  # limits that count blocks are sized for it, those of clients too
 ROUND_TIMEOUT_MS_MAX = 30_000  # back-off stops growing here
 RIDE_MS_MAX = 100  # what is to be reported waits no longer for the next vote
 REST_MS_MAX = 20_000  # then blocks are made: 30 s without one count as a stalled network
@@ -11,7 +13,8 @@ REST_MS_MAX = 20_000  # then blocks are made: 30 s without one count as a stalle
 class Timing:
     """A validator's intervals and timeouts; validators with different ones still agree.
 
-    block_interval_ms   least time between two proposals seen
+    block_interval_ms   least time between two proposals seen; from `ADAPTIVE_VERSION` on, on
+                        average, unless it is longer than usual
     idle_interval_ms    a leader without anything to order waits this long
     report_interval_ms  least time between two links of the own report that leave by themselves;
                         most leave with a vote or a proposal
@@ -24,7 +27,7 @@ class Timing:
                         and to judge an epoch's votes
     """
 
-    block_interval_ms: int = 25
+    block_interval_ms: int = BLOCK_INTERVAL_MS
     idle_interval_ms: int = 500
     report_interval_ms: int = 20
     report_idle_ms: int = 1_000

@@ -1,7 +1,7 @@
 """Report links that came in and are not committed yet, by author and sequence."""
 
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 
 from outcry.consensus.block import BLOCK_LINKS_BYTES_MAX, BLOCK_LINKS_ITEMS_MAX, Block
@@ -13,6 +13,9 @@ from outcry.consensus.report import LINK_BYTES_MAX, ReportLink, check_link, link
 
 LINKS_BYTES_MAX = 16 << 20  # an author's links beyond this wait with their author: E308
 LINKS_AHEAD_ITEMS_MAX = 1_024  # links this far beyond the committed tip are refused with E308
+
+IsNews = Callable[[ReportLink], bool]
+"""Whether a block should be made for a link."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,11 +126,11 @@ class LinkPool:
             tip = found.tip
             found = self._links[author].get(tip.sequence + 1)
 
-    def news(self, frontier: Frontier) -> int:
+    def news(self, frontier: Frontier, is_news: IsNews) -> int:
         """The authors of links beyond `frontier` that are worth a block, as a bit mask."""
         found = 0
         for author, tip in enumerate(frontier):
-            if any(held.link.is_worth_a_block for held in self._next(author, tip)):
+            if any(is_news(held.link) for held in self._next(author, tip)):
                 found |= 1 << author
         return found
 

@@ -1,13 +1,17 @@
 """The pacemaker: when a leader proposes, when a link is made, and when a round is given up."""
 
-from outcry.consensus.timing import Timing
+from outcry.consensus.replica.pairs import Pairs
+from outcry.consensus.timing import ADAPTIVE_VERSION, BLOCK_INTERVAL_MS, Timing
+from outcry.consensus.upgrades import FIRST_VERSION
 
 GATHER_MS_MAX = 20  # a leader waits no longer for a quorum to report what some have reported
 FORWARD_QC_MS = (
     40  # a leader that is this late is sent the certificate on which it should have proposed
 )
+_PAUSES_A_TIMEOUT = 4  # a leader's pause must leave it most of its time
 REFRESH_MS_MAX = 250  # after a rest, a leader waits no longer for fresh links
 _IDLE_RIDES = 5  # links without content go with votes this much more often than by themselves
+_PAIRED_IDLE_RIDES = 6  # a pair may come early, and one of any ten blocks must have a link
 
 
 class Pacemaker:
@@ -19,7 +23,10 @@ class Pacemaker:
 
     def __init__(self, timing: Timing) -> None:
         self._timing = timing
+        self.version: int = FIRST_VERSION
         self.pause_ms = 0
+        self.pause_ms_max = timing.round_timeout_ms // _PAUSES_A_TIMEOUT
+        self._pairs = Pairs(2 * timing.block_interval_ms)
         self.woke_ms = 0  # when the last rest ended
         self._entered_ms = 0
         self._last_block_ms = 0
@@ -29,11 +36,34 @@ class Pacemaker:
         self._timeout_sent_ms: int | None = None
         self._failed_rounds = 0
 
+    @property
+    def is_adaptive(self) -> bool:
+        """Whether the protocol in force lets the times of blocks follow the demand."""
+        return self.version >= ADAPTIVE_VERSION
+
+    @property
+    def _is_paired(self) -> bool:
+        """Whether blocks come in pairs; an operator's longer interval holds between any two."""
+        return self.is_adaptive and self._timing.block_interval_ms <= BLOCK_INTERVAL_MS
+
+    @property
+    def is_after_gap(self) -> bool:
+        """Whether the block of this round follows a gap, at whose end all validators report."""
+        return self._pairs.is_first_round and self._pairs.has_gap
+
     def start(self, now_ms: int) -> None:
         """Begin with the first round of an epoch, or with the process."""
         self._failed_rounds = 0
         self._last_block_ms = now_ms
+        self.advance(1, now_ms)
+
+    def advance(self, round_: int, now_ms: int) -> None:
+        """A higher round begins."""
         self.enter(now_ms)
+        if self._is_paired:
+            self._pairs.enter(round_, now_ms, min(2 * self.pause_ms, self.pause_ms_max))
+        if self.is_after_gap:
+            self.will_not_vote()
 
     def enter(self, now_ms: int) -> None:
         """A round begins, or patience with it begins again."""
@@ -65,6 +95,10 @@ class Pacemaker:
     def will_vote(self, now_ms: int) -> None:
         """The next block follows at once on the one that gets a vote now."""
         self._next_vote_ms = now_ms + self._timing.ride_ms + self.pause_ms
+
+    def will_not_vote(self) -> None:
+        """No block follows at once, so links have no vote to wait for."""
+        self._next_vote_ms = 0
 
     def gave_up(self, now_ms: int) -> None:
         """A timeout for the current round leaves, for the first time or again."""
@@ -105,11 +139,15 @@ class Pacemaker:
     @property
     def unpaused_ms(self) -> int:
         """When to propose if a pause would make no batch larger."""
+        if self._is_paired:
+            return self._pairs.earliest_ms if self.is_after_gap else self._entered_ms
         return max(self._last_block_ms + self._timing.block_interval_ms, self._entered_ms)
 
     @property
     def proposal_due_ms(self) -> int:
         """When to propose if there is something to order or to finish."""
+        if self._is_paired:
+            return self._pairs.due_ms if self.is_after_gap else self._entered_ms
         interval_ms = self._timing.block_interval_ms + self.pause_ms
         return max(self._last_block_ms + interval_ms, self._entered_ms)
 
@@ -117,12 +155,19 @@ class Pacemaker:
     def gathered_ms(self) -> int:
         """When to propose if a few report something new, and the others soon will."""
         since_ms = self._entered_ms if self._news_ms is None else self._news_ms
+        if self.is_after_gap:  # the pauses of the others may be longer
+            return max(self._pairs.due_ms + self.pause_ms, since_ms) + GATHER_MS_MAX
         return max(self.proposal_due_ms, since_ms + GATHER_MS_MAX)
 
     @property
     def idle_proposal_due_ms(self) -> int:
         """When to propose if there is nothing."""
         return max(self.proposal_due_ms, self._entered_ms + self._timing.idle_interval_ms)
+
+    @property
+    def forward_earliest_ms(self) -> int:
+        """A lower bound of `forward_due_ms` that needs no look at any link."""
+        return self.unpaused_ms + FORWARD_QC_MS
 
     def forward_due_ms(self, proposal_due_ms: int) -> int:
         """When to send the certificate to a leader that should have proposed by `proposal_due_ms`:
@@ -135,7 +180,13 @@ class Pacemaker:
     def link_due_ms(self) -> int:
         """When to make a link by itself if there is something to report."""
         interval_ms = self._timing.report_interval_ms + self.pause_ms
-        return max(self._last_link_ms + interval_ms, self._next_vote_ms)
+        return max(self._last_link_ms + interval_ms, self._next_vote_ms, self._pairs.due_ms)
+
+    @property
+    def may_ride(self) -> bool:
+        """Whether news leaves with a vote or a proposal: in a pair after a gap, only if this
+        validator has not reported for it."""
+        return not self._pairs.has_gap or self._last_link_ms < self._pairs.entered_ms
 
     @property
     def idle_link_due_ms(self) -> int:
@@ -145,4 +196,5 @@ class Pacemaker:
     @property
     def idle_ride_due_ms(self) -> int:
         """When to send one with a vote if there is nothing to report."""
-        return self._last_link_ms + self._timing.report_idle_ms // _IDLE_RIDES
+        rides = _PAIRED_IDLE_RIDES if self._is_paired else _IDLE_RIDES
+        return self._last_link_ms + self._timing.report_idle_ms // rides

@@ -7,6 +7,7 @@ from outcry.consensus.evidence import Evidence
 from outcry.consensus.frontier import block_time
 from outcry.consensus.late import LateVote, open_slots
 from outcry.consensus.replica.collectors import EvidencePool
+from outcry.consensus.replica.links import IsNews
 from outcry.consensus.replica.state import Identity, ReplicaState
 from outcry.consensus.replica.tree import Node
 
@@ -14,9 +15,10 @@ from outcry.consensus.replica.tree import Node
 class Proposer:
     """The block proposer: it knows whether this validator has the turn, and makes the block."""
 
-    def __init__(self, state: ReplicaState, evidence: EvidencePool) -> None:
+    def __init__(self, state: ReplicaState, evidence: EvidencePool, is_news: IsNews) -> None:
         self._state = state
         self._evidence = evidence
+        self._is_news = is_news
         self._seed: SeedDealt | None = None
         self._proposed_round = 0
         self._leading_at = (0, b"")
@@ -49,7 +51,7 @@ class Proposer:
     def has_work_on(self, parent: Node) -> bool:
         """Whether a block on `parent` would finish what its ancestors began."""
         return (
-            any(step.has_content for step in self._state.tree.branch(parent))
+            any(self._has_news(step) for step in self._state.tree.branch(parent))
             or self._state.sequencer.has_backlog
             or self._seed_for(parent) is not None
             or parent.ended
@@ -58,17 +60,20 @@ class Proposer:
     def news_on(self, parent: Node) -> int:
         """The power of those who report something that a block on `parent` would bring."""
         state = self._state
-        return state.committee.power_of(state.links.news(parent.frontier))
+        return state.committee.power_of(state.links.news(parent.frontier, self._is_news))
 
     def is_followed(self, node: Node) -> bool:
         """Whether the next leader will propose on `node` as soon as it is certified, which makes
         its parent final."""
         return (
-            node.has_content
+            self._has_news(node)
             or node.ended
             or self._state.sequencer.has_backlog
             or self.news_on(node) > 0
         )
+
+    def _has_news(self, node: Node) -> bool:
+        return node.block is not None and any(map(self._is_news, node.block.links))
 
     # The block
 

@@ -62,6 +62,7 @@ from outcry.consensus.effects import (
     SetComputed,
     SharesCounted,
     Tick,
+    VersionInForce,
     WatchBegan,
     WatchEnded,
     certified_entry,
@@ -93,7 +94,7 @@ from outcry.consensus.replica.state import BLOCK_KIND, PROPOSAL_KIND, Genesis, J
 from outcry.consensus.replica.tail import tail_of
 from outcry.consensus.replica.tree import Node
 from outcry.consensus.replica.watch import Watch
-from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, decode_link
+from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, ReportLink, decode_link
 from outcry.consensus.restart import check_certified, check_restart, restart_in
 from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote, sign_set
 from outcry.consensus.states import Learned, Voice
@@ -116,7 +117,6 @@ CHECKPOINT_KIND = "checkpoint"
 SET_KIND = "set"
 DEFAULT_TIMING = Timing()
 _EPOCH_BYTES = 8
-_PAUSES_A_TIMEOUT = 4  # a leader's pause must leave it most of its time
 UNSIGNED = (SignerAway, SlotClosed)  # what a signer elsewhere says in place of a signature
 
 Said = TypeVar("Said")
@@ -175,10 +175,9 @@ class Replica:
     ) -> None:
         self._state = ReplicaState(genesis, key, at_hand)
         self._can_open = can_open
-        self._timing = timing
         self._pacemaker = Pacemaker(timing)
         self._evidence = EvidencePool()
-        self._proposer = Proposer(self._state, self._evidence)
+        self._proposer = Proposer(self._state, self._evidence, self._is_news)
         self._rest = Rest(self._state, self._proposer, self._pacemaker, timing)
         self._watch: Watch | None = None
         self._marking = Marking(self._state)
@@ -307,6 +306,8 @@ class Replica:
                 self._proposer.deal(event)
             case Observed() | Answered() | Announced() | Priced() | SharesCounted():
                 self._report(event)
+            case VersionInForce(version):
+                self._pacemaker.version = max(version, self._pacemaker.version)
             case Tick():
                 pass
         self._pending += effects
@@ -547,10 +548,15 @@ class Replica:
 
     # The clock
 
+    @property
+    def is_adaptive(self) -> bool:
+        """Whether the protocol in force lets the times of blocks follow the demand."""
+        return self._pacemaker.is_adaptive
+
     def slow_down(self, pause_ms: int) -> None:
         """Leave so much more time between two blocks, until the next call: this node is short of
         it. There is no pause while more envelopes have their places than one batch holds."""
-        self._pacemaker.pause_ms = min(pause_ms, self._timing.round_timeout_ms // _PAUSES_A_TIMEOUT)
+        self._pacemaker.pause_ms = min(pause_ms, self._pacemaker.pause_ms_max)
 
     def wake_ms(self) -> int:
         """The local time at which to call `handle(Tick(), now)` at the latest."""
@@ -559,8 +565,7 @@ class Replica:
             return NEVER_MS
         if self.is_resting:
             return self._rest.until_ms
-        times = [self._link_due_ms(), self._pacemaker.timeout_due_ms, self._forward_due_ms()]
-        times.append(self._rest.notice_due_ms)
+        times = [self._link_due_ms(), self._pacemaker.timeout_due_ms, self._rest.notice_due_ms]
         if self._along:
             times.append(self._pacemaker.link_due_ms)
         if self._lacks_certified():
@@ -568,6 +573,8 @@ class Replica:
         parent = self._proposer.turn()
         if parent is not None:
             times.append(self._proposal_due_ms(parent))
+        if min(times) > self._pacemaker.forward_earliest_ms:
+            times.append(self._forward_due_ms())
         return min(times)
 
     def _on_time(self, now_ms: int) -> list[Effect]:
@@ -587,7 +594,7 @@ class Replica:
         parent = self._proposer.turn()
         if parent is not None and now_ms >= self._proposal_due_ms(parent):
             effects += self._propose(now_ms)
-        if now_ms >= self._forward_due_ms():
+        if now_ms >= self._pacemaker.forward_earliest_ms and now_ms >= self._forward_due_ms():
             effects += self._forward_qc()
         if now_ms >= self._pacemaker.timeout_due_ms:
             effects += self._leave_round(now_ms)
@@ -646,12 +653,22 @@ class Replica:
         anybody does; else after an idle interval."""
         if self._state.sequencer.has_queue:
             return self._pacemaker.unpaused_ms
+        if self._pacemaker.is_after_gap and (news := self._proposer.news_on(parent)):
+            is_gathered = self._state.committee.is_quorum(news)
+            return self._pacemaker.unpaused_ms if is_gathered else self._pacemaker.gathered_ms
         if self._proposer.has_work_on(parent):
             return self._pacemaker.proposal_due_ms
         news = self._proposer.news_on(parent)
         if self._state.committee.is_quorum(news):
             return self._pacemaker.proposal_due_ms
         return self._pacemaker.gathered_ms if news else self._pacemaker.idle_proposal_due_ms
+
+    def _is_news(self, link: ReportLink) -> bool:
+        """Whether a block should be made for a link; a late report of envelopes that have their
+        places changes nothing, and waits for the next one."""
+        if self._pacemaker.is_adaptive and self._state.sequencer.are_sequenced(link.items):
+            return link.has_urgent_statement
+        return link.is_worth_a_block
 
     def _propose(self, now_ms: int) -> list[Effect]:
         """Make the block of this round, or repeat the one made before a restart."""
@@ -711,7 +728,8 @@ class Replica:
             return []
         self._check(block)
         self._marking.proposed(block)
-        self._adopt(block.qc, now_ms)
+        if not self._has_overtaken(block):
+            self._adopt(block.qc, now_ms)
         self._adopt_timeout(block.tc, now_ms)
         if block.epoch != self._state.committee.epoch:
             return []
@@ -729,7 +747,17 @@ class Replica:
         self._meter.proposed(block.round, now_ms)
         self._take_checkpoint(block)
         self._commit_by(self._state.safety.high_qc, now_ms)
-        return self._consider(block, now_ms)
+        effects = self._consider(block, now_ms)
+        if self._pacemaker.is_adaptive:
+            effects += self._retry_orphans(now_ms)
+        return effects
+
+    def _has_overtaken(self, block: Block) -> bool:
+        """Whether a block has come before its parent of the current round, as the second of a pair
+        easily does. Its certificate then waits with it, or the parent would get no vote."""
+        state = self._state
+        is_next = block.tc is None and block.qc.round == state.safety.round
+        return self._pacemaker.is_adaptive and is_next and state.tree.get(block.parent) is None
 
     def _on_other_epoch(self, block: Block, sender: int, now_ms: int) -> list[Effect]:
         """A block of the next epoch may bring the proof that this one is over."""
@@ -792,6 +820,7 @@ class Replica:
                 self._note_refusal(fault)  # its author's: not that of the message at hand
                 continue
             self._take_checkpoint(block)
+            self._adopt(block.qc, now_ms)
             self._commit_by(self._state.safety.high_qc, now_ms)
             effects += self._consider(block, now_ms)
         return effects
@@ -1059,6 +1088,9 @@ class Replica:
             self._pacemaker.succeeded()
             self._enter(now_ms)
         self._commit_by(qc, now_ms)
+        node = state.tree.get(qc.block)
+        if self._pacemaker.is_adaptive and node and not self._proposer.is_followed(node):
+            self._pacemaker.will_not_vote()
 
     def _adopt_timeout(self, tc: TimeoutCertificate | None, now_ms: int) -> None:
         """Take a checked timeout certificate. It is durable at once: otherwise a restart of all
@@ -1086,7 +1118,7 @@ class Replica:
         """Begin the round after the highest certificate."""
         state = self._state
         round_ = state.safety.round
-        self._pacemaker.enter(now_ms)
+        self._pacemaker.advance(round_, now_ms)
         self._held = self._unforwarded_qc = None
         for collector in (state.proposals, state.votes, state.timeouts):
             collector.forget_below(round_)
@@ -1291,7 +1323,8 @@ class Replica:
     def _report_along(self, now_ms: int) -> None:
         """Make the next link with a proposal or a vote, and before it: the next leader needs both,
         and they are one flush and one frame."""
-        if self._has_news or now_ms >= self._pacemaker.idle_ride_due_ms:
+        rides = self._has_news and self._pacemaker.may_ride
+        if rides or now_ms >= self._pacemaker.idle_ride_due_ms:
             self._pending += self._make_link(now_ms)
 
     def _make_link(self, now_ms: int) -> list[Effect]:
@@ -1311,7 +1344,7 @@ class Replica:
         self._say((entry,), Broadcast(Kind.LINK, wire))
         link = decode_link(wire)
         self._rest.hear_link(link, now_ms)
-        if link.is_worth_a_block:
+        if self._is_news(link):
             self._pacemaker.heard_news(now_ms)
         with self._counting_own():
             state.links.add(wire, link)
@@ -1331,7 +1364,7 @@ class Replica:
             return self._meet_epoch(link.epoch, sender, now_ms)
         if not self._state.links.add(payload, link) or link.author != sender:
             return []
-        if link.is_worth_a_block:
+        if self._is_news(link):
             self._pacemaker.heard_news(now_ms)
         self._rest.hear_link(link, now_ms)
         self._marking.reported(link)

@@ -48,10 +48,6 @@ class Node:
     end: bytes | None
     block: Block | None
 
-    @property
-    def has_content(self) -> bool:
-        return self.block is not None and any(link.is_worth_a_block for link in self.block.links)
-
 
 class BlockTree:
     """The committed tip and everything known above it."""

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 import structlog
 import trio
 
-from outcry.consensus import Announced, Block, Executed, Finalized, SetComputed
+from outcry.consensus import Announced, Block, Executed, Finalized, SetComputed, VersionInForce
 from outcry.consensus.upgrades import Upgrades, first_unknown
 from outcry.exchange import Admitted, Event, Exchange, Refused
 from outcry.node.agreement.driver import Driver
@@ -272,6 +272,7 @@ class Ledger:
 
     def _announce(self, driver: Driver, epoch: int) -> None:
         """Say once an epoch what this program knows; warn if that will not do."""
+        driver.post(VersionInForce(self.upgrades.version))
         announcement = self.upgrades.announcement(self.known)
         if announcement:
             driver.post(Announced(epoch, announcement))

@@ -58,7 +58,7 @@ from outcry.primitives.signer import Signer, SignerAway
 
 log = structlog.get_logger(__name__)
 
-PUSH_PAUSE_MS = 4  # envelopes that come within this time leave in one message
+PUSH_PAUSE_MS = 4  # envelopes that come within this time after a push leave in one message
 VERIFY_THREADS_MAX = 2  # batches of signatures checked at once; further ones wait
 SHUT_AT_ONCE_ITEMS_MAX = 20  # whose boxes are checked without a thread: most are open already
 OPENED_AT_ONCE_ITEMS_MAX = 512  # that are checked without a thread if all their boxes are open
@@ -232,7 +232,6 @@ class Intake:
         while True:
             await self._wake.wait()
             self._wake = trio.Event()
-            await trio.sleep(PUSH_PAUSE_MS / 1_000)
             wires, self._outgoing = self._outgoing, []
             for group in pack(wires):
                 self._counts["pushed"] += len(group)
@@ -241,6 +240,7 @@ class Intake:
                     self._network.broadcast(NodeKind.ENVELOPES, message)
                 else:
                     await self._network.publish(TOPIC_ENVELOPES, message)
+            await trio.sleep(PUSH_PAUSE_MS / 1_000)
 
     def repeat(self, validator: int) -> None:
         """Push what waits to be executed to a validator whose link came up: it may have missed

@@ -131,7 +131,8 @@ class Seeded(BySeed):
 
     def run(self) -> Finding | None:
         made = simulation.generate(self.seed, self.nodes, self.count)
-        return found_in(simulation.World(replace(made, patience_ms=PATIENCE_MS)))
+        made = replace(made, patience_ms=PATIENCE_MS, timers_version=1)  # as in places.json
+        return found_in(simulation.World(made))
 
     def calm(self) -> Finding | None:
         made = simulation.generate(self.seed, self.nodes, self.count)

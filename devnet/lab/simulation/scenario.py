@@ -15,6 +15,8 @@ from dataclasses import dataclass, replace
 import msgspec
 
 from outcry.consensus import Timing
+from outcry.consensus.timing import ADAPTIVE_VERSION
+from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.devnet.lab.simulation.byzantine import HABITS, Liar
 from outcry.devnet.lab.simulation.clocks import Drift
 from outcry.devnet.lab.simulation.network import Weather
@@ -113,6 +115,7 @@ class Scenario:
     patience_ms: int = PATIENCE_MS
     sets: SetPlan | None = None
     stakes: bool = False
+    timers_version: int = FIRST_VERSION  # replicas time their blocks as under this protocol version
     rests: bool = False  # whether agreement nodes rest; full ones go by their protocol version
 
     @property
@@ -202,6 +205,7 @@ def _without_sets(seed: int, nodes: str, count: int | None) -> Scenario:
         disturbances=tuple(sorted(disturbances, key=lambda item: (item.at_ms, item.until_ms))),
         load=_load(rng, count, heal_ms),
         heal_ms=heal_ms,
+        timers_version=rng.choice((FIRST_VERSION, ADAPTIVE_VERSION)),
     )
 
 

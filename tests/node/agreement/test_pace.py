@@ -4,7 +4,13 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from outcry.node.agreement.pace import BUSY_PERCENT_MAX, BUSY_PERCENT_MIN, PAUSE_MS_MAX, Pace
+from outcry.node.agreement.pace import (
+    BUSY_PERCENT_MAX,
+    BUSY_PERCENT_MIN,
+    OWN_CORE_PAUSE_MS_MAX,
+    PAUSE_MS_MAX,
+    Pace,
+)
 
 TURN_S = 0.05
 LEAST, MOST = BUSY_PERCENT_MIN / 100, BUSY_PERCENT_MAX / 100
@@ -41,6 +47,20 @@ def test_one_long_piece_of_work_slows_nothing():
 
 def test_blocks_are_quick_again_a_second_after_the_load():
     assert pauses((5, 1.0), (1, 0.05)) == [PAUSE_MS_MAX, 0]
+
+
+@pytest.mark.parametrize(
+    ("running_share", "expected_ms"),
+    [(0.9, OWN_CORE_PAUSE_MS_MAX), (0.55, 45), (0.3, PAUSE_MS_MAX)],
+)
+async def test_a_busy_loop_pauses_less_the_more_of_a_core_it_has(
+    mock_clock, running_share, expected_ms
+):
+    pace = Pace(lambda: running_share * trio.current_time())
+    with pace.measuring():
+        assert pace.adaptive_pause_ms() == 0
+        mock_clock.jump(10)
+        assert pace.adaptive_pause_ms() == expected_ms
 
 
 @pytest.mark.long

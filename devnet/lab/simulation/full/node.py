@@ -383,6 +383,7 @@ class FullNode:
             self.post(consensus.SetComputed(done.next_set))
         if process.announced != block.epoch:
             process.announced = block.epoch
+            self.post(consensus.VersionInForce(self._execution.upgrades.version))
             self.post(
                 consensus.Announced(block.epoch, self._execution.upgrades.announcement(self.known))
             )

@@ -29,6 +29,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from outcry import consensus
+from outcry.consensus.timing import ADAPTIVE_VERSION
 from outcry.devnet.lab.simulation import standin
 from outcry.devnet.lab.simulation.standin import StandInKey
 from outcry.devnet.lab.simulation.twins.twins_checks import Checks, Statement, Violation, read
@@ -92,9 +93,14 @@ class Case:
     envelopes: bool = False
 
     @property
+    def is_adaptive(self) -> bool:
+        """Whether blocks come in pairs: in half of the cases that have anything to order."""
+        return self.envelopes and self.index % 2 == 1
+
+    @property
     def due_ms(self) -> int | None:
         """What execution says: every other case with envelopes rests whenever it can."""
-        return NEVER if self.envelopes and self.index % 2 else None
+        return NEVER if self.is_adaptive else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,6 +196,10 @@ class TwinsWorld:
                 begun = consensus.Executed(0, bytes(32), False, self.case.due_ms)
                 self._queue.append(_Arrival(member.slot, begun))
             self._distinguish(member)
+            if self.case.is_adaptive:
+                self._queue.append(
+                    _Arrival(member.slot, consensus.VersionInForce(ADAPTIVE_VERSION))
+                )
         if self.case.envelopes:
             self._submit()
         violations = self._checks.violations

@@ -1,5 +1,6 @@
 """The limits and defaults on docs/internals/consensus.md."""
 
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.consensus import Evidence, Slot, Timing
 from outcry.consensus.block import BLOCK_EVIDENCE_ITEMS_MAX
 from outcry.consensus.evidence import Said
@@ -19,10 +20,20 @@ from outcry.consensus.replica.pacemaker import (
 from outcry.consensus.replica.replica import BLOCK_PAUSE_MS
 from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
+from outcry.consensus.sequencer import PENDING_HEIGHTS_MAX
 from outcry.consensus.timing import RIDE_MS_MAX, ROUND_TIMEOUT_MS_MAX
+from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.features.perpetuals.service.oracle.reporting import MOVE_PPM_MAX
-from outcry.node.agreement.pace import BUSY_PERCENT_MAX, BUSY_PERCENT_MIN, PAUSE_MS_MAX
+from outcry.node.agreement.pace import (
+    BUSY_PERCENT_MAX,
+    BUSY_PERCENT_MIN,
+    OWN_CORE_PAUSE_MS_MAX,
+    OWN_CORE_PERCENT_MIN,
+    PAUSE_MS_MAX,
+    SHARED_CORE_PERCENT_MAX,
+)
+from outcry.node.orders.mempool import WAITING_HEIGHTS_MAX
 from outcry.node.rest import LAG_MS
 from outcry.node.sync.requests import QUIET_MS_MAX
 from outcry.primitives import codec
@@ -54,6 +65,21 @@ FIGURES = [
     f"{LAG_MS / 1_000} s behind it",
     f"busy for more than {BUSY_PERCENT_MIN}% of its time",
     f"up to {PAUSE_MS_MAX} ms more, at {BUSY_PERCENT_MAX}%",
+    f"is {OWN_CORE_PAUSE_MS_MAX} ms if the loop runs for {OWN_CORE_PERCENT_MIN}%",
+    f"full {PAUSE_MS_MAX} ms if other processes leave it only {SHARED_CORE_PERCENT_MAX}%",
+    f"blocks are at least {USUAL.block_interval_ms} ms apart",
+    f"begin at least {2 * USUAL.block_interval_ms} ms apart",
+    f"no more than {1_000 // USUAL.block_interval_ms} blocks a second",
+    *(
+        f"| {blocks:,} | {blocks * USUAL.block_interval_ms / 1_000:g} s |"
+        for blocks in (
+            LIFETIME_BLOCKS,
+            LIFETIME_HEIGHTS_MAX,
+            WAITING_HEIGHTS_MAX,
+            PENDING_HEIGHTS_MAX,
+            LATE_ROUNDS_MAX,
+        )
+    ),
     f"if that is {FORWARD_QC_MS} ms late with its proposal",
     f"waits up to {GATHER_MS_MAX} ms until a quorum has reported",
     f"in time ({USUAL.round_timeout_ms / 1_000} s at first)",
