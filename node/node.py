@@ -423,7 +423,12 @@ class Node:
 
     async def envelope(self, name: bytes) -> EnvelopeStatus | None:
         """How far an envelope has come, None for one that this node has not seen."""
-        return await envelope_status(self.index, self.mempool, self.settled, name)
+        status = await envelope_status(self.index, self.mempool, self.settled, name)
+        if status is not None:
+            self._waker.envelope_found(name)
+        elif self.ledger.due_ms is not None:  # else the network never rests
+            self._waker.envelope_missing(name)
+        return status
 
     @property
     def settled(self) -> Settled:

@@ -22,6 +22,8 @@ log = structlog.get_logger(__name__)
 LAG_MS: Final = 1_500  # block time is up to so far behind the clock while empty blocks come
 WAKE_PAUSE_MS: Final = 1_000  # between two requests of this node; more wishes count as one
 WAKE_DEADLINE_MS: Final = 2_000  # then the next wish goes to another validator
+MISSING_MS: Final = 600_000  # an envelope's usual lifetime has passed by then, in empty blocks
+MISSING_ITEMS_MAX: Final = 1_024  # further ones are waited for even if they turn up
 WAKES_PER_SECOND: Final = 2.0  # requests of one peer; more are refused
 
 
@@ -43,10 +45,24 @@ class Waker:
         self._members = members
         self._post = post
         self._wanted = trio.Event()
+        self._missing_until_s: dict[bytes, float] = {}
 
     def want_blocks(self) -> None:
         """Have the next blocks made, even if they are empty."""
         self._wanted.set()
+
+    def envelope_missing(self, name: bytes) -> None:
+        """Want blocks until an envelope has expired that a client asks for in vain.
+
+        Its lifetime counts blocks: in a rest, a node that holds it back could bring it hours later.
+        """
+        key = name if len(self._missing_until_s) < MISSING_ITEMS_MAX else b""
+        self._missing_until_s[key] = trio.current_time() + MISSING_MS / 1_000
+        self.want_blocks()
+
+    def envelope_found(self, name: bytes) -> None:
+        """Stop waiting for an envelope to expire."""
+        self._missing_until_s.pop(name, None)
 
     async def run(self) -> None:
         """Serve other nodes and pass wishes on, until cancelled."""
@@ -65,6 +81,10 @@ class Waker:
             if others := [peer for peer, place in self._members.peers().items() if place != own]:
                 await self._ask(random.choice(others))
             await trio.sleep(WAKE_PAUSE_MS / 1_000)
+            now_s, missing = trio.current_time(), self._missing_until_s.items()
+            self._missing_until_s = {name: until_s for name, until_s in missing if until_s > now_s}
+            if self._missing_until_s:
+                self.want_blocks()
 
     async def _serve(self, _peer: str, _request: bytes) -> bytes:
         """Take the wish of any node. It can keep the network at its idle pace, and no more."""

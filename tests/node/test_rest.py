@@ -5,10 +5,11 @@ from types import SimpleNamespace
 import pytest
 import trio
 
-from outcry.consensus import BlocksWanted
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
+from outcry.consensus import BlocksWanted, Timing
 from outcry.consensus.timing import REST_MS_MAX
 from outcry.exchange.due import NEVER, NOW
-from outcry.node.rest import LAG_MS, Waker, block_time_now
+from outcry.node.rest import LAG_MS, MISSING_MS, Waker, block_time_now
 
 
 @pytest.mark.parametrize(
@@ -39,8 +40,7 @@ class Peer:
         return await self.other.handler(peer, payload)
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_the_wishes_of_a_gateway_reach_a_validator_once_a_second():
+async def test_the_wishes_of_a_gateway_reach_a_validator_once_a_second(autojump_clock):  # noqa: ARG001
     members, far, posted = SimpleNamespace(place=None, peers=lambda: {"v0": 0}), Peer(), []
     gateway = Waker(Peer(far), members, lambda _: None)
     async with trio.open_nursery() as nursery:
@@ -51,3 +51,22 @@ async def test_the_wishes_of_a_gateway_reach_a_validator_once_a_second():
             gateway.want_blocks()
         nursery.cancel_scope.cancel()
     assert posted == [BlocksWanted()] * 3
+
+
+@pytest.mark.parametrize(("found", "seconds"), [(b"another", MISSING_MS // 1_000), (b"lost", 3)])
+async def test_blocks_are_wanted_until_a_missing_envelope_has_expired_or_is_found(
+    autojump_clock,  # noqa: ARG001
+    found,
+    seconds,
+):
+    assert LIFETIME_BLOCKS * Timing().idle_interval_ms < MISSING_MS
+    posted = []
+    waker = Waker(Peer(), SimpleNamespace(place=0, peers=dict), posted.append)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(waker.run)
+        waker.envelope_missing(b"lost")
+        await trio.sleep(2.5)
+        waker.envelope_found(found)
+        await trio.sleep(2 * MISSING_MS / 1_000)
+        nursery.cancel_scope.cancel()
+    assert len(posted) == seconds

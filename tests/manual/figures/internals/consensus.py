@@ -34,7 +34,7 @@ from outcry.node.agreement.pace import (
     SHARED_CORE_PERCENT_MAX,
 )
 from outcry.node.orders.mempool import WAITING_HEIGHTS_MAX
-from outcry.node.rest import LAG_MS
+from outcry.node.rest import LAG_MS, MISSING_MS
 from outcry.node.sync.requests import QUIET_MS_MAX
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import CID_BYTES
@@ -62,6 +62,7 @@ FIGURES = [
     f"moved by more than {MOVE_PPM_MAX / 10_000}%",
     f"{USUAL.rest_ms // 1_000} s after the newest final block",
     f"those of all, and at most {REFRESH_MS_MAX} ms",
+    f"for {MISSING_MS // 60_000} minutes after a client",
     f"{LAG_MS / 1_000} s behind it",
     f"busy for more than {BUSY_PERCENT_MIN}% of its time",
     f"up to {PAUSE_MS_MAX} ms more, at {BUSY_PERCENT_MAX}%",
