@@ -72,6 +72,11 @@ class Cluster:
             self._state = self.layout.load()
         return self._state
 
+    @property
+    def wiring(self) -> Wiring:
+        """How nodes reach each other, as `rewire` has set it."""
+        return self._wiring
+
     # The whole
 
     def up(self, plan: "Plan") -> ClusterState:

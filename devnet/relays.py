@@ -9,19 +9,23 @@ its parent.
 """
 
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable
+from contextlib import suppress
+from functools import partial
 from typing import Any, Final
 
 import msgspec
 import trio
 
 CONNECTIONS_MAX: Final = 1_024  # more at once: closed right after they are accepted
-CHUNK_BYTES: Final = 65_536  # read in one go, and the most that waits in a relay
+CHUNK_BYTES: Final = 65_536  # read in one go, and the most that waits in a relay without delay
+DELAYED_CHUNKS_MAX: Final = 256  # on their way in one direction; more are not read
 DIAL_MS_MAX: Final = 5_000  # a target that takes longer to answer: the connection is closed
 LINE_BYTES_MAX: Final = 1 << 20  # a longer line of control ends the process
 BACKLOG_CONNECTIONS_MAX: Final = 128
 
 Pair = tuple[str, str]
+Receive = Callable[[], Awaitable[bytes]]
 
 
 class RelayPlan(msgspec.Struct, frozen=True):
@@ -37,6 +41,7 @@ class Setup(msgspec.Struct, frozen=True):
     """The first line to the relay process: all relays. It is answered with `Ports`."""
 
     relays: list[RelayPlan]
+    delay_ms: int = 0
 
 
 class Ports(msgspec.Struct, frozen=True):
@@ -62,9 +67,10 @@ class RelayStatistics(msgspec.Struct, frozen=True):
 
 
 class Relays:
-    """All relays of one cluster, carried by one nursery."""
+    """All relays of one cluster, carried by one nursery; bytes take `delay_ms` through one."""
 
-    def __init__(self) -> None:
+    def __init__(self, delay_ms: int = 0) -> None:
+        self._delay_s = delay_ms / 1_000
         self._cut: frozenset[Pair] = frozenset()
         self._changed = trio.Event()
         self._counts = {"accepted": 0, "refused": 0, "open": 0, "bytes": 0}
@@ -98,8 +104,11 @@ class Relays:
             with trio.fail_after(DIAL_MS_MAX / 1_000):
                 far = await trio.open_tcp_stream(*plan.to)
             async with far, trio.open_nursery() as nursery:
-                nursery.start_soon(self._pump, near, far, there, nursery.cancel_scope)
-                nursery.start_soon(self._pump, far, near, back, nursery.cancel_scope)
+                for source, target, direction in ((near, far, there), (far, near, back)):
+                    receive: Receive = partial(source.receive_some, CHUNK_BYTES)
+                    if self._delay_s:
+                        receive = _delayed(receive, self._delay_s, nursery)
+                    nursery.start_soon(self._pump, receive, target, direction, nursery.cancel_scope)
         except (OSError, trio.TooSlowError):
             return  # as a host that does not answer
         finally:
@@ -108,7 +117,7 @@ class Relays:
 
     async def _pump(
         self,
-        source: trio.SocketStream,
+        receive: Receive,
         target: trio.SocketStream,
         direction: Pair,
         both: trio.CancelScope,
@@ -116,7 +125,7 @@ class Relays:
         """Carry bytes one way; the connection ends with the first end that closes."""
         try:
             while True:
-                data = await source.receive_some(CHUNK_BYTES)
+                data = await receive()
                 await self._whole(direction)
                 if not data:
                     break
@@ -136,6 +145,25 @@ class Relays:
         return RelayStatistics(
             counts["accepted"], counts["refused"], counts["open"], counts["bytes"], len(self._cut)
         )
+
+
+def _delayed(receive: Receive, delay_s: float, nursery: trio.Nursery) -> Receive:
+    """Gives each chunk of `receive`, and the end, `delay_s` after it came."""
+    sender, chunks = trio.open_memory_channel[tuple[float, bytes]](DELAYED_CHUNKS_MAX)
+
+    async def read() -> None:
+        with suppress(trio.BrokenResourceError, trio.ClosedResourceError):
+            while data := await receive():
+                await sender.send((trio.current_time() + delay_s, data))
+        await sender.send((trio.current_time() + delay_s, b""))
+
+    async def receive_later() -> bytes:
+        due_s, data = await chunks.receive()
+        await trio.sleep_until(due_s)
+        return data
+
+    nursery.start_soon(read)
+    return receive_later
 
 
 class Lines:
@@ -164,7 +192,7 @@ async def _main() -> None:
     if first is None:
         return
     setup = msgspec.json.decode(first, type=Setup)
-    relays = Relays()
+    relays = Relays(setup.delay_ms)
     async with trio.open_nursery() as nursery:
         answer(Ports([await relays.listen(nursery, plan) for plan in setup.relays]))
         while (line := await lines.next()) is not None:

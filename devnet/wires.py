@@ -118,9 +118,10 @@ def around(name: str, names: Sequence[str], *, out: bool, into: bool) -> set[Pai
 
 
 @contextmanager
-def lay_relays(cluster: Cluster) -> Iterator[Wires]:
+def lay_relays(cluster: Cluster, delay_ms: int = 0) -> Iterator[Wires]:
     """Put a relay between every two nodes of a prepared cluster that does not run.
 
+    Bytes take `delay_ms` from one node to another.
     Afterwards nodes are stopped, and configured to reach each other directly again.
     Errors: `WiresEnded`.
     """
@@ -133,7 +134,7 @@ def lay_relays(cluster: Cluster) -> Iterator[Wires]:
     ]
     process = LinkProcess("outcry.devnet.relays")
     try:
-        ports = process.ask(Setup(plans), Ports).ports
+        ports = process.ask(Setup(plans, delay_ms), Ports).ports
         peers = {node.name: node.peer_id for node in nodes}
         addresses = {
             (plan.source, plan.target): f"/ip4/{LOOPBACK}/tcp/{port}/p2p/{peers[plan.target]}"

@@ -30,7 +30,7 @@ from outcry.devnet.lab.chaos.schedule import RETURN_S, SECONDS_MIN, Kind, faults
 from outcry.devnet.layout import ClusterState, NodeState
 from outcry.devnet.namespaces import Weather, check_permitted, lay_network, remove_leftovers
 from outcry.devnet.plan import Plan
-from outcry.devnet.relays import Cuts, Ports, RelayPlan, Relays, Setup
+from outcry.devnet.relays import Cuts, Ports, RelayPlan, Relays, Setup, _delayed
 from outcry.devnet.router import Device, Router, RouterSetup
 from outcry.devnet.wires import LinkProcess, around, lay_relays
 
@@ -162,6 +162,16 @@ async def test_a_new_connection_hangs_while_the_link_is_cut(nursery):
     relays.set_cuts([("v4", "v3")])
     with trio.fail_after(SECOND_S_MAX):
         assert await second.receive_some() == b"two"
+
+
+async def test_a_delay_holds_each_chunk_for_the_same_time(nursery, autojump_clock):
+    sender, chunks = trio.open_memory_channel(0)
+    receive = _delayed(chunks.receive, 25, nursery)
+    for chunk in (b"one", b"two", b""):
+        await sender.send(chunk)
+        await trio.sleep(1)
+    arrivals = [(await receive(), autojump_clock.current_time()) for _ in range(3)]
+    assert arrivals == [(b"one", 25), (b"two", 26), (b"", 27)]
 
 
 async def test_a_relay_to_nobody_closes(nursery):
