@@ -5,7 +5,7 @@ await fund(http, state, genesis, accounts, progress)
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import httpx
 import trio
@@ -18,6 +18,7 @@ from outcry.devnet.packs import PACK_ITEMS_MAX, post_pack
 from outcry.exchange.envelope import Scope, sign_authorization
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.hashing import digest
+from outcry.primitives.sealing import Sealer
 
 POLL_MS = 200  # between two looks at whether funding has arrived
 FUNDING_S_MAX = 180.0
@@ -33,6 +34,7 @@ class Account:
 
     wallet: Wallet
     nonce: int = 0
+    sealer: Sealer = field(default_factory=Sealer)
 
 
 def load_accounts(genesis: NetworkGenesis, count: int) -> list[Account]:
@@ -59,11 +61,19 @@ async def fund(
         for token in tokens:
             await trio.to_thread.run_sync(traders.fund, state.evm, genesis, token, deposits)
         with trio.fail_after(FUNDING_S_MAX):
-            while not await _learn(http, api, unknown[-1], tokens):
-                await trio.sleep(POLL_MS / 1_000)
-            await authorize(http, api, genesis, unknown)
+            await authorize_credited(http, api, genesis, unknown)
     for item in accounts:
         await _learn(http, api, item, tokens)
+
+
+async def authorize_credited(
+    http: httpx.AsyncClient, api: str, genesis: NetworkGenesis, accounts: list[Account]
+) -> None:
+    """Wait until the deposits of the first market's tokens are credited, then `authorize`."""
+    market = genesis.exchange.markets[0]
+    while not await _learn(http, api, accounts[-1], (market.base, market.quote)):
+        await trio.sleep(POLL_MS / 1_000)
+    await authorize(http, api, genesis, accounts)
 
 
 async def authorize(

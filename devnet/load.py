@@ -241,12 +241,15 @@ def _spread_of(times_ms: list[float]) -> LatencyView:
 
 
 def processor_seconds(state: ClusterState) -> dict[str, float]:
-    """Processor seconds that each node which runs has used so far."""
+    """Processor seconds that each node which runs has used so far, in all its processes."""
     used = {}
     for node in state.nodes:
+        if node.pid is None:
+            continue
         with suppress(psutil.Error):
-            times = psutil.Process(node.pid).cpu_times()
-            used[node.name] = times.user + times.system
+            process = psutil.Process(node.pid)
+            family = process, *process.children(recursive=True)
+            used[node.name] = sum(sum(member.cpu_times()[:4]) for member in family)
     return used
 
 
@@ -267,7 +270,7 @@ def _packs(
         for start in range(made, due, PACK_ITEMS_MAX):
             numbers = range(start, min(start + PACK_ITEMS_MAX, due))
             wires = [
-                _make_envelope(network, accounts, number, plan.batch, last_valid, run.group, spread)
+                make_envelope(network, accounts, number, plan.batch, last_valid, run.group, spread)
                 for number in numbers
             ]
             ids = ["0x" + envelope_id(wire, network).hex() for wire in wires]
@@ -304,10 +307,10 @@ def make_order(
     genesis: NetworkGenesis, accounts: list[Account], number: int, last_valid: int
 ) -> bytes:
     """Order number `number`: sides alternate around one price, so that about half match."""
-    return _make_envelope(genesis.network_id(), accounts, number, 1, last_valid)
+    return make_envelope(genesis.network_id(), accounts, number, 1, last_valid)
 
 
-def _make_envelope(
+def make_envelope(
     network: bytes,
     accounts: list[Account],
     number: int,
@@ -316,21 +319,26 @@ def _make_envelope(
     group: Group | None = None,
     spread: int = 0,
 ) -> bytes:
-    """Envelope number `number`, with a `batch` of orders, all on one side, and `spread` ticks from
-    the middle."""
+    """Envelope number `number` with its `make_actions`, of the account whose turn it is."""
     item = accounts[number % len(accounts)]
-    side = Side.BUY if (number + number // len(accounts)) % 2 else Side.SELL
+    actions = make_actions(number, len(accounts), batch, spread)
+    signer = item.wallet.trading, network, item.wallet.account, item.nonce, last_valid
+    item.nonce += 1
+    if group is None:
+        return sign_envelope(*signer, actions)
+    return seal_envelope(*signer, actions, group, item.sealer)
+
+
+def make_actions(number: int, accounts: int, batch: int, spread: int = 0) -> list[Action]:
+    """The `batch` of orders of envelope `number`: on one side, `spread` ticks from the middle."""
+    side = Side.BUY if (number + number // accounts) % 2 else Side.SELL
     actions: list[Action] = []
     for order in range(number * batch, (number + 1) * batch):
         price, size = _BASE_PRICE + order * 7 % 11 - 5, 1 + order % 5
         if spread:  # small, so that the funds last for many
             price, size = price - spread if side is Side.BUY else price + spread, 1
         actions.append(Place(0, side, price, size, Lifetime.GTC, SelfTrade.CANCEL_RESTING, ""))
-    signer = item.wallet.trading, network, item.wallet.account, item.nonce, last_valid
-    item.nonce += 1
-    if group is None:
-        return sign_envelope(*signer, actions)
-    return seal_envelope(*signer, actions, group)
+    return actions
 
 
 async def _send_pack(
