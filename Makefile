@@ -59,7 +59,7 @@ mutants: tools ## plant every known mistake; a table of what caught it (--json F
 contract-mutants: tools ## plant mistakes in the vault and its pool; half an hour (--only NAME)
 	@.venv/bin/python -m tests.settlement.planted $(ARGS)
 
-setup-extras: ## bring anvil, EthereumJS, Kubo and Prometheus into .extras, for some tests; optional
+setup-extras: ## bring anvil, etcd, EthereumJS, Kubo and Prometheus into .extras, for tests and benchmarks; optional
 	@scripts/setup-extras
 
 model: ## check the model of the agreement in docs/model; brings quint by npm into .extras
@@ -72,7 +72,7 @@ lint: tools ## ruff, mypy strict, the layers of imports, and the project's own r
 bench: setup ## the engine and the cluster beside others, a market of a million orders: one table, a plot
 	@.venv/bin/python -m benchmarks $(ARGS)
 
-profile: setup ## where a validator under load spends its time: a flame graph, a table (--rate N, --open)
+profile: setup ## where a validator under load spends its time: a flame graph, a table (SCENARIO, --rate N)
 	@.venv/bin/python -m benchmarks.profiling $(ARGS)
 
 lock: ## write requirements.lock from pyproject.toml; ARGS=--upgrade for newer versions

@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 
 import msgspec
@@ -28,8 +29,12 @@ from benchmarks import (
     workers,
 )
 from benchmarks.growth import PLOT_PATH
+from benchmarks.orders.options import add_against
+from benchmarks.orders.scenarios import SCENARIOS
+from benchmarks.orders.table import Measured
 from benchmarks.rows import Row, show, write
 from benchmarks.support.logs import quiet_logs
+from benchmarks.support.releases import Release
 from benchmarks.support.workload import FLOWS
 
 MINUTES = {  # that each part takes on two cores
@@ -40,7 +45,8 @@ MINUTES = {  # that each part takes on two cores
     "blocks": 1,
     "commands": 1,
     "settlement": 3,
-    "cluster": 8,
+    "orders": 7,
+    "cluster": 6,
     "workers": 2,
     "proofs": 1,
     "notes": 1,
@@ -64,6 +70,14 @@ def perpetual_rows() -> list[Row]:
     """Those of price updates, compiled and from sources."""
     compiled, pure = _measure("perpetuals"), _measure("perpetuals", OUTCRY_PURE="1")
     return [*_name(compiled, COMPILED), *_name(pure, PURE)]
+
+
+def order_rows(measured: Measured, seconds: int | None, other: Release | None) -> list[Row]:
+    """The rows of sealed orders, on the mirror and on five validators."""
+    scenarios = [replace(one, seconds=seconds or one.seconds) for one in SCENARIOS.values()]
+    measured.run(scenarios, other)
+    measured.run_references()
+    return measured.rows()
 
 
 def gains(pure: list[Row], compiled: list[Row]) -> list[Row]:
@@ -93,14 +107,14 @@ def _name(rows: list[Row], how: str) -> list[Row]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m benchmarks", description=__doc__)
-    parser.add_argument(
-        "--seconds", type=int, default=cluster.SECONDS, help="duration of each load on the cluster"
-    )
+    parser.add_argument("--seconds", type=int, help="duration of each load on a network")
     parser.add_argument("--only", choices=MINUTES, help="run this part alone")
+    add_against(parser)
     arguments = parser.parse_args()
-    if arguments.seconds <= cluster.SETTLE_SECONDS:
+    if arguments.seconds is not None and arguments.seconds <= cluster.SETTLE_SECONDS:
         parser.error(f"--seconds must be more than {cluster.SETTLE_SECONDS}")
     quiet_logs()
+    orders = Measured()
     measures: dict[str, Callable[[], list[Row]]] = {
         "engine": engine_rows,
         "perpetuals": perpetual_rows,
@@ -109,7 +123,8 @@ def main() -> None:
         "blocks": blocks.measure,
         "commands": commands.measure,
         "settlement": settlement.measure,
-        "cluster": lambda: cluster.measure(arguments.seconds),
+        "orders": lambda: order_rows(orders, arguments.seconds, arguments.against),
+        "cluster": lambda: cluster.measure(arguments.seconds or cluster.SECONDS),
         "workers": workers.measure,
         "proofs": lambda: _measure("proofs"),
         "notes": lambda: _measure("notes"),
@@ -132,6 +147,7 @@ def main() -> None:
         notes.append(f"{joining.PLOT_PATH} shows the time to join a network")
     show(rows, title="Outcry and comparable software", notes=notes)
     write(rows)
+    sys.exit("\n".join(orders.failures) or None)
 
 
 if __name__ == "__main__":

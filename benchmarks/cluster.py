@@ -1,4 +1,4 @@
-"""Five validators on this machine: at rest, under load, under too much, and after one has died.
+"""Five validators on this machine: under open orders, under too many, and after one has died.
 
 The reference for the throughput is `benchmarks.ceiling`: five processes that only verify signatures
 and vote. The difference is the cost of agreement, sequencing, matching, storage, HTTP and
@@ -19,18 +19,14 @@ from benchmarks.ceiling import MEMBERS, Ceiling, measure_ceiling
 from benchmarks.rows import Row
 from benchmarks.support.messages import count_sent, message_rows
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.load import LoadPlan, LoadReport, processor_seconds, run_load
+from outcry.devnet.load import LoadPlan, LoadReport, run_load
 from outcry.devnet.plan import Plan
 from outcry.node.genesis.document import load_genesis
 
 VALIDATORS = MEMBERS
 ACCOUNTS = 100
 SECONDS = 20
-WARM_UP_SECONDS = 5
-IDLE_SECONDS = 10
-IDLE_PERCENT_MAX = 2.0
-LATENCY_RATES = (20, 100)
-LATENCY_MS_MAX = {"p50": 120.0, "p99": 300.0}
+WARM_UP = LoadPlan(20, 5, ACCOUNTS)
 COUNTED_RATES = (100, 1_000)  # messages are counted at these
 RISE = 1.4  # from one load to the next
 RISES_MAX = 8
@@ -38,7 +34,6 @@ KEPT_UP_SHARE = 0.95  # of what was asked for; less, and the network did not kee
 EXCESS = 3  # times the highest throughput is too much
 EXCESS_WAIT_MS_MAX = 2_500.0
 SETTLE_SECONDS = 3  # the first ones of a load are not counted in its throughput
-MEMORY_MB_MAX = 400.0
 FAULT_SHARE = 0.5  # of the highest throughput is submitted while a validator dies
 FAULT_SECONDS = 30
 KILL_AFTER_SECONDS = 5
@@ -52,11 +47,9 @@ class Kind(NamedTuple):
 
     name: str
     first_share: float
-    sealed: bool = False
     batch: int = 1
 
 
-SEALED = Kind("sealed", 0.07, sealed=True)
 OPEN = Kind("open", 0.15)
 BATCHED = Kind("open, 32 under one signature", 0.8, batch=32)
 
@@ -69,23 +62,16 @@ def measure(seconds: int = SECONDS) -> list[Row]:
         Cluster(Path(directory) / "cluster") as cluster,
     ):
         cluster.up(Plan(validators=VALIDATORS))
-        send_load(cluster, LoadPlan(LATENCY_RATES[0], WARM_UP_SECONDS, ACCOUNTS))
-        rows = [_idle_row(cluster)]
-        for rate in LATENCY_RATES:
-            rows += _latency_rows(
-                send_load(cluster, LoadPlan(rate, seconds, ACCOUNTS, sealed=True))
-            )
+        send_load(cluster, WARM_UP)
+        rows = []
         highest = {}
-        for kind in (SEALED, OPEN, BATCHED):
+        for kind in (OPEN, BATCHED):
             loads = _saturate(cluster, kind, ceiling, seconds)
             highest[kind] = max(steady_rate(report, SETTLE_SECONDS, seconds) for report in loads)
             rows += _throughput_rows(kind, loads, ceiling, seconds)
         rows += _excess_rows(cluster, highest[OPEN], seconds)
         for rate in COUNTED_RATES:
             rows += _message_rows(cluster, LoadPlan(rate, seconds, ACCOUNTS, sealed=True))
-        memory = [round(cluster.rss_mb(node.name), 1) for node in cluster.state.nodes]
-        name = "memory of the largest validator"
-        rows.append(_row(name, max(memory), "limit", MEMORY_MB_MAX, "MB", memory))
         return [*rows, _fault_row(cluster, round(FAULT_SHARE * highest[OPEN]))]
 
 
@@ -101,29 +87,12 @@ def _row(
     return Row(f"cluster: {name}", ours, peer, value, ratio, unit, samples or [ours])
 
 
-def _idle_row(cluster: Cluster) -> Row:
-    before = processor_seconds(cluster.state)
-    time.sleep(IDLE_SECONDS)
-    after = processor_seconds(cluster.state)
-    used = [round(100 * (after[name] - before[name]) / IDLE_SECONDS, 1) for name in before]
-    mean = round(sum(used) / len(used), 1)
-    return _row("an idle validator", mean, "aim", IDLE_PERCENT_MAX, "% of a core", used)
-
-
-def _latency_rows(report: LoadReport) -> list[Row]:
-    name = f"submission to execution at {report.rate} sealed orders/s"
-    return [
-        _row(f"{name}, {share}", getattr(report.latency_ms, share), "aim", aim, "ms")
-        for share, aim in LATENCY_MS_MAX.items()
-    ]
-
-
 def _saturate(cluster: Cluster, kind: Kind, ceiling: Ceiling, seconds: int) -> list[LoadReport]:
     """Loads of rising rates, up to the first that the network does not keep up with."""
     reports = []
     for rise in range(RISES_MAX):
         rate = round(kind.first_share * ceiling.per_second * RISE**rise)
-        plan = LoadPlan(rate, seconds, ACCOUNTS, sealed=kind.sealed, batch=kind.batch)
+        plan = LoadPlan(rate, seconds, ACCOUNTS, batch=kind.batch)
         reports.append(send_load(cluster, plan))
         if steady_rate(reports[-1], SETTLE_SECONDS, seconds) < KEPT_UP_SHARE * rate:
             break

@@ -1,6 +1,6 @@
 """Where a validator under load spends its time: `make profile`.
 
-Five validators run on this machine. While they execute orders, py-spy looks at one of them a
+While a scenario of `benchmarks.orders` runs, py-spy looks at all processes of its first validator a
 hundred times a second. Afterwards there are
 
     profile.svg    a flame graph, to be opened in a browser: each box is a function, as wide as its
@@ -13,28 +13,27 @@ of whoever calls them. With OUTCRY_PURE=1 in the environment all are, as nodes r
 
 import argparse
 import shutil
+import signal
 import subprocess
 import sys
-import tempfile
 from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
-import psutil
-import trio
 from rich.console import Console
 from rich.table import Table
 
+from benchmarks.orders import options
+from benchmarks.orders.run import measure
+from benchmarks.orders.scenarios import SCENARIOS, Scenario
+from benchmarks.orders.table import describe
+from benchmarks.orders.usage import program_of
 from benchmarks.support.flames import draw
 from benchmarks.support.logs import quiet_logs
-from outcry.devnet.cluster import Cluster
-from outcry.devnet.load import LoadPlan, run_load
-from outcry.devnet.plan import Plan
-from outcry.node.genesis.document import load_genesis
 
 OUT = Path(__file__).parent / "out"
-VALIDATORS = 5
-ACCOUNTS = 100
-WARM_UP = LoadPlan(50, 5, ACCOUNTS, sealed=True)
 SAMPLES_PER_SECOND = 100  # each stops the validator for a moment
 SPY_EXIT_S_MAX = 30.0  # that py-spy takes to write what it has seen
 # The innermost function that is in one of these files says to which stage a sample belongs.
@@ -43,6 +42,7 @@ STAGES = {
     "connections of validators": ("outcry/p2p/", "libp2p/"),
     "signatures": ("outcry/primitives/ed25519.py",),
     "seals": ("outcry/primitives/sealing/", "outcry/node/orders/unsealing.py"),
+    "between processes": ("outcry/node/ipc/", "outcry/node/worker_pool.py"),
     "admission": ("outcry/node/orders/", "outcry/exchange/admission.py"),
     "agreement and order": ("outcry/consensus/", "outcry/node/agreement/"),
     "execution": ("outcry/exchange/", "outcry/node/execution/"),
@@ -67,79 +67,76 @@ def stage_of(stack: Stack) -> str:
 
 
 def read_stacks(text: str) -> Counter[Stack]:
-    """What py-spy has written, without threads that only wait."""
+    """What py-spy has written, without threads that only wait; a stack begins with its process."""
     stacks = Counter[Stack]()
     for line in text.splitlines():
-        functions, _, count = line.rpartition(" ")
-        stack = tuple(functions.split(";"))
-        if functions and not stack[-1].startswith(WAITING):
-            stacks[stack] += int(count)
+        frames, _, count = line.rpartition(" ")
+        stack = frames.split(";")
+        ancestry = [frame for frame in stack if frame.startswith("process ")]
+        functions = stack[len(ancestry) :]
+        if frames and functions and not functions[-1].startswith(WAITING):
+            commands = [[], *(frame.partition(":")[2].strip('"').split() for frame in ancestry)]
+            process = [program_of(commands[-1], commands[-2])] if ancestry else []
+            stacks[*process, *functions] += int(count)
     return stacks
 
 
-def show(stacks: Counter[Stack], cores: float) -> None:
-    """Print the stages, the longest first; `cores` is how much the validator used."""
-    stages = Counter[str]()
+def show(stacks: Counter[Stack]) -> None:
+    """Print the stages, the longest first, in all processes and in each."""
+    stages, parts = Counter[str](), Counter[tuple[str, str]]()
     for stack, count in stacks.items():
         stages[stage_of(stack)] += count
-    table = Table("stage", title=f"One of {VALIDATORS} validators, {cores:.0%} of a core")
-    table.add_column("share of its time", justify="right")
-    for stage, count in stages.most_common():
-        table.add_row(stage, f"{count / stages.total():.1%}")
+        parts[stage_of(stack), stack[0]] += count
+    processes = sorted({process for _, process in parts})
+    table = Table("stage", title="Shares of a validator's time")
+    for heading in ("all processes", *processes):
+        table.add_column(heading.removeprefix("outcry."), justify="right", overflow="fold")
+    for stage, total in stages.most_common():
+        counts = total, *(parts[stage, process] for process in processes)
+        table.add_row(stage, *(f"{count / stages.total():.1%}" for count in counts))
     Console().print(table)
 
 
-def profile(plan: LoadPlan, spy: str) -> None:
-    """Start a cluster, look at its first validator under load, stop it, write and print."""
+@contextmanager
+def sampling(spy: str, output: Path, pid: int | None) -> Iterator[None]:
+    """Have py-spy write the stacks of a process and its descendants, while the block lasts."""
+    command = [spy, "record", f"--pid={pid}", "--subprocesses", "--function", "--format=raw"]
+    command += [f"--rate={SAMPLES_PER_SECOND}", f"--output={output}"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+        try:
+            yield
+        finally:
+            process.send_signal(signal.SIGINT)
+            process.wait(SPY_EXIT_S_MAX)
+
+
+def profile(scenario: Scenario, spy: str) -> None:
+    """Run a scenario, look at its first validator, write and print."""
     OUT.mkdir(exist_ok=True)
-    seen = OUT / "profile.txt"
-    with (
-        tempfile.TemporaryDirectory() as directory,
-        Cluster(Path(directory) / "cluster") as cluster,
-    ):
-        cluster.up(Plan(validators=VALIDATORS))
-        genesis = load_genesis(cluster.layout.genesis)
-        trio.run(run_load, cluster.state, genesis, WARM_UP, lambda _: None)
-        pid = cluster.state.nodes[0].pid
-        command = [spy, "record", "--pid", str(pid), "--function", "--format", "raw"]
-        sampled = ["--rate", str(SAMPLES_PER_SECOND), "--duration", str(plan.seconds)]
-        before = sum(psutil.Process(pid).cpu_times()[:2])
-        with subprocess.Popen(
-            [*command, *sampled, "--output", str(seen)],
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.PIPE,
-            text=True,
-        ) as sampling:
-            report = trio.run(run_load, cluster.state, genesis, plan, lambda _: None)
-            used = sum(psutil.Process(pid).cpu_times()[:2]) - before
-            _, told = sampling.communicate(timeout=SPY_EXIT_S_MAX)
-        if sampling.returncode:
-            sys.exit(f"profile: py-spy failed\n{told}")
+    seen, picture = OUT / "profile.txt", OUT / "profile.svg"
+    seen.unlink(missing_ok=True)
+    result = measure(scenario, watch=partial(sampling, spy, seen))
+    if not seen.exists():
+        sys.exit("profile: py-spy failed\n  next: read why above")
     stacks = read_stacks(seen.read_text())
     seen.write_text("".join(f"{';'.join(stack)} {count}\n" for stack, count in stacks.items()))
-    picture = OUT / "profile.svg"
     picture.write_text(draw(stacks))
-    show(stacks, used / report.seconds)
-    print(
-        f"{report.executed_per_second:.0f} orders/s executed, median {report.latency_ms.p50:.0f} ms"
-    )
-    print(f"flame graph: {picture}\nstacks: {seen}")
+    show(stacks)
+    print(*describe(result), f"flame graph: {picture}", f"stacks: {seen}", sep="\n")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(
         prog="make profile ARGS=...", description="profile a validator"
     )
-    parser.add_argument("--rate", type=int, default=100, help="orders a second (100)")
-    parser.add_argument("--seconds", type=int, default=15, help="how long (15)")
-    parser.add_argument("--open", action="store_true", help="orders that are not sealed")
+    parser.add_argument("scenario", nargs="?", choices=SCENARIOS, default="mirror-100")
+    options.add_changes(parser)
     arguments = parser.parse_args()
     spy = shutil.which("py-spy", path=str(Path(sys.executable).parent)) or shutil.which("py-spy")
     if spy is None:
         sys.exit("profile: py-spy is missing\n  next: make setup")
     quiet_logs()
-    plan = LoadPlan(arguments.rate, arguments.seconds, ACCOUNTS, sealed=not arguments.open)
-    profile(plan, spy)
+    profile(options.changed(arguments.scenario, arguments), spy)
 
 
 if __name__ == "__main__":

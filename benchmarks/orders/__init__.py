@@ -1,0 +1,7 @@
+"""How soon sealed orders are executed, how many in a second, and what a validator needs for that.
+
+    python -m benchmarks.orders mirror-1000 --seconds 5
+    python -m benchmarks.orders --against f3b2682
+
+`scenarios` lists the loads, `run` measures one, and docs/benchmarks.md explains the method.
+"""

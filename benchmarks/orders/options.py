@@ -1,0 +1,69 @@
+"""The options with which commands change a scenario, or name another release."""
+
+import re
+from argparse import ArgumentParser, ArgumentTypeError, Namespace
+from dataclasses import replace
+
+from benchmarks.orders.scenarios import SCENARIOS, SECONDS, Scenario
+from benchmarks.support.releases import Release, UnknownRevision, check_out
+
+_NUMBERS = {
+    "seconds": f"duration of a load ({SECONDS})",
+    "rate": "orders a second",
+    "batch": "orders that a trader places at once",
+    "validators": "size of the network",
+    "window": "envelopes under way, at most",
+    "tick_ms": "mean time between two requests",
+}
+
+
+def add_changes(parser: ArgumentParser) -> None:
+    """Add the options that `changed` reads."""
+    for name, meaning in _NUMBERS.items():
+        parser.add_argument(f"--{name.replace('_', '-')}", type=_positive, help=meaning)
+    parser.add_argument("--open", action="store_true", help="orders that are not sealed")
+    parser.add_argument(
+        "--set",
+        action="append",
+        default=[],
+        type=_setting,
+        metavar="SECTION.KEY=VALUE",
+        help="a setting for this tree's nodes, such as node.api_workers=1",
+    )
+
+
+def add_against(parser: ArgumentParser) -> None:
+    """Add `--against`, whose value is a `Release`."""
+    parser.add_argument(
+        "--against",
+        type=_release,
+        metavar="REVISION",
+        help="give the same sealed orders to the nodes of a git revision, such as f3b2682",
+    )
+
+
+def changed(name: str, arguments: Namespace) -> Scenario:
+    """A scenario, as the options change it."""
+    given = {key: value for key in _NUMBERS if (value := getattr(arguments, key))}
+    return replace(
+        SCENARIOS[name], is_sealed=not arguments.open, settings=tuple(arguments.set), **given
+    )
+
+
+def _positive(text: str) -> int:
+    if not text.isdecimal() or not int(text):
+        raise ArgumentTypeError(f"{text} is not a whole number above 0")
+    return int(text)
+
+
+def _setting(text: str) -> str:
+    if not re.fullmatch(r"\w+\.\w+=.+", text):
+        raise ArgumentTypeError(f"{text} is not a setting; write it as node.api_workers=1")
+    return text
+
+
+def _release(revision: str) -> Release:
+    try:
+        return check_out(revision)
+    except UnknownRevision as error:
+        raise ArgumentTypeError(str(error)) from None

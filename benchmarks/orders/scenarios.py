@@ -1,0 +1,64 @@
+"""The networks and loads that are measured, and the project's aims for them."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+SECONDS = 30
+EPOCH_S_MIN = 25  # leaves the nodes time to start, and the load time to end within the next epoch
+IDLE_SECONDS = 20  # from one block of a resting network to the next
+IDLE_EPOCH_S = 3_600
+
+
+@dataclass(frozen=True)
+class Scenario:
+    """A network, and the orders that it is offered.
+
+    rate        orders a second; 0 leaves the network idle
+    batch       orders that a trader places at once
+    is_joined   whether envelopes hold as many batches as the SDK would join, instead of one
+    by_sdk      whether the SDK joins, seals and sends the orders during the run
+    is_mirror   whether only the first validator is real
+    delay_ms    from one real validator to another, each way
+    window      envelopes under way, beyond which the load withholds those that are due
+    tick_ms     mean time between two requests; each goes to the next validator
+    settings    lines for the nodes' configuration, such as "node.api_workers=1"
+    aims        by field of `Result`; None shows a figure that has no aim
+    """
+
+    name: str
+    rate: int
+    batch: int = 1
+    is_sealed: bool = True
+    is_joined: bool = False
+    by_sdk: bool = False
+    is_mirror: bool = True
+    validators: int = 5
+    delay_ms: int = 0
+    accounts: int = 100
+    window: int = 3_000
+    tick_ms: int = 20
+    seconds: int = SECONDS
+    settings: tuple[str, ...] = ()
+    aims: Mapping[str, float | None] = field(default_factory=dict)
+
+    @property
+    def epoch_s(self) -> int:
+        """The length of an epoch: one ends in each load of `SECONDS` or more."""
+        return max(EPOCH_S_MIN, self.seconds * 5 // 6) if self.rate else IDLE_EPOCH_S
+
+
+_MAKERS = {"executed": 10_000, "mean_ms": 100}
+_IDLE = {"core_percent": 2, "disk_mb_day": 20}
+_ALL = (
+    Scenario("mirror-100", 100, aims={"mean_ms": 60}),
+    Scenario("mirror-1000", 1_000, aims={"mean_ms": 100}),
+    Scenario("mirror-most", 6_000, aims={"executed": 4_500, "memory_mb": 500}),
+    Scenario("makers", 10_000, is_joined=True, aims=_MAKERS),
+    Scenario("makers-sdk", 10_000, by_sdk=True, aims=_MAKERS),
+    Scenario("sixteen", 100, validators=16, aims={"mean_ms": None}),
+    Scenario("five-100", 100, is_mirror=False, aims={"mean_ms": 120}),
+    Scenario("five-most", 2_000, is_mirror=False, window=1_000, aims={"executed": None}),
+    Scenario("five-far", 100, is_mirror=False, delay_ms=25, aims={"mean_ms": None}),
+    Scenario("idle", 0, is_mirror=False, accounts=1, seconds=IDLE_SECONDS, aims=_IDLE),
+)
+SCENARIOS = {scenario.name: scenario for scenario in _ALL}

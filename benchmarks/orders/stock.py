@@ -1,0 +1,46 @@
+"""Envelopes that are sealed before a run, and kept beside their network for the next one."""
+
+import sys
+
+import msgspec
+
+from benchmarks.orders.mirror import ShareBook
+from benchmarks.orders.networks import STOCK_SUFFIX, keys_of
+from benchmarks.orders.scenarios import Scenario
+from outcry.devnet.funding import load_accounts
+from outcry.devnet.layout import Layout
+from outcry.devnet.load import make_envelope
+from outcry.exchange import envelope_id
+from outcry.node.genesis.document import load_genesis
+from outcry.primitives.runtime.durable import replace_file
+
+LAST_VALID_HEIGHT = 20_000
+
+
+class Prepared(msgspec.Struct, array_like=True, gc=False):
+    """A sealed envelope, its id, and the shares that the validators find in it, by place."""
+
+    wire: bytes
+    id: bytes
+    shares: list[bytes]
+
+
+def stock_for(template: Layout, scenario: Scenario, count: int) -> list[Prepared]:
+    """The first `count` envelopes of a scenario; the accounts take turns."""
+    kind = "sealed" if scenario.is_sealed else "open"
+    file = template.root / f"{kind}-{scenario.batch}{STOCK_SUFFIX}"
+    stock = msgspec.msgpack.decode(file.read_bytes(), type=list[Prepared]) if file.exists() else []
+    if len(stock) >= count:
+        return stock[:count]
+    print(f"  sealing {count - len(stock):,} envelopes once", file=sys.stderr)
+    genesis = load_genesis(template.genesis)
+    network, accounts = genesis.network_id(), load_accounts(genesis, scenario.accounts)
+    book = ShareBook(genesis, keys_of(template))
+    group = book.group if scenario.is_sealed else None
+    for number in range(len(stock), count):
+        nonce, turn = divmod(number, len(accounts))
+        accounts[turn].nonce = nonce
+        wire = make_envelope(network, accounts, number, scenario.batch, LAST_VALID_HEIGHT, group)
+        stock.append(Prepared(wire, envelope_id(wire, network), book.in_envelope(wire)))
+    replace_file(file, msgspec.msgpack.encode(stock))
+    return stock

@@ -1,0 +1,133 @@
+"""Runs scenarios in turns with another release, and makes the rows of the table."""
+
+import sys
+import traceback
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field, replace
+
+from benchmarks.ceiling import Ceiling, measure_ceiling
+from benchmarks.orders.etcd import Etcd, is_installed, measure_etcd
+from benchmarks.orders.run import Result, measure
+from benchmarks.orders.scenarios import SCENARIOS, Scenario
+from benchmarks.rows import Row
+from benchmarks.support.releases import THIS, Release
+
+LOAD_PERCENT_MAX = 5.0  # of the machine; a load that takes more distorts what it measures
+COMPARED = "five-most"  # with the ceiling and etcd
+FIGURES = {
+    "executed": ("executed", "orders/s"),
+    "mean_ms": ("mean latency", "ms"),
+    "memory_mb": ("memory of a validator", "MB"),
+    "core_percent": ("processor", "% of a core"),
+    "disk_mb_day": ("disk", "MB a day"),
+}
+
+
+@dataclass
+class Measured:
+    """The results of all runs, and the references."""
+
+    results: list[Result] = field(default_factory=list)
+    failures: list[str] = field(default_factory=list)
+    ceiling: Ceiling | None = None
+    etcd: Etcd | None = None
+
+    def run(self, scenarios: Iterable[Scenario], other: Release | None = None) -> None:
+        """Measure each scenario on this tree, and then on the `other` release as it comes."""
+        if other is not None:
+            other.build()
+        for scenario in scenarios:
+            self._measure(scenario, THIS)
+            if other is not None and not scenario.by_sdk:
+                self._measure(replace(scenario, settings=()), other)
+
+    def run_references(self) -> None:
+        """Measure the ceiling, and etcd if it is installed."""
+        self.ceiling = measure_ceiling()
+        _tell(f"ceiling: {self.ceiling.per_second:,.0f} a second")
+        if not is_installed():
+            _tell("etcd is left out; bring it with: scripts/setup-extras etcd")
+            return
+        self.etcd = found = measure_etcd()
+        _tell(
+            f"etcd: {found.per_second:,.0f} writes/s, {found.write_us:.0f} µs of a member for "
+            f"each; its load took {found.load_percent:.0f}% of the machine"
+        )
+
+    def rows(self) -> list[Row]:
+        """Each figure beside its aim and the other release, and the most beside the references."""
+        rows: list[Row] = []
+        for result in self.results:
+            if result.release == THIS.name:
+                rows += self._rows_of(result)
+            for name, most in (("ceiling", self.ceiling), ("etcd", self.etcd)):
+                if result.scenario == COMPARED and most is not None:
+                    rows.append(_row(result, "executed", name, most.per_second))
+        return rows
+
+    def _rows_of(self, ours: Result) -> Iterator[Row]:
+        others = [one for one in self.results if one.scenario == ours.scenario and one is not ours]
+        for figure, aim in SCENARIOS[ours.scenario].aims.items():
+            if aim is not None or not others:
+                yield _row(ours, figure, "aim" if aim else "", aim)
+            for other in others:
+                yield _row(ours, figure, other.release, getattr(other, figure))
+
+    def _measure(self, scenario: Scenario, release: Release) -> None:
+        try:
+            result = measure(scenario, release)
+        except Exception:  # noqa: BLE001  # guard: one run must not cost the whole table
+            traceback.print_exc()
+            self.failures.append(f"{scenario.name} has failed on {release.name}; read why above")
+            return
+        self.results.append(result)
+        _tell("\n  ".join(describe(result)))
+
+
+def describe(result: Result) -> Iterator[str]:
+    """Everything that a run has measured, in lines."""
+    yield (
+        f"{result.scenario}, {result.release}: {result.seconds:.0f} s, "
+        f"{result.blocks:.1f} blocks/s, ends of epochs: {result.epochs}"
+    )
+    if result.offered:
+        yield (
+            f"{result.executed:,.0f} of {result.offered:,} orders/s, {result.batch:.1f} in an "
+            f"envelope; mean {result.mean_ms:.0f} ms, p50 {result.p50_ms:.0f}, "
+            f"p95 {result.p95_ms:.0f}, p99 {result.p99_ms:.0f}"
+        )
+    if result.joining_ms:
+        yield f"sealed beforehand; the mean includes {result.joining_ms:.0f} ms in the SDK's queue"
+    if result.failed:
+        yield "not executed: " + ", ".join(f"{n:,} {why}" for why, n in result.failed.items())
+    costs = {
+        "ms a block": result.block_ms,
+        "µs an envelope": result.envelope_us,
+        "MB of memory": result.memory_mb,
+        "MB of disk a day": result.disk_mb_day,
+    }
+    yield f"a validator: {result.core_percent:.1f}% of a core ({_shares(result.processes)})"
+    yield ", ".join(f"{cost:,.1f} {unit}" for unit, cost in costs.items() if cost is not None)
+    yield f"of the machine: {_shares(result.machine_percent)}"
+    if result.machine_percent["load"] > LOAD_PERCENT_MAX:
+        yield "the load does not fit into a twentieth of this machine: these figures include it"
+
+
+def _row(result: Result, figure: str, peer: str, reference: float | None) -> Row:
+    (title, unit), value = FIGURES[figure], getattr(result, figure)
+    name = f"{result.scenario}: {title}"
+    if result.release != THIS.name:
+        name += f" by {result.release}"
+    if result.machine_percent["load"] > LOAD_PERCENT_MAX:
+        name += f" (the load took {result.machine_percent['load']:.0f}% of the machine)"
+    return Row(
+        name, value, peer, reference, value / reference if reference else None, unit, [value]
+    )
+
+
+def _shares(percent: dict[str, float]) -> str:
+    return ", ".join(f"{name} {share:.1f}%" for name, share in percent.items())
+
+
+def _tell(text: str) -> None:
+    print(text, file=sys.stderr, flush=True)
