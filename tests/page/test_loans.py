@@ -86,6 +86,7 @@ def test_a_position_is_followed_until_a_bid_buys_what_is_seized_of_it(cluster, s
     expect(card(page, "Your bid for BTC")).to_contain_text("A bid has 10 USD or more")
     bid(page, "500", "3")
     expect(cell(bids, "Discount")).to_have_text("3%")
+    expect(card(page, "Your bid for BTC").get_by_label("Amount")).to_be_empty()
     bid(page, "5000", "2,5")
     expect(cell(bids, "Discount")).to_have_text("2.5%")
 
