@@ -143,7 +143,7 @@ class House:
         self._chain = chain
         self._node = LocalNode(chain.genesis, chain.keys, index, ApiSection())
         self._executed = trio.Event()
-        driver = SimpleNamespace(post=self._hear, envelopes_finished=lambda _names: None)
+        driver = SimpleNamespace(post=self._hear)
         self._node.ledger.driver = cast(Any, driver)
         services = SimpleNamespace(node=self._node, read=trio.to_thread.run_sync)
         self.hub = Hub(cast(Any, self._node), {"blocks": BlocksChannel(cast(Any, services))})
@@ -178,14 +178,14 @@ class House:
             for block in blocks:
                 send.send_nowait(block)
         begun = process_time()
-        await self._node.ledger.run(receive)
+        await self._node.execute(receive)
         return process_time() - begun
 
     async def one_by_one(self, blocks: Sequence[Finalized]) -> float:
         """Likewise."""
         send, receive = trio.open_memory_channel[Finalized](1)
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(self._node.ledger.run, receive)
+            nursery.start_soon(self._node.execute, receive)
             begun = process_time()
             async with send:
                 for block in blocks:

@@ -3,8 +3,7 @@
 import sys
 from pathlib import Path
 
-from outcry.node.exits import Exit, run_to_end
-from outcry.primitives.faults import Fault
+from outcry.node.exits import Exit, print_fault, run_to_end
 from outcry.primitives.runtime.collector import collect_rarely
 
 _ARGUMENTS = 2
@@ -18,11 +17,7 @@ def main() -> int:
     collect_rarely()
     from outcry.node.process import run_node
 
-    return run_to_end(lambda: run_node(Path(sys.argv[1])), _print_fault)
-
-
-def _print_fault(fault: Fault) -> None:
-    sys.stderr.write(f"error {fault.code}: {'; '.join(filter(None, fault.told()))}\n")
+    return run_to_end(lambda: run_node(Path(sys.argv[1])), print_fault)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ role = "validator"          # or "gateway"
 genesis = "genesis.json"    # paths are relative to this file
 keystore = "keys.json"
 data = "data"
+processes = 2               # a validator's agreement has one of its own; or 1
 api_workers = 2             # processes that check signatures on other cores; usually 0
 
 [p2p]
@@ -86,6 +87,7 @@ class NodeSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     keystore: str = "keys.json"
     data: str = "data"
     api_workers: Annotated[int, msgspec.Meta(ge=0, le=API_WORKERS_MAX)] = 0
+    processes: Annotated[int, msgspec.Meta(ge=1, le=2)] = 2
 
 
 class P2pSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

@@ -6,6 +6,7 @@ A service manager sees nothing but this number. `docs/operations/deploy/outcry.s
 the node again after some of them, and leave it down after those in `STAYS_DOWN`.
 """
 
+import sys
 import traceback
 from collections.abc import Callable, Iterable
 from enum import IntEnum
@@ -86,6 +87,11 @@ def run_to_end(run: Callable[[], None], report_fault: Callable[[Fault], None]) -
     for one in faults:
         report_fault(one)
     return exit_of(faults)
+
+
+def print_fault(fault: Fault) -> None:
+    """Write a fault and its next step to standard error."""
+    sys.stderr.write(f"error {fault.code}: {'; '.join(filter(None, fault.told()))}\n")
 
 
 def faults_in(group: BaseExceptionGroup[F]) -> list[F]:

@@ -328,3 +328,15 @@ class VersionUnknown(LocalFault, code="E438"):
             f"release knows versions up to {newest}; install a release that knows version "
             f"{version}, and start the node again"
         )
+
+
+class AgreementLost(LocalFault, code="E882"):
+    """The process that ran the validator's agreement has ended, so the node stops."""
+
+    advice = "start the node again. If its log names no cause, see whether memory ran out"
+
+
+class ProcessStuck(LocalFault, code="E883"):
+    """One of a validator's two processes does not respond to the other, so the node stops."""
+
+    advice = "see whether a process was suspended or its disk hangs, and start the node again"

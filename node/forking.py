@@ -14,9 +14,9 @@ _DIE_WITH_PARENT = 1  # PR_SET_PDEATHSIG, see prctl(2)
 _FIRST_INHERITED = 3  # file descriptors from here on are the node's
 
 
-def fork_child(work: Callable[[], int]) -> int:
+def fork_child(work: Callable[[], int], keep: int | None = None) -> int:
     """Start a process that does `work`; its id. It ends with the status that `work` returns, or
-    with 1 if that raises. Errors: OSError."""
+    with 1 if that raises. The file descriptor `keep` stays open in it. Errors: OSError."""
     parent, libc = os.getpid(), ctypes.CDLL(None)
     child = os.fork()
     if child:
@@ -26,7 +26,11 @@ def fork_child(work: Callable[[], int]) -> int:
         if os.getppid() != parent:
             os._exit(1)  # the node was killed before it could be asked for
         gc.disable()
-        os.closerange(_FIRST_INHERITED, os.sysconf("SC_OPEN_MAX"))
+        first = _FIRST_INHERITED
+        if keep is not None:
+            os.closerange(first, keep)
+            first = keep + 1
+        os.closerange(first, os.sysconf("SC_OPEN_MAX"))
         os._exit(work())
     finally:
         os._exit(1)

@@ -1,4 +1,4 @@
-"""A node's process: `python -m outcry.node config.toml` runs until it is told to stop.
+"""A node's main process: `python -m outcry.node config.toml` runs until it is told to stop.
 
 SIGINT and SIGTERM stop it cleanly. It prints one line of JSON when it answers:
 {"event": "ready", "api": "http://127.0.0.1:8001", ...}. When keys come in force that its operator
@@ -14,6 +14,7 @@ import os
 import signal
 import sys
 import threading
+from contextlib import nullcontext
 from pathlib import Path
 
 import structlog
@@ -26,6 +27,7 @@ from outcry.node.descriptors import raise_open_files
 from outcry.node.directory import DIRECTORY_NAME, Directory, load_directory
 from outcry.node.exits import Exit, faults_in
 from outcry.node.faults import BlockFailed
+from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.node import Node
 from outcry.node.opening import open_node, rotation_files
@@ -71,8 +73,12 @@ def run_node(path: Path) -> None:
             f"there is no passphrase for {keystore}; set {PASSPHRASE_VARIABLE}, or "
             f"{PASSPHRASE_VARIABLE}_FILE to the path of a file that contains it"
         ) from None
-    with signed_by(config, opened) as keys:
-        trio.run(_Process(config, directory, keys, secret).run)
+    is_split = config.node.role == "validator" and config.node.processes > 1
+    with (
+        AgreementProcess(config) if is_split else nullcontext() as child,
+        signed_by(config, opened) as keys,
+    ):
+        trio.run(_Process(config, directory, keys, secret, child).run)
 
 
 def _warn_exposed(what: str) -> None:
@@ -82,7 +88,15 @@ def _warn_exposed(what: str) -> None:
 class _Process:
     """One node after the other under one configuration, with new keys or after a failed block."""
 
-    def __init__(self, config: Config, directory: Directory, keys: NodeKeys, secret: str) -> None:
+    def __init__(
+        self,
+        config: Config,
+        directory: Directory,
+        keys: NodeKeys,
+        secret: str,
+        child: AgreementProcess | None,
+    ) -> None:
+        self._child = child
         self._directory = directory
         self._config = config
         self._keys = keys
@@ -131,7 +145,7 @@ class _Process:
             rotation = Rotation(rotation_files(config), owner, self._passphrase)
         async with (
             api.starting(config.api) as starting,
-            open_node(config, self._keys, rotation) as (node, journal),
+            open_node(config, self._keys, rotation, process=self._child) as node,
             trio.open_nursery() as inner,
         ):
             self._network = node.network
@@ -139,7 +153,7 @@ class _Process:
             recovered = trio.Event()
             if rotation is not None:
                 inner.start_soon(self._wait_for_keys, node, rotation, recovered, inner.cancel_scope)
-            await inner.start(node.run, journal)
+            await inner.start(node.run)
             recovered.set()
             starting.cancel()
             url = await inner.start(api.serve, node)

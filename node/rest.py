@@ -12,9 +12,9 @@ import trio
 
 from outcry.consensus import BlocksWanted
 from outcry.consensus.timing import REST_MS_MAX
+from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.members import Members
 from outcry.node.sync.wire import PROTOCOL_WAKE
-from outcry.p2p import Network
 from outcry.primitives.faults import RemoteFault
 
 log = structlog.get_logger(__name__)
@@ -39,7 +39,7 @@ class Waker:
     """Passes wishes for blocks to this node's replica, and to a validator in case it is silent."""
 
     def __init__(
-        self, network: Network, members: Members, post: Callable[[BlocksWanted], None]
+        self, network: PeerNetwork, members: Members, post: Callable[[BlocksWanted], None]
     ) -> None:
         self._network = network
         self._members = members

@@ -96,6 +96,8 @@ class Network:
         self._started = trio.Event()
         self._stopping = trio.Event()
         self._contained_at_stop = 0
+        self.on_connection: Callable[[], None] = lambda: None
+        """Is called whenever a connection has opened or closed."""
 
     # Validators
 
@@ -334,6 +336,7 @@ class Network:
         peer = self._peers.of(connection.muxed_conn.peer_id)
         standing = self._swarm.get_connections(peer.id)
         peer.set_connections(sum(not each.is_closed for each in standing))
+        self.on_connection()
         if not peer.connected:
             return
         peer.host = host.remote_host(connection.muxed_conn) or peer.host

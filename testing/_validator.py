@@ -74,7 +74,6 @@ class Validator:
 
         Also a report without entries gets one, and is made final while the clock stands.
         """
-        assert self.node.driver is not None
         inbox, height = self.node.exchange.inbox, self.height
         count = inbox.next_index + len(entries)
         accumulator = entries[-1].accumulator if entries else inbox.accumulator
@@ -82,7 +81,7 @@ class Validator:
         now_ms = self._clock.now_ms()
         # The last links of an epoch get into no block.
         while self.height == height or self.time_ms < now_ms or inbox.next_index < count:
-            self.node.driver.post(observed)
+            self.node.post(observed)
             await self._step(0)
 
     async def _step(self, ms: int) -> None:
@@ -120,12 +119,12 @@ async def open_validator(config: Config, keys: NodeKeys, now_ms: int) -> AsyncIt
     clock, directory = VirtualClock(now_ms), load_directory(config.path(DIRECTORY_NAME))
     async with (
         open_port(*split_listen(config.api.listen), directory) as api,
-        open_node(replace(config, timing=OnDemand()), keys, clock=clock) as (node, journal),
+        open_node(replace(config, timing=OnDemand()), keys, clock=clock) as node,
         trio.open_nursery() as nursery,
     ):
         validator = Validator(node, api.url, clock)
         await nursery.start(validator.follow_blocks)
-        await nursery.start(node.run, journal)
+        await nursery.start(node.run)
         await nursery.start(api.serve, node)
         yield validator
         nursery.cancel_scope.cancel()

@@ -410,6 +410,11 @@ class Replica:
         return self._state.own_index
 
     @property
+    def is_silent(self) -> bool:
+        """Whether it signs nothing at present."""
+        return self._state.silent
+
+    @property
     def is_asking(self) -> bool:
         """Whether it signs nothing before `MarksArrived` has shown what it signed."""
         return self._state.voice is Voice.ASKING

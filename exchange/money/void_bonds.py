@@ -23,6 +23,15 @@ from outcry.exchange.types.events import Forfeited
 from outcry.exchange.types.faults import KeyNotAuthorized, UnknownAccount, VoidBondMissing
 
 
+def check_covered(covered: int | None, under_way: int) -> None:
+    """Raise `VoidBondMissing` unless an account's bonds cover one more sealed envelope."""
+    if covered is not None and covered <= under_way:
+        raise VoidBondMissing(
+            "each sealed envelope needs a bond until it is executed, and the free balance "
+            f"covers {covered} with {under_way} under way; {VoidBondMissing.advice}"
+        )
+
+
 class VoidBonds(Feature):
     """The feature for void envelopes' bonds, by token; a token without one does not count."""
 
@@ -39,12 +48,13 @@ class VoidBonds(Feature):
         bonds = self._units.items()
         if not bonds or sum(account.wallets[at].free // bond for at, bond in bonds) > under_way:
             return
-        covered = sum(self._liable(account, token) // bond for token, bond in bonds)
-        if covered <= under_way:
-            raise VoidBondMissing(
-                "each sealed envelope needs a bond until it is executed, and the free balance "
-                f"covers {covered} with {under_way} under way; {VoidBondMissing.advice}"
-            )
+        check_covered(self.covered(account), under_way)
+
+    def covered(self, account: Account) -> int | None:
+        """How many bonds an account could lose; None if the network asks for none."""
+        if not self._units:
+            return None
+        return sum(self._liable(account, token) // bond for token, bond in self._units.items())
 
     def take(self, void: Void) -> None:
         """Take the bond from the account in the envelope, if it answers for the key that signed."""

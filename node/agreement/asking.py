@@ -1,6 +1,6 @@
 """The check at startup that asks peers what this validator has signed, before it signs more.
 
-    check = JournalCheck(network, replica, members, rollups, keys)
+    check = JournalCheck(network, replica, members, execution, keys)
     check.serve()                                # answers others who ask the same
     await check.run(driver)                      # returns once a quorum has answered
 
@@ -13,9 +13,9 @@ import trio
 
 from outcry.consensus import Marks, MarksArrived, Replica
 from outcry.node.agreement.driver import Driver
+from outcry.node.agreement.interface import ExecutionInterface
 from outcry.node.agreement.members import Members
 from outcry.node.keys import NodeKeys
-from outcry.node.settlement.rollups import Rollups
 from outcry.node.sync.wire import (
     PROTOCOL_ENVELOPES,
     PROTOCOL_SIGNED,
@@ -45,13 +45,17 @@ class JournalCheck:
     """Asks peers what this validator has signed, and answers the same request from them."""
 
     def __init__(
-        self, network: Network, replica: Replica, members: Members, rollups: Rollups, keys: NodeKeys
+        self,
+        network: Network,
+        replica: Replica,
+        members: Members,
+        execution: ExecutionInterface,
+        keys: NodeKeys,
     ) -> None:
         self._network = network
         self._replica = replica
         self._members = members
-        self._rollups = rollups
-        rollups.may_sign = lambda: replica.is_answered
+        self._execution = execution
         anchor = AnchorKey(keys.anchor).public
         self._signer = keys.signer
         self._question = codec.encode(SignedWanted(keys.signing().public, [anchor]))
@@ -75,8 +79,8 @@ class JournalCheck:
         Errors: `Malformed`, `Oversized`.
         """
         wanted = codec.decode(SignedWanted, request, bytes_max=REQUEST_BYTES_MAX)
-        marks = self._replica.marks_of(wanted.key)
-        return codec.encode(SignedAnswer(marks, self._rollups.signed_by(wanted.anchors)))
+        rollups = await self._execution.rollups_signed_by(wanted.anchors)
+        return codec.encode(SignedAnswer(self._replica.marks_of(wanted.key), rollups))
 
     async def run(self, driver: Driver) -> None:
         """Ask until a quorum has answered."""
@@ -158,5 +162,5 @@ class JournalCheck:
             response_bytes_max=SIGNED_BYTES_MAX,
         )
         answer = codec.decode(SignedAnswer, wire, bytes_max=SIGNED_BYTES_MAX)
-        self._rollups.recalled.record(peer, answer.rollups)
+        self._execution.rollups_recalled(peer, answer.rollups)
         return answer.marks

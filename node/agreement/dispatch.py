@@ -9,17 +9,17 @@ import trio
 
 from outcry.consensus import Received
 from outcry.node.agreement.driver import Driver
-from outcry.node.chat.service import ChatNode
+from outcry.node.agreement.interface import ExecutionInterface
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.unsealing import Unsealing
-from outcry.node.settlement.rollups import Rollups
-from outcry.node.sync.snapshots.service import Snapshots
 from outcry.node.sync.wire import NodeKind
 from outcry.node.telemetry.repetition import Repeated
 from outcry.p2p import Network, PeerFrame
 from outcry.primitives.faults import RemoteFault
 
 log = structlog.get_logger(__name__)
+
+_FOR_EXECUTION = {NodeKind.SNAPSHOT_SIGNATURE, NodeKind.ROLLUP_SIGNATURE, NodeKind.TALK}
 
 
 class Frames:
@@ -30,16 +30,12 @@ class Frames:
         network: Network,
         intake: Intake,
         unsealing: Unsealing,
-        snapshots: Snapshots,
-        rollups: Rollups,
-        chat: ChatNode,
+        execution: ExecutionInterface,
     ) -> None:
         self._network = network
         self._intake = intake
         self._unsealing = unsealing
-        self._snapshots = snapshots
-        self._rollups = rollups
-        self._chat = chat
+        self._execution = execution
         self._refused = Repeated("message_refused", logger=log)
         self._dropped = Repeated("message_dropped", logger=log)
 
@@ -64,11 +60,7 @@ class Frames:
             self._unsealing.on_shares(payload, sender)
         elif kind == NodeKind.SHARES_WANTED:
             self._unsealing.on_wanted(payload, sender)
-        elif kind == NodeKind.SNAPSHOT_SIGNATURE:
-            self._snapshots.on_signature(payload, sender)
-        elif kind == NodeKind.ROLLUP_SIGNATURE:
-            self._rollups.on_signature(payload, sender)
-        elif kind == NodeKind.TALK:
-            self._chat.on_pack(payload)
+        elif kind in _FOR_EXECUTION:
+            self._execution.received(kind, payload, sender)
         elif not driver.offer(Received(kind, payload, sender)):
             self._dropped.log(sender, validator=sender, message=kind)

@@ -58,7 +58,8 @@ class DriverStatistics:
 class Driver:
     """The driver of one replica, which connects it to its journal and the network.
 
-    `fetch_envelopes` and `fetch_chain` start work elsewhere and return at once.
+    `fetch_envelopes` and `fetch_chain` start work elsewhere and return at once. `stepped` is called
+    whenever the replica may have changed, once that is durable.
     """
 
     def __init__(
@@ -71,6 +72,7 @@ class Driver:
         fetch_chain: Callable[[consensus.FetchChain], None],
         checkpoint: Callable[[consensus.CheckpointReached], None],
         epoch_started: Callable[[consensus.EpochStarted], None],
+        stepped: Callable[[], None] = lambda: None,
         clock: Clock | None = None,
     ) -> None:
         self._replica = replica
@@ -80,6 +82,7 @@ class Driver:
         self._fetch_chain = fetch_chain
         self._checkpoint = checkpoint
         self._epoch_started = epoch_started
+        self._stepped = stepped
         self._inbox: deque[consensus.Event] = deque()
         self._pending = PendingWrites()
         self._thread = trio.CapacityLimiter(1)  # nobody else's work delays the journal
@@ -212,6 +215,7 @@ class Driver:
                 self._durable = durable
                 self._flushed.set()
                 self._flushed = trio.Event()
+        self._stepped()
         for effect in effects:
             await self._carry_out(effect)
 

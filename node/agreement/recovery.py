@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from outcry.consensus import EPOCH_KIND, SEQUENCED_HEIGHTS_MAX, Replica, decode_epoch_start
 from outcry.exchange import envelope_id
 from outcry.node.execution.recording import stored_wires
-from outcry.storage import Index
+from outcry.storage import IndexView
 
 BLOCKS_PER_READ = 256
 HEIGHTS_PER_READ = 500
@@ -22,7 +22,7 @@ Entries = Mapping[str, Mapping[bytes, bytes]]
 
 
 def recover_replica(
-    replica: Replica, index: Index, entries: Entries, starts: Iterable[bytes] = ()
+    replica: Replica, index: IndexView, entries: Entries, starts: Iterable[bytes] = ()
 ) -> int:
     """Replay the newest epoch that storage holds the start of; the number of blocks.
 
@@ -40,7 +40,7 @@ def recover_replica(
             return count
 
 
-def _begin(replica: Replica, index: Index, wires: Iterable[bytes]) -> int:
+def _begin(replica: Replica, index: IndexView, wires: Iterable[bytes]) -> int:
     """Start with the newest epoch whose first block's parent was executed here; its height."""
     starts = [(decode_epoch_start(wire), wire) for wire in wires]
     for start, wire in sorted(starts, key=lambda item: item[0].epoch, reverse=True):
@@ -50,7 +50,7 @@ def _begin(replica: Replica, index: Index, wires: Iterable[bytes]) -> int:
     return 0
 
 
-def sequenced_up_to(index: Index, last: int) -> Iterator[tuple[int, bytes]]:
+def sequenced_up_to(index: IndexView, last: int) -> Iterator[tuple[int, bytes]]:
     """(height, id) of what must be remembered after height `last`, ascending."""
     first = max(1, last - SEQUENCED_HEIGHTS_MAX)
     for page in range(first, last + 1, HEIGHTS_PER_READ):
@@ -58,7 +58,7 @@ def sequenced_up_to(index: Index, last: int) -> Iterator[tuple[int, bytes]]:
 
 
 def split_executed(
-    index: Index, network: bytes, wires: Iterable[bytes]
+    index: IndexView, network: bytes, wires: Iterable[bytes]
 ) -> tuple[list[bytes], list[bytes]]:
     """Those envelopes that wait to be executed, and the ids of those that storage has."""
     waiting, executed = [], []

@@ -73,7 +73,7 @@ class NodeInterface(Protocol):
     def closed(self) -> RemoteFault | None:
         """Why no orders are taken; None while they are."""
 
-    def status(self) -> Status: ...
+    async def status(self) -> Status: ...
 
     async def metrics(self) -> list[Metric]:
         """Every number that a part of this node keeps."""

@@ -22,13 +22,14 @@ from outcry import chat
 from outcry.chat.faults import KeyNotAuthorized, RateLimited
 from outcry.exchange import Exchange
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.members import Members
 from outcry.node.chat.speakers import Speakers
 from outcry.node.execution.feed import ChatUpdate, Feed
 from outcry.node.faults import NotReady
 from outcry.node.reading import read
 from outcry.node.sync.wire import PROTOCOL_CHAT, TOPIC_CHAT, NodeKind
-from outcry.p2p import GossipMessage, Network
+from outcry.p2p import GossipMessage
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.ticks import next_tick
@@ -105,7 +106,7 @@ class ChatNode:
         genesis: NetworkGenesis,
         index: Index,
         exchange: Exchange,
-        network: Network,
+        network: PeerNetwork,
         feed: Feed,
         members: Members,
     ) -> None:

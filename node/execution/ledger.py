@@ -1,7 +1,6 @@
 """Executes what was agreed: committed blocks in order, through the exchange, into storage.
 
-A block's envelopes are taken from the mempool, or fetched from a peer that executed them before;
-those that are sealed are opened meanwhile, while earlier blocks are still executed. The proofs of
+Blocks come from `node.orders.batches` with their envelopes, which are open by then. The proofs of
 private payments in them are checked away from the event loop. After execution the block, its batch
 and all that it did are recorded by a thread, while the next blocks are executed; those then share
 one transaction. Only after that do subscribers hear of a block, and are its state root and its
@@ -18,38 +17,26 @@ import trio
 from outcry.consensus import Announced, Block, Executed, Finalized, SetComputed, VersionInForce
 from outcry.consensus.upgrades import Upgrades, first_unknown
 from outcry.exchange import Admitted, Event, Exchange, Refused
-from outcry.node.agreement.driver import Driver
-from outcry.node.execution.executor import (
-    NO_PROOFS,
-    ExecutedBlock,
-    Execution,
-    Verdicts,
-    gather,
-    missing,
-    sealed_in,
-)
+from outcry.node.agreement.interface import EventSink
+from outcry.node.execution.executor import NO_PROOFS, ExecutedBlock, Execution, Verdicts
 from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate, Feed
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of
 from outcry.node.execution.write_queue import WriteQueue
+from outcry.node.orders.batches import BatchSource, ReadyBatch
 from outcry.node.orders.groups import Groups
-from outcry.node.orders.mempool import Mempool
-from outcry.node.orders.unsealing import Unsealing
 from outcry.primitives.evm.eip712 import Domain
 from outcry.storage import ChainRecord, Index, RollupRow
 
 log = structlog.get_logger(__name__)
 
-UNOPENED_BATCHES_MAX = 64  # more final blocks wait before the shares in them are released
 UNRECORDED_BLOCKS_MAX = 16  # execution waits for the index at this distance
 
-FetchBatch = Callable[[int, set[bytes]], Awaitable[dict[bytes, bytes]]]
 VerifyProofs = Callable[
     [Exchange, Sequence[Admitted | Refused], int], Awaitable[Mapping[bytes, bool]]
 ]
 Before = Callable[[Block, Callable[[], State]], None]
-Gathered = tuple[Finalized, tuple[bytes, ...], Verdicts]
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +44,7 @@ class _PendingUpdate:
     """A block that was executed, and what there is to tell of it once it is recorded."""
 
     commit: Finalized
+    verdicts: Verdicts
     done: ExecutedBlock
     fees: tuple[FeeShare, ...]
 
@@ -65,7 +53,7 @@ def _nothing(_block: Block, _state: Callable[[], State]) -> None:
     """No-op callback."""
 
 
-def _unheard(_epoch: int) -> None:
+def _unheard(_news: object) -> None:
     """No-op callback."""
 
 
@@ -98,32 +86,30 @@ class Ledger:
         self,
         state: State,
         index: Index,
-        mempool: Mempool,
+        batches: BatchSource,
         feed: Feed,
         domain: Domain,
         *,
-        unsealing: Unsealing,
         on_rollup: Callable[[RollupRow], None],
         on_record: Callable[[ChainRecord], Awaitable[None]],
     ) -> None:
         self.exchange = state.exchange
         self._execution = Execution(state, domain)
-        self._unsealing = unsealing
         self._index = index
-        self._mempool = mempool
+        self._batches = batches
         self._feed = feed
-        self._domain = domain
         self._on_rollup = on_rollup
         self._on_record = on_record
         self._thread = trio.CapacityLimiter(1)
         self._fetched = 0
         self._fee_totals = fee_totals(self.exchange)  # after the newest block that had events
-        self.driver: Driver | None = None
-        self.fetch: FetchBatch | None = None
+        self.driver: EventSink | None = None
         self.verify: VerifyProofs | None = None
         """Checks a block's proofs away from the event loop; otherwise the exchange checks them."""
         self.before: Before = _nothing
         """Hears of every new block before it is executed, and may ask for the state."""
+        self.after: Callable[[Verdicts], None] = _unheard
+        """Hears of the transactions of every new block once it is recorded."""
         self.silent_from: Callable[[int], None] = _unheard
         """Hears from which epoch on rules hold that this program does not know."""
         self._announced = 0  # the epoch in which this node has said what it knows
@@ -174,17 +160,21 @@ class Ledger:
         """Whose sealed envelopes can be opened, as far as execution has come."""
         return self._execution.groups
 
-    async def run(self, commits: trio.MemoryReceiveChannel[Finalized]) -> None:
-        """Execute commits in order until cancelled. Errors: `BlockFailed`, in a group."""
-        gathered, ready = trio.open_memory_channel[Gathered](UNOPENED_BATCHES_MAX)
+    async def run(self) -> None:
+        """Execute final blocks in order until cancelled. Errors: `BlockFailed`, in a group."""
         self._fee_totals = fee_totals(self.exchange)
+        participation = self._execution.participation
+        seeds = None if participation is None else copy(participation.seeds)
         unrecorded = WriteQueue(self._record)
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(self._gather, commits, gathered)
+            nursery.start_soon(self._batches.follow, seeds)
             nursery.start_soon(unrecorded.run)
-            async for commit, wires, verdicts in ready:
-                await unrecorded.drain(self._unrecorded_before(commit.block))
-                unrecorded.put(await self._execute(commit, wires, verdicts))
+            while taken := await self._batches.take():
+                for ready in taken:
+                    if ready is not taken[0]:
+                        await trio.lowlevel.checkpoint()  # clients are served between blocks
+                    await unrecorded.drain(self._unrecorded_before(ready.commit.block))
+                    unrecorded.put(await self._execute(ready))
             await unrecorded.drain()
             nursery.cancel_scope.cancel()
 
@@ -198,38 +188,20 @@ class Ledger:
             return 0
         return UNRECORDED_BLOCKS_MAX - 1
 
-    async def _gather(
-        self,
-        commits: trio.MemoryReceiveChannel[Finalized],
-        gathered: trio.MemorySendChannel[Gathered],
-    ) -> None:
-        """Bring the envelopes of final blocks, and release own shares in what is sealed."""
-        participation = self._execution.participation
-        seeds = None if participation is None else copy(participation.seeds)
-        async with gathered:
-            async for commit in commits:
-                block = commit.block
-                wires, verdicts = await self._envelopes(block.height, commit.batch)
-                due = () if seeds is None else seeds.see(block)
-                unknown = first_unknown(self.upgrades.starts, self.known)
-                if unknown is None or block.epoch < unknown[1]:
-                    sealed = sealed_in(verdicts, due)
-                    self._unsealing.release(block.height, block.epoch, sealed, commit.openers)
-                await gathered.send((commit, wires, verdicts))
-
-    async def _execute(
-        self, commit: Finalized, wires: tuple[bytes, ...], verdicts: Verdicts
-    ) -> _PendingUpdate:
+    async def _execute(self, ready: ReadyBatch) -> _PendingUpdate:
+        commit, wires, verdicts, fetched, openings = ready
         block = commit.block
+        self._fetched += fetched
         self.before(block, lambda: self._execution.state)
         self._execution.begin(block)
-        openings = await self._unsealing.openings(block.height, self.groups)
+        if openings is None:
+            openings = await self._batches.openings(block.height, self.groups)
         arranged = self._execution.arrange(commit, wires, verdicts, openings)
         proofs = NO_PROOFS
         if self.verify is not None:
             proofs = await self.verify(self.exchange, arranged.transactions, block.time_ms)
         done = self._execution.complete(arranged, proofs)
-        return _PendingUpdate(commit, done, self._fee_shares(done.result.events))
+        return _PendingUpdate(commit, verdicts, done, self._fee_shares(done.result.events))
 
     def _fee_shares(self, events: tuple[Event, ...]) -> tuple[FeeShare, ...]:
         """The fee shares that no event of a block reports; without events, nothing was paid."""
@@ -253,24 +225,22 @@ class Ledger:
         block, done = item.commit.block, item.done
         for row in done.record.rollups:
             self._on_rollup(row)
-        finished = self._mempool.executed(item.commit.batch, block.height)
+        self.after(item.verdicts)
+        self._batches.executed(block.height, item.commit.batch)
         fields = block.height, block.cid, block.time_ms, done.result, done.batch, item.fees
         self._feed.publish(BlockUpdate(*fields, done.refused))
         await self._on_record(done.record)
         if self.driver is not None:
-            self.driver.envelopes_finished(finished)
             self.driver.post(
                 Executed(block.height, done.result.root, done.is_checkpoint, done.due_ms)
             )
-            for counted in self._unsealing.judged():
-                self.driver.post(counted)
             if done.next_set is not None:
                 self.driver.post(SetComputed(done.next_set))
             if self._announced != block.epoch:
                 self._announced = block.epoch
                 self._announce(self.driver, block.epoch)
 
-    def _announce(self, driver: Driver, epoch: int) -> None:
+    def _announce(self, driver: EventSink, epoch: int) -> None:
         """Say once an epoch what this program knows; warn if that will not do."""
         driver.post(VersionInForce(self.upgrades.version))
         announcement = self.upgrades.announcement(self.known)
@@ -287,17 +257,6 @@ class Ledger:
                 meaning="this node stops before that epoch; install a release that knows this "
                 "version, as docs/operations/upgrading.md describes",
             )
-
-    async def _envelopes(
-        self, height: int, ids: tuple[bytes, ...]
-    ) -> tuple[tuple[bytes, ...], Verdicts]:
-        """Bytes and verdicts of a batch, fetched where they are not at hand."""
-        wanted = missing(self._mempool, ids)
-        fetched: dict[bytes, bytes] = {}
-        if wanted and self.fetch is not None:
-            fetched = await self.fetch(height, wanted)
-            self._fetched += len(fetched)
-        return gather(self._mempool, ids, fetched, self._domain)
 
     def statistics(self) -> LedgerStatistics:
         execution = self._execution

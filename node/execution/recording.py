@@ -150,7 +150,7 @@ def set_mark(epoch: int) -> str:
 
 
 def stored_wires(
-    index: storage.Index, first: int, count: int, *, batches: bool, bytes_max: int = AMOUNT_MAX
+    index: storage.IndexView, first: int, count: int, *, batches: bool, bytes_max: int = AMOUNT_MAX
 ) -> list[bytes]:
     """The bytes of up to `count` stored blocks (or their batches) from height `first` on.
 

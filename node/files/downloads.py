@@ -14,9 +14,9 @@ from typing import Final
 
 import trio
 
+from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.faults import NotFound
 from outcry.node.files.uploads import deadline_s
-from outcry.p2p import Network
 from outcry.storage import Blockstore, BlocksUnavailable, FileReader, retrieve
 
 READING_THREADS_MAX: Final = 4  # blocks read at once for downloads; other reads do not wait
@@ -46,7 +46,7 @@ class DownloadsStatistics:
 class Downloads:
     """Opens files for download, and fetches from peers the blocks that this node lacks."""
 
-    def __init__(self, blocks: Blockstore, network: Network) -> None:
+    def __init__(self, blocks: Blockstore, network: PeerNetwork) -> None:
         self.blocks = blocks
         self.reading = trio.CapacityLimiter(READING_THREADS_MAX)
         self._fetching = trio.CapacityLimiter(FETCHES_MAX)

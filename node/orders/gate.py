@@ -21,9 +21,10 @@ from math import ceil
 from time import monotonic_ns
 from typing import Any
 
-from outcry.exchange import Admitted, Exchange, envelope_id
+from outcry.exchange import Admitted, envelope_id
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Transaction
 from outcry.node.faults import NetworkBusy, ShareWaits
+from outcry.node.orders.admission_state import NOBODY, AdmissionState
 from outcry.node.orders.backlog import Backlog
 from outcry.node.orders.forecast import Forecast
 from outcry.node.orders.mempool import Held, Mempool
@@ -33,7 +34,6 @@ from outcry.primitives.codec import Malformed, Oversized
 Busy = NetworkBusy | ShareWaits
 
 RETRY_S_MAX = 5  # nobody is asked to wait longer before the next attempt; the SDK would give up
-NOBODY = b""  # owns all accounts that do not exist: they cost nothing to make up
 
 _TRANSACTION: Any = Transaction
 
@@ -51,11 +51,11 @@ class Gate:
     """
 
     def __init__(
-        self, network: bytes, exchange: Exchange, mempool: Mempool, is_behind: Callable[[], bool]
+        self, network: bytes, state: AdmissionState, mempool: Mempool, is_behind: Callable[[], bool]
     ) -> None:
         self._is_behind = is_behind
         self._network = network
-        self._exchange = exchange
+        self._state = state
         self._mempool = mempool
         self._now_ms = _now_ms
         self._backlog = Backlog()
@@ -107,8 +107,8 @@ class Gate:
 
     def _owner_of(self, address: bytes) -> bytes:
         """The main account of the owner of the one at `address`; `NOBODY` if there is none."""
-        account = self._exchange.accounts.get(address)
-        return NOBODY if account is None else account.owner.address
+        owner, _ = self._state.account(address)
+        return owner
 
     def _refusal(self, mine: int, ahead: int, now_ms: int) -> Busy:
         """Those refused are to come back one by one, as fast as there is room, not all at once."""

@@ -16,16 +16,7 @@ import structlog
 import trio
 
 from outcry.consensus import EnvelopesSeen
-from outcry.exchange import (
-    Admitted,
-    Exchange,
-    Refused,
-    SealedEnvelope,
-    Unproved,
-    claimed,
-    envelope_id,
-    judge,
-)
+from outcry.exchange import Admitted, Refused, SealedEnvelope, Unproved, claimed, envelope_id, judge
 from outcry.exchange.envelope import Authorization
 from outcry.exchange.types.faults import (
     BadKeys,
@@ -40,6 +31,7 @@ from outcry.exchange.types.receipt import Receipt, sign_receipt, sign_receipts
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.members import Members
 from outcry.node.faults import NotReady, ReceiptMissing, TooManyRequests
+from outcry.node.orders.admission_state import AdmissionState, Checks
 from outcry.node.orders.arrivals import PackedLine
 from outcry.node.orders.gate import Gate
 from outcry.node.orders.lane import Lane
@@ -114,7 +106,7 @@ class Intake:
     def __init__(
         self,
         domain: Domain,
-        exchange: Exchange,
+        state: AdmissionState,
         mempool: Mempool,
         network: Network,
         key: Signer,
@@ -127,7 +119,7 @@ class Intake:
         closed: Callable[[], RemoteFault | None],
     ) -> None:
         self._domain = domain
-        self._exchange = exchange
+        self._state = state
         self._mempool = mempool
         self._network = network
         self._key = key
@@ -146,13 +138,13 @@ class Intake:
         self._counts = {"accepted": 0, "pushed": 0, "received": 0}
         self._refused: Counter[str] = Counter()
         self.pushes = PackedLine()
-        self._gate = Gate(domain.network, exchange, mempool, self.pushes.is_behind)
+        self._gate = Gate(domain.network, state, mempool, self.pushes.is_behind)
         mempool.passed = self._on_passed
         self.driver: Driver | None = None
 
     # From clients
 
-    async def submit(self, wires: list[bytes]) -> list[Receipt | RemoteFault]:
+    async def submit(self, wires: list[bytes], checks: Checks) -> list[Receipt | RemoteFault]:
         """Take envelopes from a client; a signed receipt or a fault for each, in order."""
         closed = self._closed()
         if closed is not None:
@@ -161,7 +153,7 @@ class Intake:
         if is_full or len(self._outgoing) >= PUSH_WAITING_ITEMS_MAX:
             full = "this node's queue is full; send the same envelope again soon, or to another one"
             return self._refuse_all(wires, NotReady(full))
-        verdicts = await self._let_in(wires)
+        verdicts = await self._let_in(wires, checks)
         answers: list[Taken | RemoteFault] = []
         fresh: list[Held] = []
         for wire, verdict in zip(wires, verdicts, strict=True):
@@ -222,8 +214,12 @@ class Intake:
             self.driver.post(EnvelopesSeen(due, shut))
 
     def _refuse_all(self, wires: list[bytes], fault: RemoteFault) -> list[Receipt | RemoteFault]:
-        self._refused[fault.code] += len(wires)
+        self.count_refused(fault.code, len(wires))
         return [fault for _ in wires]
+
+    def count_refused(self, code: str, envelopes: int) -> None:
+        """Count envelopes that were refused without a look at them."""
+        self._refused[code] += envelopes
 
     # To others
 
@@ -287,14 +283,16 @@ class Intake:
         Errors: `Malformed`, `Oversized`, those of `exchange.admit`: no honest node forwards that.
         """
         fresh = self._fresh(unpack(message.payload))
+        if not fresh:
+            return 0
         claims = await self._gossiped.run(self._claim, fresh)
-        hopeful = [
-            wire for wire, claim in zip(fresh, claims, strict=True) if self._is_hopeful(claim)
-        ]
+        checks = await self._state.checks(fresh)
+        pairs = zip(fresh, claims, strict=True)
+        hopeful = [wire for wire, claim in pairs if self._is_hopeful(claim, checks)]
         if not hopeful:
             return 0
         screened = await self.screening.gossiped(hopeful, self._gossiped)
-        verdicts = await self._welcome(screened, self._gossiped)
+        verdicts = await self._welcome(screened, checks, self._gossiped)
         kept = self._keep(dict.fromkeys(hopeful), verdicts, self._without_part(verdicts))
         if len(kept) == len(fresh):
             return 1
@@ -305,12 +303,12 @@ class Intake:
     def _claim(self, wire: bytes) -> Admitted:
         return claimed(wire, self._domain)
 
-    def _is_hopeful(self, claim: Admitted | RemoteFault) -> bool:
+    def _is_hopeful(self, claim: Admitted | RemoteFault, checks: Checks) -> bool:
         """Whether the exchange would take an envelope now, if it is signed."""
         try:
             if isinstance(claim, RemoteFault):
                 raise claim
-            self._exchange.check(claim, self._height() + 1)
+            checks.check(claim, self._height() + 1)
         except RemoteFault as fault:
             self._refused[fault.code] += 1
             return False
@@ -388,19 +386,21 @@ class Intake:
 
     # What is right
 
-    async def _let_in(self, wires: list[bytes]) -> list[Admitted | RemoteFault]:
+    async def _let_in(self, wires: list[bytes], checks: Checks) -> list[Admitted | RemoteFault]:
         """`_welcome` for those that would not wait for long, a fault for each of the others."""
         with self._gate.entering(wires) as refusals:
             entered = [wire for wire, fault in zip(wires, refusals, strict=True) if fault is None]
             screened = await self.screening.offered(entered, self._lane)
-            found = iter(await self._welcome(screened, self._lane))
+            found = iter(await self._welcome(screened, checks, self._lane))
         return [next(found) if fault is None else fault for fault in refusals]
 
-    async def _welcome(self, screened: Screened, lane: Lane) -> list[Admitted | RemoteFault]:
+    async def _welcome(
+        self, screened: Screened, checks: Checks, lane: Lane
+    ) -> list[Admitted | RemoteFault]:
         """Verdicts on what anybody may send, after signatures and this node's own box: whether the
         exchange would take each one now, and at last the proofs of registrations."""
         fresh: Counter[bytes] = Counter()
-        found = [self._judge_by_state(verdict, fresh) for verdict in screened]
+        found = [self._judge_by_state(verdict, checks, fresh) for verdict in screened]
         return await self._prove(found, lane)
 
     async def _prove(
@@ -431,13 +431,13 @@ class Intake:
         if not isinstance(transaction, Authorization):
             expired = transaction.last_valid < height
             return Expired(transaction.last_valid, height) if expired else verdict
-        account = self._exchange.accounts.get(transaction.account)
-        if account is not None and transaction.sequence <= account.sequence:
+        _, sequence = self._state.account(transaction.account)
+        if transaction.sequence <= sequence:
             return StaleAuthorization("a later authorization of this account was executed")
         return verdict
 
     def _judge_by_state(
-        self, verdict: Admitted | Unproved | RemoteFault, fresh: Counter[bytes]
+        self, verdict: Admitted | Unproved | RemoteFault, checks: Checks, fresh: Counter[bytes]
     ) -> Admitted | Unproved | RemoteFault:
         """The verdict, or why the exchange would refuse the envelope now.
 
@@ -451,13 +451,13 @@ class Intake:
             return held.verdict
         try:
             if isinstance(verdict, Unproved):
-                self._exchange.check_registering(admitted, self._height() + 1)
+                checks.check_registering(admitted, self._height() + 1)
                 self._registration_limiter.admit(admitted.transaction.account)
             else:
                 account = admitted.transaction.account
                 under_way = self._mempool.sealed_by(account) + fresh[account]
                 self._check_seal_time(admitted)
-                self._exchange.check(admitted, self._height() + 1, under_way)
+                checks.check(admitted, self._height() + 1, under_way)
                 fresh[account] += isinstance(admitted.transaction, SealedEnvelope)
         except RemoteFault as fault:
             return fault

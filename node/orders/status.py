@@ -13,16 +13,19 @@ from outcry.storage import Index
 REJECTIONS_SHOWN_ITEMS_MAX = 64  # refused actions of one envelope
 
 
-async def envelope_status(
-    index: Index, mempool: Mempool, settled: Settled, name: bytes
-) -> EnvelopeStatus | None:
-    """That of the envelope `name`, None for one that this node has not seen."""
+def held_status(mempool: Mempool, name: bytes) -> EnvelopeStatus | None:
+    """The status of an envelope that is not recorded; None if it is not at hand."""
+    held = mempool.get(name)
+    if held is None:
+        return None
+    return EnvelopeStatus("0x" + name.hex(), "accepted", None, None, "", [], _last_valid(held))
+
+
+async def recorded_status(index: Index, settled: Settled, name: bytes) -> EnvelopeStatus | None:
+    """The status of an envelope by the index; None if that lacks it."""
     row = await trio.to_thread.run_sync(index.transaction, name)
     if row is None:
-        held = mempool.get(name)
-        if held is None:
-            return None
-        return EnvelopeStatus("0x" + name.hex(), "accepted", None, None, "", [], _last_valid(held))
+        return None
     rejections = await trio.to_thread.run_sync(index.rejections, name, REJECTIONS_SHOWN_ITEMS_MAX)
     state = row.status
     if state == EXECUTED and row.ended <= settled.committed:

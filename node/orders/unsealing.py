@@ -354,6 +354,16 @@ class Unsealing:
                 self._take(height, batch, item.place, item.shares)
             batch.is_fetched |= batch.is_open  # it does not say who was silent
 
+    def is_open(self, height: int) -> bool:
+        """Whether `openings` has nothing to wait for."""
+        batch = self._batches.get(height)
+        return batch is None or batch.is_open
+
+    def knows_groups(self, height: int) -> bool:
+        """Whether it is known who opens each item of a batch, so that none is void for its seal."""
+        batch = self._batches.get(height)
+        return batch is None or all(item.group is not None for item in batch.items.values())
+
     async def openings(self, height: int, groups: Groups) -> dict[bytes, Opening]:
         """What became of all that was sealed in a batch that was released, by name.
 

@@ -51,7 +51,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         is_linked=node.replica.is_linked,
         epoch=lambda: node.replica.committee.epoch,
     )
-    observer.driver = node.driver if votes else None
+    observer.driver = node.agreement if votes else None
     anchor = module.Anchor(
         chain,
         node.rollups,

@@ -22,7 +22,7 @@ import trio
 
 from outcry.consensus import Observed
 from outcry.exchange import Accusation, Entry, EntryKind, Observation
-from outcry.node.agreement.driver import Driver
+from outcry.node.agreement.interface import EventSink
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.settlement.faults import ChainBehind
@@ -94,7 +94,7 @@ class Observer:
         self._progress_s = -math.inf
         self._reachable = False
         self._number = self._entries = self._failures = 0
-        self.driver: Driver | None = None
+        self.driver: EventSink | None = None
 
     async def run(self) -> None:
         """Look and report for ever."""

@@ -26,6 +26,8 @@ from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Accusation, SignedRollup
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.flush import ROLLUP_KIND
+from outcry.node.agreement.interface import PeerNetwork
+from outcry.node.agreement.view import JournalAccess
 from outcry.node.reading import read
 from outcry.node.settlement.recalled import Recalled
 from outcry.node.settlement.signers import Signers, decode_signers, first_signers
@@ -40,13 +42,12 @@ from outcry.node.sync.wire import (
     RollupWanted,
 )
 from outcry.node.telemetry.repetition import Repeated
-from outcry.p2p import Network
 from outcry.primitives import bls, codec
 from outcry.primitives.evm import anchors
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.ticks import next_tick
 from outcry.settlement import RollupStatement
-from outcry.storage import Index, Journal, RollupRow
+from outcry.storage import Index, RollupRow
 
 log = structlog.get_logger(__name__)
 
@@ -118,12 +119,12 @@ class RollupsStatistics:
 class Rollups:
     """A node's pending rollup blocks and their signatures; without a journal it signs nothing."""
 
-    def __init__(self, genesis: NetworkGenesis, index: Index, network: Network) -> None:
+    def __init__(self, genesis: NetworkGenesis, index: Index, network: PeerNetwork) -> None:
         self._genesis = genesis
         self._first = first_signers(genesis)
         self._index = index
         self._network = network
-        self._journal: Journal | None = None
+        self._journal: JournalAccess | None = None
         self._keys: dict[bytes, bls.AnchorKey] = {}
         self._pending: dict[int, PendingRollup] = {}
         self._done: dict[int, PendingRollup] = {}  # the last ones: somebody may sign others yet
@@ -149,7 +150,7 @@ class Rollups:
 
     # What the node tells
 
-    async def resume(self, journal: Journal | None, seeds: Iterable[bytes]) -> None:
+    async def resume(self, journal: JournalAccess | None, seeds: Iterable[bytes]) -> None:
         """Take up what the chain may lack, with the signatures that are known.
 
         `seeds` are those of this validator's anchor keys, the present one and earlier ones.

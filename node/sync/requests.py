@@ -45,7 +45,7 @@ from outcry.node.telemetry.repetition import Repeated
 from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
-from outcry.storage import Index
+from outcry.storage import IndexView
 
 log = structlog.get_logger(__name__)
 
@@ -98,7 +98,7 @@ class Sync:
         network: Network,
         replica: Replica,
         mempool: Mempool,
-        index: Index,
+        index: IndexView,
         members: Members,
         unsealing: Unsealing,
         network_id: bytes,

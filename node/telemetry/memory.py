@@ -1,4 +1,4 @@
-"""Giving memory back to the system after a load.
+"""Measuring a node's memory, and giving it back to the system after a load.
 
     nursery.start_soon(give_memory_back)
 
@@ -8,12 +8,15 @@ large requests, a node would look as large as it was then, for ever.
 
 import ctypes
 import gc
-from functools import cache
+import time
+from functools import cache, lru_cache
 from typing import Any, Final
 
 import psutil
 import structlog
 import trio
+
+from outcry.primitives.runtime.footprint import descendants_bytes
 
 log = structlog.get_logger(__name__)
 
@@ -21,6 +24,18 @@ LOOK_S_MIN: Final = 10.0  # between two looks,
 LOOK_S_MAX: Final = 60.0  # twice as long each time as long as nothing can be given back
 GROWN_BYTES_MIN: Final = 32 << 20  # above the least that it had; less is not worth the work
 YOUNG_GENERATIONS: Final = 1  # looked through first: old objects are many, and take long
+CHILDREN_S: Final = 5  # the memory of child processes is measured at most once in so long
+
+
+def resident_bytes() -> int:
+    """The memory of this process and of all that it has started."""
+    own: int = psutil.Process().memory_info().rss
+    return own + _children_bytes(time.monotonic() // CHILDREN_S)
+
+
+@lru_cache(maxsize=1)
+def _children_bytes(_period: float) -> int:
+    return descendants_bytes(psutil.Process())
 
 
 @cache

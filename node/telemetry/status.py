@@ -1,17 +1,15 @@
 """Builds the status that a node reports about itself."""
 
 import os
-from collections.abc import Sequence
 from importlib.metadata import PackageNotFoundError, version
 from typing import TYPE_CHECKING, NamedTuple
 
-import psutil
-
 from outcry.answers.node import CheckpointView, EvmView, PauseView, PeerView, ProtocolView, Status
 from outcry.exchange.pauses import PauseRecord
-from outcry.p2p import PeerStatus
+from outcry.node.telemetry.memory import resident_bytes
 
 if TYPE_CHECKING:
+    from outcry.node.agreement.interface import AgreementStatus
     from outcry.node.node import Node
 
 
@@ -33,10 +31,9 @@ def software_version() -> str:
         return "0"
 
 
-def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
+def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
     """What a node shows at this instant, without the fields that services fill in."""
-    replica = node.replica.statistics()
-    certificate = node.replica.newest_checkpoint
+    replica, certificate, peers = agreed.replica, agreed.checkpoint, agreed.peers
     members = len(node.members)
     observed = None if node.observer is None else node.observer.statistics()
     consumed = node.exchange.inbox.next_index
@@ -46,10 +43,10 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
         version=software_version(),
         network=node.network.hex(),
         pid=os.getpid(),
-        rss_mb=round(psutil.Process().memory_info().rss / (1 << 20), 1),
+        rss_mb=round(resident_bytes() / (1 << 20), 1),
         ready=node.closed() is None,
-        signing=node.is_signing,
-        signer_trouble="" if node.signer is None else node.signer.trouble,
+        signing=agreed.is_signing,
+        signer_trouble=agreed.signer_trouble,
         height=node.ledger.height,
         epoch=replica.epoch,
         round=replica.round,
@@ -62,7 +59,7 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
         agreement_faults_max=(members - 1) // 3,
         fairness_faults_max=(members - 1) // 4,
         passed_over=[node.members.name(item) for item in replica.passed_over],
-        accused=[node.members.name(item) for item in node.replica.accused],
+        accused=[node.members.name(item) for item in agreed.accused],
         peers_connected=sum(peer.connected for peer in peers),
         peers=[
             PeerView(peer.peer_id, peer.validator, peer.connected, peer.address or "")
@@ -76,13 +73,13 @@ def status_of(node: "Node", peers: Sequence[PeerStatus]) -> Status:
             stopped=node.anchor is not None and node.anchor.is_stopped,
         ),
         rollup=node.rollups.settled,
-        mempool=node.mempool.statistics().waiting,
-        protocol=_protocol_of(node, replica.epoch),
+        mempool=agreed.waiting,
+        protocol=_protocol_of(node, agreed),
         gas=None if node.gas_account is None else node.gas_account.seen,
         clock_ahead_ms=replica.clock_ahead_ms,
         stalled_s=node.stalled_s,
-        asking=node.replica.is_asking,
-        wait_ms=node.intake.statistics().wait_ms,
+        asking=agreed.is_asking,
+        wait_ms=agreed.wait_ms,
         paused=[_pause_view(item) for item in node.exchange.pauses.in_force],
     )
 
@@ -93,10 +90,10 @@ def _pause_view(item: PauseRecord) -> PauseView:
     return PauseView(pause.kind, pause.name, owner, item.height, item.is_ending)
 
 
-def _protocol_of(node: "Node", epoch: int) -> ProtocolView:
+def _protocol_of(node: "Node", agreed: "AgreementStatus") -> ProtocolView:
     protocol = node.ledger.statistics().protocol
-    epochs = protocol.following_epoch - epoch - 1  # after the one that runs
-    starts_ms = node.replica.epoch_ends_ms + epochs * node.genesis.epoch_ms
+    epochs = protocol.following_epoch - agreed.replica.epoch - 1  # after the one that runs
+    starts_ms = agreed.epoch_ends_ms + epochs * node.genesis.epoch_ms
     return ProtocolView(
         version=protocol.version,
         newest_known=protocol.newest_known,

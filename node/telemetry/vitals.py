@@ -1,7 +1,7 @@
 """The metrics of a node's components: their names, and which of them are counters.
 
-    metrics = [*of_node(node, {"consensus": replica, "ledger": ledger, ...}, network.peers())]
-    metrics += await trio.to_thread.run_sync(of_disk, index, journal, folder)
+    metrics = [*of_node(node, {"ledger": ledger, ...}, await agreement.status())]
+    metrics += await trio.to_thread.run_sync(of_disk, index, folder)
 
 Consensus knows validators by index, people by name: here the one becomes the other. What the chain
 itself counts (transactions, trades, deposits) is shown as gauges: a restart replays it, and a
@@ -14,14 +14,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-import psutil
 import structlog
 
 from outcry.consensus import ReplicaStatistics
+from outcry.node.agreement.interface import AgreementStatus
+from outcry.node.telemetry.memory import resident_bytes
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.node.telemetry.status import software_version
 from outcry.p2p import PeerStatus
-from outcry.storage import Index, Journal
+from outcry.storage import Index
 from outcry.storage.faults import QueriesBusy, QueryTooSlow
 
 if TYPE_CHECKING:
@@ -121,22 +122,19 @@ def of_parts(parts: Mapping[str, object]) -> Iterator[Metric]:
         yield from from_statistics(f"outcry_{part}", statistics, SHOWN[part])
 
 
-def of_node(
-    node: "Node", parts: Mapping[str, Any], peers: Sequence[PeerStatus]
-) -> Iterator[Metric]:
+def of_node(node: "Node", parts: Mapping[str, Any], agreed: AgreementStatus) -> Iterator[Metric]:
     """All that a node knows without a look at its disk; `parts` have their names in `SHOWN`, and
     are None where the node has none."""
     labels = {"name": node.name, "role": node.role, "version": software_version()}
     yield Metric("outcry_node_info", "Which node this is; always 1.", 1, labels)
-    rss_bytes = psutil.Process().memory_info().rss
-    yield Metric("outcry_node_resident_bytes", "Memory that the node's process uses.", rss_bytes)
+    rss_bytes = resident_bytes()
+    yield Metric("outcry_node_resident_bytes", "Memory that the node's processes use.", rss_bytes)
     numbers = {name: part.statistics() for name, part in parts.items() if part is not None}
-    yield from of_parts(numbers)
+    yield from of_parts({"consensus": agreed.replica, **numbers})
     names, is_member = node.members.names, node.members.is_member
-    yield from of_peers(names, peers, is_validator=is_member)
+    yield from of_peers(names, agreed.peers, is_validator=is_member)
     if is_member:
-        accused, replica = node.replica.accused, numbers["consensus"]
-        yield from of_agreement(names, replica, accused, signing=node.is_signing)
+        yield from of_agreement(names, agreed.replica, agreed.accused, signing=agreed.is_signing)
 
 
 def of_agreement(
@@ -210,8 +208,8 @@ def of_peers(
             yield metric._replace(labels=labels)
 
 
-def of_disk(index: Index, journal: Journal | None, folder: Path) -> list[Metric]:
-    """Index, journal, and the disk below `folder`. Reads files: call it in a thread.
+def of_disk(index: Index, folder: Path) -> list[Metric]:
+    """The index, and the disk below `folder`. Reads files: call it in a thread.
 
     While the index is too busy to be asked, its numbers are left out.
     """
@@ -224,6 +222,4 @@ def of_disk(index: Index, journal: Journal | None, folder: Path) -> list[Metric]
         metrics += of_parts({"index": index.statistics()})
     except (QueriesBusy, QueryTooSlow) as fault:
         log.warning("index_not_measured", code=fault.code, reason=fault.sentence)
-    if journal is not None:
-        metrics += of_parts({"journal": journal.statistics()})
     return metrics

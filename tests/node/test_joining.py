@@ -207,7 +207,7 @@ async def test_a_validator_that_starts_again_signs_what_it_has_however_old(world
     replica = SimpleNamespace(
         committee=Committee.of(world.network, epochs_later),
         sets=[],
-        statistics=lambda: SimpleNamespace(silent=False),
+        is_silent=False,
     )
     folder = SnapshotFolder(world.directory / "old" / "snapshots")
     said, index = [], world.node.index

@@ -33,6 +33,7 @@ from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import BlockFailed, StorageMismatch, VersionUnknown
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import create_keys
+from outcry.node.orders.batches import Batches
 from outcry.node.orders.mempool import Mempool
 from outcry.primitives import codec
 from outcry.primitives.ipfs import dagcbor
@@ -69,18 +70,17 @@ class House:
         exchange = Exchange(genesis or self.genesis.exchange, self.network)
         record = first_upgrades(self.genesis, self.agreed.committee).record()
         record = msgspec.structs.replace(record, starts=list(starts))
-        ledger = Ledger(
+        batches = Batches(self.mempool, Crowd([self.keys]), self.genesis.domain())
+        batches.fetch = self.fetch
+        return Ledger(
             State(exchange, None, Upgrades(record)),
             self.index,
-            self.mempool,
+            batches,
             self.feed,
             self.genesis.domain(),
-            unsealing=Crowd([self.keys]),
             on_rollup=lambda *_: None,
             on_record=no_record,
         )
-        ledger.fetch = self.fetch
-        return ledger
 
     def restart(self):
         self.index.close()
@@ -128,7 +128,8 @@ class House:
         for commit in commits:
             send.send_nowait(commit)
         send.close()
-        await self.ledger.run(receive)
+        self.ledger._batches.commits = receive
+        await self.ledger.run()
 
 
 @pytest.fixture
@@ -173,7 +174,9 @@ async def stalled_index(house, commits):
 
 async def test_execution_goes_a_bounded_way_ahead_of_the_index_and_tells_nothing(house):
     told = []
-    house.ledger.driver = SimpleNamespace(post=told.append, envelopes_finished=told.append)
+    house.ledger.driver = house.ledger._batches.driver = SimpleNamespace(
+        post=told.append, envelopes_finished=told.append
+    )
     async with stalled_index(house, house.commits(UNRECORDED_BLOCKS_MAX + 2, [])):
         assert house.ledger.height == UNRECORDED_BLOCKS_MAX
         assert (told, house.feed.statistics().published) == ([], 0)
@@ -195,7 +198,7 @@ async def test_nothing_follows_a_rehearsed_block_until_it_is_recorded(house):
 
 async def test_blocks_that_wait_are_recorded_together_and_told_one_by_one(house):
     told, before = [], house.index.statistics().commits
-    house.ledger.driver = SimpleNamespace(post=told.append, envelopes_finished=lambda _: None)
+    house.ledger.driver = SimpleNamespace(post=told.append)
     async with stalled_index(house, house.commits(2 * UNRECORDED_BLOCKS_MAX, [])):
         pass
     heights = [event.height for event in told if isinstance(event, Executed)]
@@ -247,7 +250,7 @@ async def test_it_stops_before_the_first_block_by_rules_that_it_does_not_know(ho
 async def test_it_says_once_an_epoch_what_it_knows_and_from_when_on_it_is_silent(house):
     posted, silent_from = [], []
     house.ledger = house.make_ledger(starts=[Start(UNKNOWN, 5)])
-    house.ledger.driver = SimpleNamespace(post=posted.append, envelopes_finished=lambda _: None)
+    house.ledger.driver = SimpleNamespace(post=posted.append)
     house.ledger.silent_from = silent_from.append
     await house.run(house.commits(3, []))
     (said,) = [event for event in posted if isinstance(event, Announced)]

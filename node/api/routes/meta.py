@@ -16,7 +16,7 @@ from outcry.primitives.text import document
 
 
 async def read_status(call: Call[Nothing, Nothing]) -> Status:
-    return call.node.status()
+    return await call.node.status()
 
 
 async def read_health(call: Call[Nothing, Nothing]) -> Health:

@@ -74,7 +74,7 @@ async def read_settlement(call: Call[Nothing, Nothing]) -> SettlementView:
         vault_block=genesis.vault_block,
         tokens=token_views(genesis),
         last_rollup=rollup_view(rows[0]) if rows else None,
-        evm=call.node.status().evm,
+        evm=(await call.node.status()).evm,
     )
 
 

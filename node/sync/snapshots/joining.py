@@ -19,6 +19,7 @@ import trio
 from outcry.consensus import SENDERS_FAULTS, Committee, EpochStart, Validator
 from outcry.exchange import envelope_id
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.execution.batch import NotABatch, decode_batch
 from outcry.node.execution.recording import set_mark
 from outcry.node.execution.state import State
@@ -39,7 +40,6 @@ from outcry.node.sync.wire import (
     ChainAnswer,
     ChainWanted,
 )
-from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.skipping import skip_to
@@ -84,7 +84,7 @@ class Joining:
     """One state sync attempt of a node whose index is empty."""
 
     def __init__(
-        self, network: Network, genesis: NetworkGenesis, folder: SnapshotFolder, index: Index
+        self, network: PeerNetwork, genesis: NetworkGenesis, folder: SnapshotFolder, index: Index
     ) -> None:
         self._network = network
         self._genesis = genesis

@@ -7,8 +7,10 @@ import msgspec
 import structlog
 import trio
 
-from outcry.consensus import Block, Committee, EpochStart, Replica, Signer
+from outcry.consensus import Block, Committee, EpochStart, Signer
 from outcry.consensus.faults import WrongEpoch
+from outcry.node.agreement.interface import PeerNetwork
+from outcry.node.agreement.view import ReplicaView
 from outcry.node.execution.recording import set_mark
 from outcry.node.execution.state import State
 from outcry.node.faults import NotFound
@@ -16,7 +18,6 @@ from outcry.node.sync.snapshots.contents import read_head
 from outcry.node.sync.snapshots.maker import SnapshotMaker
 from outcry.node.sync.snapshots.signing import Root, Signatures, Under
 from outcry.node.sync.wire import PROTOCOL_SETS, PROTOCOL_SNAPSHOTS, NodeKind
-from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.signer import SignerAway
@@ -66,8 +67,8 @@ class Snapshots:
         self,
         folder: SnapshotFolder,
         index: Index,
-        network: Network,
-        replica: Replica,
+        network: PeerNetwork,
+        replica: ReplicaView,
         network_id: bytes,
         key: Signer | None,
     ) -> None:
@@ -130,7 +131,7 @@ class Snapshots:
 
     def _sign(self, snapshot: Snapshot) -> None:
         """Tell the other validators that this one has the same."""
-        if self._key is None or self._replica.statistics().silent:
+        if self._key is None or self._replica.is_silent:
             return
         start = read_head(snapshot, self._network_id)
         try:

@@ -138,9 +138,8 @@ def opened(validator: Validator) -> bool:
     async def main() -> bool:
         config = load_config(validator.config)
         keys = load_keys(config.path(config.node.keystore), "secret")
-        async with open_node(config, keys) as (_, journal):
-            assert journal is not None
-            return journal.watch
+        async with open_node(config, keys) as node:
+            return node.agreement.journal.watch
 
     return trio.run(main)
 

@@ -13,8 +13,8 @@ from outcry.exchange.orders.commitments import (
 )
 from outcry.node.agreement.driver import UNEXECUTED_BLOCKS_MAX
 from outcry.node.api.routes.blocks import EXPORT_HEIGHTS_MAX
-from outcry.node.execution.ledger import UNOPENED_BATCHES_MAX
 from outcry.node.orders.backlog import SHARE_ITEMS_MAX
+from outcry.node.orders.batches import UNOPENED_BATCHES_MAX
 from outcry.node.orders.intake import SEAL_LEFT_MS_MIN
 from outcry.primitives.sealing.sealed import PADDED_BYTES
 from outcry.primitives.sealing.sealer import CONTEXTS_ITEMS_MAX

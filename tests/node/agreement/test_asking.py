@@ -46,11 +46,11 @@ class Heard:
         self.rounds += 1
 
 
-class Rollups:
+class Execution:
     def __init__(self):
-        self.recalled = Recalled()
+        self.rollups_recalled = Recalled().record
 
-    def signed_by(self, _keys):
+    async def rollups_signed_by(self, _keys):
         return []
 
 
@@ -69,7 +69,7 @@ async def networks():
 def asking_of(networks, place, replica, signer=None):
     members = Members(GENESIS, KEYS[place].signing().public)
     keys = replace(KEYS[place], signer=signer)
-    return JournalCheck(networks[place], replica, members, Rollups(), keys)
+    return JournalCheck(networks[place], replica, members, Execution(), keys)
 
 
 async def answer_envelopes(_peer, _request):

@@ -12,6 +12,7 @@ from outcry.exchange.types.network import decode_node_record
 from outcry.node.agreement.members import Members
 from outcry.node.genesis.document import agreement, check_genesis
 from outcry.node.keys import create_keys
+from outcry.node.orders.admission_state import LocalState
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.sync.wire import TOPIC_ENVELOPES, NodeKind
@@ -126,7 +127,7 @@ async def test_what_a_validator_accepts_is_journaled_before_its_receipt_in_the_s
     wires, journal = Wires(), Journal()
     intake = Intake(
         genesis.domain(),
-        exchange,
+        LocalState(exchange),
         Mempool(),
         wires,
         keys[0].signing(),
@@ -142,7 +143,7 @@ async def test_what_a_validator_accepts_is_journaled_before_its_receipt_in_the_s
     receipts = []
 
     async def submit():
-        receipts.extend(await intake.submit([wire]))
+        receipts.extend(await intake.submit([wire], exchange))
 
     async with trio.open_nursery() as nursery:
         nursery.start_soon(intake.push)

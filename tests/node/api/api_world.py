@@ -48,9 +48,11 @@ from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import NodeKeys, create_keys
+from outcry.node.orders.admission_state import LocalState
+from outcry.node.orders.batches import Batches
 from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
-from outcry.node.orders.status import envelope_status
+from outcry.node.orders.status import held_status, recorded_status
 from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.telemetry.metrics import Metric, from_statistics
@@ -141,21 +143,21 @@ class LocalNode:
         self.settled = Settled()
         self.vault = Vault()
         self.unsealing = Crowd(keys)
+        self.batches = Batches(self.mempool, self.unsealing, genesis.domain())
         self.ledger = Ledger(
             state,
             index,
-            self.mempool,
+            self.batches,
             self.feed,
             genesis.domain(),
-            unsealing=self.unsealing,
             on_rollup=lambda _row: None,
             on_record=self._on_record,
         )
-        self.unsealing.groups = self.ledger.groups
+        self.groups = self.unsealing.groups = self.ledger.groups
         signing = keys[0].signing()
         self.intake = Intake(
             genesis.domain(),
-            self.exchange,
+            LocalState(self.exchange),
             self.mempool,
             cast(Any, None),  # there is nobody to hand envelopes on to
             signing,
@@ -182,6 +184,10 @@ class LocalNode:
     def service(self, kind: type[S]) -> S:
         return self.services[kind]
 
+    async def execute(self, commits: trio.abc.ReceiveChannel[Finalized]) -> None:
+        self.batches.commits = commits
+        await self.ledger.run()
+
     async def _on_record(self, record: ChainRecord) -> None:
         if self.speakers.follow(record.rooms):
             await trio.to_thread.run_sync(self.chat.set_rooms, self.speakers.rooms)
@@ -189,7 +195,7 @@ class LocalNode:
             await trio.to_thread.run_sync(self.chat.recheck, row.account, row.key, row.time_ms)
 
     async def submit(self, wires: list[bytes]) -> Any:
-        answers = await self.intake.submit(wires)
+        answers = await self.intake.submit(wires, self.exchange)
         for answer in answers:
             if isinstance(answer, Receipt) and answer.envelope not in self.waiting:
                 self.waiting.append(answer.envelope)
@@ -213,7 +219,8 @@ class LocalNode:
         return told
 
     async def envelope(self, name: bytes) -> EnvelopeStatus | None:
-        return await envelope_status(self.index, self.mempool, self.settled, name)
+        recorded = await recorded_status(self.index, self.settled, name)
+        return recorded or held_status(self.mempool, name)
 
     async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
         return await claims_of(self.index, self.vault, self.genesis.exchange.tokens, address, page)
@@ -239,7 +246,7 @@ class LocalNode:
     def closed(self) -> RemoteFault | None:
         return self.why_closed
 
-    def status(self) -> Status:
+    async def status(self) -> Status:
         status = Status(
             name="solo",
             role="validator",
@@ -348,7 +355,7 @@ class World:
         await self.node.pool.prepare()
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self.node.pool.run)
-            await self.node.ledger.run(self._received)
+            await self.node.execute(self._received)
 
     def deposit(self, trader: Trader, token: int, units: int) -> None:
         """To be credited by the next block; none may be under way."""

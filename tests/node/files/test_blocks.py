@@ -30,10 +30,10 @@ async def test_a_kubo_that_pins_the_newest_block_has_the_whole_chain(tmp_path: P
     config = load_config(tmp_path / "node.toml")
     async with (
         open_kubo(tmp_path / "kubo") as kubo,
-        open_node(config, keys) as (node, journal),
+        open_node(config, keys) as node,
         trio.open_nursery() as nursery,
     ):
-        await nursery.start(node.run, journal)
+        await nursery.start(node.run)
         with trio.fail_after(60):
             while (newest := node.index.newest()) is None or newest.height < HEIGHT:
                 await trio.sleep(0.05)

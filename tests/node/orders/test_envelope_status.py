@@ -4,7 +4,6 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 from outcry.node.node import Node
-from outcry.node.orders.mempool import Mempool
 from outcry.storage import Index, TransactionStatus
 from tests.storage.chain_writer import record_of
 
@@ -17,7 +16,7 @@ async def test_an_envelope_is_committed_with_the_block_that_carried_out_its_last
     index.record_block(replace(first, transactions=[row, *others]))
     anchor = SimpleNamespace(committed_height=0, final_height=0)
     node = Node.__new__(Node)
-    node.index, node.anchor, node.mempool = index, anchor, Mempool()
+    node.index, node.anchor = index, anchor
     found = [await Node.envelope(node, waiting.source)]
     resumed = [TransactionStatus(waiting.source, "executed", 1)]
     index.record_block(replace(record_of(1), statuses=resumed))

@@ -212,11 +212,11 @@ async def test_a_node_carries_as_soon_as_its_account_has_a_bond(tmp_path):
     async with open_pool_world(tmp_path, bonds=0) as world:
         pool = world.node.pool
         assert pool.view().carrier is None
-        assert world.carrier.address.hex() in world.node.status().pool.not_carrying
+        assert world.carrier.address.hex() in (await world.node.status()).pool.not_carrying
         assert kinds(await world.carry(world.spend())) == [faults.NotCarrying]
         world.deposit(world.carrier, USD, BOND)
         await world.block()
-        assert world.node.status().pool.not_carrying == ""
+        assert (await world.node.status()).pool.not_carrying == ""
         assert kinds(await world.carry(world.spend())) == [CarriedView]
 
 

@@ -154,7 +154,7 @@ async def test_a_network_without_a_pool_says_so_on_every_route(world, tmp_path):
         assert refusal(await http.get("/v1/pool/entries")) == (409, "E120")
         assert refusal(await http.get("/v1/pool/keys")) == (409, "E120")
         assert refusal(await post(http, world.spend())) == (409, "E120")
-        assert (plain.node.status().pool, [*plain.node.pool.metrics()]) == (None, [])
+        assert ((await plain.node.status()).pool, [*plain.node.pool.metrics()]) == (None, [])
 
 
 async def test_the_metrics_have_what_the_alerts_look_at(world):

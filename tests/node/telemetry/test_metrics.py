@@ -256,8 +256,8 @@ def test_a_busy_index_does_not_hide_the_disk(tmp_path):
             raise QueriesBusy(4)
 
     try:
-        names = by_name(of_disk(index, None, tmp_path)).keys()
-        left = by_name(of_disk(Busy(), None, tmp_path)).keys()
+        names = by_name(of_disk(index, tmp_path)).keys()
+        left = by_name(of_disk(Busy(), tmp_path)).keys()
     finally:
         index.close()
     assert "outcry_index_commits_total" in names

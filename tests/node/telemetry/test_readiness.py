@@ -4,6 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from outcry.node.agreement.interface import Progress
 from outcry.node.node import CATCHING_UP_HEIGHTS, Node
 
 
@@ -22,5 +23,6 @@ def test_a_node_is_ready_once_it_has_what_validators_and_the_chain_have(
     node = Node.__new__(Node)
     node._recovered = True
     node.anchor = SimpleNamespace(is_stopped=False, committed_height=on_chain, final_height=0)
-    node.replica, node.ledger = SimpleNamespace(height=agreed), SimpleNamespace(height=100)
+    node.replica = SimpleNamespace(height=agreed, progress=Progress(agreed))
+    node.ledger = SimpleNamespace(height=100)
     assert (node.closed() is not None) == is_closed

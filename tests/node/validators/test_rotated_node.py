@@ -113,11 +113,11 @@ async def test_a_node_helps_to_open_what_was_sealed_to_the_keys_that_it_had(
     node_files.keystore.rename(node_files.retired(OWNER)[0])
     config = load_config(node_files.keystore.with_name("node.toml"))
     rotation = Rotation(node_files, HEIR, SECRET)
-    async with open_node(config, NEW, rotation) as (node, journal), trio.open_nursery() as nursery:
-        await nursery.start(node.run, journal)
-        trader, group = Trader(1), node.unsealing.groups.of(1)
+    async with open_node(config, NEW, rotation) as node, trio.open_nursery() as nursery:
+        await nursery.start(node.run)
+        trader, group = Trader(1), node.agreement.unsealing.groups.of(1)
         wire = seal_envelope(trader.key, node.network, trader.address, 0, 99, [buy(1, 1)], group)
-        assert node.unsealing.helps(admit(wire, genesis.domain()), 2)
+        assert node.agreement.unsealing.helps(admit(wire, genesis.domain()), 2)
         nursery.cancel_scope.cancel()
 
 

@@ -1,0 +1,115 @@
+"""The main loop of the agreement's process.
+
+For each node that the main process opens, it sends a new socket over the control socket. This
+process runs an agreement until that socket ends, and closes its own end only after the journal and
+the network. So no message of one node reaches the next, and the journal is free in between.
+"""
+
+import gc
+import signal
+import socket
+import traceback
+from collections.abc import Sequence
+from contextlib import closing, nullcontext
+from dataclasses import replace
+from typing import Protocol
+
+import trio
+
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.agreement.agreement import Agreement
+from outcry.node.agreement.interface import AgreementInterface, ExecutionInterface
+from outcry.node.agreement.resources import open_resources
+from outcry.node.config import Config
+from outcry.node.exits import Exit, print_fault, run_to_end
+from outcry.node.ipc.channel import Channel
+from outcry.node.ipc.network import NetworkOwner
+from outcry.node.keys import NodeKeys
+from outcry.node.orders.admission_state import AccountFacts, Checks, CopiedState
+from outcry.node.orders.batches import BatchSource
+from outcry.node.signing.opening import signer_of
+from outcry.node.telemetry.memory import give_memory_back
+from outcry.storage import IndexView
+
+
+class ChildInterface(Protocol):
+    """What the main process asks of the agreement's process, beside the agreement itself."""
+
+    async def host(self, genesis: NetworkGenesis, keys: NodeKeys) -> None:
+        """Keep an agreement open until cancelled. Errors: those of `open_resources`."""
+
+    async def discard_frames(self) -> None:
+        """See `Transport`."""
+
+    def update_state(self, height: int, accounts: dict[bytes, AccountFacts]) -> None:
+        """See `CopiedState.update`."""
+
+
+class ParentInterface(Protocol):
+    """What the agreement's process asks of the main process, beside execution itself."""
+
+    def opened(self) -> None:
+        """Note that journal and network are open, and that all interfaces are served."""
+
+    async def checks(self, wires: Sequence[bytes]) -> Checks:
+        """See `Transport`."""
+
+
+class _Child:
+    def __init__(self, config: Config, channel: Channel) -> None:
+        self._config = config
+        self._channel = channel
+        self._parent = channel.proxy(ParentInterface)
+        self._state = CopiedState(self._parent.checks)
+        self.update_state = self._state.update
+
+    async def host(self, genesis: NetworkGenesis, keys: NodeKeys) -> None:
+        config, channel = self._config, self._channel
+        with (
+            signer_of(config, keys) or nullcontext() as signer,
+            closing(IndexView.open(config.index_path, genesis.network_id())) as index,
+        ):
+            keys = replace(keys, signer=signer)
+            async with open_resources(config, genesis, keys, index) as self._resources:
+                execution = channel.proxy(ExecutionInterface)
+                agreement = Agreement(self._resources, execution, self._state)
+                channel.serve(AgreementInterface, agreement)
+                channel.serve(BatchSource, agreement.batches)
+                owner = NetworkOwner(self._resources.network, channel)
+                self._parent.opened()
+                await owner.run()
+
+    async def discard_frames(self) -> None:
+        await self._resources.discard_frames()
+
+
+async def serve_node(config: Config, end: socket.socket) -> None:
+    """Be the agreement of one node, until that closes its end of the socket pair."""
+    channel = Channel(end)
+    channel.serve(ChildInterface, _Child(config, channel))
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(give_memory_back)
+        await channel.run()
+        nursery.cancel_scope.cancel()
+
+
+def run_child(config: Config, control: socket.socket) -> Exit:
+    """Serve one node after the other, until the control socket ends."""
+    # A terminal or a service manager signals both processes; the main one stops them in order.
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, signal.SIG_IGN)
+    gc.freeze()  # a collection would copy the pages that both processes share
+    gc.enable()
+
+    def serve() -> None:
+        while received := socket.recv_fds(control, 1, 1)[1]:
+            end = socket.socket(fileno=received[0])
+            trio.run(serve_node, config, end)
+            end.close()  # not after an error: the main process would kill this one as it reports
+            gc.collect()
+
+    try:
+        return run_to_end(serve, print_fault)
+    except Exception:  # guard: a forked process ends without the interpreter's report
+        traceback.print_exc()
+        return Exit.FAULT

@@ -1,0 +1,131 @@
+"""What admission needs of the exchange's state, in the exchange's process or in another one.
+
+Envelopes that validators push never wait for execution, because votes need them: only the owner and
+the sequence of their account are looked up, and another process has a copy of those. What a client
+sends is checked against the state where it arrives, and the results travel with it.
+"""
+
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from typing import Protocol
+
+from outcry.exchange import Admitted, Exchange, Refused, SealedEnvelope, claimed
+from outcry.exchange.money.void_bonds import VoidBonds, check_covered
+from outcry.primitives.evm.eip712 import Domain
+from outcry.primitives.faults import RemoteFault
+
+UPDATE_ACCOUNTS_MAX = 4_096  # in one update of a copy; more take several, with votes in between
+NOBODY = b""  # owns all accounts that do not exist: they cost nothing to make up
+
+AccountFacts = tuple[bytes, int]
+"""The main account of an account's owner, and the sequence of its newest authorization."""
+
+_UNKNOWN: AccountFacts = NOBODY, -1
+
+
+class Checks(Protocol):
+    """Whether the exchange would take an envelope now; see `Exchange`, which satisfies this."""
+
+    def check(self, admitted: Admitted, height: int, under_way: int = 0, /) -> None: ...
+    def check_registering(self, admitted: Admitted, height: int, /) -> None: ...
+
+
+class AdmissionState(Protocol):
+    """The exchange's state as admission sees it."""
+
+    @property
+    def height(self) -> int: ...
+
+    def account(self, address: bytes) -> AccountFacts:
+        """The facts of an account; one that does not exist belongs to `NOBODY`."""
+
+    async def checks(self, wires: Sequence[bytes], /) -> Checks:
+        """The checks for these envelopes; may wait for execution."""
+
+
+class LocalState:
+    """The `AdmissionState` of an exchange in this process."""
+
+    def __init__(self, exchange: Exchange) -> None:
+        self._exchange = exchange
+
+    @property
+    def height(self) -> int:
+        return self._exchange.height
+
+    def account(self, address: bytes) -> AccountFacts:
+        account = self._exchange.accounts.get(address)
+        return _UNKNOWN if account is None else (account.owner.address, account.sequence)
+
+    async def checks(self, _wires: Sequence[bytes]) -> Checks:
+        return self._exchange
+
+
+class CopiedState:
+    """The `AdmissionState` of an exchange in another process, which `ask` asks for checks."""
+
+    def __init__(self, ask: Callable[[Sequence[bytes]], Awaitable[Checks]]) -> None:
+        self.checks = ask
+        self.height = 0
+        self._accounts: dict[bytes, AccountFacts] = {}
+
+    def account(self, address: bytes) -> AccountFacts:
+        return self._accounts.get(address, _UNKNOWN)
+
+    def update(self, height: int, accounts: dict[bytes, AccountFacts]) -> None:
+        """Take one of `StateUpdates.after`."""
+        self.height = height
+        self._accounts.update(accounts)
+
+
+class StateUpdates:
+    """Finds the updates that keep a `CopiedState` in step with an exchange."""
+
+    def __init__(self, exchange: Exchange) -> None:
+        self._exchange = exchange
+        self._version = self._copied = 0
+
+    def after(self, batch: Iterable[Admitted | Refused]) -> Iterator[dict[bytes, AccountFacts]]:
+        """The facts of new accounts and of an executed batch's senders, in at least one part."""
+        accounts = self._exchange.accounts
+        if self._version != self._exchange.version:  # new rules may change any account
+            self._version, self._copied = self._exchange.version, 0
+        senders = {item.transaction.account for item in batch if isinstance(item, Admitted)}
+        changed = [*accounts.by_index[self._copied :], *filter(None, map(accounts.get, senders))]
+        self._copied = len(accounts)
+        for start in range(0, len(changed) or 1, UPDATE_ACCOUNTS_MAX):
+            part = changed[start : start + UPDATE_ACCOUNTS_MAX]
+            yield {item.address: (item.owner.address, item.sequence) for item in part}
+
+
+class Prechecked:
+    """The `Checks` of some envelopes, made before anybody has verified their signatures."""
+
+    def __init__(self, exchange: Exchange, domain: Domain, wires: Iterable[bytes]) -> None:
+        self._faults: dict[bytes, RemoteFault] = {}
+        self._bonds: dict[bytes, int | None] = {}  # by account
+        for wire in wires:
+            with suppress(RemoteFault):  # screening finds the same
+                self._add(exchange, claimed(wire, domain))
+
+    def _add(self, exchange: Exchange, claim: Admitted) -> None:
+        address = claim.transaction.account
+        try:
+            if any(action.is_slow for action in claim.actions):
+                exchange.check_registering(claim, exchange.height + 1)
+            else:
+                exchange.check(claim, exchange.height + 1)
+        except RemoteFault as fault:
+            self._faults[claim.id] = fault
+            return
+        if isinstance(claim.transaction, SealedEnvelope) and address not in self._bonds:
+            account = exchange.accounts.known(address)
+            self._bonds[address] = exchange.context.the(VoidBonds).covered(account)
+
+    def check(self, admitted: Admitted, _height: int, under_way: int = 0) -> None:
+        if admitted.id in self._faults:
+            raise self._faults[admitted.id]
+        if isinstance(admitted.transaction, SealedEnvelope):
+            check_covered(self._bonds[admitted.transaction.account], under_way)
+
+    check_registering = check
