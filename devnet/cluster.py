@@ -13,6 +13,7 @@ import shlex
 import signal
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Self
@@ -21,10 +22,11 @@ import httpx
 import psutil
 
 from outcry.devnet import processes
-from outcry.devnet.faults import ClusterRunning, UnknownNode
+from outcry.devnet.faults import ClusterRunning, ProcessDied, UnknownNode
 from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.devnet.wiring import DIRECT, Wiring, write_configs
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
+from outcry.primitives.runtime.footprint import descendants_bytes
 from outcry.settlement import EvmKind, evm_command
 
 if TYPE_CHECKING:
@@ -235,18 +237,42 @@ class Cluster:
         """kill -9."""
         self._end(name, processes.kill)
 
+    def kill_child(self, name: str, number: int) -> None:
+        """Kill one of the processes that a node has started, counted round; or itself, if none.
+
+        Returns when the node has ended, or answers without that process.
+        Errors: `NotReadyInTime` if it does neither.
+        """
+        node = self.node(name)
+        process = self._node_process(node)
+        children = [] if process is None else processes.descendants(process)
+        if children:
+            processes.kill(children[number % len(children)])
+            with suppress(ProcessDied):
+                processes.wait_until(
+                    lambda: self.height(name) is not None,
+                    lambda: self._node_process(node) is not None,
+                    name,
+                    self.log(name),
+                    NODE_READY_MS,
+                )
+                return
+        self.kill(name)
+
     def pause(self, name: str) -> None:
-        """Stop a node's process without ending it (SIGSTOP)."""
+        """Stop a node's processes without ending them (SIGSTOP)."""
         self._signal(name, signal.SIGSTOP)
 
     def resume(self, name: str) -> None:
-        """Let a paused process go on (SIGCONT)."""
+        """Let a paused node go on (SIGCONT)."""
         self._signal(name, signal.SIGCONT)
 
     def rss_mb(self, name: str) -> float:
-        """Resident memory of a node's process in MiB, 0 when it does not run."""
+        """Resident memory of a node's processes in MiB, 0 when it does not run."""
         process = self._node_process(self.node(name))
-        return 0.0 if process is None else process.memory_info().rss / (1 << 20)
+        if process is None:
+            return 0.0
+        return float(process.memory_info().rss + descendants_bytes(process)) / (1 << 20)
 
     def height(self, name: str) -> int | None:
         """The height that a node says it has executed, None when it does not answer."""
@@ -269,7 +295,7 @@ class Cluster:
     def _signal(self, name: str, number: int) -> None:
         process = self._node_process(self.node(name))
         if process is not None:
-            process.send_signal(number)
+            processes.signal_all(process, number)
 
     def _node_process(self, node: NodeState) -> psutil.Process | None:
         return processes.find(node.pid, str(self.layout.node(node.name) / NODE_MARKER))

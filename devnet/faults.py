@@ -339,3 +339,9 @@ class MoneyMissing(DevnetFault, code="E938"):
     """The money does not add up, or nodes have different roots: an error in Outcry."""
 
     advice = "report it with the network's nodes/*/node.log"
+
+
+class ProcessesInvalid(DevnetFault, code="E884"):
+    """`OUTCRY_DEVNET_PROCESSES` is no number of processes that a validator can have."""
+
+    advice = "set it to 1 or 2, or remove it"

@@ -6,6 +6,7 @@ another program is never signalled.
 
 import contextlib
 import os
+import signal
 import socket
 import subprocess
 import time
@@ -97,21 +98,41 @@ def _command_line(process: psutil.Process) -> list[str]:
     return []
 
 
+def descendants(process: psutil.Process) -> list[psutil.Process]:
+    """All processes that a process has started, and theirs; none if it has ended."""
+    try:
+        return sorted(process.children(recursive=True), key=lambda child: child.pid)
+    except psutil.NoSuchProcess:
+        return []
+
+
+def signal_all(process: psutil.Process, number: int) -> None:
+    """Send a signal to a process and its descendants."""
+    for one in (process, *descendants(process)):
+        with contextlib.suppress(psutil.NoSuchProcess):
+            one.send_signal(number)
+
+
 def stop(process: psutil.Process) -> None:
     """Ask a process to stop, wait, and kill it if it does not."""
+    signal_all(process, signal.SIGCONT)
     with contextlib.suppress(psutil.NoSuchProcess):
-        process.resume()
         process.terminate()
     if not _has_ended(process):
         kill(process)
 
 
 def kill(process: psutil.Process) -> None:
-    """End a process without any chance to clean up (kill -9). Errors: `DevnetFault`."""
+    """End a process without any chance to clean up (kill -9), and wait for its descendants, which
+    have to end by themselves. Errors: `DevnetFault`."""
+    family = [process, *descendants(process)]
     with contextlib.suppress(psutil.NoSuchProcess):
         process.kill()
-    if not _has_ended(process):
-        raise DevnetFault(f"process {process.pid} does not end; check whether its disk hangs")
+    for one in family:
+        with contextlib.suppress(psutil.NoSuchProcess):
+            one.resume()  # a paused worker would not notice
+        if not _has_ended(one):
+            raise DevnetFault(f"process {one.pid} does not end; check whether its disk hangs")
 
 
 def _has_ended(process: psutil.Process) -> bool:

@@ -1,15 +1,18 @@
 """How the nodes of a cluster find each other: in each one's configuration."""
 
 import json
+import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from outcry.devnet.faults import ProcessesInvalid
 from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.node.directory import DIRECTORY_NAME
 from outcry.primitives.runtime.durable import replace_file
 
 LOOPBACK = "127.0.0.1"
+PROCESSES_VARIABLE = "OUTCRY_DEVNET_PROCESSES"
 
 
 @dataclass(frozen=True)
@@ -54,6 +57,7 @@ def write_config(
         name=node.name,
         role=node.role,
         genesis=_quoted(layout.genesis),
+        processes="processes = 1\n" if _is_one_process(state, node, wiring) else "",
         p2p_port=node.p2p.split("/")[4],
         bootstrap=", ".join(others),
         api_port=node.api.rpartition(":")[2],
@@ -62,6 +66,18 @@ def write_config(
     )
     replace_file(layout.node(node.name) / "config.toml", text.encode())
     replace_file(layout.node(node.name) / DIRECTORY_NAME, _directory(state).encode())
+
+
+def _is_one_process(state: ClusterState, node: NodeState, wiring: Wiring) -> bool:
+    """Whether to depart from the usual two processes, which only cost if they lack a core each.
+
+    A node behind a command may be of a release without the setting. Errors: `ProcessesInvalid`.
+    """
+    if forced := os.environ.get(PROCESSES_VARIABLE):
+        if forced not in ("1", "2"):
+            raise ProcessesInvalid(f"{PROCESSES_VARIABLE} is {forced!r}")
+        return forced == "1"
+    return node.name not in wiring.commands and 2 * len(state.nodes) > (os.cpu_count() or 1)
 
 
 def _directory(state: ClusterState) -> str:
@@ -89,7 +105,7 @@ role = "{role}"
 genesis = {genesis}
 keystore = "keys.json"
 data = "data"
-
+{processes}
 [p2p]
 listen = "{host}:{p2p_port}"
 bootstrap = [{bootstrap}]

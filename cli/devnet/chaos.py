@@ -1,5 +1,6 @@
 """`outcry devnet chaos`: a network under load whose validators crash, hang and lose links."""
 
+import os
 import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -43,6 +44,12 @@ def chaos(
     blackout: Annotated[
         bool, typer.Option("--blackout", help="Also kill all validators at once, and restart them.")
     ] = False,
+    each_process: Annotated[
+        bool,
+        typer.Option(
+            "--each-process", help="Only kill: a node's main process, or one child of it."
+        ),
+    ] = False,
     network: Annotated[
         bool,
         typer.Option("--network", help="Use network namespaces with latency and loss; needs root."),
@@ -76,9 +83,12 @@ def chaos(
     from outcry.devnet.lab.chaos import ChaosPlan, run_chaos
     from outcry.devnet.namespaces import Weather
     from outcry.devnet.plan import Plan
+    from outcry.devnet.wiring import PROCESSES_VARIABLE
 
     weather = Weather(delay, jitter, loss) if network else None
-    plan = ChaosPlan(minutes, seed, rate, ACCOUNTS, blackout, weather)
+    plan = ChaosPlan(minutes, seed, rate, ACCOUNTS, blackout, weather, each_process)
+    if each_process:
+        os.environ.setdefault(PROCESSES_VARIABLE, "2")
     check_target(json_file)
     check_folder(directory)
     cluster = Cluster(directory, say)

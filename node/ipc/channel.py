@@ -190,7 +190,7 @@ class Channel:
         try:
             with self._running[number]:
                 self._send(_RETURN, number, await self._invoke(*body))
-        except Exception as error:  # guard: it is raised again in the caller
+        except Exception as error:  # noqa: BLE001  # guard: it is raised again in the caller
             self._send(_RAISE, number, error)
         finally:
             del self._running[number]

@@ -73,6 +73,7 @@ class _Child:
             async with open_resources(config, genesis, keys, index) as self._resources:
                 execution = channel.proxy(ExecutionInterface)
                 agreement = Agreement(self._resources, execution, self._state)
+                agreement.driver.is_alone = True
                 channel.serve(AgreementInterface, agreement)
                 channel.serve(BatchSource, agreement.batches)
                 owner = NetworkOwner(self._resources.network, channel)
@@ -110,6 +111,6 @@ def run_child(config: Config, control: socket.socket) -> Exit:
 
     try:
         return run_to_end(serve, print_fault)
-    except Exception:  # guard: a forked process ends without the interpreter's report
+    except Exception:  # noqa: BLE001  # guard: a forked process would end without a word
         traceback.print_exc()
         return Exit.FAULT

@@ -54,4 +54,4 @@ def encode(message: object) -> bytes:
 
 def decode(data: bytes | bytearray) -> Any:
     """The message that the other process has encoded."""
-    return pickle.loads(data)
+    return pickle.loads(data)  # noqa: S301  # see above

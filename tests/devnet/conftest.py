@@ -7,6 +7,7 @@ import pytest
 from outcry.client import Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
+from outcry.devnet.wiring import PROCESSES_VARIABLE
 
 SHARED = "outcry_cluster"
 
@@ -42,6 +43,12 @@ def outcry_cluster(tmp_path_factory):
     with new_cluster(tmp_path_factory) as cluster:
         cluster.up(Plan(validators=5, gateways=1, traders=6))
         yield cluster
+
+
+@pytest.fixture
+def two_processes(monkeypatch):
+    """Validators of new clusters run as an operator's do, however few cores this machine has."""
+    monkeypatch.setenv(PROCESSES_VARIABLE, "2")
 
 
 def new_cluster(tmp_path_factory):

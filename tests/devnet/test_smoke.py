@@ -10,6 +10,7 @@ DEADLINE_S = 120
 
 
 @pytest.mark.smoke
+@pytest.mark.usefixtures("two_processes")
 async def test_what_a_sale_brings_is_paid_on_the_chain(outcry_clusters):
     state = outcry_clusters(validators=4, traders=2, insurance_usd=0).state
     seller, buyer = (

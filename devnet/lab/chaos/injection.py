@@ -1,7 +1,9 @@
 """Does to the processes and links of a cluster what a schedule says, and times their return."""
 
+import itertools
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 import msgspec
@@ -20,7 +22,7 @@ _CUT_DIRECTIONS: Final = {
     Kind.MUTE: (True, False),
     Kind.DEAFEN: (False, True),
 }
-_HEALED_BY_START: Final = (Kind.KILL, Kind.RESTART, Kind.BLACKOUT)
+_HEALED_BY_START: Final = (Kind.KILL, Kind.KILL_CHILD, Kind.RESTART, Kind.BLACKOUT)
 
 
 class Done(msgspec.Struct, frozen=True):
@@ -65,6 +67,7 @@ class Injection:
         self._hands = trio.Lock()  # the cluster's state file has one writer
         self._stop = trio.CancelScope()
         self._began = 0.0
+        self._children = itertools.count()  # each has its turn
         self.done: list[Done] = []
         self.most_suffering = 0
 
@@ -160,6 +163,8 @@ class Injection:
     async def _hurt(self, kind: Kind, name: str) -> None:
         if kind in (Kind.KILL, Kind.BLACKOUT):
             await self._handle(self._cluster.kill, name)
+        elif kind is Kind.KILL_CHILD:
+            await self._handle(partial(self._cluster.kill_child, number=next(self._children)), name)
         elif kind is Kind.RESTART:
             await self._handle(self._cluster.stop_node, name)
         elif kind is Kind.PAUSE:
@@ -172,7 +177,8 @@ class Injection:
     async def _cure(self, kind: Kind, name: str) -> None:
         if kind in _HEALED_BY_START:
             self._watch.looks.pop(name, None)
-            await self._start(name)
+            if name in self._cluster.stopped():  # it outlives a worker
+                await self._start(name)
         elif kind is Kind.PAUSE:
             self._cluster.resume(name)
         else:

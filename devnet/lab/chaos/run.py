@@ -22,7 +22,13 @@ from outcry.devnet.lab.chaos.audit import Audit
 from outcry.devnet.lab.chaos.injection import RETURN_S_MAX, Injection
 from outcry.devnet.lab.chaos.orders import Orders
 from outcry.devnet.lab.chaos.report import ChaosReport, one_dead_ratio, voting_after_kill, windows
-from outcry.devnet.lab.chaos.schedule import DEAD_SETTLING_S, Schedule, make_schedule
+from outcry.devnet.lab.chaos.schedule import (
+    DEAD_SETTLING_S,
+    PROCESS_KINDS,
+    RANDOM_KINDS,
+    Schedule,
+    make_schedule,
+)
 from outcry.devnet.lab.chaos.watching import Watch
 from outcry.devnet.namespaces import Weather, check_permitted, lay_network
 from outcry.devnet.plan import Plan
@@ -48,6 +54,7 @@ class ChaosPlan:
 
     blackout: also kill all validators at once, and restart them
     weather: what links do to packets, in network namespaces; None: relays on loopback
+    each_process: no other random faults than kills of one process of a node
     """
 
     minutes: float = 3.0
@@ -56,6 +63,7 @@ class ChaosPlan:
     accounts: int = 40
     blackout: bool = False
     weather: Weather | None = None
+    each_process: bool = False
 
 
 def run_chaos(
@@ -72,7 +80,10 @@ def run_chaos(
     make_schedule(plan.seed, plan.minutes * 60, [f"v{i}" for i in range(size.validators)])
     cluster.prepare(size)
     names = [node.name for node in cluster.state.nodes if node.role == "validator"]
-    schedule = make_schedule(plan.seed, plan.minutes * 60, names, blackout=plan.blackout)
+    kinds = PROCESS_KINDS if plan.each_process else RANDOM_KINDS
+    schedule = make_schedule(
+        plan.seed, plan.minutes * 60, names, blackout=plan.blackout, kinds=kinds
+    )
     with _lay(cluster, plan) as wires:
         progress(f"links: {wires.kind}")
         cluster.start_nodes()

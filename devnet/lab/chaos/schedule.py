@@ -36,6 +36,7 @@ class Kind(StrEnum):
     """A kind of fault."""
 
     KILL = "kill"  # kill -9, started again at the end
+    KILL_CHILD = "kill-child"  # kill -9 of one process that the node has started
     RESTART = "restart"  # stopped cleanly, started again at the end
     PAUSE = "pause"  # SIGSTOP, SIGCONT at the end
     CUT = "cut"  # its links to all other validators are cut
@@ -53,6 +54,7 @@ RANDOM_KINDS: Final = (
     Kind.MUTE,
     Kind.DEAFEN,
 )
+PROCESS_KINDS: Final = (Kind.KILL, Kind.KILL_CHILD, Kind.KILL_CHILD)
 
 
 class Step(msgspec.Struct, frozen=True):
@@ -80,9 +82,14 @@ def faults_max(validators: int) -> int:
 
 
 def make_schedule(
-    seed: int, seconds: float, validators: Sequence[str], *, blackout: bool = False
+    seed: int,
+    seconds: float,
+    validators: Sequence[str],
+    *,
+    blackout: bool = False,
+    kinds: Sequence[Kind] = RANDOM_KINDS,
 ) -> Schedule:
-    """The schedule of a seed.
+    """The schedule of a seed, with random faults of these `kinds`.
 
     Errors: `TooFewValidators`; ValueError below SECONDS_MIN.
     """
@@ -107,15 +114,16 @@ def make_schedule(
         everybody = Step(Kind.BLACKOUT, tuple(validators), begin, begin + BLACKOUT_S)
         steps.append(everybody)
         begin = everybody.until_s + 2 * RETURN_S
-    steps += _faults(rng, begin, seconds, validators, bound)
+    steps += _faults(rng, begin, seconds, validators, kinds)
     kept = tuple(sorted(steps, key=lambda step: step.at_s))
     return Schedule(seed, seconds, bound, quiet_s, kept)
 
 
 def _faults(
-    rng: random.Random, begin: float, end: float, validators: Sequence[str], bound: int
+    rng: random.Random, begin: float, end: float, validators: Sequence[str], kinds: Sequence[Kind]
 ) -> list[Step]:
-    """Random faults in `bound` lanes; a validator is in one lane at a time."""
+    """Random faults in f lanes; a validator is in one lane at a time."""
+    bound = faults_max(len(validators))
     steps: list[Step] = []
     free_at = [begin + rng.uniform(*GAP_S) for _ in range(bound)]
     hold_s = min(HOLD_S[1], end * HOLD_SHARE)
@@ -125,7 +133,7 @@ def _faults(
         at_s = round(free_at[lane], 1)
         until_s = round(at_s + rng.uniform(HOLD_S[0], hold_s), 1)
         free = [name for name in validators if busy_until[name] <= at_s]
-        step = Step(rng.choice(RANDOM_KINDS), (rng.choice(free),), at_s, until_s)
+        step = Step(rng.choice(kinds), (rng.choice(free),), at_s, until_s)
         if until_s > end:
             return steps
         steps.append(step)

@@ -26,7 +26,14 @@ from outcry.devnet.lab.chaos import ChaosPlan, make_schedule, run_chaos
 from outcry.devnet.lab.chaos.audit import BlockSeen
 from outcry.devnet.lab.chaos.injection import Done
 from outcry.devnet.lab.chaos.report import one_dead_ratio, windows
-from outcry.devnet.lab.chaos.schedule import RETURN_S, SECONDS_MIN, Kind, faults_max, suffering
+from outcry.devnet.lab.chaos.schedule import (
+    PROCESS_KINDS,
+    RETURN_S,
+    SECONDS_MIN,
+    Kind,
+    faults_max,
+    suffering,
+)
 from outcry.devnet.layout import ClusterState, NodeState
 from outcry.devnet.namespaces import Weather, check_permitted, lay_network, remove_leftovers
 from outcry.devnet.plan import Plan
@@ -85,6 +92,7 @@ def test_nobody_suffers_when_a_blackout_takes_everybody(schedule):
 
 def test_a_long_run_does_everything_that_can_be_done():
     kinds = {step.kind for step in make_schedule(1, 1_800, names(5), blackout=True).steps}
+    kinds |= {step.kind for step in make_schedule(1, 180, names(5), kinds=PROCESS_KINDS).steps}
     assert kinds == set(Kind)
 
 

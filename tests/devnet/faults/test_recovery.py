@@ -16,7 +16,7 @@ MARKET, WAIT_S = "XOM-USD", 90
 
 
 @pytest.fixture
-def cluster(tmp_path):
+def cluster(tmp_path, two_processes):
     with Cluster(tmp_path / "state") as made:
         start_defective(made, Plan(validators=5, traders=2, epoch_ms=20_000), tmp_path / "build")
         yield made
