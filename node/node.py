@@ -111,7 +111,6 @@ class Node:
         self.agreement, batches = transport.connect(Listener(self), self.exchange)
         self.rollups = Rollups(genesis, index, network)
         self.rollups.may_sign = lambda: self.replica.progress.is_answered
-        key = signing if self.role == "validator" else None
         self.ledger = Ledger(
             state,
             index,
@@ -125,7 +124,9 @@ class Node:
         self.ledger.silent_from = self.agreement.silent_from
         self.ledger.after = transport.state_changed
         self.chat_node = ChatNode(genesis, index, self.exchange, network, self.feed, self.members)
-        self.snapshots = Snapshots(folder, index, network, self.replica, self.network, key)
+        self.snapshots = Snapshots(
+            folder, index, network, self.replica, self.network, self.agreement.sign_snapshot
+        )
         self.ledger.before = self.snapshots.before
         self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
         self._mirror = mirror_of(config.storage.ipfs, index, folder, self.network)

@@ -14,7 +14,6 @@ import os
 import signal
 import sys
 import threading
-from contextlib import nullcontext
 from pathlib import Path
 
 import structlog
@@ -32,7 +31,7 @@ from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.node import Node
 from outcry.node.opening import open_node, rotation_files
 from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
-from outcry.node.signing.opening import signed_by
+from outcry.node.signing.opening import paid_by, signed_by
 from outcry.node.telemetry.logs import configure_logs
 from outcry.node.telemetry.memory import give_memory_back
 from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
@@ -73,12 +72,12 @@ def run_node(path: Path) -> None:
             f"there is no passphrase for {keystore}; set {PASSPHRASE_VARIABLE}, or "
             f"{PASSPHRASE_VARIABLE}_FILE to the path of a file that contains it"
         ) from None
-    is_split = config.node.role == "validator" and config.node.processes > 1
-    with (
-        AgreementProcess(config) if is_split else nullcontext() as child,
-        signed_by(config, opened) as keys,
-    ):
-        trio.run(_Process(config, directory, keys, secret, child).run)
+    if config.node.role == "validator" and config.node.processes > 1:
+        with AgreementProcess(config) as child:
+            trio.run(_Process(config, directory, paid_by(config, opened), secret, child).run)
+    else:
+        with signed_by(config, opened) as keys:
+            trio.run(_Process(config, directory, keys, secret, None).run)
 
 
 def _warn_exposed(what: str) -> None:

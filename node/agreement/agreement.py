@@ -8,6 +8,7 @@ signed before the journal is taken.
 """
 
 from collections.abc import Sequence
+from contextlib import suppress
 from hashlib import sha256
 from typing import Any
 
@@ -35,9 +36,11 @@ from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import held_status
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.requests import Sync
-from outcry.node.sync.wire import TOPIC_ENVELOPES
+from outcry.node.sync.snapshots.signing import Signatures
+from outcry.node.sync.wire import TOPIC_ENVELOPES, NodeKind
 from outcry.node.validators.beacon import deal_seed
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.signer import SignerAway
 
 log = structlog.get_logger(__name__)
 
@@ -211,9 +214,7 @@ class Agreement:
     def _tell_progress(self) -> None:
         replica = self.replica
         linked = self._observation_hash if replica.is_linked(self._observation) else b""
-        progress = Progress(
-            replica.height, replica.is_silent, replica.is_answered, self._is_signer_away, linked
-        )
+        progress = Progress(replica.height, replica.is_answered, self._is_signer_away, linked)
         if progress != self._progress:
             self._progress = progress
             self._execution.progressed(progress)
@@ -249,6 +250,16 @@ class Agreement:
 
     async def held(self, name: bytes) -> EnvelopeStatus | None:
         return held_status(self.mempool, name)
+
+    def sign_snapshot(self, committee: consensus.Committee, epoch: int, root: bytes) -> None:
+        key = self._keys.signing()
+        place = committee.place_of(key.public)
+        if self.journal is None or self.replica.is_silent or place is None:
+            return
+        with suppress(SignerAway):  # other validators sign the same
+            if wire := Signatures(self._network, lambda _: committee).sign(key, epoch, root):
+                self._p2p.broadcast(NodeKind.SNAPSHOT_SIGNATURE, wire)
+                self._execution.received(NodeKind.SNAPSHOT_SIGNATURE, wire, place)
 
     async def read_journal(self, kind: str) -> dict[bytes, bytes]:
         assert self.journal is not None

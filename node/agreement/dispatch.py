@@ -52,6 +52,7 @@ class Frames:
                 self._take(kind, payload, sender, driver)
             except RemoteFault as fault:
                 self._refused.log((sender, fault.code), validator=sender, code=fault.code)
+        driver.step()
 
     def _take(self, kind: int, payload: bytes, sender: int, driver: Driver) -> None:
         if kind == NodeKind.ENVELOPES:

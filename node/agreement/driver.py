@@ -3,11 +3,16 @@
 Everything that happened since the last flush is handled together and made durable in one
 transaction (group commit); only then does anything leave. The flush runs in a thread, so
 frames are read while the disk works.
+
+In a process of its own the task that has read a frame also steps the replica and sends, unless that
+would have to wait. If the disk is quicker than a thread is worth, it also writes the journal.
 """
 
+import time
 from collections import deque
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
+from functools import partial
 
 import structlog
 import trio
@@ -27,6 +32,9 @@ INBOX_EVENTS_MAX = 16_384  # more messages of validators are dropped
 EVENTS_PER_FLUSH_MAX = 512  # more wait for the next flush
 UNEXECUTED_BLOCKS_MAX = 512  # agreement waits for execution at this distance
 IDLE_MS_MAX = 1_000  # the replica is asked again after this, whatever it says
+QUICK_FLUSH_MS_MAX = 1.0  # after a slower write the next one is in a thread
+
+_WATCHES = consensus.WatchBegan, consensus.WatchEnded  # write the journal by themselves
 
 
 @dataclass(frozen=True)
@@ -83,6 +91,11 @@ class Driver:
         self._checkpoint = checkpoint
         self._epoch_started = epoch_started
         self._stepped = stepped
+        self.is_alone = False
+        """Whether the agreement has this process to itself."""
+        self._sleeps_until_ms: int | None = None  # while `run` waits for an event
+        self._left: list[consensus.Effect] = []  # by `step`, for `run`
+        self._failure: Exception | None = None  # likewise
         self._inbox: deque[consensus.Event] = deque()
         self._pending = PendingWrites()
         self._thread = trio.CapacityLimiter(1)  # nobody else's work delays the journal
@@ -108,11 +121,50 @@ class Driver:
         self._wake.set()
 
     def offer(self, event: consensus.Received) -> bool:
-        """Hand over a message of a validator; False when the inbox is full."""
+        """Hand over a message of a validator, before `step`; False when the inbox is full."""
         if len(self._inbox) >= INBOX_EVENTS_MAX:
             return False
-        self.post(event)
+        self._inbox.append(event)
         return True
+
+    def step(self) -> None:
+        """Have the messages handled that were offered: in this task if possible, else by `run`."""
+        if not self._inbox or self._wake.is_set():
+            return
+        if self.is_alone and self._sleeps_until_ms is not None:
+            try:
+                self._step_here()
+            except Exception as error:  # noqa: BLE001  # guard: `run` raises it, and signs no more
+                self._failure = error
+            is_done = not (self._failure or self._left or self._inbox)
+            if is_done and self._replica.wake_ms() >= self._sleeps_until_ms:
+                return
+        self._wake.set()
+
+    def _step_here(self) -> None:
+        effects = self._handle_inbox(self.now_ms())
+        if self._would_wait(effects):
+            self._left = effects
+            return
+        for write in self._writes(effects):
+            write()
+        self._stepped()
+        for effect in effects:
+            self._carry_out(effect)
+
+    def _would_wait(self, effects: list[consensus.Effect]) -> bool:
+        """Whether these effects wait for the disk, or for execution."""
+        kinds = [type(effect) for effect in effects]
+        if not self._writes_here and consensus.Persist in kinds:
+            return True
+        final = kinds.count(consensus.Finalized)
+        if final and final + self.commits.statistics().current_buffer_used > UNEXECUTED_BLOCKS_MAX:
+            return True
+        return any(kind in _WATCHES for kind in kinds)
+
+    @property
+    def _writes_here(self) -> bool:
+        return self.is_alone and self._flush_ms_last <= QUICK_FLUSH_MS_MAX
 
     def envelopes_arrived(
         self,
@@ -167,15 +219,22 @@ class Driver:
 
     async def _step(self) -> None:
         await self._wait()
-        effects: list[consensus.Effect] = []
+        if self._failure is not None:
+            raise self._failure
+        effects, self._left = self._left, []
         now_ms = self.now_ms()
+        effects += self._handle_inbox(now_ms)
+        effects += self._handle(consensus.Tick(), now_ms)
+        self._refusals.flush_due()
+        await self._flush(effects)
+
+    def _handle_inbox(self, now_ms: int) -> list[consensus.Effect]:
+        effects: list[consensus.Effect] = []
         if not self._clock.is_virtual:
             self._replica.slow_down(self._pause_ms())
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
             effects += self._handle(self._inbox.popleft(), now_ms)
-        effects += self._handle(consensus.Tick(), now_ms)
-        self._refusals.flush_due()
-        await self._flush(effects)
+        return effects
 
     def _pause_ms(self) -> int:
         pace = self._pace
@@ -188,7 +247,11 @@ class Driver:
             return
         self._wake = trio.Event()
         pause_ms = min(self._replica.wake_ms() - self.now_ms(), IDLE_MS_MAX)
-        await self._clock.wait(self._wake, pause_ms)
+        self._sleeps_until_ms = self.now_ms() + pause_ms
+        try:
+            await self._clock.wait(self._wake, pause_ms)
+        finally:
+            self._sleeps_until_ms = None
 
     def _handle(self, event: consensus.Event, now_ms: int) -> list[consensus.Effect]:
         self._counts["events"] += 1
@@ -206,35 +269,50 @@ class Driver:
 
     async def _flush(self, effects: list[consensus.Effect]) -> None:
         """Make durable what must be, then carry the effects out in order."""
-        if self._journal is not None:
-            writes = self._pending.take(effects)
-            durable = self._pending.arrivals if self._pending.is_empty else self._durable
-            for write in writes:
-                await self._write(self._journal, write)
-            if self._durable < durable:
-                self._durable = durable
-                self._flushed.set()
-                self._flushed = trio.Event()
+        for write in self._writes(effects):
+            if self._writes_here:
+                write()
+            else:
+                await trio.to_thread.run_sync(write, limiter=self._thread)
         self._stepped()
         for effect in effects:
-            await self._carry_out(effect)
+            if isinstance(effect, consensus.Finalized):
+                await self._commit_sender.send(effect)
+            elif isinstance(effect, _WATCHES):
+                await self._change_watch(effect)
+            else:
+                self._carry_out(effect)
 
-    async def _write(self, journal: Journal, write: JournalWrite) -> None:
-        started = trio.current_time()
-        await trio.to_thread.run_sync(perform, journal, write, limiter=self._thread)
+    def _writes(self, effects: list[consensus.Effect]) -> Iterator[Callable[[], None]]:
+        """The writes that come before these effects. Perform each before taking the next: after
+        the last, their envelopes count as durable."""
+        if self._journal is None:
+            return
+        writes = self._pending.take(effects)
+        durable = self._pending.arrivals if self._pending.is_empty else self._durable
+        for write in writes:
+            yield partial(self._write, self._journal, write)
+        if self._durable < durable:
+            self._durable = durable
+            self._flushed.set()
+            self._flushed = trio.Event()
+
+    def _write(self, journal: Journal, write: JournalWrite) -> None:
+        started = time.perf_counter()
+        perform(journal, write)
         self._counts["flushes"] += 1
-        self._flush_ms_last = (trio.current_time() - started) * 1_000
+        self._flush_ms_last = (time.perf_counter() - started) * 1_000
         self._flush_ms_max = max(self._flush_ms_max, self._flush_ms_last)
         self._flush_ms_total += self._flush_ms_last
 
-    async def _carry_out(self, effect: consensus.Effect) -> None:
+    def _carry_out(self, effect: consensus.Effect) -> None:
         match effect:
             case consensus.Broadcast(kind, payload):
                 self._network.broadcast(kind, payload)
             case consensus.Send(to, kind, payload):
                 self._network.send(to, kind, payload)
             case consensus.Finalized():
-                await self._commit_sender.send(effect)
+                self._commit_sender.send_nowait(effect)
             case consensus.FetchEnvelopes():
                 self._fetch_envelopes(effect)
             case consensus.FetchChain():
@@ -248,6 +326,11 @@ class Driver:
                     f"another process signed for slot {evidence.number} of epoch {evidence.epoch} "
                     "with this validator's key"
                 )
+            case consensus.Persist():
+                pass  # durable already
+
+    async def _change_watch(self, effect: consensus.WatchBegan | consensus.WatchEnded) -> None:
+        match effect:
             case consensus.WatchBegan(mark):
                 log.warning(
                     "journal_lacks_signatures",
@@ -263,8 +346,6 @@ class Driver:
                 )
                 if self._journal is not None and self._journal.watch:
                     await trio.to_thread.run_sync(self._journal.end_watch, limiter=self._thread)
-            case consensus.Persist():
-                pass  # durable already
 
     async def _begin_watch(self) -> None:
         """The journal lacks what its key has signed: a further start has to know that, too."""

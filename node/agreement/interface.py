@@ -27,7 +27,6 @@ class Progress(NamedTuple):
     """
 
     height: int = 0
-    is_silent: bool = True
     is_answered: bool = False
     is_signer_away: bool = False
     linked: bytes = b""
@@ -90,6 +89,9 @@ class AgreementInterface(EventSink, Protocol):
 
     async def held(self, name: bytes) -> EnvelopeStatus | None:
         """The status of an envelope by the mempool alone."""
+
+    def sign_snapshot(self, committee: consensus.Committee, epoch: int, root: bytes) -> None:
+        """Sign a snapshot for all validators and for execution, if this node signs at present."""
 
     async def read_journal(self, kind: str) -> dict[bytes, bytes]:
         """See `Journal.read`; only in a validator."""

@@ -24,10 +24,6 @@ class ReplicaView:
     def height(self) -> int:
         return self.progress.height
 
-    @property
-    def is_silent(self) -> bool:
-        return self.progress.is_silent
-
     def is_linked(self, observation: bytes) -> bool:
         return self.progress.linked == sha256(observation).digest()
 

@@ -1,6 +1,6 @@
 """Calls between two processes over a socket pair, typed by protocol classes.
 
-    channel.serve(ExecutionInterface, listener)        # in one process
+    channel.serve(ExecutionInterface)(listener)        # in one process
     execution = channel.proxy(ExecutionInterface)      # in the other
     await channel.run()                                # in both, until the other end closes
 
@@ -69,8 +69,14 @@ class Channel:
         self._writer = trio.lowlevel.ParkingLot()
         self._callers = trio.lowlevel.ParkingLot()
 
-    def serve(self, interface: Callable[..., T], target: T) -> None:
-        """Let the other process call those methods of `target` that a protocol class has."""
+    def serve(self, interface: Callable[..., T]) -> Callable[[T], None]:
+        """Take the object whose methods the other process may call, those of a protocol class.
+
+        It is given in a second call, so that its type is checked against the protocol.
+        """
+        return partial(self._serve, interface)
+
+    def _serve(self, interface: object, target: object) -> None:
         for method in _methods(interface):
             self._handlers[method.__qualname__] = getattr(target, method.__name__)
 
@@ -130,7 +136,7 @@ class Channel:
             try:
                 del self._unsent[: self._socket.send(self._unsent)]
             except BlockingIOError:
-                await trio.lowlevel.wait_writable(self._socket)
+                await trio.lowlevel.wait_writable(self._socket.fileno())
             except ConnectionError:
                 return  # the reader sees the end, too
             if self._callers and not self._is_congested:
@@ -164,7 +170,7 @@ class Channel:
 
     async def _receive(self) -> bytes:
         """The next bytes; none if the other end is closed."""
-        await trio.lowlevel.wait_readable(self._socket)
+        await trio.lowlevel.wait_readable(self._socket.fileno())
         try:
             return self._socket.recv(READ_BYTES_MAX)
         except ConnectionError:

@@ -74,8 +74,8 @@ class _Child:
                 execution = channel.proxy(ExecutionInterface)
                 agreement = Agreement(self._resources, execution, self._state)
                 agreement.driver.is_alone = True
-                channel.serve(AgreementInterface, agreement)
-                channel.serve(BatchSource, agreement.batches)
+                channel.serve(AgreementInterface)(agreement)
+                channel.serve(BatchSource)(agreement.batches)
                 owner = NetworkOwner(self._resources.network, channel)
                 self._parent.opened()
                 await owner.run()
@@ -87,7 +87,7 @@ class _Child:
 async def serve_node(config: Config, end: socket.socket) -> None:
     """Be the agreement of one node, until that closes its end of the socket pair."""
     channel = Channel(end)
-    channel.serve(ChildInterface, _Child(config, channel))
+    channel.serve(ChildInterface)(_Child(config, channel))
     async with trio.open_nursery() as nursery:
         nursery.start_soon(give_memory_back)
         await channel.run()

@@ -42,8 +42,8 @@ class NetworkOwner:
     def __init__(self, network: Network, channel: Channel) -> None:
         self._network = network
         self._main = channel.proxy(_Incoming)
-        channel.serve(Outgoing, network)
-        channel.serve(_Registry, self)
+        channel.serve(Outgoing)(network)
+        channel.serve(_Registry)(self)
 
     def serve(self, protocol: str, handler: int, limits: dict[str, Any]) -> None:
         self._network.serve(protocol, partial(self._main.handle, handler), **limits)
@@ -76,7 +76,7 @@ class RemoteNetwork:
         self._registry = channel.proxy(_Registry)
         self._handlers: list[Handler] = []
         self._peers: list[PeerStatus] = []
-        channel.serve(_Incoming, self)
+        channel.serve(_Incoming)(self)
 
     def serve(self, protocol: str, handler: Handler, **limits: Any) -> None:
         self._registry.serve(protocol, self._number(handler), limits)

@@ -13,7 +13,6 @@ import signal
 import socket
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, suppress
-from dataclasses import replace
 from functools import partial
 from typing import Self
 
@@ -28,7 +27,7 @@ from outcry.node.forking import fork_child
 from outcry.node.ipc.channel import Channel
 from outcry.node.ipc.child import ChildInterface, ParentInterface, run_child
 from outcry.node.ipc.network import RemoteNetwork
-from outcry.node.keys import KeptElsewhere, NodeKeys
+from outcry.node.keys import NodeKeys
 from outcry.node.orders.admission_state import Checks, Prechecked, StateUpdates
 from outcry.node.orders.batches import BatchSource
 from outcry.primitives.evm.eip712 import Domain
@@ -49,7 +48,7 @@ class _Remote:
         self.network = RemoteNetwork(channel)
         self.discard_frames = self.child.discard_frames
         self.is_open = trio.Event()
-        channel.serve(ParentInterface, self)
+        channel.serve(ParentInterface)(self)
 
     def opened(self) -> None:
         self.is_open.set()
@@ -58,7 +57,7 @@ class _Remote:
         self, execution: ExecutionInterface, exchange: Exchange
     ) -> tuple[AgreementInterface, BatchSource]:
         self._exchange, self._updates = exchange, StateUpdates(exchange)
-        self._channel.serve(ExecutionInterface, execution)
+        self._channel.serve(ExecutionInterface)(execution)
         return self._channel.proxy(AgreementInterface), self._channel.proxy(BatchSource)
 
     async def checks(self, wires: Sequence[bytes]) -> Checks:
@@ -89,10 +88,9 @@ class AgreementProcess:
     async def open(self, genesis: NetworkGenesis, keys: NodeKeys) -> AsyncIterator[Transport]:
         """Open the agreement, once the index exists; closing waits until its journal is closed.
 
+        Only the child connects to a remote signer.
         Errors: `AgreementLost`, `ProcessStuck` and those of `open_resources`, in groups.
         """
-        if keys.signer is not None:  # the child makes a connection of its own
-            keys = replace(keys, signer=KeptElsewhere(keys.signer.public))
         with self._new_socket() as end:
             channel = Channel(end)
             remote = _Remote(channel, genesis.domain())
@@ -117,7 +115,8 @@ class AgreementProcess:
         raise AgreementLost(f"process {self._pid}, which ran this node's agreement, has ended")
 
     async def _finish(self, channel: Channel) -> None:
-        with trio.move_on_after(CLOSE_MS_MAX / 1_000, shield=True):
+        with trio.move_on_after(CLOSE_MS_MAX / 1_000) as scope:
+            scope.shield = True
             await channel.finish()
             return
         raise ProcessStuck(f"process {self._pid}, which runs this node's agreement, does not stop")

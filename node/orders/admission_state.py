@@ -65,12 +65,15 @@ class CopiedState:
     """The `AdmissionState` of an exchange in another process, which `ask` asks for checks."""
 
     def __init__(self, ask: Callable[[Sequence[bytes]], Awaitable[Checks]]) -> None:
-        self.checks = ask
+        self._ask = ask
         self.height = 0
         self._accounts: dict[bytes, AccountFacts] = {}
 
     def account(self, address: bytes) -> AccountFacts:
         return self._accounts.get(address, _UNKNOWN)
+
+    async def checks(self, wires: Sequence[bytes]) -> Checks:
+        return await self._ask(wires)
 
     def update(self, height: int, accounts: dict[bytes, AccountFacts]) -> None:
         """Take one of `StateUpdates.after`."""

@@ -139,7 +139,6 @@ def serve(world: World, wires: Wires, name: str, directory: Path, signers) -> Sn
     replica = SimpleNamespace(
         committee=present,
         sets=[],
-        is_silent=False,
         tail=lambda _above: ([], certificate),
     )
     members = SimpleNamespace(peers=dict)  # nobody asks here who is a validator

@@ -17,7 +17,7 @@ from outcry.node.faults import StorageMismatch
 from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.service import Offer, Snapshots
-from outcry.node.sync.snapshots.signing import SnapshotSignature
+from outcry.node.sync.snapshots.signing import Signatures, SnapshotSignature
 from outcry.node.sync.wire import PROTOCOL_BATCHES, PROTOCOL_SETS, PROTOCOL_SNAPSHOTS, BatchesAnswer
 from outcry.primitives import codec
 from outcry.storage import DiskFull, Snapshot, SnapshotFolder
@@ -207,12 +207,15 @@ async def test_a_validator_that_starts_again_signs_what_it_has_however_old(world
     replica = SimpleNamespace(
         committee=Committee.of(world.network, epochs_later),
         sets=[],
-        is_silent=False,
     )
     folder = SnapshotFolder(world.directory / "old" / "snapshots")
     said, index = [], world.node.index
-    network = SimpleNamespace(broadcast=lambda _kind, payload: said.append(payload))
-    node = Snapshots(folder, index, network, replica, world.network, world.signers[0])
+
+    def sign(committee, epoch, root):
+        signatures = Signatures(world.network, lambda _epoch: committee)
+        said.append(signatures.sign(world.signers[0], epoch, root))
+
+    node = Snapshots(folder, index, None, replica, world.network, sign)
     async with trio.open_nursery() as nursery:
         nursery.start_soon(node.run)
         await trio.testing.wait_all_tasks_blocked()

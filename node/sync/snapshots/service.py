@@ -1,13 +1,14 @@
 """The snapshots of one running node: made, signed, and shown to those who join."""
 
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Annotated
 
 import msgspec
 import structlog
 import trio
 
-from outcry.consensus import Block, Committee, EpochStart, Signer
+from outcry.consensus import Block, Committee, EpochStart
 from outcry.consensus.faults import WrongEpoch
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.view import ReplicaView
@@ -17,10 +18,9 @@ from outcry.node.faults import NotFound
 from outcry.node.sync.snapshots.contents import read_head
 from outcry.node.sync.snapshots.maker import SnapshotMaker
 from outcry.node.sync.snapshots.signing import Root, Signatures, Under
-from outcry.node.sync.wire import PROTOCOL_SETS, PROTOCOL_SNAPSHOTS, NodeKind
+from outcry.node.sync.wire import PROTOCOL_SETS, PROTOCOL_SNAPSHOTS
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.signer import SignerAway
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX
 from outcry.storage import Index, Snapshot, SnapshotFolder
 
@@ -70,15 +70,15 @@ class Snapshots:
         network: PeerNetwork,
         replica: ReplicaView,
         network_id: bytes,
-        key: Signer | None,
+        sign: Callable[[Committee, int, bytes], None],
     ) -> None:
-        """`key` is None for a gateway: it signs nothing."""
+        """`sign` is `AgreementInterface.sign_snapshot`."""
         self._folder = folder
         self._index = index
         self._network = network
         self._replica = replica
         self._network_id = network_id
-        self._key = key
+        self._have_signed = sign
         self._maker = SnapshotMaker(folder, index, network_id)
         self._signatures = Signatures(network_id, self._committee_of)
 
@@ -131,17 +131,9 @@ class Snapshots:
 
     def _sign(self, snapshot: Snapshot) -> None:
         """Tell the other validators that this one has the same."""
-        if self._key is None or self._replica.is_silent:
-            return
-        start = read_head(snapshot, self._network_id)
-        try:
-            signature = self._signatures.sign(self._key, start.epoch, snapshot.root)
-        except WrongEpoch:
-            return  # another one has taken its place meanwhile
-        except SignerAway:
-            return  # other validators sign the same
-        if signature is not None:
-            self._network.broadcast(NodeKind.SNAPSHOT_SIGNATURE, signature)
+        epoch = read_head(snapshot, self._network_id).epoch
+        with suppress(WrongEpoch):  # another one has taken its place meanwhile
+            self._have_signed(self._committee_of(epoch), epoch, snapshot.root)
 
     def on_signature(self, payload: bytes, _sender: int) -> None:
         """See `Signatures.take`."""

@@ -10,13 +10,13 @@ from outcry.devnet.plan import Plan
 from tests.devnet.scenarios import together
 from tests.devnet.test_upgrading import assert_one_history
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.usefixtures("two_processes")]
 
 MARKET, WAIT_S = "XOM-USD", 90
 
 
 @pytest.fixture
-def cluster(tmp_path, two_processes):
+def cluster(tmp_path):
     with Cluster(tmp_path / "state") as made:
         start_defective(made, Plan(validators=5, traders=2, epoch_ms=20_000), tmp_path / "build")
         yield made

@@ -48,6 +48,7 @@ async def test_a_flood_of_refused_messages_is_a_line_for_each_sender_and_a_count
             nursery.start_soon(made.run, effects)
             for number in range(FLOOD):
                 assert made.offer(Received(1, b"garbage", 1 + number % 2))
+                made.step()
             with trio.fail_after(PATIENCE_S):
                 while made.statistics().refused < FLOOD:
                     await trio.sleep(0.01)

@@ -1,0 +1,58 @@
+"""Validators whose agreement has a process of its own."""
+
+import shutil
+
+import psutil
+import pytest
+import trio
+
+from outcry.client import Trader, Wallet
+from tests.devnet.test_joining import events, get
+from tests.waiting import wait_until
+
+pytestmark = [pytest.mark.cluster, pytest.mark.usefixtures("two_processes")]
+
+WAIT_S = 120
+
+
+async def trade_while_two_do_not_execute(cluster):
+    """Two of four are no quorum: the order needs the others' reports, votes and shares."""
+    wallet = Wallet.from_hex(cluster.state.traders[0].evm_secret)
+    stopped = [psutil.Process(cluster.node(name).pid) for name in ("v2", "v3")]
+    async with Trader.connect(cluster.node("v0").api, wallet, evm=cluster.state.evm) as trader:
+        await trader.wait_credited(await trader.deposit("XOM", "100"))
+        await trader.confirm(await trader.authorize())
+        for process in stopped:
+            process.suspend()
+        await trader.confirm(await trader.sell("XOM-USD", "10", "2"), deadline_s=WAIT_S)
+        assert {process.status() for process in stopped} == {psutil.STATUS_STOPPED}
+    for process in stopped:
+        process.resume()
+
+
+def assert_catches_up(cluster, name):
+    height = cluster.height("v0") + 1
+    wait_until(lambda: all((cluster.height(one) or 0) >= height for one in (name, "v0")))
+    roots = {get(cluster, one, f"blocks/{height}")["root"] for one in (name, "v0")}
+    assert len(roots) == 1
+
+
+def test_votes_go_on_without_execution_and_a_node_ends_with_its_agreement(outcry_clusters):
+    cluster = outcry_clusters(validators=4, traders=1, insurance_usd=0, epoch_ms=10_000)
+    trio.run(trade_while_two_do_not_execute, cluster)
+    assert_catches_up(cluster, "v3")
+
+    epoch = get(cluster, "v0", "status")["epoch"]
+    cluster.kill_child("v3", 0)
+    assert cluster.stopped() == ["v3"]
+    assert "error E882" in cluster.log("v3").read_text()
+
+    # It comes back by a snapshot, which it fetches through the other process.
+    data = cluster.layout.node("v3") / "data"
+    shutil.rmtree(data / "snapshots", ignore_errors=True)
+    for file in data.glob("index.db*"):
+        file.unlink()
+    wait_until(lambda: get(cluster, "v0", "status")["epoch"] > max(epoch, 2))
+    cluster.start_node("v3")
+    assert [event for event in events(cluster, "v3") if event["event"] == "joined"]
+    assert_catches_up(cluster, "v3")

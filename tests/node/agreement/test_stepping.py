@@ -1,0 +1,58 @@
+"""In a process of its own, the task that has read a message steps the replica."""
+
+from contextlib import asynccontextmanager
+from math import inf
+from unittest.mock import Mock, patch
+
+import pytest
+import trio
+import trio.testing
+
+from outcry.consensus import Broadcast, Entry, Kind, Persist, Received
+from outcry.consensus.faults import DoppelgangerSeen
+from outcry.node.agreement import driver as module
+from outcry.node.agreement.driver import Driver
+from tests.waiting import until
+
+VOTE = [Persist((Entry("vote", b"slot", b"vote"),)), Broadcast(Kind.VOTE, b"vote")]
+
+
+@asynccontextmanager
+async def stepping(flush_ms_max, *answers):
+    """A driver whose replica has these answers to proposals; what it writes and sends, in order."""
+    done, answer = [], Mock(side_effect=answers)
+    replica = Mock(wake_ms=lambda: 2**62)
+    replica.handle = lambda event, _now_ms: answer() if isinstance(event, Received) else []
+    journal = Mock(write=lambda *_: done.append("write"), begin_watch=lambda: done.append("watch"))
+    network = Mock(broadcast=lambda *_: done.append("send"))
+    words = dict.fromkeys(("fetch_envelopes", "fetch_chain", "checkpoint", "epoch_started"))
+    driver = Driver(replica, journal, network, **words)
+    driver.is_alone = True
+    with patch.object(module, "QUICK_FLUSH_MS_MAX", flush_ms_max):
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(driver.run, [])
+            await trio.testing.wait_all_tasks_blocked()
+            for _ in answers:
+                driver.offer(Received(Kind.PROPOSAL, b"", 1))
+                driver.step()
+            yield done
+            nursery.cancel_scope.cancel()
+
+
+async def test_with_a_quick_disk_a_vote_is_written_and_then_sent_in_the_same_step():
+    async with stepping(inf, VOTE) as done:
+        at_once = list(done)
+    assert at_once == ["write", "send"]
+
+
+async def test_with_a_slow_disk_nothing_overtakes_the_write():
+    async with stepping(-inf, VOTE, VOTE[1:]) as done:
+        assert done == []
+        await until(lambda: done == ["write", "send", "send"])
+
+
+async def test_nothing_is_signed_after_a_fault_in_the_reading_task():
+    with pytest.RaisesGroup(DoppelgangerSeen):
+        async with stepping(inf, DoppelgangerSeen("it signed"), VOTE) as done:
+            await until(lambda: "send" in done)
+    assert done == ["watch"]
