@@ -1,4 +1,4 @@
-"""One process of the network: a validator, which votes, or a gateway, which follows and serves.
+"""One node of the network: a validator, which votes, or a gateway, which follows and serves.
 
     from outcry.node.process import run_node
     run_node(Path("config.toml"))        # until SIGINT or SIGTERM
