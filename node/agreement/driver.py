@@ -282,6 +282,7 @@ class Driver:
                 await self._change_watch(effect)
             else:
                 self._carry_out(effect)
+        self._network.flush()
 
     def _writes(self, effects: list[consensus.Effect]) -> Iterator[Callable[[], None]]:
         """The writes that come before these effects. Perform each before taking the next: after

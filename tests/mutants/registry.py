@@ -27,6 +27,7 @@ GROUPS = (
     "consensus.recovery",
     "consensus.epochs",
     "consensus.order",
+    "consensus.stepping",
     "storage",
     "recording",
     "money",

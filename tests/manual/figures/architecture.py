@@ -2,10 +2,14 @@
 
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
+from outcry.node.agreement.driver import QUICK_FLUSH_MS_MAX, UNEXECUTED_BLOCKS_MAX
 from outcry.node.execution.executor import CHECKPOINT_HEIGHTS
+from outcry.node.orders.batches import UNOPENED_BATCHES_MAX
 
 FIGURES = [
     f"up to {ACTIONS_ITEMS_MAX} *actions*",
     f"At most {BATCH_ITEMS_MAX} of them become the *batch* of a block",
     f"Every {CHECKPOINT_HEIGHTS} blocks, and whenever a rollup block is cut",
+    f"shares for {UNOPENED_BATCHES_MAX} more blocks, and votes for {UNEXECUTED_BLOCKS_MAX} after",
+    f"while a flush takes at most {QUICK_FLUSH_MS_MAX:g} ms",
 ]

@@ -31,6 +31,9 @@ class Written:
         if kind == Kind.LINK:
             self.links.append((decode_link(payload).items, self._journal.read(ENVELOPE_KIND)))
 
+    def flush(self):
+        pass
+
     def send(self, to, kind, payload):
         pass
 

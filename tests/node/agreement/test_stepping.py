@@ -39,7 +39,7 @@ async def stepping(flush_ms_max, *answers):
             nursery.cancel_scope.cancel()
 
 
-async def test_with_a_quick_disk_a_vote_is_written_and_then_sent_in_the_same_step():
+async def test_with_a_quick_disk_a_vote_is_written_and_then_sent_at_once():
     async with stepping(inf, VOTE) as done:
         at_once = list(done)
     assert at_once == ["write", "send"]

@@ -18,6 +18,9 @@ class Nowhere:
     def broadcast(self, kind, payload):
         pass
 
+    def flush(self):
+        pass
+
     def send(self, to, kind, payload):
         pass
 
