@@ -113,8 +113,9 @@ class PoolNetwork:
         held = self.world.node.exchange.account(account)
         return held.balances[0][0] if held else 0
 
-    def _status(self):
-        return replace(self.world.node.status(), protocol=ProtocolView(VERSION, VERSION, *[0] * 5))
+    async def _status(self):
+        status = await self.world.node.status()
+        return replace(status, protocol=ProtocolView(VERSION, VERSION, *[0] * 5))
 
     def _call(self, work, *arguments):
         """Also from a test that runs on trio itself."""
