@@ -17,6 +17,7 @@ async def test_an_envelope_is_committed_with_the_block_that_carried_out_its_last
     anchor = SimpleNamespace(committed_height=0, final_height=0)
     node = Node.__new__(Node)
     node.index, node.anchor = index, anchor
+    node._waker = SimpleNamespace(envelope_found=lambda _name: None)
     found = [await Node.envelope(node, waiting.source)]
     resumed = [TransactionStatus(waiting.source, "executed", 1)]
     index.record_block(replace(record_of(1), statuses=resumed))
