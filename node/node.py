@@ -236,7 +236,7 @@ class Node:
         return self.replica.checkpoint(height)
 
     def time_ms(self) -> int:
-        """Block time, which goes on while the network rests."""
+        """See `node.api.node_interface`."""
         return block_time_now(self.ledger.time_ms, self.ledger.due_ms, self.clock.now_ms())
 
     def want_blocks(self) -> None:

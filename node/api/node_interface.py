@@ -67,6 +67,9 @@ class NodeInterface(Protocol):
     def stalled_s(self) -> int:
         """For how long no block has come, if that is longer than usual; otherwise 0."""
 
+    def time_ms(self) -> int:
+        """Block time, which goes on while the network rests."""
+
     def want_blocks(self) -> None:
         """Wake the network if it rests: a client waits for a later height."""
 

@@ -24,8 +24,7 @@ async def read_health(call: Call[Nothing, Nothing]) -> Health:
     closed = call.node.closed()
     if closed is not None:
         raise closed
-    exchange = call.node.exchange
-    return Health(ready=True, height=exchange.height, time_ms=exchange.time_ms)
+    return Health(ready=True, height=call.node.exchange.height, time_ms=call.node.time_ms())
 
 
 async def read_live(_call: Call[Nothing, Nothing]) -> Alive:

@@ -451,6 +451,12 @@ def test_a_withdrawal_hidden_beside_an_order_is_refused(api, client):
     assert post(client, "/v1/withdrawals", wire, 400)["error"]["code"] == "E402"
 
 
+def test_health_tells_the_time_that_goes_on_in_a_rest(api, client, monkeypatch):
+    later_ms = api.world.node.time_ms() + 15_000
+    monkeypatch.setattr(api.world.node, "time_ms", lambda: later_ms)
+    assert client.get("/v1/health").json()["time_ms"] == later_ms
+
+
 @pytest.mark.parametrize("why", [NotReady("it is catching up"), VaultStopped()])
 def test_a_node_that_takes_no_orders_says_why(api, client, why):
     api.world.node.why_closed = why
