@@ -37,6 +37,7 @@ from outcry.exchange import (
     judge,
     unsealed,
 )
+from outcry.exchange.due import NOW
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
@@ -45,6 +46,7 @@ from outcry.node.execution.upgrading import KNOWN, check_known, starts_mark
 from outcry.node.faults import BlockFailed, StorageMismatch
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.mempool import Mempool
+from outcry.node.telemetry.repetition import Repeated
 from outcry.node.validators.beacon import Seed
 from outcry.primitives import codec
 from outcry.primitives.evm.eip712 import Domain
@@ -129,6 +131,7 @@ class Execution:
         self.events = 0
         self.observations_refused = 0
         self.failed_height = 0
+        self._due_failures = Repeated("due_time_failed", logger=log)
         self.due_ms = self._next_due_ms()
         self._domain = domain
         self._network = domain.network
@@ -344,7 +347,12 @@ class Execution:
 
     def _next_due_ms(self) -> int | None:
         """The block time at which the exchange, the beacon or a challenge needs a block."""
-        due_ms, participation = self.exchange.due_ms(), self.participation
+        try:
+            due_ms = self.exchange.due_ms()
+        except Exception:  # noqa: BLE001  # guard: nothing has changed; it only costs the rest
+            self._due_failures.exception(None, height=self.height)
+            return NOW
+        participation = self.participation
         if due_ms is None or participation is None:
             return due_ms
         return min(due_ms, participation.seeds.due_ms(), participation.challenges.due_ms())

@@ -19,6 +19,7 @@ from outcry.consensus.certificate import genesis_certificate
 from outcry.consensus.report import link_hash, sign_link
 from outcry.consensus.upgrades import Upgrades
 from outcry.exchange import Exchange, Observation, admit, envelope_id
+from outcry.exchange.due import NOW
 from outcry.exchange.envelope import Scope, seal_envelope, sign_authorization
 from outcry.exchange.money.inbox import deposited
 from outcry.exchange.orders.expiry import Expiries
@@ -314,6 +315,13 @@ def fail_at_height_2(monkeypatch, error):
             raise error
 
     monkeypatch.setattr(Expiries, "begin_block", begin_block)
+
+
+async def test_a_defect_in_what_is_due_costs_the_rest_and_no_block(house, monkeypatch):
+    monkeypatch.setattr("outcry.exchange.Exchange.due_ms", lambda _: 1 // 0)
+    commits, house.ledger = house.commits(3, []), house.make_ledger()
+    await house.run(commits)
+    assert (house.ledger.height, house.ledger.due_ms) == (3, NOW)
 
 
 async def recover(house, monkeypatch):

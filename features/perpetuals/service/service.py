@@ -28,7 +28,12 @@ class PerpetualsService(Service):
         self._reporter: PriceReporter | None = None
         if node.role == "validator":
             self._reporter = PriceReporter(
-                node.config, node.genesis, node.exchange, lambda: node.is_behind, node.clock.now_ms
+                node.config,
+                node.genesis,
+                node.exchange,
+                lambda: node.is_behind,
+                node.clock.now_ms,
+                lambda: node.ledger.due_ms,
             )
 
     async def run(self) -> None:

@@ -28,7 +28,8 @@ def reporter_of(folder, lines="", chain_id=DEVELOPMENT, now_ms=lambda: GENESIS_M
     genesis = genesis_on(chain_id)
     exchange = Exchange(genesis.exchange, genesis.network_id())
     config = configured(folder, lines)
-    return PriceReporter(config, genesis, exchange, lambda: False, now_ms), exchange
+    reporter = PriceReporter(config, genesis, exchange, lambda: False, now_ms, exchange.due_ms)
+    return reporter, exchange
 
 
 def open_markets(exchange):

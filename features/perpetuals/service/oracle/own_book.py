@@ -17,14 +17,21 @@ class OwnBook(Source):
     """A price source: each asset's oldest open market against the margin token.
 
     `is_behind` says whether the node knows of blocks that it is far from having executed.
+    `due_ms` gives the block time up to which the network may rest, as the ledger knows it.
     """
 
     name = OWN_BOOK
     kind = "own book"
 
-    def __init__(self, exchange: Exchange, is_behind: Callable[[], bool]) -> None:
+    def __init__(
+        self,
+        exchange: Exchange,
+        is_behind: Callable[[], bool],
+        due_ms: Callable[[], int | None] = lambda: None,
+    ) -> None:
         self._exchange = exchange
         self._is_behind = is_behind
+        self._due_ms = due_ms
         self._dollar = margin_token(exchange.genesis)
         self._troubles: dict[str, str] = {}  # by asset
 
@@ -37,7 +44,7 @@ class OwnBook(Source):
     def _middle(self, asset: str, now_ms: int) -> Fraction | str:
         """Dollars for a whole asset, or why there is no price."""
         exchange, tokens = self._exchange, self._exchange.genesis.tokens
-        time_ms = block_time_now(exchange.time_ms, exchange.due_ms(), now_ms)
+        time_ms = block_time_now(exchange.time_ms, self._due_ms(), now_ms)
         if self._is_behind() or now_ms - time_ms > BEHIND_MS_MAX:
             return "this node is behind"
         number = self._market_of(asset)

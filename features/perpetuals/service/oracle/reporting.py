@@ -59,7 +59,7 @@ class PriceStatistics:
 class PriceReporter:
     """The service that asks a validator's price sources and reports their median.
 
-    `is_behind` is as for `OwnBook`. Errors: `ConfigInvalid`.
+    `is_behind` and `due_ms` are as for `OwnBook`. Errors: `ConfigInvalid`.
     """
 
     def __init__(
@@ -69,12 +69,14 @@ class PriceReporter:
         exchange: Exchange,
         is_behind: Callable[[], bool],
         now_ms: Callable[[], int] | None = None,
+        due_ms: Callable[[], int | None] = lambda: None,
     ) -> None:
         self._exchange = exchange
+        self._due_ms = due_ms
         self._now_ms = now_ms or Clock().now_ms
         self._is_development = is_development(genesis)
         chosen = choose(config, genesis, self._now_ms)
-        own = [OwnBook(exchange, is_behind)] if chosen.has_own_book else []
+        own = [OwnBook(exchange, is_behind, due_ms)] if chosen.has_own_book else []
         self._sources: list[Source] = [*chosen.outside, *own]
         self._warnings = chosen.warnings
         self._terms_notice = chosen.terms_notice
@@ -100,7 +102,7 @@ class PriceReporter:
                 nursery.start_soon(source.run)
             while True:
                 post(self.report(self._now_ms()))
-                if self._has_moved() and self._exchange.due_ms():
+                if self._has_moved() and self._due_ms():
                     post(BlocksWanted())
                 await next_tick(REPORT_INTERVAL_MS / 1_000)
 
