@@ -67,8 +67,7 @@ async def test_a_report_is_made_twice_a_second(tmp_path, autojump_clock):
 
 
 @pytest.mark.parametrize(("later_ms", "wishes"), [(1_000, 0), (4_096_000, 1)])
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_price_that_has_moved_far_ends_a_rest(tmp_path, later_ms, wishes):
+async def test_a_price_that_has_moved_far_ends_a_rest(tmp_path, later_ms, wishes, autojump_clock):  # noqa: ARG001
     posted = []
     reporter, exchange = reporter_of(tmp_path, now_ms=lambda: GENESIS_MS + later_ms * bool(posted))
     exchange.apply(BlockInput(1, GENESIS_MS, (), version=RESTING_VERSION))
