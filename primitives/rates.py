@@ -18,14 +18,14 @@ class TokenBucket:
         self._tokens = self._capacity
         self._updated_s = now_s
 
-    def take(self, now_s: float) -> bool:
-        """Spend one token; False when there is none."""
+    def take(self, now_s: float, tokens: float = 1.0) -> bool:
+        """Spend tokens; False when there are too few."""
         elapsed = max(0.0, now_s - self._updated_s)
         self._updated_s = now_s
         self._tokens = min(self._capacity, self._tokens + elapsed * self._per_second)
-        if self._tokens < 1.0:
+        if self._tokens < tokens:
             return False
-        self._tokens -= 1.0
+        self._tokens -= tokens
         return True
 
 
@@ -44,8 +44,8 @@ class RateTable:
     def __len__(self) -> int:
         return len(self._buckets)
 
-    def take(self, key: Hashable, now_s: float) -> bool:
-        """Spend one token of `key`; False when it has none."""
+    def take(self, key: Hashable, now_s: float, tokens: float = 1.0) -> bool:
+        """Spend tokens of `key`; False when it has too few."""
         bucket = self._buckets.get(key)
         if bucket is None:
             if len(self._buckets) >= self._keys_max:
@@ -53,4 +53,4 @@ class RateTable:
             bucket = self._buckets[key] = TokenBucket(self.per_second, now_s)
         else:
             self._buckets.move_to_end(key)
-        return bucket.take(now_s)
+        return bucket.take(now_s, tokens)

@@ -16,8 +16,14 @@ from outcry.node.sync.wire import NodeKind
 from outcry.node.telemetry.repetition import Repeated
 from outcry.p2p import Network, PeerFrame
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.rates import RateTable
+from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
 
 log = structlog.get_logger(__name__)
+
+# Final blocks reach execution behind these messages, so a flood of them would delay every block.
+FORWARDED_BYTES_PER_SECOND = 512 << 10  # of one validator and kind; more are dropped
+FORWARDED_BYTES_MIN = 512  # a smaller message counts as so many
 
 _FOR_EXECUTION = {NodeKind.SNAPSHOT_SIGNATURE, NodeKind.ROLLUP_SIGNATURE, NodeKind.TALK}
 
@@ -36,6 +42,8 @@ class Frames:
         self._intake = intake
         self._unsealing = unsealing
         self._execution = execution
+        keys_max = VALIDATORS_ITEMS_MAX * len(_FOR_EXECUTION)
+        self._forwarded = RateTable(FORWARDED_BYTES_PER_SECOND, keys_max)
         self._refused = Repeated("message_refused", logger=log)
         self._dropped = Repeated("message_dropped", logger=log)
 
@@ -62,6 +70,13 @@ class Frames:
         elif kind == NodeKind.SHARES_WANTED:
             self._unsealing.on_wanted(payload, sender)
         elif kind in _FOR_EXECUTION:
-            self._execution.received(kind, payload, sender)
+            self._forward(kind, payload, sender)
         elif not driver.offer(Received(kind, payload, sender)):
+            self._dropped.log(sender, validator=sender, message=kind)
+
+    def _forward(self, kind: int, payload: bytes, sender: int) -> None:
+        size = max(len(payload), FORWARDED_BYTES_MIN)
+        if self._forwarded.take((sender, kind), trio.current_time(), size):
+            self._execution.received(kind, payload, sender)
+        else:
             self._dropped.log(sender, validator=sender, message=kind)
