@@ -6,6 +6,7 @@ the network. So no message of one node reaches the next, and the journal is free
 """
 
 import gc
+import logging
 import signal
 import socket
 import traceback
@@ -106,6 +107,8 @@ def run_child(config: Config, control: socket.socket) -> Exit:
         while received := socket.recv_fds(control, 1, 1)[1]:
             end = socket.socket(fileno=received[0])
             trio.run(serve_node, config, end)
+            for handler in logging.getLogger().handlers:
+                handler.close()  # it writes the lines that it has only counted, and stays usable
             end.close()  # not after an error: the main process would kill this one as it reports
             gc.collect()
 
