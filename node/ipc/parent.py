@@ -61,7 +61,7 @@ class _Remote:
         return self._channel.proxy(AgreementInterface), self._channel.proxy(BatchSource)
 
     async def checks(self, wires: Sequence[bytes]) -> Checks:
-        return Prechecked(self._exchange, self._domain, wires)
+        return await Prechecked.of(self._exchange, self._domain, wires)
 
     def state_changed(self, batch: Sequence[Admitted | Refused]) -> None:
         for accounts in self._updates.after(batch):

@@ -6,15 +6,18 @@ sends is checked against the state where it arrives, and the results travel with
 """
 
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
-from typing import Protocol
+from typing import Protocol, Self
+
+import trio
 
 from outcry.exchange import Admitted, Exchange, Refused, SealedEnvelope, claimed
 from outcry.exchange.money.void_bonds import VoidBonds, check_covered
+from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 
 UPDATE_ACCOUNTS_MAX = 4_096  # in one update of a copy; more take several, with votes in between
+TURN_ITEMS_MAX = 1_024  # envelopes and their actions that are checked before other tasks run
 NOBODY = b""  # owns all accounts that do not exist: they cost nothing to make up
 
 AccountFacts = tuple[bytes, int]
@@ -104,12 +107,26 @@ class StateUpdates:
 class Prechecked:
     """The `Checks` of some envelopes, made before anybody has verified their signatures."""
 
-    def __init__(self, exchange: Exchange, domain: Domain, wires: Iterable[bytes]) -> None:
+    def __init__(self) -> None:
         self._faults: dict[bytes, RemoteFault] = {}
         self._bonds: dict[bytes, int | None] = {}  # by account
+
+    @classmethod
+    async def of(cls, exchange: Exchange, domain: Domain, wires: Iterable[bytes]) -> Self:
+        """Check envelopes in short turns: anybody may have sent them, and blocks must go on."""
+        checks, items = cls(), 0
         for wire in wires:
-            with suppress(RemoteFault):  # screening finds the same
-                self._add(exchange, claimed(wire, domain))
+            if items >= TURN_ITEMS_MAX:
+                items = 0
+                await trio.lowlevel.checkpoint()
+            try:
+                claim = claimed(wire, domain)
+            except RemoteFault:  # screening finds the same
+                items += ACTIONS_ITEMS_MAX
+            else:
+                items += 1 + len(claim.actions)
+                checks._add(exchange, claim)
+        return checks
 
     def _add(self, exchange: Exchange, claim: Admitted) -> None:
         address = claim.transaction.account

@@ -20,7 +20,7 @@ async def test_checks_that_travel_with_envelopes_refuse_what_the_exchange_would(
         ]
         stranger = Trader(42).sign(world.network, *actions)
         wires = [*sealed, stranger, registration(world), b"nonsense"]
-        checks = decode(encode(Prechecked(node.exchange, node.genesis.domain(), wires)))
+        checks = decode(encode(await Prechecked.of(node.exchange, node.genesis.domain(), wires)))
         for given in (checks, node.exchange):
             codes = [getattr(item, "code", "") for item in await node.intake.submit(wires, given)]
             assert codes == ["", "E237", "E108", "E105", "E101"]

@@ -1,0 +1,43 @@
+"""The two ends of the agreement's process."""
+
+import logging
+import socket
+
+import trio
+
+from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, CancelAll
+from outcry.node.ipc import child
+from outcry.node.ipc.channel import Channel
+from outcry.node.ipc.parent import AgreementProcess, _Remote
+from outcry.node.listener import Listener
+from outcry.node.telemetry.sparing import SparingHandler
+from tests.node.api.api_world import Trader, open_world
+
+
+def test_log_lines_that_the_child_only_counted_are_written_before_it_ends(tmp_path, monkeypatch):
+    path = tmp_path / "log"
+
+    async def warn(_config, _end):
+        logging.getLogger().handlers = [SparingHandler(path.open("w"))]
+        for number in range(3):
+            logging.getLogger().error("line %d", number)
+
+    monkeypatch.setattr(child, "serve_node", warn)
+    with AgreementProcess(None) as process, process._new_socket() as end:
+        assert not end.recv(1)
+    assert path.read_text().splitlines() == ["line 0", "line 2 (more: 1)"]
+
+
+async def test_other_tasks_run_while_a_strangers_large_request_is_checked(tmp_path, nursery):
+    async def take_turns():
+        for _ in range(8):
+            await trio.lowlevel.checkpoint()
+
+    async with open_world(tmp_path) as world:
+        wire = Trader(42).sign(world.network, *[CancelAll(None)] * ACTIONS_ITEMS_MAX)
+        with socket.socket() as end:
+            remote = _Remote(Channel(end), world.node.genesis.domain())
+            remote.connect(Listener(None), world.node.exchange)
+            nursery.start_soon(take_turns)
+            await remote.checks([wire] * 256)
+            assert not nursery.child_tasks
