@@ -88,7 +88,10 @@ class JournalInUse(StorageFault, code="E613"):
     """Another process uses the validator's journal."""
 
     def __init__(self, path: Path, holder: str) -> None:
-        super().__init__(f"{path} is used by process {holder}; stop that process first")
+        super().__init__(
+            f"{path} is used by process {holder}; stop that process first, or its parent if that "
+            "is a node"
+        )
 
 
 class JournalMissing(StorageFault, code="E614"):
