@@ -4,7 +4,9 @@ Journal and index reach their files through a `Medium` only, so that the same co
 disk that fails on purpose. The default is `FILES`, the real one.
 """
 
+import os
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import Protocol
 
@@ -13,6 +15,7 @@ import apsw
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.runtime.durable import sync_directory
 from outcry.primitives.runtime.locking import FileLock, Lock
+from outcry.storage.faults import StorageUnusable
 
 PREPARED_ITEMS_MAX = 256  # statements of a connection; older ones are prepared again
 
@@ -29,7 +32,10 @@ class Medium(Protocol):
     def exists(self, path: Path) -> bool: ...
 
     def connect(self, path: Path) -> apsw.Connection:
-        """A connection to the file, made when there is none. Errors: those of SQLite."""
+        """A connection to the file, made when there is none. All that it reads is durable.
+
+        Errors: those of SQLite, `StorageUnusable`.
+        """
 
     def sync_directory(self, path: Path) -> None:
         """Make new and removed names in the directory `path` durable."""
@@ -47,6 +53,7 @@ class Files:
         return path.exists()
 
     def connect(self, path: Path) -> apsw.Connection:
+        _flush_log(path)
         return apsw.Connection(str(path), statementcachesize=PREPARED_ITEMS_MAX)
 
     def sync_directory(self, path: Path) -> None:
@@ -54,6 +61,19 @@ class Files:
 
     def lock(self, path: Path, in_use: InUse) -> Lock:
         return FileLock(path, in_use)
+
+
+def _flush_log(path: Path) -> None:
+    """Flush the write-ahead log of a database, if it has one. Errors: `StorageUnusable`.
+
+    A killed process leaves transactions that can be read, but are not on the disk yet. The next
+    one builds on them: it repeats a vote, or forgets the envelopes of a block.
+    """
+    try:
+        with suppress(FileNotFoundError), open(f"{path}-wal", "r+b") as log:
+            os.fsync(log.fileno())
+    except OSError as error:
+        raise StorageUnusable(path, str(error)) from error
 
 
 FILES: Medium = Files()
