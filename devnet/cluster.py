@@ -12,7 +12,7 @@ stops what this object started.
 import shlex
 import signal
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
@@ -173,6 +173,13 @@ class Cluster:
             if process is not None:
                 processes.stop(process)
             node.pid = None
+
+    def kill_at_once(self, names: Sequence[str]) -> None:
+        """kill -9 of all processes of these nodes, none of which sees another one end."""
+        for name in names:
+            self.pause(name)
+        for name in names:
+            self._end(name, processes.kill_all)
 
     def release(self) -> None:
         """Leave the processes running when this object's block ends."""

@@ -303,13 +303,6 @@ async def _send(
             nursery.start_soon(_send_pack, http, target, pack, due, on_the_way, run)
 
 
-def make_order(
-    genesis: NetworkGenesis, accounts: list[Account], number: int, last_valid: int
-) -> bytes:
-    """Order number `number`: sides alternate around one price, so that about half match."""
-    return make_envelope(genesis.network_id(), accounts, number, 1, last_valid)
-
-
 def make_envelope(
     network: bytes,
     accounts: list[Account],

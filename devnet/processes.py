@@ -135,6 +135,13 @@ def kill(process: psutil.Process) -> None:
             raise DevnetFault(f"process {one.pid} does not end; check whether its disk hangs")
 
 
+def kill_all(process: psutil.Process) -> None:
+    """Kill a process and each of its descendants. Errors: `DevnetFault`."""
+    for child in process.children():
+        kill_all(child)
+    kill(process)
+
+
 def _has_ended(process: psutil.Process) -> bool:
     """Wait for the end of a process. If another command has started it, it stays a zombie."""
     deadline = time.monotonic() + STOP_MS_MAX / 1_000

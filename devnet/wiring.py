@@ -2,7 +2,7 @@
 
 import json
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -23,12 +23,14 @@ class Wiring:
     hosts: IP address by node where it listens, 127.0.0.1 without one
     commands: by node what stands in front of its command line, as in `ip netns exec`
     evm: URL of the chain as nodes see it, empty for the one in the state
+    with_worker: the nodes that have one of `api_workers`
     """
 
     addresses: Mapping[tuple[str, str], str] = field(default_factory=dict)
     hosts: Mapping[str, str] = field(default_factory=dict)
     commands: Mapping[str, Sequence[str]] = field(default_factory=dict)
     evm: str = ""
+    with_worker: Collection[str] = ()
 
     def host(self, name: str) -> str:
         """Where a node listens."""
@@ -58,6 +60,7 @@ def write_config(
         role=node.role,
         genesis=_quoted(layout.genesis),
         processes="processes = 1\n" if _is_one_process(state, node, wiring) else "",
+        workers="api_workers = 1\n" if node.name in wiring.with_worker else "",
         p2p_port=node.p2p.split("/")[4],
         bootstrap=", ".join(others),
         api_port=node.api.rpartition(":")[2],
@@ -105,7 +108,7 @@ role = "{role}"
 genesis = {genesis}
 keystore = "keys.json"
 data = "data"
-{processes}
+{processes}{workers}
 [p2p]
 listen = "{host}:{p2p_port}"
 bootstrap = [{bootstrap}]

@@ -1,12 +1,12 @@
 """Asking every node, when all is healed, whether anything was lost, doubled, or contradicted.
 
     audit = Audit(http, cluster, genesis, first_height)
-    findings = await audit.run(receipts)
+    findings = await audit.run(receipts, refused, told)
 
 Each finding names what was compared; the first difference does not hide the others.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Final
 
@@ -16,6 +16,7 @@ import trio
 
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
+from outcry.devnet.lab.chaos.listening import Told
 from outcry.devnet.replay import replay
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.faults import Fault
@@ -84,12 +85,12 @@ class Audit:
         self._names = [node.name for node in cluster.state.nodes]
         self.blocks: list[BlockSeen] = []
         self.executed: dict[int, int] = {}
-        self._counts: dict[int, int] = {}
+        self._results: dict[int, tuple[tuple[str, str], ...]] = {}
         self.checkpoints: list[CheckpointSeen] = []
         self.height = 0
 
     async def run(
-        self, receipts: Mapping[bytes, str], refused: Mapping[bytes, str]
+        self, receipts: Mapping[bytes, str], refused: Mapping[bytes, str], told: Collection[Told]
     ) -> tuple[list[Finding], int, int]:
         """All findings, how many orders with a receipt were lost, how many were executed.
 
@@ -103,7 +104,7 @@ class Audit:
         for name, chain in chains.items():
             findings.append(self._compare_chains(name, chain, reference))
         lost, executed, more = await self._compare_orders(receipts, refused)
-        findings += more
+        findings += [*more, self._compare_told(told)]
         findings += await self._replay()
         return findings, lost, executed
 
@@ -161,7 +162,7 @@ class Audit:
         fates: dict[str, dict[str, TransactionSeen]] = {name: {} for name in self._names}
         first, *others = self._names
         await self._read_fates(first, fates[first], range(self._first, self.height + 1))
-        filled = sorted(height for height, count in self._counts.items() if count)
+        filled = sorted(height for height, results in self._results.items() if results)
         async with trio.open_nursery() as nursery:
             for name in others:
                 nursery.start_soon(self._read_fates, name, fates[name], filled)
@@ -194,6 +195,19 @@ class Audit:
         )
         return len(lost), executed, findings
 
+    def _compare_told(self, told: Collection[Told]) -> Finding:
+        kept = {
+            Told(block.height, block.cid, block.root, results)
+            for block in self.blocks
+            for results in (self._results[block.height], ())  # a stream's snapshot has none
+        }
+        heard = {item for item in told if item.height >= self._first}
+        changed = sorted(item.height for item in heard - kept)
+        count = sum(len(item.results) for item in heard)
+        seen = f"not at heights {changed[:SHOWN_ITEMS_MAX]}" if changed else f"{count} results"
+        what = "all blocks and results are as clients were told"
+        return Finding(what, bool(heard) and not changed, seen)
+
     async def _read_fates(
         self, name: str, known: dict[str, TransactionSeen], heights: Sequence[int]
     ) -> None:
@@ -205,18 +219,19 @@ class Audit:
         async def read(height: int) -> None:
             async with reads:
                 after = ""
-                executed = count = 0
+                executed = 0
+                results: list[tuple[str, str]] = []
                 while True:
                     url = f"{api}/v1/blocks/{height}?limit={ROWS_MAX}{after}"
                     rows = msgspec.json.decode(await self._bytes(url), type=_Detail).transactions
                     known.update((item.id, item) for item in rows)
-                    count += len(rows)
+                    results += [(item.id, item.code) for item in rows]
                     executed += sum(item.status == "executed" for item in rows)
                     if len(rows) < ROWS_MAX:
                         break
                     after = f"&after={rows[-1].position}"
                 if is_first:
-                    self._counts[height] = count
+                    self._results[height] = tuple(results)
                     self.executed[height] = executed
 
         async with trio.open_nursery() as nursery:

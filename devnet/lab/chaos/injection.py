@@ -116,8 +116,12 @@ class Injection:
         names = ", ".join(step.who) if step.kind is not Kind.BLACKOUT else "all validators"
         began_s = self._now()
         self._progress(f"{began_s:6.1f} s  {step.kind} {names}")
-        for name in step.who:
-            await self._hurt(step.kind, name)
+        if step.kind is Kind.BLACKOUT:
+            async with self._hands:
+                await trio.to_thread.run_sync(self._cluster.kill_at_once, step.who)
+        else:
+            for name in step.who:
+                await self._hurt(step.kind, name)
         await trio.sleep(step.until_s - step.at_s)
         before = {name: self._watch.heard(name) for name in step.who}
         height = self._watch.height_max
@@ -161,7 +165,7 @@ class Injection:
         self._progress(f"{self._now():6.1f} s  {names} healed: {text}")
 
     async def _hurt(self, kind: Kind, name: str) -> None:
-        if kind in (Kind.KILL, Kind.BLACKOUT):
+        if kind is Kind.KILL:
             await self._handle(self._cluster.kill, name)
         elif kind is Kind.KILL_CHILD:
             await self._handle(partial(self._cluster.kill_child, number=next(self._children)), name)

@@ -15,17 +15,20 @@ From then on the network owes its execution.
 import random
 from collections import Counter, deque
 from collections.abc import Callable, Sequence
-from typing import Final
+from contextlib import suppress
+from typing import Any, Final
 
 import httpx
 import msgspec
 import trio
 
+from outcry.client import ClientFault, Viewer
 from outcry.devnet.funding import Account
-from outcry.devnet.load import TICK_MS, make_order
+from outcry.devnet.load import SEALS_POLL_MS, TICK_MS, make_envelope
 from outcry.devnet.packs import PACK_ITEMS_MAX, post_pack
 from outcry.exchange.envelope import envelope_id
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.primitives.sealing import Group
 
 WAITING_ITEMS_MAX: Final = 20_000  # orders without an answer; more: no new ones are made
 REQUESTS_MAX: Final = 64  # packs under way at once; further ones wait
@@ -76,7 +79,7 @@ class Orders:
         height: Callable[[], int],
     ) -> None:
         self._http = http
-        self._genesis = genesis
+        self._group: Group | None = None
         self._network = genesis.network_id()
         self._accounts = list(accounts)
         self._random = random.Random(seed)
@@ -96,12 +99,23 @@ class Orders:
         while not self._finished_making:
             due = int((trio.current_time() - began) * rate)
             while self.made < due and len(self._waiting) + self._out < WAITING_ITEMS_MAX:
-                wire = make_order(
-                    self._genesis, self._accounts, self.made, self._height() + LIFETIME_HEIGHTS
+                last_valid = self._height() + LIFETIME_HEIGHTS
+                wire = make_envelope(
+                    self._network, self._accounts, self.made, 1, last_valid, self._group
                 )
                 self._waiting.append(_Order(envelope_id(wire, self._network), wire))
                 self.made += 1
             await trio.sleep(TICK_MS / 1_000)
+
+    async def seal(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
+        """Have new orders sealed to the present validators, until cancelled."""
+        async with Viewer.connect(list(self._apis().values())) as viewer:
+            self._group = await viewer.seal_group()
+            task_status.started()
+            while True:
+                await trio.sleep(SEALS_POLL_MS / 1_000)
+                with suppress(ClientFault):  # all nodes may be down
+                    self._group = await viewer.seal_group()
 
     def finish(self) -> None:
         """Make no more orders."""

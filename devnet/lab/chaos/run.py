@@ -7,7 +7,7 @@ import signal
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import AbstractContextManager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, TypeVar
 
 import httpx
@@ -20,12 +20,14 @@ from outcry.devnet.faults import ChaosFailed
 from outcry.devnet.funding import FUNDING_S_MAX, Account, fund, load_accounts
 from outcry.devnet.lab.chaos.audit import Audit
 from outcry.devnet.lab.chaos.injection import RETURN_S_MAX, Injection
+from outcry.devnet.lab.chaos.listening import Told, listen
 from outcry.devnet.lab.chaos.orders import Orders
 from outcry.devnet.lab.chaos.report import ChaosReport, one_dead_ratio, voting_after_kill, windows
 from outcry.devnet.lab.chaos.schedule import (
     DEAD_SETTLING_S,
     PROCESS_KINDS,
     RANDOM_KINDS,
+    Kind,
     Schedule,
     make_schedule,
 )
@@ -54,7 +56,7 @@ class ChaosPlan:
 
     blackout: also kill all validators at once, and restart them
     weather: what links do to packets, in network namespaces; None: relays on loopback
-    each_process: no other random faults than kills of one process of a node
+    each_process: no other random faults than kills of one process of a node; orders are sealed
     """
 
     minutes: float = 3.0
@@ -86,6 +88,8 @@ def run_chaos(
     )
     with _lay(cluster, plan) as wires:
         progress(f"links: {wires.kind}")
+        if parents := {step.who[0] for step in schedule.steps if step.kind is Kind.KILL_CHILD}:
+            cluster.rewire(replace(cluster.wiring, with_worker=parents))
         cluster.start_nodes()
         run = _Run(cluster, wires, schedule, plan, progress)
         return runner(run.run)
@@ -115,6 +119,7 @@ class _Run:
         self._progress = progress
         self._genesis: NetworkGenesis = load_genesis(cluster.layout.genesis)
         self._findings: list[Finding] = []
+        self._told: set[Told] = set()
         self._began_ms = 0
 
     async def run(self) -> ChaosReport:
@@ -171,6 +176,10 @@ class _Run:
             nursery.start_soon(_end_on_sigterm)
             nursery.start_soon(watch.run)
             nursery.start_soon(self._report_progress, watch, orders)
+            for node in self._cluster.state.nodes:
+                nursery.start_soon(listen, node.api, self._told)
+            if plan.each_process:
+                await nursery.start(orders.seal)
             nursery.start_soon(orders.send)
             nursery.start_soon(orders.make, plan.rate)
             began = trio.current_time()
@@ -233,7 +242,7 @@ class _Run:
         audit = Audit(http, self._cluster, self._genesis, first)
         lost = executed = 0
         try:
-            found, lost, executed = await audit.run(orders.receipts, orders.refused)
+            found, lost, executed = await audit.run(orders.receipts, orders.refused, self._told)
             self._findings += found
         except* (httpx.HTTPError, ValueError, msgspec.DecodeError) as errors:
             self._find("every node answers the audit", False, repr(errors.exceptions[0]))

@@ -40,7 +40,6 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.relays import Cuts, Ports, RelayPlan, Relays, Setup, _delayed
 from outcry.devnet.router import Device, Router, RouterSetup
 from outcry.devnet.wires import LinkProcess, around, lay_relays
-from tests.sizes import sized
 
 LOOPBACK = "127.0.0.1"
 SECOND_S_MAX = 60
@@ -466,17 +465,6 @@ def test_nothing_is_lost_when_validators_die_hang_and_lose_touch(short_run):
     assert report.executed >= report.orders.receipts > 50
     assert len(report.done) == len(report.schedule.steps) > 0
     assert report.most_suffering == 1
-
-
-@pytest.mark.cluster
-@pytest.mark.usefixtures("two_processes")
-def test_nothing_is_lost_or_signed_twice_when_one_process_of_a_node_is_killed(tmp_path):
-    plan = ChaosPlan(sized(0.25, 3), seed=3, rate=sized(5, 50), accounts=2, each_process=True)
-    with Cluster(tmp_path / "state") as cluster:
-        report = run_chaos(cluster, Plan(4, 0, 2), plan, lambda _: None, trio.run)
-    assert [item for item in report.findings if not item.holds] == []
-    assert {item.kind for item in report.done} == set(PROCESS_KINDS)
-    assert report.executed >= report.orders.receipts > 0
 
 
 @pytest.mark.cluster

@@ -1,0 +1,73 @@
+"""Real validators under sealed load, whose processes are killed and whose power is cut."""
+
+import random
+from dataclasses import replace
+
+import pytest
+import trio
+
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.lab.chaos import ChaosPlan, run, run_chaos
+from outcry.devnet.lab.chaos.schedule import PROCESS_KINDS, Kind, Schedule, Step
+from outcry.devnet.plan import Plan
+from outcry.devnet.processes import wait_until
+from outcry.devnet.wiring import PROCESSES_VARIABLE
+from tests.power.cuts import discard_unflushed, logging_writes, needs_linux
+from tests.sizes import sized
+
+NAMES = ("v0", "v1", "v2", "v3")
+CYCLES = sized(1, 4)
+CYCLE_S = sized(15, 45)
+
+
+class LosingPower(Cluster):
+    """A cluster whose blackouts are power cuts; `discarded` counts the lost writes of each."""
+
+    def __init__(self, folder):
+        super().__init__(folder / "state")
+        self._commands = dict.fromkeys(NAMES, logging_writes(folder))
+        self.discarded = []
+
+    def rewire(self, wiring):
+        super().rewire(replace(wiring, commands=self._commands))
+
+    def kill_at_once(self, names):
+        wait_until(self._pause_if_unflushed, self.is_running, "a write", self.log("v0"), 60_000)
+        super().kill_at_once(names)
+        self.discarded.append(discard_unflushed(self.layout.root))
+
+    def _pause_if_unflushed(self):
+        """All flush at the same heights, so a cut just after one would discard nothing."""
+        for name in NAMES:
+            self.pause(name)
+        if any(self.layout.root.rglob("index.db-wal.undo")):
+            return True
+        for name in NAMES:
+            self.resume(name)
+        return False
+
+
+def kills_and_cuts(seed, seconds, *_, **__):
+    """A schedule: a power cut, then each process of one validator is killed, and so on."""
+    rng, steps = random.Random(seed), []
+    for cycle in range(CYCLES):
+        at_s, victim = cycle * CYCLE_S + rng.uniform(2, 5), rng.choice(NAMES)
+        cut = Step(Kind.BLACKOUT, NAMES, at_s, at_s)
+        steps += [cut, *(Step(kind, (victim,), at_s, at_s) for kind in PROCESS_KINDS)]
+        steps += sized([], [cut])  # as soon as the victim is back
+    return Schedule(seed, seconds, 1, 2, tuple(steps))
+
+
+@needs_linux
+@pytest.mark.cluster
+def test_nothing_that_was_told_is_lost_and_nothing_is_signed_twice(tmp_path, monkeypatch):
+    monkeypatch.setenv(PROCESSES_VARIABLE, "2")
+    monkeypatch.setattr(run, "make_schedule", kills_and_cuts)
+    plan = ChaosPlan(CYCLES * CYCLE_S / 60, rate=sized(5, 50), accounts=2, each_process=True)
+    with LosingPower(tmp_path) as cluster:
+        report = run_chaos(cluster, Plan(4, 0, 2, epoch_ms=10_000), plan, print, trio.run)
+    print(cluster.discarded, report.orders, *report.findings, sep="\n")
+    assert [item for item in report.findings if not item.holds] == []
+    assert len(report.done) == len(report.schedule.steps)
+    assert report.executed >= report.orders.receipts > 0
+    assert any(cluster.discarded)
