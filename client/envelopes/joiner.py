@@ -13,12 +13,13 @@ from outcry.client.faults import NotSent, OutcomeUnknown, RefusedByNode, Unanswe
 from outcry.exchange.admission import check_actions
 from outcry.exchange.types.actions import Action, Fence
 
-WAIT_S_MAX = 10.0  # a call that has waited longer for its envelope is stale: refused with E866
+WAIT_S_MAX = 10.0  # a call that has waited longer is refused with E866, unless it only cancels
 
 Send = Callable[[Sequence[Action], int], Awaitable[Submission]]
 """Has actions accepted in one envelope with the given lifetime."""
 
 _CLOSED = "the connection was closed"
+_FENCED = "a fence has overtaken it"
 
 
 class _Caller(Call):
@@ -60,7 +61,7 @@ class Joiner:
         if self._is_closed:
             raise NotSent(_CLOSED)
         if Fence in map(type, actions):
-            self._drop(lambda call: call.is_joinable, "a fence has overtaken it")
+            self._drop(lambda call: call.is_joinable and not call.is_cancel, _FENCED)
         caller = _Caller(account, actions, lifetime_blocks, send)
         self._queue.add(caller)
         if (due_s := self._queue.due_s()) < self._pause.deadline:
@@ -118,7 +119,7 @@ class Joiner:
     def _drop_stale(self) -> None:
         oldest_s = trio.current_time() - WAIT_S_MAX
         reason = f"earlier envelopes took more than {WAIT_S_MAX:g} seconds"
-        self._drop(lambda call: call.since_s < oldest_s, reason)
+        self._drop(lambda call: call.since_s < oldest_s and not call.is_cancel, reason)
 
     def _drop(self, is_dropped: Callable[[Call], bool], reason: str) -> None:
         for call in filter(is_dropped, self._queue.waiting()):

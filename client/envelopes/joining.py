@@ -22,6 +22,7 @@ from outcry.exchange.types.actions import (
     CancelAfter,
     CancelAll,
     CancelClient,
+    Fence,
     Iceberg,
     Place,
     PlaceUntil,
@@ -33,12 +34,15 @@ from outcry.primitives.sealing import PLAIN_BYTES_MAX
 
 JOIN_S = 0.05  # the default interval between envelopes that are not full, while calls overlap
 JOIN_S_MAX = 1.0  # a longer one is refused
-WAITING_CALLS_MAX = 4_096  # more: refused with E866
+WAITING_CALLS_MAX = 4_096  # more: refused with E866; cancels only at twice as many
 
 JOINABLE = frozenset(
     {Place, Reduce, PlaceUntil, Iceberg, Replace, Cancel, CancelClient, CancelAll, CancelAfter}
 )
 """Actions that need the same scope, fit a seal, place one order at most, and fail on their own."""
+
+CANCELS = frozenset({Cancel, CancelClient, CancelAll, CancelAfter, Fence})
+"""Actions that are better late than never: a call with only these is not dropped while it waits."""
 
 Level = tuple[int, int]  # a market and a price
 
@@ -60,6 +64,7 @@ class Call:
         self.lifetime_blocks = lifetime_blocks
         self.since_s = since_s
         self.is_joinable = JOINABLE.issuperset(map(type, actions))
+        self.is_cancel = CANCELS.issuperset(map(type, actions))
 
 
 C = TypeVar("C", bound=Call)
@@ -108,8 +113,8 @@ class JoinQueue(Generic[C]):
 
     def add(self, call: C) -> None:
         """Queue a call. Errors: `NotSent` if too many wait."""
-        if len(self._calls) >= WAITING_CALLS_MAX:
-            raise NotSent(f"{WAITING_CALLS_MAX} calls wait for an envelope already")
+        if len(self._calls) >= WAITING_CALLS_MAX * (2 if call.is_cancel else 1):
+            raise NotSent(f"{len(self._calls)} calls wait for an envelope already")
         self._calls[call] = None
         self._actions += len(call.actions)
         self._alone += not call.is_joinable

@@ -175,3 +175,23 @@ async def test_a_cancelled_program_can_clean_up_until_it_disconnects(autojump_cl
                 await program.call(Cancel(0, 1), 5)
     await program.call(bid(), 5)
     assert (program.results[bid()].code, program.sent[1:]) == ("E866", [[Cancel(0, 1)]])
+
+
+@pytest.mark.parametrize("cancel", [Cancel(0, 1), outcry.CancelAfter(5_000), Fence()])
+async def test_a_cancel_is_sent_however_long_it_has_waited(autojump_clock, cancel):
+    async with under_way(delay_s=WAIT_S_MAX + 1) as program:
+        await program.start(cancel)
+    assert program.sent[1:] == [[cancel]]
+
+
+async def test_a_fence_drops_no_cancel_which_may_be_of_another_subaccount(autojump_clock):
+    async with under_way() as program:
+        await program.start(Cancel(0, 1), Fence())
+    assert program.sent[1:] == [[Cancel(0, 1)], [Fence()]]
+
+
+def test_orders_leave_room_for_cancels(monkeypatch):
+    monkeypatch.setattr(joining, "WAITING_CALLS_MAX", 1)
+    assert envelopes(call(), call(Cancel(0, 1))) == [[0, 1]]
+    with pytest.raises(outcry.NotSent):
+        envelopes(call(), call(Cancel(0, 1)), call(Cancel(0, 2)))

@@ -43,3 +43,21 @@ test("a fence drops the orders that wait", async () => {
   const { submit } = joining();
   await Promise.all([assert.rejects(submit(ORDER), { code: "E866" }), submit(fence())]);
 });
+
+test("a cancel is dropped neither for a fence nor for its age", async (context) => {
+  let nowMs = 0;
+  context.mock.method(performance, "now", () => nowMs);
+  const { sent, submit } = joining();
+  const calls = [submit(together()), submit(cancel(0, 1), "b"), submit(fence())];
+  const stale = assert.rejects(submit(ORDER), { code: "E866" });
+  nowMs = 60_000;
+  await Promise.all([...calls, stale]);
+  assert.deepEqual(sent, ["a1", "b1", "a1"]);
+});
+
+test("orders leave room for cancels", async () => {
+  const { submit } = joining();
+  const orders = Array.from({ length: 4_096 }, () => submit(ORDER));
+  const refused = assert.rejects(submit(ORDER), { code: "E866" });
+  await Promise.all([...orders, refused, submit(cancel(0, 1))]);
+});

@@ -11,13 +11,14 @@ import type { EnvelopeView } from "../views.ts";
 
 export const JOIN_MS = 50; // between envelopes that are not full, while calls overlap
 const JOIN_MS_MAX = 1_000;
-const WAITING_CALLS_MAX = 4_096; // more: E866
+const WAITING_CALLS_MAX = 4_096; // more: E866; for cancels only at twice as many
 const WAIT_MS_MAX = 10_000; // a call that has waited longer for its envelope is stale: E866
 const JOINED_BYTES_MAX = 4_000; // of actions; a seal holds little more
 const NO_BOND = "E237";
+const CANCELS: unknown[] = [KIND.cancel, KIND.cancelClient, KIND.cancelAll, KIND.cancelAfter];
 const JOINABLE: readonly unknown[] = [
   ...[KIND.place, KIND.reduce, KIND.placeUntil, KIND.iceberg, KIND.replace],
-  ...[KIND.cancel, KIND.cancelClient, KIND.cancelAll, KIND.cancelAfter],
+  ...CANCELS,
 ];
 
 export interface Call {
@@ -62,7 +63,8 @@ export class Joiner {
       const bytes = encode(actions).length;
       const isJoinable = actions.every(([kind]) => JOINABLE.includes(kind));
       if (hasFence(actions)) this.#drop((other) => other.isJoinable, "a fence has overtaken it");
-      if (this.#waiting.size >= WAITING_CALLS_MAX) throw notSent("too many calls wait already");
+      const callsMax = WAITING_CALLS_MAX * (isCancel(call) ? 2 : 1);
+      if (this.#waiting.size >= callsMax) throw notSent("too many calls wait already");
       const sinceMs = performance.now();
       this.#waiting.add({ ...call, actions, bytes, isJoinable, sinceMs, resolve, reject });
       this.#isOverlapping ||= this.#isUnderWay;
@@ -137,6 +139,7 @@ export class Joiner {
 
   #drop(isDropped: (call: Waiting) => boolean, reason: string): void {
     for (const call of [...this.#waiting].filter(isDropped)) {
+      if (isCancel(call)) continue;
       this.#waiting.delete(call);
       call.reject(notSent(reason));
     }
@@ -149,6 +152,11 @@ export function ownStatus(whole: EnvelopeView, { first, count }: Part): Envelope
   const rejections = own.map(([at, code]): [number, string] => [at - first, code]);
   const isExplained = whole.code || own[0] === whole.rejections[0]; // only the first one is
   return isExplained ? { ...whole, rejections } : { ...whole, rejections, message: "", next: "" };
+}
+
+/** Whether a call only cancels: then it is better late than never. */
+function isCancel({ actions }: Call): boolean {
+  return actions.every(([kind]) => kind === KIND.fence || CANCELS.includes(kind));
 }
 
 function* partsOf(calls: Waiting[]): Generator<[Waiting, Part]> {
