@@ -175,7 +175,10 @@ class NotSent(ClientFault, code="E866"):
 
 
 class NotExecuted(ClientFault, code="E447"):
-    """An envelope was not executed in time, and may be executed later."""
+    """An envelope was not executed in time, and may be executed later.
+
+    Give `sent` to `confirm`, as after `OutcomeUnknown`.
+    """
 
     def __init__(self, envelope: bytes, state: str) -> None:
         super().__init__(
@@ -183,6 +186,7 @@ class NotExecuted(ClientFault, code="E447"):
             f"outcry order follow 0x{envelope.hex()}"
         )
         self.envelope = envelope
+        self.sent: Any = envelope
 
 
 class NotCredited(ClientFault, code="E456"):

@@ -89,13 +89,13 @@ class Outcomes(Renewing):
         while True:
             if not is_joined(given):  # else the newest may be one that another caller still sends
                 identity = self._submitter.lately.newest(identity)
-            found = await self._ended(identity, until)
-            if found.state != _REJECTED:
-                return found
-            is_taken = found.code == NONCE_USED
             try:
+                found = await self._ended(identity, until)
+                if found.state != _REJECTED:
+                    return found
+                is_taken = found.code == NONCE_USED
                 successor = await self._submitter.sign_again(identity) if is_taken else None
-            except faults.OutcomeUnknown as fault:
+            except (faults.NotExecuted, faults.OutcomeUnknown) as fault:
                 fault.sent = given if is_joined(given) else fault.sent
                 raise
             if not successor:

@@ -9,9 +9,10 @@ from dataclasses import replace
 import pytest
 import trio
 
-from outcry import CancelAll, OrderRejected, RefusedByNode, Replace, SelfTrade, Trader
+from outcry import CancelAll, NotExecuted, OrderRejected, RefusedByNode, Replace, SelfTrade, Trader
 from outcry.client import aio, synchronous
 from outcry.client.envelopes.nonces import BRIEF_ITEMS_MAX
+from outcry.client.transport import pipeline
 from outcry.exchange import envelope_id
 from outcry.node.api import stream
 from outcry.node.api.pipeline.submissions import Submissions
@@ -141,3 +142,14 @@ def test_threads_and_asyncio_tasks_are_joined(node):
             sent = list(pool.map(lambda size: trader.buy(MARKET, size, 1), sizes))
         assert len({trader.confirm(one).id for one in sent}) < len(sizes)
     assert len({one.id for one in asyncio.run(gathered())}) < len(sizes)
+
+
+async def test_a_call_that_goes_on_waiting_gets_no_rejection_of_another(node, monkeypatch):
+    async with streaming(node) as trader:
+        monkeypatch.setattr(stream, "push_outcomes", lambda *_: None)
+        monkeypatch.setattr(pipeline, "OUTCOME_S_MAX", 0.01)
+        sent, _ = await at_once(trader, *(trader.order(MARKET, "buy", n, 1) for n in (1, 5_000)))
+        with pytest.raises(NotExecuted) as waiting:
+            await trader.confirm(sent, deadline_s=0)
+        with trio.fail_after(WAIT_S):
+            await trader.confirm(waiting.value.sent)
