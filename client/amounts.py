@@ -13,7 +13,7 @@ lot. Nothing is rounded: a number between two steps is refused with both of its 
 
 import re
 from collections.abc import Sequence
-from decimal import ROUND_CEILING, ROUND_FLOOR, Context, Decimal, InvalidOperation
+from decimal import ROUND_CEILING, Context, Decimal, InvalidOperation
 
 from outcry.client.faults import AmountOffGrid
 from outcry.client.markets.known_markets import KnownMarkets
@@ -28,6 +28,7 @@ from outcry.primitives.text.wording import quoted
 Amount = Decimal | str | int
 NUMBER_CHARS_MAX = 64  # longer numbers are refused with E460
 _ALL = "all"
+_PLAIN = re.compile(r"[0-9]{1,30}(\.[0-9]{1,30})?")  # as programs write numbers
 _WITH_UNIT = re.compile(r"([$€£¥]) ?[\d.,]+|[\d.,]+ ?([$€£¥]|[A-Za-z]{3,12})")
 _EXACT = Context(prec=120)  # products and quotients of two 64-digit numbers keep every digit
 
@@ -39,6 +40,8 @@ def number(value: Amount, what: str, unit: str = "") -> Decimal:
     """
     if isinstance(value, bool | float) or not isinstance(value, Decimal | str | int):
         raise AmountOffGrid(f"{what} {value!r} is not exact; give it as text such as '0.1'")
+    if _PLAIN.fullmatch(str(value)) and (parsed := Decimal(value)):
+        return parsed
     written = harmless(str(value)).strip()
     if unit and written.upper().endswith(unit.upper()):
         written = written[: -len(unit)].rstrip() or written
@@ -201,13 +204,13 @@ def _steps(
 ) -> int:
     """How many steps `value` is: a whole number from 1 to `steps_max`."""
     count = _EXACT.divide(value, step)
+    whole = int(count)
+    if count <= steps_max and _EXACT.multiply(whole, step) == value:
+        return whole
     written = plain(shown[0] if shown else value)
     if count > steps_max:
         most = shown[1].price_text(steps_max) if shown else plain(_EXACT.multiply(step, steps_max))
         raise AmountOffGrid(f"the {what} {written} is too large; give at most {most}")
-    whole = int(count.to_integral_value(ROUND_FLOOR))
-    if _EXACT.multiply(Decimal(whole), step) == value:
-        return whole
     above = int(count.to_integral_value(ROUND_CEILING))
     if shown:
         neighbours = [shown[1].price_text(item) for item in (whole, above) if item]

@@ -80,6 +80,7 @@ class Viewer(Listener, ViewerFeatures):
         self.genesis = genesis
         self.network = genesis.network_id()
         self._known = KnownMarkets(genesis)
+        self._grids: dict[str, Grid] = {}  # by symbol; a known market never changes
 
     @cached_property
     def _seals(self) -> Seals | None:
@@ -116,7 +117,8 @@ class Viewer(Listener, ViewerFeatures):
 
     def grid(self, market: str) -> Grid:
         """A market's steps of price and size, with conversions from and to text."""
-        return Grid(self.genesis, market, self._known)
+        grid = self._grids.get(market) or Grid(self.genesis, market, self._known)
+        return self._grids.setdefault(grid.symbol, grid)
 
     async def query(self, query: Query[Response], **parameters: Any) -> Response:
         """The response to a query that a feature declares, as the node gives it."""

@@ -148,6 +148,8 @@ class Orders(Viewer):
 
         Their client ids are the entry's, or a random one, with "-profit" and "-stop".
         """
+        if take_profit is None and stop_loss is None:
+            return entry
         order = entry.order if isinstance(entry, PlaceUntil) else entry
         name = order.client_id or token_hex(4)
         market = self._known[order.market].symbol
@@ -156,7 +158,7 @@ class Orders(Viewer):
         if grid.is_perpetual:
             closing = Reduce(*made, 0, order.size, Lifetime.IOC, mode, "")
             exits += exits_by_mark(grid, closing, name, take_profit, stop_loss)
-            return Bracket(entry, exits) if exits else entry
+            return Bracket(entry, exits)
         if take_profit is not None:
             price = grid.price(take_profit)
             exits.append(Place(*made, price, order.size, Lifetime.GTC, mode, f"{name}-profit"))
@@ -165,7 +167,7 @@ class Orders(Viewer):
             happens = _turns_against(stop.side)
             other = f"{name}-profit" if exits else ""
             exits.append(Conditional(stop, happens, grid.price(stop_loss), 0, other))
-        return Bracket(entry, exits) if exits else entry
+        return Bracket(entry, exits)
 
     def scale(
         self,

@@ -11,6 +11,7 @@ from typing import Any
 import msgspec
 import trio
 
+from outcry.client._beside import beside
 from outcry.client._logs import get_logger
 from outcry.client.faults import Unanswered
 from outcry.client.transport.http import ATTEMPT_TIMEOUT_S, PATIENCE_S, Nodes
@@ -47,7 +48,7 @@ _decode = msgspec.json.Decoder(_Message).decode
 class _Request:
     """An envelope on the stream. Each event is also set if its value will never come."""
 
-    sent_s: float
+    deadline_s: float  # of its outcome
     result: _Result | None = None
     answered: trio.Event = field(default_factory=trio.Event)
     outcome: EnvelopeView | None = None
@@ -77,7 +78,10 @@ class Pipeline:
             self._connection.cancel()
         if self._socket is None or self._connection.cancel_called:
             return None
-        request = self._followed["0x" + identity.hex()] = _Request(trio.current_time())
+        name = "0x" + identity.hex()
+        if earlier := self._followed.pop(name, None):
+            earlier.ended.set()
+        request = self._followed[name] = _Request(trio.current_time() + OUTCOME_S_MAX)
         if len(self._followed) > FOLLOWED_ITEMS_MAX:
             self._followed.pop(next(iter(self._followed))).ended.set()
         await self._ask(self._socket, wire, request)
@@ -108,9 +112,24 @@ class Pipeline:
         request = self._followed.get("0x" + identity.hex())
         if request is None:
             return None
-        with trio.move_on_at(min(until_s, request.sent_s + OUTCOME_S_MAX)):
+        if until_s < request.deadline_s:
+            with trio.move_on_at(until_s):
+                await request.ended.wait()
+        else:
             await request.ended.wait()
         return request.outcome
+
+    async def _expire(self) -> None:
+        """End requests at their deadlines. A timer for each joined call would cost far more."""
+        while True:
+            now_s = trio.current_time()
+            next_s = now_s + OUTCOME_S_MAX
+            for request in self._followed.values():
+                if request.deadline_s <= now_s:
+                    request.ended.set()
+                elif not request.ended.is_set():
+                    next_s = min(next_s, request.deadline_s)
+            await trio.sleep_until(next_s)
 
     async def run(self) -> None:
         """Open a stream, and a new one when an envelope finds none, until cancelled."""
@@ -118,7 +137,7 @@ class Pipeline:
             self._endpoint, pause_s = self._nodes.endpoints[0], RECONNECT_S
             try:
                 with trio.CancelScope() as self._connection:
-                    async with open_socket(self._nodes) as socket:
+                    async with open_socket(self._nodes) as socket, beside(self._expire):
                         await self._read(socket)
                         pause_s = UNSUPPORTED_S
             except Exception as error:  # noqa: BLE001  # guard: orders go on by HTTP

@@ -8,6 +8,7 @@ What is signed and hashed is never a document but the record's canonical bytes (
 
 import types
 from enum import Enum
+from functools import cache
 from typing import Annotated, Any, TypeVar, Union, get_args, get_origin, get_type_hints
 
 import msgspec
@@ -67,8 +68,14 @@ def _lower(shape: Any, value: Any, path: str) -> Any:
     return value
 
 
+@cache
+def _fields(shape: type[Record]) -> tuple[tuple[msgspec.structs.FieldInfo, ...], dict[str, Any]]:
+    """A record's fields and their types, which are slow to find."""
+    return msgspec.structs.fields(shape), get_type_hints(shape, include_extras=True)
+
+
 def _array(shape: type[Record], value: Any, path: str) -> list[Any]:
-    fields = msgspec.structs.fields(shape)
+    fields, hints = _fields(shape)
     names = [field.name for field in fields]
     needed = set(names[: len(names) - shape.later])
     if not isinstance(value, dict) or not needed <= set(value) <= set(names):
@@ -76,7 +83,6 @@ def _array(shape: type[Record], value: Any, path: str) -> list[Any]:
         raise Malformed(
             f"{where} {wrong}; write an object with exactly the fields {', '.join(names)}"
         )
-    hints = get_type_hints(shape, include_extras=True)
     return [
         _lower(hints[field.name], value[field.name], f"{path}.{field.name}")
         if field.name in value

@@ -145,9 +145,9 @@ def test_threads_and_asyncio_tasks_are_joined(node):
 
 
 async def test_a_call_that_goes_on_waiting_gets_no_rejection_of_another(node, monkeypatch):
+    monkeypatch.setattr(pipeline, "OUTCOME_S_MAX", 0.3)
     async with streaming(node) as trader:
         monkeypatch.setattr(stream, "push_outcomes", lambda *_: None)
-        monkeypatch.setattr(pipeline, "OUTCOME_S_MAX", 0.01)
         sent, _ = await at_once(trader, *(trader.order(MARKET, "buy", n, 1) for n in (1, 5_000)))
         with pytest.raises(NotExecuted) as waiting:
             await trader.confirm(sent, deadline_s=0)
