@@ -1,11 +1,10 @@
 """Drives the replica: feeds it events, makes its state durable, and sends its messages.
 
 Everything that happened since the last flush is handled together and made durable in one
-transaction (group commit); only then does anything leave. The flush runs in a thread, so
-frames are read while the disk works.
+transaction (group commit); only then does anything leave.
 
-In a process of its own the task that has read a frame also steps the replica and sends, unless that
-would have to wait. If the disk is quicker than a thread is worth, it also writes the journal.
+The task that has read a frame also steps the replica, writes the journal and sends, unless that
+would have to wait. If the disk is slow, the flush runs in a thread, and frames are read meanwhile.
 """
 
 import time
@@ -32,7 +31,9 @@ INBOX_EVENTS_MAX = 16_384  # more messages of validators are dropped
 EVENTS_PER_FLUSH_MAX = 512  # more wait for the next flush
 UNEXECUTED_BLOCKS_MAX = 512  # agreement waits for execution at this distance
 IDLE_MS_MAX = 1_000  # the replica is asked again after this, whatever it says
-QUICK_FLUSH_MS_MAX = 1.0  # after a slower write the next one is in a thread
+QUICK_FLUSH_MS_MAX = 2.0  # a slower disk is written in a thread
+STALLED_FLUSH_MS = 100.0  # after a slower write, the next one is in a thread on any disk
+RECENT_FLUSHES = 64  # the quickest of so many shows the disk; others waited for a core or the GIL
 
 _WATCHES = consensus.WatchBegan, consensus.WatchEnded  # write the journal by themselves
 
@@ -91,8 +92,6 @@ class Driver:
         self._checkpoint = checkpoint
         self._epoch_started = epoch_started
         self._stepped = stepped
-        self.is_alone = False
-        """Whether the agreement has this process to itself."""
         self._sleeps_until_ms: int | None = None  # while `run` waits for an event
         self._left: list[consensus.Effect] = []  # by `step`, for `run`
         self._failure: Exception | None = None  # likewise
@@ -107,6 +106,7 @@ class Driver:
         self._refusals = Repeated("refused", logger=log)
         self._counts = {"events": 0, "flushes": 0, "refused": 0}
         self._flush_ms_last = self._flush_ms_max = self._flush_ms_total = 0.0
+        self._recent_flushes_ms = deque[float](maxlen=RECENT_FLUSHES)
         send, receive = trio.open_memory_channel[consensus.Finalized](UNEXECUTED_BLOCKS_MAX)
         self._commit_sender = send
         self.commits: trio.MemoryReceiveChannel[consensus.Finalized] = receive
@@ -131,7 +131,7 @@ class Driver:
         """Have the messages handled that were offered: in this task if possible, else by `run`."""
         if not self._inbox or self._wake.is_set():
             return
-        if self.is_alone and self._sleeps_until_ms is not None:
+        if self._sleeps_until_ms is not None:
             try:
                 self._step_here()
             except Exception as error:  # noqa: BLE001  # guard: `run` raises it, and signs no more
@@ -164,7 +164,8 @@ class Driver:
 
     @property
     def _writes_here(self) -> bool:
-        return self.is_alone and self._flush_ms_last <= QUICK_FLUSH_MS_MAX
+        is_quick = min(self._recent_flushes_ms, default=0) <= QUICK_FLUSH_MS_MAX
+        return is_quick and self._flush_ms_last <= STALLED_FLUSH_MS
 
     def envelopes_arrived(
         self,
@@ -305,6 +306,7 @@ class Driver:
         self._flush_ms_last = (time.perf_counter() - started) * 1_000
         self._flush_ms_max = max(self._flush_ms_max, self._flush_ms_last)
         self._flush_ms_total += self._flush_ms_last
+        self._recent_flushes_ms.append(self._flush_ms_last)
 
     def _carry_out(self, effect: consensus.Effect) -> None:
         match effect:

@@ -27,7 +27,7 @@ from outcry.node.ipc.encoding import decode, encode
 
 UNSENT_BYTES_MAX = 4 << 20  # more: calls wait, and droppable notices are dropped
 OVERDUE_NOTICES_MAX = 100_000  # other notices beyond that; more: the node stops with E883
-READ_BYTES_MAX = 1 << 16  # then other tasks have their turn
+READ_BYTES_MAX = 1 << 18  # then other tasks have their turn
 
 _LENGTH = struct.Struct("<I")
 _NOTICE, _CALL, _CANCEL, _RETURN, _RAISE = range(5)

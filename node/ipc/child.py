@@ -74,7 +74,6 @@ class _Child:
             async with open_resources(config, genesis, keys, index) as self._resources:
                 execution = channel.proxy(ExecutionInterface)
                 agreement = Agreement(self._resources, execution, self._state)
-                agreement.driver.is_alone = True
                 channel.serve(AgreementInterface)(agreement)
                 channel.serve(BatchSource)(agreement.batches)
                 owner = NetworkOwner(self._resources.network, channel)

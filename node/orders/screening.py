@@ -6,7 +6,7 @@ from contextlib import suppress
 import structlog
 
 from outcry.exchange import Admitted, Unproved, claimed, screen, screen_many
-from outcry.node.orders.lane import AT_ONCE_ITEMS_MAX, Lane
+from outcry.node.orders.lane import Lane
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.orders.workers import Workers
 from outcry.primitives import batching
@@ -16,6 +16,7 @@ from outcry.primitives.sealing import BadBox, BadSeal
 
 log = structlog.get_logger(__name__)
 
+AT_ONCE_ITEMS_MAX = 12  # are verified without a thread, in about a millisecond
 VOUCHED_AT_ONCE_ITEMS_MAX = 32  # that workers have found right are read without a thread
 
 Screened = list[Admitted | Unproved | RemoteFault]

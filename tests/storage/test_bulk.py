@@ -1,6 +1,5 @@
 """Rows and blocks share their statements, and leave what they would leave one by one."""
 
-
 import apsw
 import pytest
 

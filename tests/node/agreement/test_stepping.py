@@ -1,4 +1,4 @@
-"""In a process of its own, the task that has read a message steps the replica."""
+"""The task that has read a message steps the replica."""
 
 from contextlib import asynccontextmanager
 from math import inf
@@ -27,7 +27,6 @@ async def stepping(flush_ms_max, *answers):
     network = Mock(broadcast=lambda *_: done.append("send"))
     words = dict.fromkeys(("fetch_envelopes", "fetch_chain", "checkpoint", "epoch_started"))
     driver = Driver(replica, journal, network, **words)
-    driver.is_alone = True
     with patch.object(module, "QUICK_FLUSH_MS_MAX", flush_ms_max):
         async with trio.open_nursery() as nursery:
             nursery.start_soon(driver.run, [])
