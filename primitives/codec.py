@@ -89,12 +89,15 @@ def decode(shape: type[T], data: bytes, *, bytes_max: int) -> T:
 
 
 _decoders: dict[Any, msgspec.msgpack.Decoder[Any]] = {}  # one per message type of the program
+# The same by the identity of each key above: to hash a union takes longer than to decode it.
+_decoders_by_id: dict[int, msgspec.msgpack.Decoder[Any]] = {}
 
 
 def _decoder(shape: type[T]) -> msgspec.msgpack.Decoder[T]:
-    decoder = _decoders.get(shape)
+    decoder = _decoders_by_id.get(id(shape)) or _decoders.get(shape)
     if decoder is None:
-        decoder = _decoders[shape] = msgspec.msgpack.Decoder(shape)
+        decoder = msgspec.msgpack.Decoder(shape)  # it keeps `shape` alive
+        _decoders[shape] = _decoders_by_id[id(shape)] = decoder
     return decoder
 
 
