@@ -7,18 +7,19 @@ from outcry.consensus.evidence import Evidence
 from outcry.consensus.frontier import block_time
 from outcry.consensus.late import LateVote, open_slots
 from outcry.consensus.replica.collectors import EvidencePool
-from outcry.consensus.replica.links import IsNews
+from outcry.consensus.replica.pacemaker import Pacemaker
 from outcry.consensus.replica.state import Identity, ReplicaState
 from outcry.consensus.replica.tree import Node
+from outcry.consensus.report import ReportLink
 
 
 class Proposer:
     """The block proposer: it knows whether this validator has the turn, and makes the block."""
 
-    def __init__(self, state: ReplicaState, evidence: EvidencePool, is_news: IsNews) -> None:
+    def __init__(self, state: ReplicaState, evidence: EvidencePool, pacemaker: Pacemaker) -> None:
         self._state = state
         self._evidence = evidence
-        self._is_news = is_news
+        self._pacemaker = pacemaker
         self._seed: SeedDealt | None = None
         self._proposed_round = 0
         self._leading_at = (0, b"")
@@ -60,7 +61,7 @@ class Proposer:
     def news_on(self, parent: Node) -> int:
         """The power of those who report something that a block on `parent` would bring."""
         state = self._state
-        return state.committee.power_of(state.links.news(parent.frontier, self._is_news))
+        return state.committee.power_of(state.links.news(parent.frontier, self.is_news))
 
     def is_followed(self, node: Node) -> bool:
         """Whether the next leader will propose on `node` as soon as it is certified, which makes
@@ -72,8 +73,15 @@ class Proposer:
             or self.news_on(node) > 0
         )
 
+    def is_news(self, link: ReportLink) -> bool:
+        """Whether a block should be made for a link; a late report of envelopes that have their
+        places changes nothing, and waits for the next one."""
+        if self._pacemaker.is_adaptive and self._state.sequencer.are_sequenced(link.items):
+            return link.has_urgent_statement
+        return link.is_worth_a_block
+
     def _has_news(self, node: Node) -> bool:
-        return node.block is not None and any(map(self._is_news, node.block.links))
+        return node.block is not None and any(map(self.is_news, node.block.links))
 
     # The block
 

@@ -94,7 +94,7 @@ from outcry.consensus.replica.state import BLOCK_KIND, PROPOSAL_KIND, Genesis, J
 from outcry.consensus.replica.tail import tail_of
 from outcry.consensus.replica.tree import Node
 from outcry.consensus.replica.watch import Watch
-from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, ReportLink, decode_link
+from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, decode_link
 from outcry.consensus.restart import check_certified, check_restart, restart_in
 from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote, sign_set
 from outcry.consensus.states import Learned, Voice
@@ -177,7 +177,7 @@ class Replica:
         self._can_open = can_open
         self._pacemaker = Pacemaker(timing)
         self._evidence = EvidencePool()
-        self._proposer = Proposer(self._state, self._evidence, self._is_news)
+        self._proposer = Proposer(self._state, self._evidence, self._pacemaker)
         self._rest = Rest(self._state, self._proposer, self._pacemaker, timing)
         self._watch: Watch | None = None
         self._marking = Marking(self._state)
@@ -667,13 +667,6 @@ class Replica:
         if self._state.committee.is_quorum(news):
             return self._pacemaker.proposal_due_ms
         return self._pacemaker.gathered_ms if news else self._pacemaker.idle_proposal_due_ms
-
-    def _is_news(self, link: ReportLink) -> bool:
-        """Whether a block should be made for a link; a late report of envelopes that have their
-        places changes nothing, and waits for the next one."""
-        if self._pacemaker.is_adaptive and self._state.sequencer.are_sequenced(link.items):
-            return link.has_urgent_statement
-        return link.is_worth_a_block
 
     def _propose(self, now_ms: int) -> list[Effect]:
         """Make the block of this round, or repeat the one made before a restart."""
@@ -1349,7 +1342,7 @@ class Replica:
         self._say((entry,), Broadcast(Kind.LINK, wire))
         link = decode_link(wire)
         self._rest.hear_link(link, now_ms)
-        if self._is_news(link):
+        if self._proposer.is_news(link):
             self._pacemaker.heard_news(now_ms)
         with self._counting_own():
             state.links.add(wire, link)
@@ -1369,7 +1362,7 @@ class Replica:
             return self._meet_epoch(link.epoch, sender, now_ms)
         if not self._state.links.add(payload, link) or link.author != sender:
             return []
-        if self._is_news(link):
+        if self._proposer.is_news(link):
             self._pacemaker.heard_news(now_ms)
         self._rest.hear_link(link, now_ms)
         self._marking.reported(link)

@@ -1,9 +1,9 @@
 """The turns of simulated peers as leaders, without I/O.
 
-A leader's delay lasts from the moment at which there is a reason for a block to its proposal. It
-holds timers, the pause under load, work and the journal's flush. A simulated leader takes the delay
-that the real validator last took for the same reason, in a round that was even or odd like this
-one: blocks may come in pairs.
+A leader's delay lasts from the moment at which there is a reason for a block, and the protocol's
+interval allows one, to its proposal. It holds the pause under load, work and the journal's flush. A
+simulated leader takes the delay that the real validator last took for the same reason, in a round
+that was even or odd like this one: blocks may come in pairs.
 """
 
 from collections import deque
@@ -13,10 +13,11 @@ from enum import Enum, auto
 from math import inf
 from typing import NamedTuple
 
-from outcry.consensus import Block, Committee, QuorumCertificate, Signer
+from outcry.consensus import Block, Committee, QuorumCertificate, Signer, Timing
 from outcry.consensus.certificate import TimeoutCertificate, Vote
 from outcry.consensus.handover import make_handover
 from outcry.consensus.replica.collectors import EvidencePool
+from outcry.consensus.replica.pacemaker import Pacemaker
 from outcry.consensus.replica.proposer import Proposer
 from outcry.consensus.replica.state import Genesis, Identity, ReplicaState
 from outcry.consensus.replica.tree import Node
@@ -54,13 +55,15 @@ class _Turn(NamedTuple):
 class Leaders:
     """One view of the chain for all peers; it checks no signatures."""
 
-    def __init__(self, genesis: Genesis, keys: Sequence[Signer]) -> None:
+    def __init__(self, genesis: Genesis, keys: Sequence[Signer], version: int) -> None:
         first = genesis.committee
         trusting = Committee(
             first.network, first.epoch, first.validators, verify=lambda *_: True, set_=first.set
         )
         self._state = ReplicaState(replace(genesis, committee=trusting), None, lambda _: True)
-        self._proposer = Proposer(self._state, EvidencePool(), lambda link: link.is_worth_a_block)
+        self._pacemaker = Pacemaker(Timing())
+        self._pacemaker.version = version
+        self._proposer = Proposer(self._state, EvidencePool(), self._pacemaker)
         self._keys = keys
         self._delays_s = deque[tuple[_Turn, float]](maxlen=TURNS_ITEMS_MAX)  # newest first
         self._asked: QuorumCertificate | None = None
@@ -70,13 +73,16 @@ class Leaders:
 
     def take(self, facts: Sequence[Fact], at_s: float) -> None:
         """Learn what the real validator and the peers have said at one moment."""
+        slot = self._slot
         for fact in facts:
             if fact.epoch == self._state.committee.epoch:
                 self._take(fact, at_s)
+        if self._slot != slot:
+            self._pacemaker.advance(self._state.safety.round, int(1_000 * at_s))
         reason = self._reason()
         waiting = None if reason is None else _Turn(*self._slot, reason)
         if waiting != self._waiting:
-            self._waiting, self._since_s = waiting, at_s
+            self._waiting, self._since_s = waiting, max(at_s, self._pacemaker.unpaused_ms / 1_000)
 
     @property
     def due_s(self) -> float:
@@ -130,9 +136,10 @@ class Leaders:
 
     def _on_block(self, block: Block, at_s: float) -> None:
         self._proposed = block.epoch, block.round
+        self._pacemaker.proposed(int(1_000 * at_s))
         self._state.insert(block, self._node(block.parent))
         if block.author == REAL and self._waiting is not None:
-            self._delays_s.appendleft((self._waiting, at_s - self._since_s))
+            self._delays_s.appendleft((self._waiting, max(0, at_s - self._since_s)))
 
     def _adopt(self, certificate: QuorumCertificate) -> None:
         """Commit what a certificate makes final, and begin the next epoch after its end block."""

@@ -45,7 +45,7 @@ class Mirror:
         self._keys = keys
         signers = [item.signing() for item in keys]
         self._signers = {place: key for place, key in enumerate(signers) if place != REAL}
-        self._leaders = Leaders(agreement(genesis), signers)
+        self._leaders = Leaders(agreement(genesis), signers, genesis.version)
         self._reports = Reports(self._network, self._signers)
         self._peers: dict[int, Network] = {}
         self._linked = {place: trio.Event() for place in self._signers}
