@@ -2,7 +2,6 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterable
-from typing import cast
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
@@ -46,6 +45,4 @@ class Custodian(Feature, ABC):
 
 def custodians(context: ExchangeContext) -> list[Custodian]:
     """Those of an exchange."""
-    features = context.features.values()
-    # `isinstance` takes several times as long for an abstract class.
-    return cast(list[Custodian], [one for one in features if Custodian in type(one).__mro__])
+    return [feature for feature in context.features.values() if isinstance(feature, Custodian)]

@@ -12,13 +12,14 @@ last valid height has passed. It costs once: for as long as it may live it has o
 A relayer that submits an invalid proof forfeits the same bond (`features.notes.rules`).
 """
 
+from collections.abc import Iterable
 from contextlib import suppress
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Void
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.money.custody import custodians
+from outcry.exchange.money.custody import Custodian, custodians
 from outcry.exchange.types.events import Forfeited
 from outcry.exchange.types.faults import KeyNotAuthorized, UnknownAccount, VoidBondMissing
 
@@ -54,7 +55,8 @@ class VoidBonds(Feature):
         """How many bonds an account could lose; None if the network asks for none."""
         if not self._units:
             return None
-        return sum(self._liable(account, token) // bond for token, bond in self._units.items())
+        keepers, bonds = custodians(self.context), self._units.items()
+        return sum(_liable(account, token, keepers) // bond for token, bond in bonds)
 
     def take(self, void: Void) -> None:
         """Take the bond from the account in the envelope, if it answers for the key that signed."""
@@ -72,7 +74,7 @@ class VoidBonds(Feature):
         """Take a whole bond, or all that is left where there is none. Effects: `Forfeited`."""
         for token in sorted(self._units, key=lambda token: not self._covers(account, token)):
             is_whole = self._covers(account, token)
-            units = min(self._units[token], self._liable(account, token))
+            units = min(self._units[token], _liable(account, token, custodians(self.context)))
             for custodian in custodians(self.context):
                 missing = units - account.wallets[token].free
                 if (part := min(missing, custodian.forfeitable(account, token))) > 0:
@@ -84,9 +86,9 @@ class VoidBonds(Feature):
                 return
 
     def _covers(self, account: Account, token: int) -> bool:
-        return self._liable(account, token) >= self._units[token]
+        return _liable(account, token, custodians(self.context)) >= self._units[token]
 
-    def _liable(self, account: Account, token: int) -> int:
-        """The units that a bond can be taken from."""
-        kept = (custodian.forfeitable(account, token) for custodian in custodians(self.context))
-        return account.wallets[token].free + sum(kept)
+
+def _liable(account: Account, token: int, keepers: Iterable[Custodian]) -> int:
+    """The units that a bond can be taken from."""
+    return account.wallets[token].free + sum(one.forfeitable(account, token) for one in keepers)
