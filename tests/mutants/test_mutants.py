@@ -42,6 +42,7 @@ OTHER_CHECKS = {"fees", "catches-up", "contradiction", "set-certificate"} | {
     "one-verdict",
     "opens",
     "proven",
+    "safe-to-send",
     "sealed",
     "seeds-unknown",
     "ties-unknown",

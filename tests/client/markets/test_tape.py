@@ -133,8 +133,7 @@ async def test_what_a_node_tells_again_is_not_repeated() -> None:
     assert await follow(updates, nothing, None) == [4, 5]
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_node_that_is_behind_is_asked_again() -> None:
+async def test_a_node_that_is_behind_is_asked_again(autojump_clock):  # noqa: ARG001
     answers = [[], [1], [3], [2, 3]]
 
     async def read(first: int, count: int) -> list[TradeView]:
@@ -144,8 +143,7 @@ async def test_a_node_that_is_behind_is_asked_again() -> None:
     assert await follow([told(4)], read, 1) == [2, 3, 4]
 
 
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_gap_that_no_node_can_fill_ends_the_tape() -> None:
+async def test_a_gap_that_no_node_can_fill_ends_the_tape(autojump_clock):  # noqa: ARG001
     asked = []
 
     async def read(first: int, _count: int) -> list[TradeView]:

@@ -120,7 +120,8 @@ async def test_who_was_away_for_too_long_is_told_what_to_do(index, nursery):
 
     peer = SimpleNamespace(peer_id="peer", connected=True, validator=None)
     network = SimpleNamespace(request=refuse, peers=lambda: [peer])
-    replica, members = SimpleNamespace(height=3), SimpleNamespace(is_member=False)
+    replica = SimpleNamespace(height=3, is_resting=False)
+    members = SimpleNamespace(is_member=False)
     sync = Sync(network, replica, None, index, members, None, NETWORK)
     sync.driver = object()  # nothing is brought to it
     with capture_logs() as logs:
