@@ -4,7 +4,7 @@
     await nursery.start(mirror.run)          # then start the validator at place 0
     await mirror.push(place, body, ids)      # envelopes that a peer has taken from clients
 
-The peers speak the wire protocol over real connections, and have no timers of their own. They say
+The peers speak the wire protocol over real connections, and keep its block interval. They say
 what the real validator says when it does, and take as long as it last took for steps that only one
 validator makes at a time. docs/benchmarks.md lists what this leaves out.
 """
