@@ -14,6 +14,7 @@ from outcry.node.agreement import driver as module
 from outcry.node.agreement.driver import Driver
 from tests.waiting import until
 
+CALLBACKS = dict.fromkeys(("fetch_envelopes", "fetch_chain", "checkpoint", "epoch_started"))
 VOTE = [Persist((Entry("vote", b"slot", b"vote"),)), Broadcast(Kind.VOTE, b"vote")]
 
 
@@ -25,8 +26,7 @@ async def stepping(flush_ms_max, *answers):
     replica.handle = lambda event, _now_ms: answer() if isinstance(event, Received) else []
     journal = Mock(write=lambda *_: done.append("write"), begin_watch=lambda: done.append("watch"))
     network = Mock(broadcast=lambda *_: done.append("send"))
-    words = dict.fromkeys(("fetch_envelopes", "fetch_chain", "checkpoint", "epoch_started"))
-    driver = Driver(replica, journal, network, **words)
+    driver = Driver(replica, journal, network, **CALLBACKS)
     with patch.object(module, "QUICK_FLUSH_MS_MAX", flush_ms_max):
         async with trio.open_nursery() as nursery:
             nursery.start_soon(driver.run, [])
@@ -55,3 +55,13 @@ async def test_nothing_is_signed_after_a_fault_in_the_reading_task():
         async with stepping(inf, DoppelgangerSeen("it signed"), VOTE) as done:
             await until(lambda: "send" in done)
     assert done == ["watch"]
+
+
+@pytest.mark.parametrize(("last_ms", "is_at_once"), [(20, True), (500, False)])
+def test_a_quick_disk_gets_a_thread_only_after_a_stall(last_ms, is_at_once):
+    driver = Driver(Mock(), Mock(), Mock(), **CALLBACKS)
+    clock = Mock(perf_counter=Mock(side_effect=[0, 0.000_5, 0, last_ms / 1_000]))
+    with patch.object(module, "time", clock):
+        for _ in range(2):
+            driver._write(Mock(), Mock())
+    assert driver._writes_here is is_at_once
