@@ -17,14 +17,13 @@ from pathlib import Path
 from statistics import mean
 
 import httpx
-import psutil
 import trio
 
 import outcry
 from benchmarks.support.logs import quiet_logs
 from outcry.client import Trader, Wallet
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.load import LoadPlan, run_load
+from outcry.devnet.load import LoadPlan, processor_seconds, run_load
 from outcry.devnet.plan import Plan
 from outcry.devnet.wiring import Wiring
 from outcry.exchange.types.actions import Transfer
@@ -95,7 +94,7 @@ async def _pauses_of(http: httpx.AsyncClient, api: str) -> tuple[str, ...] | Non
 
 def _cpu_s(cluster: Cluster) -> float:
     """The mean processor time of the nodes so far, with that of their children which have ended."""
-    return mean(sum(psutil.Process(node.pid).cpu_times()[:4]) for node in cluster.state.nodes)
+    return mean(processor_seconds(cluster.state).values())
 
 
 async def measure(cluster: Cluster, rate: int) -> Measured:

@@ -25,16 +25,19 @@ from outcry.consensus.sequencer import Sequencer
 from outcry.exchange import admission
 from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
-from outcry.exchange.types.receipt import sign_receipt
+from outcry.exchange.types.receipt import sign_receipts
 from outcry.primitives import codec, ed25519
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.sealing import (
     Group,
+    Sealer,
+    SecretCache,
     allocate,
     check_shape,
     check_shares,
     open_box,
-    open_sealed,
+    open_box_by,
+    open_many,
 )
 from outcry.storage import Index
 
@@ -55,9 +58,9 @@ class Orders:
         public = tuple(crypto_scalarmult_base(key) for key in self._boxes)
         self._group = Group(1, public, allocate([1] * VALIDATORS))
         order = Place(0, Side.BUY, 10_000, 5, Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
-        said = NETWORK, bytes(20)
+        said, sealer = (NETWORK, bytes(20)), Sealer()
         self._wires = [
-            seal_envelope(self._keys[0], *said, nonce, 1_000, [order], self._group)
+            seal_envelope(self._keys[0], *said, nonce, 1_000, [order], self._group, sealer)
             for nonce in range(count)
         ]
         self._domain = Domain(1, NETWORK)
@@ -72,17 +75,19 @@ class Orders:
         return lambda: [admission.claimed(wire, self._domain) for wire in self._wires]
 
     def signature(self) -> Work:
-        return lambda: [
-            ed25519.verify(item.key, item.signed, item.signature) for item in self._envelopes
-        ]
+        return lambda: ed25519.verify_many(
+            [(item.key, item.signed, item.signature) for item in self._envelopes]
+        )
 
     def box(self) -> Work:
         """Opening the validator's own box: its shares of the key."""
+        secrets = SecretCache(self._boxes[0])
 
         def work() -> None:
             for item in self._envelopes:
                 check_shape(item.sealed, self._group)
-                open_box(item.sealed, item.context, self._group, 0, self._boxes[0])
+                secret = secrets.secret(item.sealed.ephemeral)
+                open_box_by(item.sealed, item.context, self._group, 0, secret)
 
         return work
 
@@ -98,10 +103,8 @@ class Orders:
         return work
 
     def opening(self) -> Work:
-        given = [(item, self._shares(item)) for item in self._envelopes]
-        return lambda: [
-            open_sealed(item.sealed, item.context, self._group, shares) for item, shares in given
-        ]
+        shares = [self._shares(item) for item in self._envelopes]
+        return lambda: open_many(self._envelopes, self._group, shares)
 
     def order(self) -> Work:
         """From the reports of all validators to the places of the batch."""
@@ -137,10 +140,8 @@ class Orders:
 
     def answer(self) -> Work:
         """The signed receipt."""
-        return lambda: [
-            codec.encode(sign_receipt(self._keys[0], NETWORK, item.id, 1, 1))
-            for item in self._admitted
-        ]
+        taken = [(item.id, 1, 1) for item in self._admitted]
+        return lambda: list(map(codec.encode, sign_receipts(self._keys[0], NETWORK, taken)))
 
     def _shares(self, item: SealedEnvelope) -> dict[int, bytes]:
         return {
