@@ -148,6 +148,19 @@ def test_the_market_is_made_and_watched(
     assert seen.startswith("BTC-USD: 69990 / 70010")
 
 
+@pytest.mark.process
+def test_the_market_maker_names_an_unknown_market_in_one_line(
+    network: SingleNode, tmp_path: Path
+) -> None:
+    wallet, path = Wallet.create(), tmp_path / "maker.json"
+    wallet.save(path, "secret", light=True)
+    network.bank.fund(wallet, 10**10)
+    trio.run(prepare, network, wallet)
+    words = [network.url, str(path), "BTC-USD,NO-USD", "70000,1", "0.05"]
+    with pytest.raises(AssertionError, match=r"^no market 'NO-USD' here"):
+        run(TODAY / "market_maker.py", *words, OUTCRY_PASSPHRASE="secret")
+
+
 @each_edition("signals.py")
 @pytest.mark.process
 def test_a_bot_shows_its_orders_as_signals(
