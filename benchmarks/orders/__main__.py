@@ -25,6 +25,8 @@ def main() -> None:
     arguments = parser.parse_args()
     if unknown := [name for name in arguments.names if name not in NAMES]:
         parser.error(f"there is no {unknown[0]}; choose among {', '.join(NAMES)}")
+    if arguments.json and (arguments.json.is_dir() or not arguments.json.parent.is_dir()):
+        parser.error(f"{arguments.json} cannot be written; name a file in a folder that exists")
     scenarios = [options.changed(name, arguments) for name in arguments.names if name in SCENARIOS]
     quiet_logs()
     measured = Measured()
