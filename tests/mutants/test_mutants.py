@@ -39,6 +39,7 @@ OTHER_CHECKS = {"fees", "catches-up", "contradiction", "set-certificate"} | {
     "bound",
     "fair-order",
     "held-briefly",
+    "joined",
     "one-verdict",
     "opens",
     "proven",
