@@ -48,6 +48,7 @@ HEIGHTS_AHEAD_MAX = 512  # shares for blocks further ahead are dropped, and aske
 EARLY_BYTES_MAX = 8 << 20  # of one validator for blocks that are not final here yet; likewise
 RELEASED_HEIGHTS_MAX = 1_024  # shares are repeated for so many of the last blocks
 KEPT_BYTES_MAX = 32 << 20  # of own shares, and again of everybody's; likewise
+PROOFS_BYTES_MAX = 512 << 10  # of a batch that waits for its turn; likewise
 PATIENCE_MS = 300  # then shares are asked for again, and others for what they have opened
 FOLLOWER_PATIENCE_MS = 40  # of a node that hears of no shares
 _MESSAGE_BYTES, _ITEM_BYTES = 512, 64  # that an object costs beside what it holds
@@ -131,12 +132,18 @@ class _Sealed:
 
 @dataclass
 class _Batch:
-    """What is sealed in a final batch by name, in order; `early` are messages that came before it
-    was known who can open all of it."""
+    """What is sealed in a final batch by name, in order.
+
+    early       messages that came before it was known who can open all of it
+    proofs      of a peer that has executed it, by name; not checked yet
+    is_asked    whether validators were asked to repeat their shares
+    """
 
     epoch: int
     items: dict[bytes, _Sealed]
     early: dict[int, list[bytes]]
+    proofs: Mapping[bytes, bytes] = field(default_factory=dict)
+    is_asked: bool = False
     is_fetched: bool = False
 
     @property
@@ -270,9 +277,15 @@ class Unsealing:
             }
             batch = self._batches[height] = _Batch(epoch, items, early)
             self._resolve(height, batch, self.groups)
-            # Of a node that catches up: the proofs came with the envelopes, and are soon replaced.
-            if self.elsewhere is not None:
-                self._believe(batch, self.elsewhere.proofs_at_hand(height))
+            self._keep_proofs(height, batch)
+            self._believe(batch, batch.proofs)
+
+    def _keep_proofs(self, height: int, batch: _Batch) -> None:
+        """Keep a batch's proofs from the last answer of a peer, which the next answer replaces."""
+        if self.elsewhere is not None and (proofs := self.elsewhere.proofs_at_hand(height)):
+            wanted = {name: proofs[name] for name in proofs.keys() & batch.items.keys()}
+            if sum(map(len, wanted.values())) <= PROOFS_BYTES_MAX:
+                batch.proofs = wanted
 
     def _resolve(self, height: int, batch: _Batch, groups: Groups) -> None:
         """Find out who opens what, as far as `groups` know, and release own shares in that."""
@@ -374,8 +387,9 @@ class Unsealing:
         if batch is None:
             return {}
         self._resolve(height, batch, groups)
-        if self.elsewhere is not None and not batch.is_open:
-            self._believe(batch, self.elsewhere.proofs_at_hand(height))
+        if not batch.is_open:
+            self._keep_proofs(height, batch)
+            self._believe(batch, batch.proofs)
         if not batch.is_open:
             await self._wait(height, batch)
         self._known.keep(height, batch.shares())
@@ -404,12 +418,30 @@ class Unsealing:
             await self._arrived.wait()
 
     async def _ask(self, height: int, batch: _Batch, patience_ms: int) -> None:
-        """Ask for shares again and again, and others for what they have opened."""
+        """Ask for shares again and again, and others for what they have opened.
+
+        A node that was away lacks the shares of the later batches, too. If it waited for each of
+        them, it would execute fewer blocks than the network makes.
+        """
         while True:
-            self._network.broadcast(NodeKind.SHARES_WANTED, codec.encode(SharesWanted(height)))
-            if self.elsewhere is not None:
-                self._believe(batch, await self.elsewhere.fetch_proofs(height))
+            for waiting_height, waiting in self._unopened():
+                if waiting is batch or not waiting.is_asked:
+                    waiting.is_asked = True
+                    wanted = codec.encode(SharesWanted(waiting_height))
+                    self._network.broadcast(NodeKind.SHARES_WANTED, wanted)
+            if self.elsewhere is not None and (proofs := await self.elsewhere.fetch_proofs(height)):
+                self._believe(batch, proofs)
+                for waiting_height, waiting in self._unopened():
+                    self._keep_proofs(waiting_height, waiting)
             await trio.sleep(patience_ms / 1_000)
+
+    def _unopened(self) -> list[tuple[int, _Batch]]:
+        """The batches in which an item has no opening, with their heights."""
+        return [
+            (height, batch)
+            for height, batch in self._batches.items()
+            if any(item.opening is None for item in batch.items.values())
+        ]
 
     async def _collect(self, height: int, peers: PeerOpenings, waited_ms: int) -> None:
         """Ask anybody for everybody's shares, and do not wait for those who do not answer."""

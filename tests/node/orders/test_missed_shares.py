@@ -1,0 +1,71 @@
+"""A node that has missed the shares of many blocks waits once, and not once for each block."""
+
+import pytest
+import trio
+
+from outcry.node.execution.executor import sealed_in
+from outcry.node.orders.groups import Groups
+from outcry.node.orders.unsealing import PATIENCE_MS
+from outcry.node.sync.wire import NodeKind
+from tests.node.orders.test_unsealing import COUNT, EVERYBODY, Elsewhere, Hall, openings
+
+HEIGHTS = range(7, 12)
+
+
+class OneAnswer(Elsewhere):
+    """Peers whose answer has the proofs of all heights, and is `at_hand` until it is replaced."""
+
+    def __init__(self, found):
+        self.found, self.at_hand = found, {}
+
+    def proofs_at_hand(self, height):
+        return {name: opening.proof for name, opening in self.at_hand.get(height, {}).items()}
+
+    async def fetch_proofs(self, height):
+        self.at_hand = self.found
+        return self.proofs_at_hand(height)
+
+
+async def missed(hall, *, knows_group=True):
+    """A validator that has heard no shares, and what the others have opened, by height."""
+    batches = {height: sealed_in([hall.sealed(height)], ()) for height in HEIGHTS}
+    for one in hall.everybody[1:]:
+        for height, batch in batches.items():
+            one.release(height, 1, batch, EVERYBODY)
+    late = hall.everybody[0] = hall.make(0)
+    if not knows_group:
+        late.groups = Groups()
+    for height, batch in batches.items():
+        late.release(height, 1, batch, EVERYBODY)
+    return late, {height: await openings(hall.everybody[1], height) for height in HEIGHTS}
+
+
+@pytest.mark.parametrize("knows_group", [True, False])
+async def test_shares_of_all_waiting_batches_are_asked_for_together(autojump_clock, knows_group):
+    hall = Hall()
+    late, found = await missed(hall, knows_group=knows_group)
+    for height in HEIGHTS:
+        assert await late.openings(height, hall.everybody[1].groups) == found[height]
+    assert trio.current_time() <= PATIENCE_MS / 1_000
+
+
+@pytest.mark.parametrize("knows_group", [True, False])
+async def test_one_answer_with_proofs_opens_all_waiting_batches(autojump_clock, knows_group):
+    hall = Hall()
+    late, found = await missed(hall, knows_group=knows_group)
+    hall.mute.update(range(COUNT))
+    late.elsewhere = OneAnswer(found)
+    for height in HEIGHTS:
+        assert await late.openings(height, hall.everybody[1].groups) == found[height]
+        late.elsewhere.at_hand = {}  # the envelopes of later blocks were fetched
+    assert trio.current_time() <= PATIENCE_MS / 1_000
+
+
+async def test_only_the_request_for_the_oldest_batch_is_repeated(autojump_clock):
+    hall = Hall()
+    late, _ = await missed(hall)
+    hall.mute.update(range(COUNT))
+    with trio.move_on_after(3.5 * PATIENCE_MS / 1_000):
+        await openings(late, HEIGHTS[0])
+    kinds = [kind for kind, _ in late._network.said]
+    assert kinds.count(NodeKind.SHARES_WANTED) == len(HEIGHTS) + 2
