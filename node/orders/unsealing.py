@@ -13,21 +13,27 @@ heard by themselves any more.
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Annotated, Protocol, TypeVar
+from typing import Protocol, TypeVar
 
-import msgspec
 import trio
 
-from outcry.consensus import VALIDATORS_ITEMS_MAX, Block, SharesCounted
+from outcry.consensus import Block, SharesCounted
 from outcry.exchange import Admitted, SealedEnvelope
 from outcry.node.orders.boxes import Boxes
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.punctuality import Punctuality
-from outcry.node.sync.wire import NodeKind
+from outcry.node.sync.wire import (
+    SHARES_BYTES_MAX,
+    SHARES_WANTED_BYTES_MAX,
+    NodeKind,
+    Shares,
+    SharesGiven,
+    SharesWanted,
+)
 from outcry.node.validators.beacon import seed_in
 from outcry.p2p import Network
 from outcry.primitives import codec
-from outcry.primitives.codec import Malformed, Record, Unsigned
+from outcry.primitives.codec import Malformed
 from outcry.primitives.sealing import (
     SHARE_BYTES,
     BadBox,
@@ -39,11 +45,7 @@ from outcry.primitives.sealing import (
     open_many,
     verify_openings,
 )
-from outcry.primitives.validator_set import Place
 
-SHARES_ITEMS_MAX = 500 + VALIDATORS_ITEMS_MAX  # a batch has no more envelopes, and seeds
-SHARES_BYTES_MAX = 512 << 10  # of one validator for one batch; larger: E002
-SHARES_WANTED_BYTES_MAX = 64
 HEIGHTS_AHEAD_MAX = 512  # shares for blocks further ahead are dropped, and asked for when needed
 EARLY_BYTES_MAX = 8 << 20  # of one validator for blocks that are not final here yet; likewise
 RELEASED_HEIGHTS_MAX = 1_024  # shares are repeated for so many of the last blocks
@@ -67,29 +69,6 @@ class PeerOpenings(Protocol):
 
     async def fetch_shares(self, height: int) -> None:
         """Ask some for shares; what they know goes to `Unsealing.on_given`."""
-
-
-class Shares(Record):
-    """A validator's shares in the sealed envelopes of a final batch, in their order there."""
-
-    height: Unsigned
-    shares: Annotated[list[bytes], msgspec.Meta(max_length=SHARES_ITEMS_MAX)]
-
-
-class SharesWanted(Record):
-    """A request that a validator send its shares for the batch at `height` again."""
-
-    height: Unsigned
-
-
-class SharesGiven(Record):
-    """The shares of the validator at `place`, as far as somebody knows them; see `Shares`."""
-
-    place: Place
-    shares: Annotated[list[bytes], msgspec.Meta(max_length=SHARES_ITEMS_MAX)]
-
-
-AllShares = Annotated[list[SharesGiven], msgspec.Meta(max_length=VALIDATORS_ITEMS_MAX)]
 
 
 @dataclass(frozen=True)

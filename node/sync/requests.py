@@ -22,7 +22,7 @@ from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.recording import stored_wires
 from outcry.node.faults import HistoryPruned
 from outcry.node.orders.mempool import Mempool
-from outcry.node.orders.unsealing import SHARES_WANTED_BYTES_MAX, AllShares, SharesWanted, Unsealing
+from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.wire import (
     CHAIN_BLOCKS_ITEMS_MAX,
     CHAIN_BYTES_MAX,
@@ -34,12 +34,15 @@ from outcry.node.sync.wire import (
     PROTOCOL_SHARES,
     REQUEST_BYTES_MAX,
     RESPONSE_BYTES_MAX,
+    SHARES_WANTED_BYTES_MAX,
+    AllShares,
     BatchesAnswer,
     BatchesWanted,
     ChainAnswer,
     ChainWanted,
     EnvelopesWanted,
     Packed,
+    SharesWanted,
 )
 from outcry.node.telemetry.repetition import Repeated
 from outcry.p2p import Network

@@ -22,6 +22,9 @@ from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX, Place
 
 PACKED_ITEMS_MAX = 512  # envelopes in one message; more are packed into the next
 PACKED_BYTES_MAX = 256 << 10  # likewise; gossip carries twice as much
+SHARES_ITEMS_MAX = 500 + VALIDATORS_ITEMS_MAX  # a batch has no more envelopes, and seeds
+SHARES_BYTES_MAX = 512 << 10  # of one validator for one batch; larger: E002
+SHARES_WANTED_BYTES_MAX = 64
 ROLLUP_SIGNATURE_BYTES_MAX = 256
 ROLLUP_SIGNATURES_BYTES_MAX = VALIDATORS_ITEMS_MAX * ROLLUP_SIGNATURE_BYTES_MAX
 ENVELOPES_WANTED_ITEMS_MAX = 256
@@ -118,6 +121,29 @@ class SignedAnswer(Record):
 
 class EnvelopesWanted(Record):
     ids: Annotated[list[Bytes32], msgspec.Meta(max_length=ENVELOPES_WANTED_ITEMS_MAX)]
+
+
+class Shares(Record):
+    """A validator's shares in the sealed envelopes of a final batch, in their order there."""
+
+    height: Unsigned
+    shares: Annotated[list[bytes], msgspec.Meta(max_length=SHARES_ITEMS_MAX)]
+
+
+class SharesWanted(Record):
+    """A request that a validator send its shares for the batch at `height` again."""
+
+    height: Unsigned
+
+
+class SharesGiven(Record):
+    """The shares of the validator at `place`, as far as somebody knows them; see `Shares`."""
+
+    place: Place
+    shares: Annotated[list[bytes], msgspec.Meta(max_length=SHARES_ITEMS_MAX)]
+
+
+AllShares = Annotated[list[SharesGiven], msgspec.Meta(max_length=VALIDATORS_ITEMS_MAX)]
 
 
 class ChainWanted(Record):

@@ -20,9 +20,8 @@ from outcry.exchange import envelope_id
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import NodeKeys
-from outcry.node.orders.unsealing import Shares, SharesWanted
 from outcry.node.sync import wire
-from outcry.node.sync.wire import NodeKind
+from outcry.node.sync.wire import NodeKind, Shares, SharesWanted
 from outcry.node.validators.beacon import seed_in
 from outcry.p2p import Network, NetworkConfig, open_network
 from outcry.primitives import bls, codec

@@ -25,13 +25,10 @@ from outcry.node.orders.unsealing import (
     EARLY_BYTES_MAX,
     HEIGHTS_AHEAD_MAX,
     KEPT_BYTES_MAX,
-    SHARES_ITEMS_MAX,
-    AllShares,
-    Shares,
     Unsealing,
     _Kept,
 )
-from outcry.node.sync.wire import NodeKind
+from outcry.node.sync.wire import SHARES_ITEMS_MAX, AllShares, NodeKind, Shares
 from outcry.node.validators.beacon import Seed, deal_seed
 from outcry.primitives import codec
 from outcry.primitives.sealing import BadBox, BadSeal, seal, verify_opening
