@@ -46,7 +46,7 @@ async def test_shares_of_all_waiting_batches_are_asked_for_together(autojump_clo
     late, found = await missed(hall, knows_group=knows_group)
     for height in HEIGHTS:
         assert await late.openings(height, hall.everybody[1].groups) == found[height]
-    assert trio.current_time() <= PATIENCE_MS / 1_000
+    assert autojump_clock.current_time() <= PATIENCE_MS / 1_000
 
 
 @pytest.mark.parametrize("knows_group", [True, False])
@@ -58,14 +58,14 @@ async def test_one_answer_with_proofs_opens_all_waiting_batches(autojump_clock, 
     for height in HEIGHTS:
         assert await late.openings(height, hall.everybody[1].groups) == found[height]
         late.elsewhere.at_hand = {}  # the envelopes of later blocks were fetched
-    assert trio.current_time() <= PATIENCE_MS / 1_000
+    assert autojump_clock.current_time() <= PATIENCE_MS / 1_000
 
 
 async def test_only_the_request_for_the_oldest_batch_is_repeated(autojump_clock):
     hall = Hall()
     late, _ = await missed(hall)
     hall.mute.update(range(COUNT))
-    with trio.move_on_after(3.5 * PATIENCE_MS / 1_000):
+    with trio.move_on_at(autojump_clock.current_time() + 3.5 * PATIENCE_MS / 1_000):
         await openings(late, HEIGHTS[0])
     kinds = [kind for kind, _ in late._network.said]
     assert kinds.count(NodeKind.SHARES_WANTED) == len(HEIGHTS) + 2
