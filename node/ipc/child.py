@@ -42,6 +42,9 @@ class ChildInterface(Protocol):
     async def discard_frames(self) -> None:
         """See `Transport`."""
 
+    async def ping(self) -> None:
+        """Return at once, which shows that the event loop runs."""
+
     def update_state(self, height: int, accounts: dict[bytes, AccountFacts]) -> None:
         """See `CopiedState.update`."""
 
@@ -82,6 +85,9 @@ class _Child:
 
     async def discard_frames(self) -> None:
         await self._resources.discard_frames()
+
+    async def ping(self) -> None:
+        pass
 
 
 async def serve_node(config: Config, end: socket.socket) -> None:

@@ -11,7 +11,7 @@ kernel kills the child when the main process ends, and that stops with E882 if t
 import os
 import signal
 import socket
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager, suppress
 from functools import partial
 from typing import Self
@@ -31,8 +31,33 @@ from outcry.node.keys import NodeKeys
 from outcry.node.orders.admission_state import Checks, Prechecked, StateUpdates
 from outcry.node.orders.batches import BatchSource
 from outcry.primitives.evm.eip712 import Domain
+from outcry.primitives.runtime.ticks import next_tick
 
 CLOSE_MS_MAX = 30_000  # if the child takes longer to close the journal, the node stops with E883
+SILENT_S_MAX = 60  # likewise if it answers no ping for so long, while the main process runs
+PING_INTERVAL_S = 2
+
+
+async def wait_unresponsive(ping: Callable[[], Awaitable[None]]) -> None:
+    """Ping another process, and return when it has not answered for `SILENT_S_MAX`.
+
+    This counts its own ticks, not time: a pause of both processes is one tick, however long.
+    """
+    silent_s = 0
+
+    async def keep_pinging() -> None:
+        nonlocal silent_s
+        while True:
+            await ping()
+            silent_s = 0
+            await next_tick(PING_INTERVAL_S)
+
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(keep_pinging)
+        while silent_s < SILENT_S_MAX:
+            await next_tick(PING_INTERVAL_S)
+            silent_s += PING_INTERVAL_S
+        nursery.cancel_scope.cancel()
 
 
 class _Remote:
@@ -99,6 +124,7 @@ class AgreementProcess:
                     nursery.start_soon(self._run, channel)
                     nursery.start_soon(remote.child.host, genesis, keys)
                     await remote.is_open.wait()
+                    nursery.start_soon(self._watch, remote.child)
                     yield remote
                     nursery.cancel_scope.cancel()
             finally:
@@ -113,6 +139,14 @@ class AgreementProcess:
     async def _run(self, channel: Channel) -> None:
         await channel.run()
         raise AgreementLost(f"process {self._pid}, which ran this node's agreement, has ended")
+
+    async def _watch(self, child: ChildInterface) -> None:
+        await wait_unresponsive(child.ping)
+        os.kill(self._pid, signal.SIGKILL)  # it would not close the journal either
+        raise ProcessStuck(
+            f"process {self._pid}, which ran this node's agreement, "
+            f"did not respond for {SILENT_S_MAX} s"
+        )
 
     async def _finish(self, channel: Channel) -> None:
         with trio.move_on_after(CLOSE_MS_MAX / 1_000) as scope:

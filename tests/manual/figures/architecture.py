@@ -5,6 +5,7 @@ from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
 from outcry.node.agreement.driver import QUICK_FLUSH_MS_MAX, UNEXECUTED_BLOCKS_MAX
 from outcry.node.execution.executor import CHECKPOINT_HEIGHTS
 from outcry.node.execution.ledger import UNRECORDED_BLOCKS_MAX
+from outcry.node.ipc.parent import SILENT_S_MAX
 from outcry.node.orders.batches import UNOPENED_BATCHES_MAX
 
 FIGURES = [
@@ -14,4 +15,5 @@ FIGURES = [
     f"shares for {UNOPENED_BATCHES_MAX} more blocks, and votes for {UNEXECUTED_BLOCKS_MAX} after",
     f"while a flush takes at most {QUICK_FLUSH_MS_MAX:g} ms",
     f"at most {UNRECORDED_BLOCKS_MAX} blocks ahead of the index",
+    f"answers no ping for {SILENT_S_MAX} s",
 ]

@@ -1,12 +1,18 @@
 """The two ends of the agreement's process."""
 
 import logging
+import os
+import signal
 import socket
+from types import SimpleNamespace
 
+import pytest
 import trio
+import trio.testing
 
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, CancelAll
-from outcry.node.ipc import child
+from outcry.node.faults import ProcessStuck
+from outcry.node.ipc import child, parent
 from outcry.node.ipc.channel import Channel
 from outcry.node.ipc.parent import AgreementProcess, _Remote
 from outcry.node.listener import Listener
@@ -26,6 +32,36 @@ def test_log_lines_that_the_child_only_counted_are_written_before_it_ends(tmp_pa
     with AgreementProcess(None) as process, process._new_socket() as end:
         assert not end.recv(1)
     assert path.read_text().splitlines() == ["line 0", "line 2 (more: 1)"]
+
+
+def test_a_node_stops_if_its_child_is_suspended(monkeypatch):
+    async def host(self, _genesis, _keys):
+        self._parent.opened()
+
+    async def suspend(process):
+        async with process.open(SimpleNamespace(domain=bytes), None) as remote:
+            await remote.child.ping()
+            os.kill(process._pid, signal.SIGSTOP)
+            for _ in range(1_000):
+                clock.jump(1)
+                await trio.testing.wait_all_tasks_blocked()
+            os.kill(process._pid, signal.SIGCONT)
+
+    clock = trio.testing.MockClock()
+    monkeypatch.setattr(child._Child, "host", host)
+    with AgreementProcess(None) as process, pytest.RaisesGroup(ProcessStuck):
+        trio.run(suspend, process, clock=clock)
+
+
+async def test_a_slow_child_and_a_pause_of_both_processes_stop_nothing(autojump_clock):
+    async def ping():
+        await trio.sleep(parent.SILENT_S_MAX / 2)
+        autojump_clock.jump(3_600)
+        await trio.sleep(parent.PING_INTERVAL_S)
+
+    with trio.move_on_after(5 * 3_600) as scope:
+        await parent.wait_unresponsive(ping)
+    assert scope.cancelled_caught
 
 
 async def test_other_tasks_run_while_a_strangers_large_request_is_checked(tmp_path, nursery):
