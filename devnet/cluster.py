@@ -24,7 +24,7 @@ import psutil
 from outcry.devnet import processes
 from outcry.devnet.faults import ClusterRunning, ProcessDied, UnknownNode
 from outcry.devnet.layout import ClusterState, Layout, NodeState
-from outcry.devnet.wiring import DIRECT, Wiring, write_configs
+from outcry.devnet.wiring import DIRECT, Wiring, forced_processes, write_configs
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives.runtime.footprint import descendants_bytes
 from outcry.settlement import EvmKind, evm_command
@@ -93,8 +93,9 @@ class Cluster:
     def prepare(self, plan: "Plan") -> None:
         """Start the chain and have every node's directory ready; nodes do not start yet.
 
-        Errors: `ClusterRunning`, `ProcessDied`, `NotReadyInTime`.
+        Errors: `ClusterRunning`, `ProcessDied`, `NotReadyInTime`, `ProcessesInvalid`.
         """
+        forced_processes()  # a wrong number is refused before anything starts
         if self.layout.exists():
             self._check_not_running()
             self._progress(f"continuing the network in {self.layout.root}")

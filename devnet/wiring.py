@@ -71,15 +71,23 @@ def write_config(
     replace_file(layout.node(node.name) / DIRECTORY_NAME, _directory(state).encode())
 
 
+def forced_processes() -> int | None:
+    """How many processes the environment sets for a validator. Errors: `ProcessesInvalid`."""
+    forced = os.environ.get(PROCESSES_VARIABLE)
+    if not forced:
+        return None
+    if forced not in ("1", "2"):
+        raise ProcessesInvalid(f"{PROCESSES_VARIABLE} is {forced!r}")
+    return int(forced)
+
+
 def _is_one_process(state: ClusterState, node: NodeState, wiring: Wiring) -> bool:
     """Whether to depart from the usual two processes, which only cost if they lack a core each.
 
     A node behind a command may be of a release without the setting. Errors: `ProcessesInvalid`.
     """
-    if forced := os.environ.get(PROCESSES_VARIABLE):
-        if forced not in ("1", "2"):
-            raise ProcessesInvalid(f"{PROCESSES_VARIABLE} is {forced!r}")
-        return forced == "1"
+    if forced := forced_processes():
+        return forced == 1
     return node.name not in wiring.commands and 2 * len(state.nodes) > (os.cpu_count() or 1)
 
 

@@ -4,6 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import ProcessesInvalid
 from outcry.devnet.wiring import DIRECT, PROCESSES_VARIABLE, _is_one_process
 
@@ -24,3 +25,10 @@ def test_another_number_of_processes_is_refused(monkeypatch):
     monkeypatch.setenv(PROCESSES_VARIABLE, "3")
     with pytest.raises(ProcessesInvalid):
         _is_one_process(FOUR, NODE, DIRECT)
+
+
+def test_the_number_is_refused_before_a_network_is_created(monkeypatch, tmp_path):
+    monkeypatch.setenv(PROCESSES_VARIABLE, "3")
+    monkeypatch.setattr(Cluster, "_create", lambda *_: pytest.fail("it was created"))
+    with pytest.raises(ProcessesInvalid):
+        Cluster(tmp_path).up(None)
