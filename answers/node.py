@@ -146,6 +146,7 @@ class Status(msgspec.Struct, frozen=True):
                            which this one runs at least; otherwise 0
     pool                   private payments; null while the network has none
     paused                 the parts of the exchange that are paused after a block has failed
+    resting                whether the network makes no blocks because nothing is due
     """
 
     name: str
@@ -183,6 +184,7 @@ class Status(msgspec.Struct, frozen=True):
     ends_ms: Annotated[int, ALWAYS] = 0
     pool: PoolStatus | None = None
     paused: Annotated[list[PauseView], ALWAYS] = []
+    resting: Annotated[bool, ALWAYS] = False
 
 
 class Health(msgspec.Struct, frozen=True):

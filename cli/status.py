@@ -53,6 +53,7 @@ def status(
             "network": found.network,
             "protocol": protocol_line(found.protocol),
             "height": f"{found.height} (epoch {found.epoch}, round {found.round})" + _stands(found),
+            **({"resting": "no block is due; an order wakes the network"} if found.resting else {}),
             **({"paused": paused_line(found.paused)} if found.paused else {}),
             "signing": _signing(found),
             **({} if found.gas is None else {"gas": _gas(found.gas)}),

@@ -64,6 +64,7 @@ class Status(msgspec.Struct, frozen=True):
     said what it signed before it was started. A new order would wait `wait_ms` to be executed.
     `pool` is None while the network has no private payments. If it has a successor, it runs until
     `ends_ms` at least. `paused` are the parts of the exchange that have made a block fail.
+    A network that is `resting` makes no blocks because nothing is due.
     """
 
     name: str
@@ -101,6 +102,7 @@ class Status(msgspec.Struct, frozen=True):
     pool: PoolStatus | None = None
     ends_ms: int = 0
     paused: list[PauseView] = []
+    resting: bool = False
 
 
 class AccountView(msgspec.Struct, frozen=True):

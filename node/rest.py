@@ -35,6 +35,11 @@ def block_time_now(time_ms: int, due_ms: int | None, now_ms: int) -> int:
     return max(time_ms, min(now_ms - LAG_MS, due_ms or 0, time_ms + REST_MS_MAX))
 
 
+def is_rest(time_ms: int, due_ms: int | None, now_ms: int) -> bool:
+    """Whether the newest block, of `time_ms`, is older than usual although no other is due."""
+    return time_ms < now_ms - LAG_MS <= min(due_ms or 0, time_ms + REST_MS_MAX)
+
+
 class Waker:
     """Passes wishes for blocks to this node's replica, and to a validator in case it is silent."""
 

@@ -281,6 +281,7 @@ class Agreement:
             epoch_ends_ms=replica.epoch_ends_ms,
             is_signing=not trouble and self.members.is_member and not replica.is_silent,
             is_asking=replica.is_asking,
+            is_resting=replica.is_resting,
             signer_trouble=trouble,
             waiting=self.mempool.statistics().waiting,
             wait_ms=self.intake.statistics().wait_ms,

@@ -51,6 +51,7 @@ class AgreementStatus(NamedTuple):
     epoch_ends_ms: int
     is_signing: bool
     is_asking: bool
+    is_resting: bool
     signer_trouble: str
     waiting: int
     wait_ms: int

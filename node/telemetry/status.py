@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from outcry.answers.node import CheckpointView, EvmView, PauseView, PeerView, ProtocolView, Status
 from outcry.exchange.pauses import PauseRecord
+from outcry.node.rest import is_rest
 from outcry.node.telemetry.memory import resident_bytes
 
 if TYPE_CHECKING:
@@ -81,7 +82,17 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
         asking=agreed.is_asking,
         wait_ms=agreed.wait_ms,
         paused=[_pause_view(item) for item in node.exchange.pauses.in_force],
+        resting=_is_resting(node, agreed),
     )
+
+
+def _is_resting(node: "Node", agreed: "AgreementStatus") -> bool:
+    """Whether the network rests. A node that does not vote can only tell by the blocks."""
+    if agreed.waiting or node.is_behind or node.stalled_s:
+        return False
+    if agreed.is_signing:
+        return agreed.is_resting
+    return is_rest(node.ledger.time_ms, node.ledger.due_ms, node.clock.now_ms())
 
 
 def _pause_view(item: PauseRecord) -> PauseView:

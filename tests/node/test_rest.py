@@ -9,7 +9,7 @@ from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.consensus import BlocksWanted, Timing
 from outcry.consensus.timing import REST_MS_MAX
 from outcry.exchange.due import NEVER, NOW
-from outcry.node.rest import LAG_MS, MISSING_MS, Waker, block_time_now
+from outcry.node.rest import LAG_MS, MISSING_MS, Waker, block_time_now, is_rest
 
 
 @pytest.mark.parametrize(
@@ -25,6 +25,20 @@ from outcry.node.rest import LAG_MS, MISSING_MS, Waker, block_time_now
 )
 def test_block_time_follows_the_clock_until_a_block_is_overdue(due_ms, now_ms, expected):
     assert block_time_now(1_000, due_ms, now_ms) == expected
+
+
+@pytest.mark.parametrize(
+    ("due_ms", "now_ms", "expected"),
+    [
+        (9_000, 5_000, True),
+        (9_000, 1_000 + LAG_MS, False),  # blocks come
+        (9_000, 9_001 + LAG_MS, False),  # one is overdue
+        (99_000, 30_000, False),  # no rest lasts so long
+        (None, 5_000, False),
+    ],
+)
+def test_an_old_block_means_a_rest_only_while_no_other_is_due(due_ms, now_ms, expected):
+    assert is_rest(1_000, due_ms, now_ms) is expected
 
 
 class Peer:
