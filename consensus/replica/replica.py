@@ -2,14 +2,12 @@
 
 It reads from top to bottom as an event does: what comes in, what the clock brings, proposals,
 votes, timeouts, certificates and what they commit, epochs, and then what runs beside the
-agreement: order reports, checkpoints, the set of the next epoch, evidence.
+agreement: order reports, checkpoints, the set of the next epoch.
 """
 
-from collections import Counter, deque
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
 from itertools import zip_longest
-from typing import TypeVar
 
 from outcry.consensus.block import Block, decode_block
 from outcry.consensus.certificate import (
@@ -25,12 +23,7 @@ from outcry.consensus.certificate import (
     sign_timeout,
     sign_vote,
 )
-from outcry.consensus.checkpoint import (
-    CHECKPOINT_BYTES_MAX,
-    CheckpointCertificate,
-    CheckpointVote,
-    sign_checkpoint,
-)
+from outcry.consensus.checkpoint import CHECKPOINT_BYTES_MAX, CheckpointCertificate, CheckpointVote
 from outcry.consensus.committee import Committee, Signer
 from outcry.consensus.effects import (
     EPOCH_KIND,
@@ -39,8 +32,6 @@ from outcry.consensus.effects import (
     BlocksWanted,
     Broadcast,
     ChainArrived,
-    CheckpointReached,
-    DoubleSeen,
     Effect,
     Entry,
     EnvelopesSeen,
@@ -74,19 +65,21 @@ from outcry.consensus.faults import (
     BadChain,
     BadHandover,
     ConsensusFault,
-    Equivocation,
     JournalContradiction,
     WrongEpoch,
 )
 from outcry.consensus.handover import check_handover, decode_handover, make_handover
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.marks import Marks
+from outcry.consensus.replica.attester import Attester
 from outcry.consensus.replica.clocks import Clocks
 from outcry.consensus.replica.collectors import EvidencePool, check_distance
 from outcry.consensus.replica.marking import Marking
 from outcry.consensus.replica.meter import Meter, ReplicaStatistics
+from outcry.consensus.replica.missing import MissingBlock
 from outcry.consensus.replica.pacemaker import Pacemaker
 from outcry.consensus.replica.pauses import Pauses
+from outcry.consensus.replica.pending import PendingEffects
 from outcry.consensus.replica.proposer import Proposer
 from outcry.consensus.replica.rest import WAKE_BYTES_MAX, Rest, Wake
 from outcry.consensus.replica.safety import slot_key
@@ -96,13 +89,12 @@ from outcry.consensus.replica.tree import Node
 from outcry.consensus.replica.watch import Watch
 from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, decode_link
 from outcry.consensus.restart import check_certified, check_restart, restart_in
-from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote, sign_set
+from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote
 from outcry.consensus.states import Learned, Voice
 from outcry.consensus.timing import Timing
 from outcry.primitives import codec
 from outcry.primitives.ipfs.dagcbor import NotDagCbor
-from outcry.primitives.signer import SignerAway, SlotClosed
-from outcry.primitives.validator_set import ValidatorSet, decode_validator_set
+from outcry.primitives.validator_set import ValidatorSet
 
 MEETING_PAUSE_MS = 500  # a validator that is behind or ahead is answered at most this often
 ORPHANS_PER_AUTHOR_ITEMS_MAX = 8  # proposals whose parents are being fetched; more: oldest dropped
@@ -110,16 +102,10 @@ TIMEOUT_BYTES_MAX = 3 * CERTIFICATE_BYTES_MAX
 VOTE_BYTES_MAX = 512
 LINKS_RESENT_ITEMS_MAX = 128  # own links in one answer to a validator that lacks some
 LINKS_WANTED_PAUSE_MS = 100  # an author is not asked again for missing links before this
-OWN_CHECKPOINTS_ITEMS_MAX = 64  # own signatures repeated to a validator that comes back
-BLOCK_PAUSE_MS = 60  # a certified block that is missing is asked for after this, and again
 NEVER_MS = 2**62  # an observer has nothing of its own to do
-CHECKPOINT_KIND = "checkpoint"
-SET_KIND = "set"
 DEFAULT_TIMING = Timing()
 _EPOCH_BYTES = 8
-UNSIGNED = (SignerAway, SlotClosed)  # what a signer elsewhere says in place of a signature
 
-Said = TypeVar("Said")
 
 SENDERS_FAULTS = (ConsensusFault, codec.Malformed, codec.Oversized, NotDagCbor)
 """The faults that `handle` raises for a wrong message; the replica is unharmed."""
@@ -181,31 +167,22 @@ class Replica:
         self._rest = Rest(self._state, self._proposer, self._pacemaker, timing)
         self._watch: Watch | None = None
         self._marking = Marking(self._state)
-        self._pending: list[Effect] = []
+        self._pending = PendingEffects(self._state, self._evidence)
+        self._attester = Attester(self._state, self._pending)
+        self._missing = MissingBlock(self._state)
         # Proposals whose parents are missing, and the one whose envelopes are
         self._orphans: dict[bytes, Block] = {}
         self._held: Block | None = None
         self._held_missing: set[bytes] = set()
         # The highest certificate, made from votes, while the next leader has not proposed on it
         self._unforwarded_qc: QuorumCertificate | None = None
-        # Signed, and in no hurry: leaves with whatever is said next
-        self._along: list[Effect] = []
-        # Own signatures that a validator gets again when it comes back: (epoch, message)
-        self._own_checkpoints: dict[int, tuple[int, bytes]] = {}
-        self._own_set: tuple[int, bytes] | None = None
-        # The roots that it signed before this start, by slot
-        self._signed_roots: Mapping[bytes, bytes] = {}
-        # What it computed while it could not sign: it is to sign that, too
-        self._computed: deque[Executed | SetComputed] = deque(maxlen=OWN_CHECKPOINTS_ITEMS_MAX)
         # When others were asked or answered last
         self._meetings = Pauses(MEETING_PAUSE_MS)
         self._links_wanted = Pauses(LINKS_WANTED_PAUSE_MS)
-        self._requested_ms = self._requests = 0
         # For operators
         self._meter = Meter(genesis.committee)
         self._clocks = Clocks()
         self._signed = Counter[Slot]()
-        self._refused = Counter[str]()
 
     # Starting
 
@@ -246,9 +223,9 @@ class Replica:
         if voice is not Voice.SPEAKING and self._state.reporter is not None:
             self._watch = Watch(now_ms, self._clocks)
             self._state.voice = voice
-        self._signed_roots = dict(journal.get(CHECKPOINT_KIND, {}))
+        self._attester.restore(journal)
         try:
-            self._pending += self._state.restore(journal)
+            self._pending.extend(self._state.restore(journal))
         except (ConsensusFault, codec.Malformed, codec.Oversized) as fault:
             raise JournalContradiction(
                 f"the journal does not belong to this validator ({fault.sentence}); start it with "
@@ -256,9 +233,9 @@ class Replica:
             ) from fault
         self._meter.start_epoch(self._state.committee)
         self._pacemaker.start(now_ms)
-        self._pending += self._repeat_timeout(now_ms)
-        self._pending += self._on_time(now_ms)
-        return self._drain()
+        self._pending.extend(self._repeat_timeout(now_ms))
+        self._pending.extend(self._on_time(now_ms))
+        return self._pending.drain()
 
     def silent_from(self, epoch: int) -> None:
         """Sign nothing that belongs to `epoch` or a later one: this program does not know the rules
@@ -293,9 +270,9 @@ class Replica:
                 effects = self._on_chain(event, now_ms)
             case Executed():
                 self._rest.due_ms = event.due_ms
-                self._on_computed(event)
+                self._attester.attest(event)
             case SetComputed():
-                self._on_computed(event)
+                self._attester.attest(event)
             case BlocksWanted():
                 self._rest.want_blocks()
             case LinkUp(validator):
@@ -310,9 +287,9 @@ class Replica:
                 self._pacemaker.version = max(version, self._pacemaker.version)
             case Tick():
                 pass
-        self._pending += effects
-        self._pending += self._on_time(now_ms)
-        return self._drain()
+        self._pending.extend(effects)
+        self._pending.extend(self._on_time(now_ms))
+        return self._pending.drain()
 
     def _receive(self, message: Received, now_ms: int) -> list[Effect]:
         handlers: Mapping[int, Callable[[bytes, int, int], list[Effect]]] = {
@@ -334,48 +311,8 @@ class Replica:
                 raise ConsensusFault(f"the agreement has no message of kind {message.kind}")
             return handler(message.payload, message.sender, now_ms)
         except SENDERS_FAULTS as fault:
-            self._note_refusal(fault)
+            self._pending.note_refusal(fault)
             raise
-
-    def _note_refusal(self, fault: Exception) -> None:
-        self._refused[getattr(fault, "code", "E300")] += 1
-        if isinstance(fault, Equivocation):
-            self._note_evidence(fault.evidence)
-
-    def _drain(self) -> list[Effect]:
-        """Hand out what is pending, in order."""
-        if self._state.identity is None:
-            self._say_along()  # of one that has left the set: nothing else will be said
-        pending, self._pending = self._pending, []
-        return pending
-
-    def _say(self, entries: tuple[Entry, ...], message: Broadcast) -> None:
-        """Make durable what was signed, and broadcast it, whatever follows from the same event."""
-        self._say_along()
-        self._pending += [Persist(entries), message]
-
-    def _say_along(self) -> None:
-        """Say what was in no hurry."""
-        self._pending += self._along
-        self._along.clear()
-
-    def _signed_by(self, make: Callable[[], Said]) -> Said | None:
-        """What `make` signs; None if the key is elsewhere, and its signer is away or refuses. Then
-        it is not said, and the agreement goes on without it."""
-        try:
-            return make()
-        except UNSIGNED as fault:
-            self._refused[fault.code] += 1
-            return None
-
-    @contextmanager
-    def _counting_own(self) -> Iterator[None]:
-        """Note a proof if what this validator has just signed contradicts what it signed before:
-        then another process uses the key."""
-        try:
-            yield
-        except Equivocation as fault:
-            self._note_evidence(fault.evidence)
 
     # Questions
 
@@ -494,7 +431,7 @@ class Replica:
             checkpoint_height=0 if newest is None else newest.height,
             evidence=len(self._evidence),
             accused=len(state.tree.tip.accused),
-            refused=dict(self._refused),
+            refused=dict(self._pending.refused),
             rounds=self._meter.statistics(),
             clock_ahead_ms=self._clocks.ahead_ms(),
         )
@@ -549,7 +486,7 @@ class Replica:
         """Sign from now on, in the middle of an epoch."""
         self._rest.stay_awake()
         self._pacemaker.start(now_ms)
-        self._pending += self._repeat_timeout(now_ms)
+        self._pending.extend(self._repeat_timeout(now_ms))
 
     # The clock
 
@@ -571,10 +508,10 @@ class Replica:
         if self.is_resting:
             return self._rest.until_ms
         times = [self._link_due_ms(), self._pacemaker.timeout_due_ms, self._rest.notice_due_ms]
-        if self._along:
+        if self._pending.has_unsaid:
             times.append(self._pacemaker.link_due_ms)
-        if self._lacks_certified():
-            times.append(self._requested_ms + BLOCK_PAUSE_MS)
+        if self._missing.is_wanted:
+            times.append(self._missing.due_ms)
         parent = self._proposer.turn()
         if parent is not None:
             times.append(self._proposal_due_ms(parent))
@@ -584,18 +521,17 @@ class Replica:
 
     def _on_time(self, now_ms: int) -> list[Effect]:
         """Everything that is due at `now_ms`: a link, a proposal, leaving the round."""
-        if self._computed and not self.is_asking:
-            self._say_computed()
+        self._attester.retry()
         if self._state.identity is None:
             return []
         effects = self._rest.update(now_ms)
         if self.is_resting:
-            self._say_along()
+            self._pending.say_along()
             return []
         if now_ms >= self._link_due_ms():
             effects += self._make_link(now_ms)
-        if self._along and now_ms >= self._pacemaker.link_due_ms:
-            self._say_along()
+        if self._pending.has_unsaid and now_ms >= self._pacemaker.link_due_ms:
+            self._pending.say_along()
         parent = self._proposer.turn()
         if parent is not None and now_ms >= self._proposal_due_ms(parent):
             effects += self._propose(now_ms)
@@ -603,8 +539,8 @@ class Replica:
             effects += self._forward_qc()
         if now_ms >= self._pacemaker.timeout_due_ms:
             effects += self._leave_round(now_ms)
-        if self._lacks_certified() and now_ms >= self._requested_ms + BLOCK_PAUSE_MS:
-            effects += self._ask_certified(now_ms)
+        if self._missing.is_wanted and now_ms >= self._missing.due_ms:
+            effects += self._missing.ask(now_ms)
         return effects
 
     def _on_wake(self, payload: bytes, sender: int, now_ms: int) -> list[Effect]:
@@ -632,21 +568,6 @@ class Replica:
         """Whether the next link of the own report would say anything but the time."""
         reporter = self._state.reporter
         return reporter is not None and reporter.has_content
-
-    def _lacks_certified(self) -> bool:
-        """Whether the block of the highest certificate is not here."""
-        state = self._state
-        return state.safety.high_qc.round > 0 and state.tree.get(state.safety.high_qc.block) is None
-
-    def _ask_certified(self, now_ms: int) -> list[Effect]:
-        """Ask the voters of the missing block for it, one after the other."""
-        self._requested_ms = now_ms
-        self._requests += 1
-        voters = [item.voter for item in self._state.safety.high_qc.signatures]
-        others = [voter for voter in voters if voter != self._state.own_index]
-        if not others:
-            return []
-        return [FetchChain(others[self._requests % len(others)], self._state.tree.tip.height)]
 
     # Proposing
 
@@ -681,14 +602,14 @@ class Replica:
         if made_before is not None:
             block = decode_block(made_before, state.committee.network)
             return [Broadcast(Kind.PROPOSAL, block.wire), *self._take_own(block, now_ms)]
-        made = self._signed_by(lambda: self._proposer.make_block(identity, parent))
+        made = self._pending.signed_by(lambda: self._proposer.make_block(identity, parent))
         if made is None:
             return []
         block = made
         self._signed[Slot.PROPOSAL] += 1
         slot = slot_key(state.committee.epoch, block.round)
         entries = (Entry(PROPOSAL_KIND, slot, block.wire),)
-        self._say(entries, Broadcast(Kind.PROPOSAL, block.wire))
+        self._pending.say(entries, Broadcast(Kind.PROPOSAL, block.wire))
         return self._take_own(block, now_ms)
 
     def _take_own(self, block: Block, now_ms: int) -> list[Effect]:
@@ -743,7 +664,7 @@ class Replica:
         self._insert(block, parent)
         self._pacemaker.proposed(now_ms)
         self._meter.proposed(block.round, now_ms)
-        self._take_checkpoint(block)
+        self._attester.take_checkpoint(block)
         self._commit_by(self._state.safety.high_qc, now_ms)
         effects = self._consider(block, now_ms)
         if self._pacemaker.is_adaptive:
@@ -775,7 +696,7 @@ class Replica:
         """
         self._state.validity.check_alone(block)
         for fault in self._state.links.contradictions(block):
-            self._note_evidence(fault.evidence)
+            self._pending.note_evidence(fault.evidence)
 
     def _insert(self, block: Block, parent: Node) -> None:
         """Take a block that passed `check_alone` into the tree.
@@ -815,9 +736,9 @@ class Replica:
             try:
                 self._insert(block, parent)
             except SENDERS_FAULTS as fault:
-                self._note_refusal(fault)  # its author's: not that of the message at hand
+                self._pending.note_refusal(fault)  # its author's: not that of the message at hand
                 continue
-            self._take_checkpoint(block)
+            self._attester.take_checkpoint(block)
             self._adopt(block.qc, now_ms)
             self._commit_by(self._state.safety.high_qc, now_ms)
             effects += self._consider(block, now_ms)
@@ -846,16 +767,16 @@ class Replica:
         self._held = None
         committee = state.committee
         wanted = committee.network, committee.epoch, block.round, block.cid, identity.index
-        vote = self._signed_by(lambda: sign_vote(identity.key, *wanted))
+        vote = self._pending.signed_by(lambda: sign_vote(identity.key, *wanted))
         if vote is None:
             return []
         state.safety.voted(vote, block.qc.round)
         self._signed[Slot.VOTE] += 1
-        self._say(self._vote_entries(vote), Broadcast(Kind.VOTE, codec.encode(vote)))
+        self._pending.say(self._vote_entries(vote), Broadcast(Kind.VOTE, codec.encode(vote)))
         node = state.tree.get(block.cid)
         if node is not None and self._proposer.is_followed(node):
             self._pacemaker.will_vote(now_ms)
-        with self._counting_own():
+        with self._pending.counting_own():
             return self._count_vote(vote, now_ms)
         return []
 
@@ -867,7 +788,7 @@ class Replica:
             return self._consider(block, now_ms)
         if vote.round != self._state.safety.round:
             return []
-        self._say(self._vote_entries(vote), Broadcast(Kind.VOTE, codec.encode(vote)))
+        self._pending.say(self._vote_entries(vote), Broadcast(Kind.VOTE, codec.encode(vote)))
         return []
 
     def _vote_entries(self, vote: Vote) -> tuple[Entry, ...]:
@@ -956,7 +877,7 @@ class Replica:
         safety = state.safety
         wanted = safety.round, safety.high_qc, safety.high_tc, identity.index
         network = state.committee.network
-        timeout = self._signed_by(lambda: sign_timeout(identity.key, network, *wanted))
+        timeout = self._pending.signed_by(lambda: sign_timeout(identity.key, network, *wanted))
         if timeout is None:
             return []
         state.raise_certificates(timeout.high_qc, timeout.high_tc)  # if it was signed before
@@ -966,8 +887,8 @@ class Replica:
         wire = codec.encode(timeout)
         slot = slot_key(state.committee.epoch, timeout.round)
         entries = (Entry("timeout", slot, wire), safety.entry())
-        self._say(entries, Broadcast(Kind.TIMEOUT, wire))
-        with self._counting_own():
+        self._pending.say(entries, Broadcast(Kind.TIMEOUT, wire))
+        with self._pending.counting_own():
             return self._count_timeout(timeout, now_ms)
         return []
 
@@ -1073,7 +994,7 @@ class Replica:
         if qc.epoch != state.committee.epoch:
             return
         for fault in state.votes.learn(qc):
-            self._note_evidence(fault.evidence)
+            self._pending.note_evidence(fault.evidence)
         if qc.round <= state.safety.high_qc.round:
             return
         self._marking.certified(qc)
@@ -1097,7 +1018,7 @@ class Replica:
         if tc is None or tc.epoch != state.committee.epoch:
             return
         for fault in state.timeouts.learn(tc):
-            self._note_evidence(fault.evidence)
+            self._pending.note_evidence(fault.evidence)
         if tc.round <= state.safety.tc_round:
             return
         self._adopt(tc.high_qc, now_ms)
@@ -1128,7 +1049,7 @@ class Replica:
         if node is None:
             return
         if not node.ended:
-            self._pending += self._state.commit(node)
+            self._pending.extend(self._state.commit(node))
             return
         child = self._state.tree.get(qc.block)
         if child is not None:
@@ -1162,7 +1083,7 @@ class Replica:
                 raise BadChain(f"block {block.height} does not follow any known block")
             self._insert(block, parent)
             newest = block
-            self._take_checkpoint(block)
+            self._attester.take_checkpoint(block)
             self._adopt(block.qc, now_ms)
             self._commit_by(block.qc, now_ms)
             self._adopt_timeout(block.tc, now_ms)
@@ -1244,7 +1165,7 @@ class Replica:
         """Commit up to the end block and start on it, at round 1, with nothing signed."""
         state = self._state
         over = state.committee.epoch
-        self._pending += state.hand_over(handover, end)
+        self._pending.extend(state.hand_over(handover, end))
         fresh = self._watch is not None and self._watch.ends_with(end.time_ms)
         if fresh and not (self.is_asking or state.is_behind):
             self._watch = None
@@ -1260,7 +1181,7 @@ class Replica:
         self._proposer.start_epoch()
         self._rest.start_epoch()
         self._pacemaker.start(now_ms)
-        self._pending += self._repeat_timeout(now_ms)
+        self._pending.extend(self._repeat_timeout(now_ms))
 
     def _begun(self, handover: bytes) -> tuple[Entry, ...]:
         """What must be durable before anything is signed in the epoch that has begun."""
@@ -1323,7 +1244,7 @@ class Replica:
         and they are one flush and one frame."""
         rides = self._has_news and self._pacemaker.may_ride
         if rides or now_ms >= self._pacemaker.idle_ride_due_ms:
-            self._pending += self._make_link(now_ms)
+            self._pending.extend(self._make_link(now_ms))
 
     def _make_link(self, now_ms: int) -> list[Effect]:
         """Sign the next link of the own report, unless too many wait to be committed."""
@@ -1335,16 +1256,16 @@ class Replica:
         if not (state.links.has_room(index) and state.links.reaches(index, following)):
             return []
         reporter = state.reporter
-        made = self._signed_by(lambda: reporter.make(index, now_ms))
+        made = self._pending.signed_by(lambda: reporter.make(index, now_ms))
         if made is None:
             return []
         entry, wire = made
-        self._say((entry,), Broadcast(Kind.LINK, wire))
+        self._pending.say((entry,), Broadcast(Kind.LINK, wire))
         link = decode_link(wire)
         self._rest.hear_link(link, now_ms)
         if self._proposer.is_news(link):
             self._pacemaker.heard_news(now_ms)
-        with self._counting_own():
+        with self._pending.counting_own():
             state.links.add(wire, link)
         return []
 
@@ -1386,25 +1307,18 @@ class Replica:
     def _on_link_up(self, validator: int) -> list[Effect]:
         """Repeat own links and signatures that a reconnected validator may have missed."""
         self._rest.stay_awake()
-        self._say_along()
+        self._pending.say_along()
         state = self._state
         if state.identity is None:
             return []
         effects = self._resend(
             validator, state.tree.tip.frontier[state.identity.index].sequence + 1
         )
-        oldest = state.committee.epoch - 1  # older ones are counted nowhere
-        effects += [
-            Send(validator, Kind.CHECKPOINT, wire)
-            for epoch, wire in self._own_checkpoints.values()
-            if epoch >= oldest
-        ]
-        if self._own_set is not None and self._own_set[0] == state.committee.epoch:
-            effects.append(Send(validator, Kind.SET_VOTE, self._own_set[1]))
+        effects += self._attester.resend(validator)
         last = state.safety.last_timeout
         if last is not None and last.round == state.safety.round:
             effects.append(Send(validator, Kind.TIMEOUT, codec.encode(last)))
-        if self._lacks_certified():
+        if self._missing.is_wanted:
             effects.append(FetchChain(validator, state.tree.tip.height))
         return effects
 
@@ -1416,49 +1330,6 @@ class Replica:
         return [Send(validator, Kind.LINK, wire) for wire in wires]
 
     # Checkpoints
-
-    def _on_computed(self, event: Executed | SetComputed) -> None:
-        """Sign what this validator computed, now or as soon as it can. Errors: `RootMismatch`."""
-        if self.is_asking:
-            self._computed.append(event)
-        try:
-            match event:
-                case Executed(height, root, checkpoint):
-                    self._on_executed(height, root, checkpoint)
-                case SetComputed(wire):
-                    self._on_set_computed(wire)
-        except SignerAway:
-            self._computed.append(event)
-        except SlotClosed as fault:
-            self._refused[fault.code] += 1  # it was said before: all slots but the newest close
-
-    def _say_computed(self) -> None:
-        """Sign what was computed while that was not possible, as far as it is now."""
-        for _ in range(len(self._computed)):
-            event = self._computed.popleft()
-            self._on_computed(event)
-            if self._computed and self._computed[-1] is event:
-                return  # the signer is still away
-
-    def _on_executed(self, height: int, root: bytes, checkpoint: bool) -> None:
-        """Sign the root of an executed height. Errors: `RootMismatch`."""
-        state = self._state
-        state.checkpoints.executed(height, root)
-        network, epoch = state.committee.network, state.epochs.of_height(height)
-        identity = None if epoch is None else state.identity_in(epoch)
-        if epoch is None or identity is None or not checkpoint:
-            return
-        if self._signed_roots.get(slot_key(epoch, height), root) != root:
-            return  # an outdated release signed another root, and two would be evidence
-        vote = sign_checkpoint(identity.key, network, epoch, height, root, identity.index)
-        wire = codec.encode(vote)
-        self._own_checkpoints[height] = epoch, wire
-        while len(self._own_checkpoints) > OWN_CHECKPOINTS_ITEMS_MAX:
-            del self._own_checkpoints[min(self._own_checkpoints)]
-        entries = (Entry(CHECKPOINT_KIND, slot_key(epoch, height), root),)
-        self._along += [Persist(entries), Broadcast(Kind.CHECKPOINT, wire)]
-        with self._counting_own():
-            self._count_checkpoint(vote)
 
     def _on_checkpoint(self, payload: bytes, sender: int, now_ms: int) -> list[Effect]:
         """Count a validator's signature on a state root.
@@ -1474,50 +1345,10 @@ class Replica:
             return self._meet_epoch(vote.epoch, sender, now_ms)
         if self._state.epochs.of_height(vote.height) != vote.epoch:
             raise WrongEpoch(f"height {vote.height} is not in epoch {vote.epoch}")
-        self._count_checkpoint(vote)
+        self._attester.count_checkpoint(vote)
         return []
 
-    def _count_checkpoint(self, vote: CheckpointVote) -> None:
-        certificate = self._state.checkpoints.add(vote, self._state.tree.tip.height)
-        if certificate is not None:
-            self._say_along()  # the own signature may be in it
-            self._pending.append(CheckpointReached(certificate))
-
-    def _take_checkpoint(self, block: Block) -> None:
-        """Learn of a certificate that a valid block carries. Errors: `RootMismatch`."""
-        certificate = block.checkpoint
-        if certificate is None or self._state.checkpoints.certificate(certificate.height):
-            return
-        self._state.checkpoints.adopt(certificate)
-        self._pending.append(CheckpointReached(certificate))
-
     # The set of the next epoch
-
-    def _on_set_computed(self, wire: bytes) -> None:
-        """Sign the set that this validator computed for the next epoch.
-
-        Sets for other epochs come while old blocks are executed again, and are ignored.
-        Errors: `RootMismatch` if a committed block carries another set.
-        """
-        state, identity = self._state, self._state.identity
-        computed = decode_validator_set(wire)
-        network, epoch = state.committee.network, state.committee.epoch
-        if computed.epoch != epoch + 1 or state.committee.set is None:
-            return
-        state.sets.computed(wire)
-        if state.tree.tip.following is not None:
-            state.sets.check(state.tree.tip.following)
-        if identity is None:
-            state.sets.complete()
-            return
-        content = computed.digest(network)
-        vote = sign_set(identity.key, network, epoch, content, identity.index)
-        message = codec.encode(vote)
-        self._own_set = epoch, message
-        entries = (Entry(SET_KIND, slot_key(epoch, epoch + 1), content),)
-        self._say(entries, Broadcast(Kind.SET_VOTE, message))
-        with self._counting_own():
-            state.sets.add(vote)
 
     def _on_set_vote(self, payload: bytes, sender: int, now_ms: int) -> list[Effect]:
         """Count a validator's signature on the set of the next epoch.
@@ -1533,17 +1364,3 @@ class Replica:
             return self._meet_epoch(vote.epoch, sender, now_ms)
         self._state.sets.add(vote)
         return []
-
-    # Evidence
-
-    def _note_evidence(self, evidence: Evidence) -> None:
-        """Keep the first proof against each validator and epoch, for the blocks to come.
-
-        A proof against this validator means that another process uses its key: `DoubleSeen`
-        tells the caller to stop.
-        """
-        if evidence.first.content == evidence.second.content:
-            return
-        if evidence.signer == self._state.own_place(evidence.epoch):
-            self._pending.append(DoubleSeen(evidence))
-        self._evidence.add(evidence)

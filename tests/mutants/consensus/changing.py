@@ -207,7 +207,7 @@ class _Sets(SetWorld):
         proof = contradiction(Slot.VOTE, epoch, FALSE_ROUND, OLD, *said).evidence
         self.accused.append((epoch, OLD))
         for member in self.alive():
-            member.replica._note_evidence(proof)
+            member.replica._pending.note_evidence(proof)
 
     # ---- who is who ---------------------------------------------------------------------------
 

@@ -37,10 +37,10 @@ def keep_the_proof_in_memory() -> AbstractContextManager[None]:
 
     def begin_unwritten(self, handover, end, now_ms):
         begin(self, handover, end, now_ms)
-        for place, effect in enumerate(self._pending):
+        for place, effect in enumerate(self._pending._effects):
             if isinstance(effect, Persist):
                 kept = tuple(e for e in effect.entries if e.kind != HANDOVER_KIND)
-                self._pending[place] = Persist(kept)
+                self._pending._effects[place] = Persist(kept)
 
     return patched((Replica, "_begin_epoch", begin_unwritten))
 

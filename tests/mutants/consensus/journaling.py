@@ -2,13 +2,14 @@
 
 from contextlib import AbstractContextManager
 
-from outcry.consensus import Entry, Replica
+from outcry.consensus import Entry
+from outcry.consensus.replica.pending import PendingEffects
 from tests.mutants.registry import patched
 
 
 def not_journaled(*kinds: str) -> AbstractContextManager[None]:
     """What is said leaves without entries of these kinds in the journal."""
-    say = Replica._say
+    say = PendingEffects.say
 
     def say_without(self, entries: tuple[Entry, ...], message):
         said_kinds = {entry.kind for entry in entries}
@@ -17,4 +18,4 @@ def not_journaled(*kinds: str) -> AbstractContextManager[None]:
             kept = tuple(entry for entry in entries if entry.kind not in (*kinds, "safety"))
         say(self, kept, message)
 
-    return patched((Replica, "_say", say_without))
+    return patched((PendingEffects, "say", say_without))

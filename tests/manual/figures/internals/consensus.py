@@ -11,13 +11,13 @@ from outcry.consensus.leaders import (
     PENALTY_ROUNDS_MAX,
     SKIPPED_ROUNDS_MAX,
 )
+from outcry.consensus.replica.missing import BLOCK_PAUSE_MS
 from outcry.consensus.replica.pacemaker import (
     FORWARD_QC_MS,
     GATHER_MS_MAX,
     REFRESH_MS_MAX,
     Pacemaker,
 )
-from outcry.consensus.replica.replica import BLOCK_PAUSE_MS
 from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.consensus.sequencer import PENDING_HEIGHTS_MAX
