@@ -2,6 +2,7 @@
 
 import ast
 import os
+import runpy
 import signal
 import subprocess
 import sys
@@ -159,6 +160,26 @@ def test_the_market_maker_names_an_unknown_market_in_one_line(
     words = [network.url, str(path), "BTC-USD,NO-USD", "70000,1", "0.05"]
     with pytest.raises(AssertionError, match=r"^no market 'NO-USD' here"):
         run(TODAY / "market_maker.py", *words, OUTCRY_PASSPHRASE="secret")
+
+
+@pytest.mark.parametrize(
+    ("numbers", "sentence"),
+    [
+        (["cheap"], "'cheap' is not a price"),
+        (["nan"], "'nan' is not a price"),
+        (["0"], "'0' is not a price"),
+        (["1", "soon"], "'soon' is not a number of minutes"),
+        (["1", "1", "1"], "Quote both sides"),
+        (["1"], "set OUTCRY_PASSPHRASE"),
+    ],
+)
+def test_the_market_maker_explains_a_wrong_start(
+    monkeypatch: pytest.MonkeyPatch, numbers: list[str], sentence: str
+) -> None:
+    monkeypatch.delenv("OUTCRY_PASSPHRASE", raising=False)
+    monkeypatch.setattr(sys, "argv", ["", "no node", "no wallet", "BTC-USD", *numbers])
+    with pytest.raises(SystemExit, match=sentence):
+        runpy.run_path(str(TODAY / "market_maker.py"), run_name="__main__")
 
 
 @each_edition("signals.py")
