@@ -81,7 +81,9 @@ def request_mismatch(error: msgspec.ValidationError, shape: Any) -> str:
         )
     if not message.startswith(_UNFIT):
         return message  # of a check of ours
-    return f"{f'`{name_of(place)}`' if place else 'it'} has to be {_wire_form(kind)}"
+    is_list = isinstance(kind, inspect.StructType) and kind.array_like
+    form = f"a list, as [{', '.join(names)}]" if is_list else _wire_form(kind)
+    return f"{f'`{name_of(place)}`' if place else 'it'} has to be {form}"
 
 
 def record_mismatch(value: object) -> str:

@@ -6,7 +6,7 @@ from typing import Annotated, Literal
 import msgspec
 import pytest
 
-from outcry.primitives.text.mismatch import mismatch
+from outcry.primitives.text.mismatch import mismatch, request_mismatch
 
 TOML = """\
 name = "x"
@@ -72,3 +72,11 @@ def test_the_line_of_a_toml_text_is_found():
     found = told({"name": "x", "tokens": [["A"], ["B", 12]]})
     assert found.at(TOML) == "line 8: "
     assert told({}).at(TOML) == ""
+
+
+@pytest.mark.parametrize("given", [None, [], {"id": 1}])
+def test_a_request_in_the_form_of_a_list_is_not_called_an_object(given):
+    shape = msgspec.defstruct("Request", ["id", "envelopes"], array_like=True)
+    with pytest.raises(msgspec.ValidationError) as caught:
+        msgspec.msgpack.decode(msgspec.msgpack.encode(given), type=shape)
+    assert request_mismatch(caught.value, shape) == "it has to be a list, as [id, envelopes]"
