@@ -13,7 +13,7 @@ from outcry.cli.devnet.cluster import DirectoryOption, JsonFileOption
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster
-    from outcry.devnet.lab.chaos import ChaosReport
+    from outcry.devnet.lab.chaos import ChaosPlan, ChaosReport
 
 MINUTES_MIN = 0.2
 MINUTES_MAX = 1_440.0
@@ -77,12 +77,8 @@ def chaos(
 
     A network that already runs in the directory is used for this, and restarted afterwards.
     """
-    from outcry.cli._output import say
-    from outcry.cli.devnet.commands import _stopped_unless
-    from outcry.devnet.cluster import Cluster
-    from outcry.devnet.lab.chaos import ChaosPlan, run_chaos
+    from outcry.devnet.lab.chaos import ChaosPlan
     from outcry.devnet.namespaces import Weather
-    from outcry.devnet.plan import Plan
     from outcry.devnet.wiring import PROCESSES_VARIABLE
 
     weather = Weather(delay, jitter, loss) if network else None
@@ -91,6 +87,17 @@ def chaos(
         os.environ.setdefault(PROCESSES_VARIABLE, "2")
     check_target(json_file)
     check_folder(directory)
+    _carry_out(plan, validators, directory, json_file)
+
+
+def _carry_out(plan: "ChaosPlan", validators: int, directory: Path, json_file: Path | None) -> None:
+    """Run a plan on the network in `directory`, or on a new one, and report the results."""
+    from outcry.cli._output import say
+    from outcry.cli.devnet.commands import _stopped_unless
+    from outcry.devnet.cluster import Cluster
+    from outcry.devnet.lab.chaos import run_chaos
+    from outcry.devnet.plan import Plan
+
     cluster = Cluster(directory, say)
     taken_over = cluster.layout.exists() and cluster.is_running()
     if taken_over:
