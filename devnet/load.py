@@ -31,6 +31,7 @@ from outcry.devnet.report import percentile
 from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.primitives.runtime.footprint import family
 from outcry.primitives.sealing import Group
 
 SEALS_POLL_MS = 200  # between two looks at which validators orders are sealed for
@@ -247,9 +248,7 @@ def processor_seconds(state: ClusterState) -> dict[str, float]:
         if node.pid is None:
             continue
         with suppress(psutil.Error):
-            process = psutil.Process(node.pid)
-            family = process, *process.children(recursive=True)
-            used[node.name] = sum(sum(member.cpu_times()[:4]) for member in family)
+            used[node.name] = sum(sum(member.cpu_times()[:4]) for member in family(node.pid))
     return used
 
 

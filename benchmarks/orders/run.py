@@ -27,6 +27,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import DAY_S
 from outcry.devnet.report import percentile
 from outcry.node.genesis.document import load_genesis
+from outcry.primitives.runtime.footprint import family
 
 WARM_UP_S = 2
 WARM_UP_ENVELOPES = 100  # a second: nodes get to know each account's secret
@@ -102,7 +103,7 @@ def measure(
     Networks and envelopes are kept in `folder`.
     """
     template = networks.template_for(scenario, release.version, folder)
-    waits_s = joined_waits_s(scenario) if scenario.is_joined else [0.0] * scenario.batch
+    waits_s = joined_waits_s(scenario) if scenario.joins else [0.0] * scenario.batch
     scenario, stock = replace(scenario, batch=len(waits_s)), []
     if scenario.rate and not scenario.by_sdk:
         count = scenario.rate * scenario.seconds // scenario.batch
@@ -181,9 +182,8 @@ class _Run:
 
     async def _read(self) -> _Reading:
         status = (await self._http.get(f"{self._real[0].api}/v1/status")).raise_for_status().json()
-        families = [usage.family(node.pid) for node in self._real]
-        validators = [process for family in families for process in family]
-        beside = usage.seconds_by_program(set(usage.family(None)[1:]).difference(validators))
+        validators = [process for node in self._real for process in family(node.pid)]
+        beside = usage.seconds_by_program(set(family(None)[1:]).difference(validators))
         own_s = time.process_time()
         load_s = self._load_time.seconds if self._scenario.is_mirror else own_s
         others = {"load": load_s + beside.pop(Makers.__module__, 0), "peers": own_s - load_s}
@@ -193,7 +193,7 @@ class _Run:
             epoch=status["epoch"],
             validators=usage.seconds_by_program(validators),
             others=others | {"chain and relays": sum(beside.values())},
-            memory_mb=max(map(usage.memory_mb, families)),
+            memory_mb=max(usage.memory_mb(node.pid) for node in self._real),
             stored_bytes=0 if self._scenario.rate else usage.stored_bytes(index),
             at_s=time.monotonic(),
         )

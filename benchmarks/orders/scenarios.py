@@ -15,7 +15,7 @@ class Scenario:
 
     rate        orders a second; 0 leaves the network idle
     batch       orders that a trader places at once
-    is_joined   whether envelopes hold as many batches as the SDK would join, instead of one
+    joins       whether envelopes hold as many batches as the SDK would join, instead of one
     by_sdk      whether the SDK joins, seals and sends the orders during the run
     is_mirror   whether only the first validator is real
     delay_ms    from one real validator to another, each way
@@ -29,7 +29,7 @@ class Scenario:
     rate: int
     batch: int = 1
     is_sealed: bool = True
-    is_joined: bool = False
+    joins: bool = False
     by_sdk: bool = False
     is_mirror: bool = True
     validators: int = 5
@@ -53,7 +53,7 @@ _ALL = (
     Scenario("mirror-100", 100, aims={"mean_ms": 60}),
     Scenario("mirror-1000", 1_000, aims={"mean_ms": 100}),
     Scenario("mirror-most", 6_000, aims={"executed": 4_500, "memory_mb": 500}),
-    Scenario("makers", 10_000, is_joined=True, aims=_MAKERS),
+    Scenario("makers", 10_000, joins=True, aims=_MAKERS),
     Scenario("makers-sdk", 10_000, by_sdk=True, aims=_MAKERS),
     Scenario("sixteen", 100, validators=16, aims={"mean_ms": None}),
     Scenario("five-100", 100, is_mirror=False, aims={"mean_ms": 120}),

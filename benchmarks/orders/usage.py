@@ -10,6 +10,8 @@ from pathlib import Path
 import psutil
 import trio
 
+from outcry.primitives.runtime.footprint import descendants_bytes
+
 CORES = len(os.sched_getaffinity(0))
 _PACKAGES = ("outcry.", "benchmarks.")
 
@@ -30,12 +32,6 @@ class TaskTime(trio.abc.Instrument):
             self.seconds += time.thread_time() - self._began_s
 
 
-def family(pid: int | None) -> list[psutil.Process]:
-    """A process and all its descendants."""
-    process = psutil.Process(pid)
-    return [process, *process.children(recursive=True)]
-
-
 def seconds_by_program(processes: Iterable[psutil.Process]) -> dict[str, float]:
     """Processor seconds so far, by the module that was run; with those of ended children."""
     used: dict[str, float] = {}
@@ -52,13 +48,10 @@ def program_of(command: list[str], parents_command: list[str]) -> str:
     return f"{module} forked" if command == parents_command else module
 
 
-def memory_mb(processes: list[psutil.Process]) -> float:
-    """The resident memory of a `family`: the first process's, and what the others do not share."""
-    total: int = processes[0].memory_info().rss
-    for process in processes[1:]:
-        with suppress(psutil.Error):
-            total += process.memory_full_info().uss
-    return total / (1 << 20)
+def memory_mb(pid: int | None) -> float:
+    """The resident memory of a process, and what its descendants add to it."""
+    process = psutil.Process(pid)
+    return float(process.memory_info().rss + descendants_bytes(process)) / (1 << 20)
 
 
 def stored_bytes(database: Path) -> int:

@@ -1,8 +1,14 @@
-"""The memory of a process together with its descendants."""
+"""The descendants of a process, and the memory that they add to it."""
 
 from contextlib import suppress
 
 import psutil
+
+
+def family(pid: int | None) -> list[psutil.Process]:
+    """A process and all its descendants."""
+    process = psutil.Process(pid)
+    return [process, *process.children(recursive=True)]
 
 
 def descendants_bytes(process: psutil.Process) -> int:
