@@ -48,7 +48,7 @@ class VoidBonds(Feature):
         """
         bonds = self._units.items()
         if not bonds or sum(account.wallets[at].free // bond for at, bond in bonds) > under_way:
-            return
+            return  # spares `covered`, which values all positions, for nearly every envelope
         check_covered(self.covered(account), under_way)
 
     def covered(self, account: Account) -> int | None:

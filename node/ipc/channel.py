@@ -101,7 +101,10 @@ class Channel:
             self._notify(name, *args, **keywords)
 
     def _notify(self, name: str, /, *args: object, **keywords: object) -> None:
-        """Errors: `ProcessStuck`."""
+        """Call a method in the other process without waiting for a reply.
+
+        Errors: `ProcessStuck` after `OVERDUE_NOTICES_MAX` in a row on a congested channel.
+        """
         self._overdue = self._overdue + 1 if self._is_congested else 0
         if self._overdue > OVERDUE_NOTICES_MAX:
             raise ProcessStuck("one process of this node no longer reads what the other sends")

@@ -73,7 +73,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.sections import Form
 
 UPDATE_MS: Final = 1_000  # of block time between two price updates
-RESTED_MS_MAX: Final = 60_000  # a longer time without a block is an outage, whoever needs prices
+RESTED_MS_MAX: Final = 60_000  # a longer gap in blocks is an outage, even if no price is needed
 ROLLUP_MOVE_PPM: Final = 50_000  # a mark so far from that of the last rollup block wants the next:
 #                                  if the network dies, positions end at those marks
 
