@@ -2,7 +2,6 @@
 
 from dataclasses import dataclass
 
-ADAPTIVE_VERSION = 6  # of the protocol: from it on, the times of blocks follow the demand
 BLOCK_INTERVAL_MS = 25  # limits that count blocks are sized for it, those of clients too
 ROUND_TIMEOUT_MS_MAX = 30_000  # back-off stops growing here
 RIDE_MS_MAX = 100  # what is to be reported waits no longer for the next vote

@@ -4,4 +4,3 @@ from typing import Final
 
 NOW: Final = 0
 NEVER: Final = 2**63 - 1
-RESTING_VERSION: Final = 6  # of the protocol: from it on, blocks may stay away until they are due

@@ -39,7 +39,7 @@ from outcry.exchange.admission import by_rules_of, scope_needed
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.core_state import TimeRecord
 from outcry.exchange.dispatch import Dispatcher
-from outcry.exchange.due import NEVER, RESTING_VERSION
+from outcry.exchange.due import NEVER
 from outcry.exchange.envelope import (
     Admitted,
     Authorization,
@@ -87,6 +87,7 @@ from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused
 from outcry.primitives import codec, later_fields
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 
 LIFETIME_HEIGHTS_MAX = 20_000  # an envelope valid further ahead is refused with E110
 
@@ -216,7 +217,7 @@ class Exchange(Queries):
 
     def due_ms(self) -> int | None:
         """The block time up to which it needs no empty block; None if its version needs all."""
-        if self.version < RESTING_VERSION:
+        if self.version < ADAPTIVE_VERSION:
             return None
         return min((due_ms() for due_ms in self._hooks.due_ms), default=NEVER)
 

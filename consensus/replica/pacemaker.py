@@ -1,8 +1,9 @@
 """The pacemaker: when a leader proposes, when a link is made, and when a round is given up."""
 
 from outcry.consensus.replica.pairs import Pairs
-from outcry.consensus.timing import ADAPTIVE_VERSION, BLOCK_INTERVAL_MS, Timing
+from outcry.consensus.timing import BLOCK_INTERVAL_MS, Timing
 from outcry.consensus.upgrades import FIRST_VERSION
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 
 GATHER_MS_MAX = 20  # a leader waits no longer for a quorum to report what some have reported
 FORWARD_QC_MS = (

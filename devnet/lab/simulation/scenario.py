@@ -15,13 +15,13 @@ from dataclasses import dataclass, replace
 import msgspec
 
 from outcry.consensus import Timing
-from outcry.consensus.timing import ADAPTIVE_VERSION
 from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.devnet.lab.simulation.byzantine import HABITS, Liar
 from outcry.devnet.lab.simulation.clocks import Drift
 from outcry.devnet.lab.simulation.network import Weather
 from outcry.devnet.lab.simulation.set_lies import SET_HABITS
 from outcry.devnet.lab.simulation.set_plan import SetPlan, drawn_plan
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 
 SIZES = (*(4,) * 8, *(5,) * 8, *(7,) * 3, 16)  # how many validators, as often as listed
 DISTURBANCES_ITEMS_MAX = 6

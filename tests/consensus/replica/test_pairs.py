@@ -8,7 +8,8 @@ from outcry.consensus import Kind, Observed, Received, Timing, VersionInForce, d
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.participation.duties import REPORT_BLOCKS_MAX
 from outcry.consensus.replica.pairs import Pairs
-from outcry.consensus.timing import ADAPTIVE_VERSION, BLOCK_INTERVAL_MS
+from outcry.consensus.timing import BLOCK_INTERVAL_MS
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 from tests.consensus.test_sending import Watched, executed_everywhere, slowed, trade
 from tests.consensus.world import NETWORK
 

@@ -5,12 +5,13 @@
 
 from fractions import Fraction
 
-from outcry.exchange.due import NOW, RESTING_VERSION
+from outcry.exchange.due import NOW
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin
 from outcry.features.perpetuals.types.events import Liquidating, MarginMoved, PositionChanged
 from outcry.primitives.prices import Price
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 from tests.exchange.perpetual_world import (
     BTC,
     BTC_LOT,
@@ -53,7 +54,7 @@ def test_02_nobody_is_liquidated_with_the_first_block_after_an_outage():
 
 
 def test_02_a_time_without_blocks_is_no_rest_if_there_are_positions():
-    world = PerpetualWorld(version=RESTING_VERSION)
+    world = PerpetualWorld(version=ADAPTIVE_VERSION)
     world.trade(world.trader(1_000 * USD), world.trader(1_000 * USD), 10, 600_000)
     assert world.exchange.due_ms() == NOW
     world.tick(ms=10_000)

@@ -8,13 +8,13 @@ import trio
 
 from outcry.consensus import BlocksWanted
 from outcry.exchange import BlockInput, Exchange
-from outcry.exchange.due import RESTING_VERSION
 from outcry.exchange.types.genesis import Market, MarketRules, Token
 from outcry.features.perpetuals.service.oracle.own_book import BEHIND_MS_MAX, OwnBook
 from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
 from outcry.features.perpetuals.service.service import ORACLE_SHOWN, market_metrics
 from outcry.node.telemetry.metrics import from_statistics
 from outcry.primitives.prices import Price, decode_prices
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 from tests.exchange.world import World, buy, sell
 from tests.node.oracle.configured import DEVELOPMENT, GENESIS_MS, REAL, configured, genesis_on
 from tests.node.oracle.ticker_server import TickerServer
@@ -70,7 +70,7 @@ async def test_a_report_is_made_twice_a_second(tmp_path, autojump_clock):
 async def test_a_price_that_has_moved_far_ends_a_rest(tmp_path, later_ms, wishes, autojump_clock):  # noqa: ARG001
     posted = []
     reporter, exchange = reporter_of(tmp_path, now_ms=lambda: GENESIS_MS + later_ms * bool(posted))
-    exchange.apply(BlockInput(1, GENESIS_MS, (), version=RESTING_VERSION))
+    exchange.apply(BlockInput(1, GENESIS_MS, (), version=ADAPTIVE_VERSION))
     with trio.move_on_after(0.9):
         await reporter.run(posted.append)
     assert posted.count(BlocksWanted()) == 1 + wishes, "the first price ends one, too"

@@ -29,7 +29,6 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from outcry import consensus
-from outcry.consensus.timing import ADAPTIVE_VERSION
 from outcry.devnet.lab.simulation import standin
 from outcry.devnet.lab.simulation.standin import StandInKey
 from outcry.devnet.lab.simulation.twins.twins_checks import Checks, Statement, Violation, read
@@ -40,6 +39,7 @@ from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 
 HEALED_ROUNDS_MAX = 24  # connected rounds after the script until all have committed: E915
 EVENTS_ITEMS_MAX = 20_000  # a scenario that needs more events does not end: E915

@@ -1,0 +1,5 @@
+"""Versions of the protocol that both the agreement and the exchange depend on."""
+
+from typing import Final
+
+ADAPTIVE_VERSION: Final = 6  # from it on, blocks follow the demand, and may wait until they are due
