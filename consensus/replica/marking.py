@@ -62,10 +62,10 @@ class Marking:
         place = committee.place_of(key)
         if place is not None:
             self.certified(self._state.safety.high_qc)
-            self._read_blocks()
+            self.read_blocks()
         return Marks(committee.epoch, [] if place is None else list(self._marks(place)))
 
-    def _read_blocks(self) -> None:
+    def read_blocks(self) -> None:
         """Note what stands in blocks; those that are committed are read once, for all requests."""
         for block in self._state.blocks_above(self._read_height):
             if block.epoch == self._state.committee.epoch:

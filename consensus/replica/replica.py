@@ -102,6 +102,7 @@ TIMEOUT_BYTES_MAX = 3 * CERTIFICATE_BYTES_MAX
 VOTE_BYTES_MAX = 512
 LINKS_RESENT_ITEMS_MAX = 128  # own links in one answer to a validator that lacks some
 LINKS_WANTED_PAUSE_MS = 100  # an author is not asked again for missing links before this
+STORED_BLOCKS_MAX = 128  # stay in memory, since an answer to a peer reads storage before `tail`
 NEVER_MS = 2**62  # an observer has nothing of its own to do
 DEFAULT_TIMING = Timing()
 _EPOCH_BYTES = 8
@@ -270,6 +271,7 @@ class Replica:
                 effects = self._on_chain(event, now_ms)
             case Executed():
                 self._rest.due_ms = event.due_ms
+                self._forget_blocks(event.height - STORED_BLOCKS_MAX)
                 self._attester.attest(event)
             case SetComputed():
                 self._attester.attest(event)
@@ -290,6 +292,14 @@ class Replica:
         self._pending.extend(effects)
         self._pending.extend(self._on_time(now_ms))
         return self._pending.drain()
+
+    def _forget_blocks(self, height: int) -> None:
+        """Drop the stored blocks up to `height` from memory, and keep the marks in them."""
+        recent = self._state.recent
+        if recent and recent[0].height <= height:
+            self._marking.read_blocks()
+        while recent and recent[0].height <= height:
+            recent.popleft()
 
     def _receive(self, message: Received, now_ms: int) -> list[Effect]:
         handlers: Mapping[int, Callable[[bytes, int, int], list[Effect]]] = {

@@ -206,6 +206,21 @@ def test_a_question_that_is_repeated_costs_no_second_look_at_blocks(monkeypatch)
     assert len(read) < 5
 
 
+def test_stored_blocks_leave_memory_and_their_marks_stay(monkeypatch):
+    world = World(4, seed=79)
+    world.run_until(lambda: world.height() >= 8)
+    world.crash(3)
+    world.run_until(lambda: world.height() >= 16)
+    world.crash(0)
+    world.start(0)  # now it knows of the dead one only from blocks
+    monkeypatch.setattr("outcry.consensus.replica.replica.STORED_BLOCKS_MAX", 2)
+    world.run_until(lambda: world.height() >= 20)
+    replica = world.members[0].replica
+    assert len(replica.tail(0)[0]) <= 5
+    marks = replica.marks_of(world.keys[3].public).marks
+    assert {mark.slot for mark in marks} >= {Slot.PROPOSAL, Slot.REPORT}
+
+
 def test_a_validator_alone_needs_nobody_else():
     world = World(1, seed=77)
     world.run_for(500)

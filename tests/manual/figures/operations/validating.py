@@ -8,6 +8,7 @@ from outcry.consensus.participation.power import (
     raw_power,
 )
 from outcry.consensus.participation.rules import PPM, Rules
+from outcry.consensus.replica.replica import STORED_BLOCKS_MAX
 from outcry.consensus.replica.state import RECENT_BLOCKS_MAX
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX, SEQUENCED_HEIGHTS_MAX
 from outcry.exchange.types.genesis import FEE_SHARE_DEFAULT_PPM, INFLATION_DEFAULT_PPM
@@ -21,7 +22,7 @@ _lost = 1 - raw_power(10**6, 10**6, 0, 6) / raw_power(10**6, 10**6, SCORE_ONE, 6
 FIGURES = [
     f"envelopes in the last {SEQUENCED_HEIGHTS_MAX:,} blocks",
     f"for {SEQUENCED_HEIGHTS_MAX * BATCH_ITEMS_MAX // 10**6} million ids",
-    f"the last {RECENT_BLOCKS_MAX:,} blocks",
+    f"the last {STORED_BLOCKS_MAX} blocks with their reports, or up to {RECENT_BLOCKS_MAX:,}",
     f"or {STAKE_FLOOR_PERCENT}% of the median stake",
     f"with {_SHARES[RAMP_SIXTHS[0] / RAMP_SIXTHS[-1]]} of its power, and has all of it after "
     f"{_NUMBERS[len(RAMP_SIXTHS) - 1]} epochs",
