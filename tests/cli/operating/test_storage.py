@@ -38,7 +38,7 @@ def transaction(writer, **options):
         if next(numbers) == fatal:
             os.kill(os.getpid(), signal.SIGKILL)
 
-_database.Writer.transaction, _steps.STEP_MS_MAX = transaction, 0
+_database.Writer.transaction, _steps.STEP_MS_MAX, _steps.STEP_PAUSE_MS = transaction, 0, 0
 main()
 """
 
@@ -211,7 +211,7 @@ def test_a_node_that_never_ran_has_nothing_to_look_after(storage: Outcry, node: 
 def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
     storage: Outcry, node: Validator, tmp_path: Path, command: str
 ) -> None:
-    leaves = [(cid_of(data, RAW), data) for data in (b"%d" % n + bytes(900) for n in range(4_000))]
+    leaves = [(cid_of(data, RAW), data) for data in (b"%d" % n + bytes(6_000) for n in range(600))]
     data = dagcbor.encode([Link(cid) for cid, _ in leaves])
     with (tmp_path / "big.car").open("wb") as file:
         write_archive(file, cid_of(data), [(cid_of(data), data), *leaves])
