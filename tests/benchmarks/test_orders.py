@@ -7,7 +7,7 @@ from math import inf
 import pytest
 from msgspec import structs
 
-from benchmarks.orders import scenarios
+from benchmarks.orders import run
 from benchmarks.orders.etcd import measure_etcd
 from benchmarks.orders.load import LOST
 from benchmarks.orders.makers import joined_waits_s
@@ -30,12 +30,12 @@ TINY = {"rate": 10, "accounts": 2, "validators": 4}
 
 
 @pytest.fixture
-def short_epochs(monkeypatch):
-    monkeypatch.setattr(scenarios, "EPOCH_S_MIN", 10)
+def light_warm_up(monkeypatch):
+    monkeypatch.setattr(run, "WARM_UP_ENVELOPES", TINY["rate"])
 
 
 @pytest.mark.cluster
-@pytest.mark.usefixtures("short_epochs")
+@pytest.mark.usefixtures("light_warm_up")
 def test_a_validator_among_simulated_peers_executes_orders_of_an_earlier_epoch(tmp_path):
     result = measure(replace(SCENARIOS["mirror-100"], seconds=3, **TINY), folder=tmp_path)
     assert (result.failed, result.batch) == ({}, 1)
