@@ -25,7 +25,7 @@ from playwright.sync_api import Page, expect
 from outcry.devnet.layout import Layout
 from outcry.devnet.traders import fund
 from outcry.node.genesis.document import load_genesis
-from tests.page.wallets.packages import sign_as_metamask
+from tests.page.wallets.packages import sign_as_metamask, start_signer
 
 NAME = "Test Wallet"
 ICON = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 2 2'%3E%3Ccircle cx='1' cy='1' r='1' fill='teal'/%3E%3C/svg%3E"  # noqa: E501
@@ -190,6 +190,7 @@ def install(
     page: Page, wallet: BrowserWallet, *, name: str = NAME, icon: str = ICON, announced: bool = True
 ) -> None:
     """Put a wallet into a page that is not open yet; as `window.ethereum` unless `announced`."""
+    start_signer()  # at the first signature, its start would count against the page's deadline
     wallet._bridge = f"wallet{wallet.address}"
     page.expose_function(wallet._bridge, wallet.answer)
     told = {"name": name, "icon": icon, "bridge": wallet._bridge, "isAnnounced": announced}

@@ -3,6 +3,7 @@
 import { createInterface } from "node:readline";
 import { SignTypedDataVersion, signTypedData } from "@metamask/eth-sig-util";
 
+console.log("ready");
 for await (const line of createInterface({ input: process.stdin })) {
   const { secret, text } = JSON.parse(line);
   try {
