@@ -2,6 +2,7 @@
 
 import time
 
+import httpx
 import trio
 
 WAIT_S = 60
@@ -24,3 +25,13 @@ def wait_until(find):
         assert time.monotonic() < deadline, f"the condition did not hold within {WAIT_S} s"
         time.sleep(BLOCKING_POLL_S)
     return found
+
+
+def recorded_block(api, height):
+    """A block of a node, whose status may name it before it is recorded. Asking ends a rest."""
+
+    def find():
+        answer = httpx.get(f"{api}/v1/blocks/{height}", trust_env=False, timeout=WAIT_S)
+        return answer.is_success and answer.json()
+
+    return wait_until(find)

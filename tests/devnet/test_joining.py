@@ -10,6 +10,7 @@ import trio
 
 from outcry.devnet.load import LoadPlan, run_load
 from outcry.node.genesis.document import load_genesis
+from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
 
@@ -60,5 +61,5 @@ async def test_a_node_without_anything_joins_by_a_snapshot_however_often_it_is_k
         ] - 5:
             await trio.sleep(0.2)
     assert here["ready"]
-    path = f"blocks/{here['height']}"
-    assert get(cluster, "g0", path)["root"] == get(cluster, "v1", path)["root"]
+    own, other = (recorded_block(cluster.node(name).api, here["height"]) for name in ("g0", "v1"))
+    assert own["root"] == other["root"]

@@ -19,6 +19,7 @@ from outcry.node.keys import load_keys
 from tests.devnet.test_joining import quiet
 from tests.devnet.test_settlement import come_and_go, get
 from tests.sizes import sized
+from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
 
@@ -100,6 +101,6 @@ async def assert_all_alike(cluster):
                 await trio.sleep(0.2)
         assert status["signing"] == (node.name not in LEAVING), node.name
         assert status["accused"] == []
-        block = await get(cluster, node.name, f"/v1/blocks/{height}")
+        block = recorded_block(node.api, height)
         roots.add((block["cid"], block["root"]))
     assert len(roots) == 1

@@ -27,6 +27,7 @@ from outcry.node.genesis.document import load_genesis
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from tests.devnet.newer_release import FOLLOWING, Greet, in_package, newer_release
 from tests.devnet.scenarios import start_load
+from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
 
@@ -113,8 +114,7 @@ async def assert_one_history(cluster):
     seen = set()
     for node in cluster.state.nodes:
         await wait_for(cluster, node.name, lambda found: found["height"] >= height)
-        async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-            block = (await http.get(f"{node.api}/v1/blocks/{height}")).json()
+        block = recorded_block(node.api, height)
         seen.add((block["cid"], block["root"]))
     assert len(seen) == 1
 

@@ -6,7 +6,6 @@ import re
 import subprocess
 import sys
 import threading
-import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -18,6 +17,7 @@ from playwright.sync_api import expect
 from outcry.cli.verify_order import PROVING_BLOCKS
 from tests.page.browser import PHONE, serious_faults
 from tests.page.trading import Form, program
+from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
 
@@ -73,13 +73,6 @@ def look_again(page):
     page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
 
 
-def wait_for_height(cluster, height):
-    deadline = time.monotonic() + COMMAND_S_MAX
-    while any((cluster.height(node.name) or 0) < height for node in cluster.state.nodes):
-        assert time.monotonic() < deadline, f"block {height} has not come"
-        time.sleep(0.1)
-
-
 def run_as_shown(command, folder):
     variables = {name: text for name, text in os.environ.items() if "OUTCRY" not in name}
     variables["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{variables['PATH']}"
@@ -114,7 +107,8 @@ def test_the_proof_says_what_its_commands_confirm(cluster, sign_in, tmp_path):
     with program(cluster, page.wallet):
         pass  # it cancels the order at its end
 
-    wait_for_height(cluster, height + PROVING_BLOCKS)
+    for node in cluster.state.nodes:
+        recorded_block(node.api, height + PROVING_BLOCKS)
     assert f"block {height}: {count} envelopes" in run_as_shown(of_block, tmp_path)
     assert f"block {height}, position {place - 1}" in run_as_shown(of_receipt, tmp_path)
 

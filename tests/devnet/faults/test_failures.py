@@ -11,6 +11,7 @@ from outcry.devnet import processes
 from outcry.devnet.load import LoadPlan
 from outcry.node.genesis.document import load_genesis
 from tests.devnet.scenarios import start_load
+from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
 
@@ -80,13 +81,8 @@ async def test_a_validator_killed_under_load_comes_back_and_agrees(outcry_cluste
         while await metric(cluster, "v2", "outcry_consensus_votes") <= votes:
             await trio.sleep(0.1)
     names = [node.name for node in cluster.state.nodes]
-    async with httpx.AsyncClient(trust_env=False) as http:
-        roots = set()
-        for name in names:
-            await wait_height(cluster, [name], height)
-            block = await http.get(f"{cluster.node(name).api}/v1/blocks/{height}")
-            roots.add((block.json()["cid"], block.json()["root"]))
-    assert len(roots) == 1
+    blocks = [recorded_block(node.api, height) for node in cluster.state.nodes]
+    assert len({(block["cid"], block["root"]) for block in blocks}) == 1
     for name in names:
         assert await metric(cluster, name, "outcry_consensus_evidence") == 0, "signed twice"
 

@@ -8,7 +8,7 @@ import trio
 
 from outcry.client import Trader, Wallet
 from tests.devnet.test_joining import events, get
-from tests.waiting import wait_until
+from tests.waiting import recorded_block, wait_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.usefixtures("two_processes")]
 
@@ -22,6 +22,8 @@ async def trade_while_two_do_not_execute(cluster):
     async with Trader.connect(cluster.node("v0").api, wallet, evm=cluster.state.evm) as trader:
         await trader.wait_credited(await trader.deposit("XOM", "100"))
         await trader.confirm(await trader.authorize())
+        for name in ("v2", "v3"):  # their agreement learns of the account from their execution
+            await trio.to_thread.run_sync(assert_catches_up, cluster, name)
         for process in stopped:
             process.suspend()
         await trader.confirm(await trader.sell("XOM-USD", "10", "2"), deadline_s=WAIT_S)
@@ -32,8 +34,7 @@ async def trade_while_two_do_not_execute(cluster):
 
 def assert_catches_up(cluster, name):
     height = cluster.height("v0") + 1
-    wait_until(lambda: all((cluster.height(one) or 0) >= height for one in (name, "v0")))
-    roots = {get(cluster, one, f"blocks/{height}")["root"] for one in (name, "v0")}
+    roots = {recorded_block(cluster.node(one).api, height)["root"] for one in (name, "v0")}
     assert len(roots) == 1
 
 
