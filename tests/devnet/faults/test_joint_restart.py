@@ -16,6 +16,7 @@ from tests.devnet.faults.test_backups import copy
 from tests.devnet.faults.test_failures import metric, status, wait_height
 from tests.devnet.scenarios import until
 from tests.devnet.test_settlement import get, wait_settled
+from tests.waiting import recorded_block
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
@@ -148,9 +149,8 @@ async def fetch_and_stop(cluster):
 async def assert_whole(cluster):
     """All nodes have one root, and all validators their stakes."""
     names, height = (*VALIDATORS, GATEWAY), (await status(cluster, "v1"))["height"]
-    await wait_height(cluster, names, height)
-    blocks = [await get(cluster, name, f"/v1/blocks?from={height}&to={height}") for name in names]
-    assert len({told["blocks"][0]["root"] for told in blocks}) == 1
+    blocks = [recorded_block(cluster.node(name).api, height) for name in names]
+    assert len({block["root"] for block in blocks}) == 1
     assert (await get(cluster, "v1", "/v1/evidence"))["proofs"] == []
     in_force = (await get(cluster, "v1", "/v1/validators"))["in_force"]
     assert [item["status"] for item in in_force] == ["voting"] * len(VALIDATORS)
