@@ -289,13 +289,13 @@ async def _export(http: httpx.AsyncClient, api: str, height: int, path: Path) ->
 
 
 async def wait_height(http: httpx.AsyncClient, api: str, height: int) -> int:
-    """A node's recorded height, once it is at least `height`. Errors: `DemoFailed`."""
+    """The height of a node once it is at least `height`. Errors: `DemoFailed`."""
     with trio.move_on_after(AGREE_S_MAX):
         while True:
             seen: int = (await _get(http, f"{api}/v1/status"))["height"]
-            block = await http.get(f"{api}/v1/blocks/{max(seen, height)}")  # also ends a rest
-            if seen >= height and block.is_success:
+            if seen >= height:
                 return seen
+            await http.get(f"{api}/v1/blocks/{height}")  # ends a rest
             await trio.sleep(POLL_S)
     raise DemoFailed(f"{api} did not reach height {height} in {AGREE_S_MAX:.0f} s")
 

@@ -28,7 +28,7 @@ def wait_until(find):
 
 
 def recorded_block(api, height):
-    """A block of a node, whose status may name it before it is recorded. Asking ends a rest."""
+    """A block, as soon as the node has it. Asking ends a rest."""
 
     def find():
         answer = httpx.get(f"{api}/v1/blocks/{height}", trust_env=False, timeout=WAIT_S)

@@ -35,6 +35,7 @@ QUERY_FIELDS_MAX: Final = 16  # more parameters in one query: refused with E401
 QUERY_THREADS_MAX: Final = 4  # reads of the index at once; further ones wait for their turn
 NUMBER_CHARS_MAX: Final = 19  # longer numbers in a query are refused with E401
 ERROR_CHARS_MAX: Final = 200  # the rest of a long complaint is cut off
+RECORDING_INTERVAL_S: Final = 0.02  # until an index that lacks a block is read again
 JSON: Final = "application/json"
 MSGPACK: Final = "application/msgpack"
 
@@ -65,6 +66,13 @@ class Services:
         return await trio.to_thread.run_sync(  # type: ignore[call-arg]
             query, *arguments, limiter=self.threads, abandon_on_cancel=True
         )
+
+    async def wait_recorded(self, height: int) -> int:
+        """Wait until the index has the executed blocks up to `height`; its newest height."""
+        executed = min(height, self.node.exchange.height)
+        while (newest := await self.read(self.node.index.newest)) and newest.height < executed:
+            await trio.sleep(RECORDING_INTERVAL_S)
+        return newest.height if newest else 0
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 from typing import Final, Literal
 
 import msgspec
-import trio
 
 from outcry.answers.activity import AccountFills, AccountOrders, Activity
 from outcry.answers.orders import OrderKind
@@ -18,7 +17,6 @@ from outcry.node.api.routes.account_state import waiting_orders
 from outcry.node.api.routes.accounts import ORDERS, order_view
 from outcry.node.api.routes.fills import FillReader
 from outcry.node.api.routes.markets import market_id
-from outcry.node.api.routes.risk import RECORDING_INTERVAL_S
 from outcry.node.api.texts import hexed, unhexed
 from outcry.node.execution.history import KINDS, waiting_row
 from outcry.storage import OrderRow
@@ -60,11 +58,10 @@ async def read_activity(call: Call[AccountQuery, Nothing]) -> Activity:
 
 async def _fill_reader(services: Services, limit: int) -> FillReader:
     """A reader up to a block that is at least as new as any snapshot that a stream has sent."""
-    node, executed = services.node, services.node.exchange.height
-    while (newest := await services.read(node.index.newest)) and newest.height < executed:
-        await trio.sleep(RECORDING_INTERVAL_S)
+    node = services.node
+    height = await services.wait_recorded(node.exchange.height)
     symbols = [market.symbol for market in node.exchange.markets]
-    return FillReader(node.index, symbols, newest.height if newest else 0, limit)
+    return FillReader(node.index, symbols, height, limit)
 
 
 def _with_isolated(exchange: Exchange, address: bytes) -> list[bytes]:

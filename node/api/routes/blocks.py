@@ -86,6 +86,7 @@ def newest_blocks(index: Index, last: int | None, limit: int) -> list[BlockRow]:
 
 async def list_blocks(call: Call[BlocksQuery, Nothing]) -> Blocks:
     query, index = call.parameters, call.node.index
+    await call.services.wait_recorded(query.last or call.node.exchange.height)
     if query.first is None:
         rows = await call.services.read(newest_blocks, index, query.last, query.limit)
     else:
@@ -97,6 +98,7 @@ async def list_blocks(call: Call[BlocksQuery, Nothing]) -> Blocks:
 async def read_block(call: Call[BlockQuery, Nothing]) -> BlockDetail:
     """One block with its transactions. Errors: `NotFound`."""
     query, index = call.parameters, call.node.index
+    await call.services.wait_recorded(query.height)
     row = await call.services.read(index.block, query.height)
     if row is None:
         if query.height > call.node.exchange.height:
@@ -141,6 +143,7 @@ async def read_export(call: Call[ExportQuery, Nothing]) -> Response:
             f"an archive holds 1 to {EXPORT_HEIGHTS_MAX} heights, those from `from` to `to`; ask "
             "for several archives"
         )
+    await call.services.wait_recorded(query.last)
     name = f"{call.node.genesis.name}-{query.first}-{query.last}.car"
     with ExitStack() as held:
         held.enter_context(call.services.exports.take(call.client))

@@ -11,13 +11,12 @@ from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import UnknownToken
 from outcry.exchange.types.genesis import margin_token
 from outcry.node.api.node_interface import NodeInterface
-from outcry.node.api.route import Call, Route
+from outcry.node.api.route import RECORDING_INTERVAL_S, Call, Route
 from outcry.node.api.texts import hexed, unhexed, unknown_symbol
 from outcry.node.risk import Assessment, Holder, Measure, assess, usual_reference
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.text.wording import suggestion
 
-RECORDING_INTERVAL_S: Final = 0.02  # until an index that lacks a block is read again
 PPM: Final = 1_000_000
 
 

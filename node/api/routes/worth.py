@@ -11,8 +11,8 @@ from outcry.answers.parameters import GivenHex20, GivenSymbol
 from outcry.answers.queries import Nothing
 from outcry.features.perpetuals.rules.views import MarginView
 from outcry.node.api.node_interface import NodeInterface
-from outcry.node.api.route import Call, Route
-from outcry.node.api.routes.risk import RECORDING_INTERVAL_S, holder_of, reference_of
+from outcry.node.api.route import RECORDING_INTERVAL_S, Call, Route
+from outcry.node.api.routes.risk import holder_of, reference_of
 from outcry.node.api.texts import hexed, unhexed
 from outcry.node.risk import Amounts, Lots, Portfolio, worth_over_time
 from outcry.primitives.codec import AMOUNT_MAX
