@@ -376,6 +376,10 @@ class Replica:
         """Whether this validator expects no block at present."""
         return self._rest.is_resting
 
+    def ordered_by(self, envelope: bytes) -> int | None:
+        """The committed height, if a batch up to it has held this envelope."""
+        return self.height if self._state.sequencer.is_sequenced(envelope) else None
+
     def marks_of(self, key: bytes) -> Marks:
         """The newest things that the validator with consensus key `key` was heard to sign."""
         return self._marking.of(key)

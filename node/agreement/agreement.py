@@ -73,7 +73,7 @@ class Agreement:
         signing = keys.signing()
         key = None if journal is None else signing
         self.members = Members(genesis, b"" if key is None else key.public)
-        self.mempool = Mempool()
+        self.mempool = Mempool(self._ordered_by)
         self.unsealing = Unsealing(signing.public, keys.sealing, p2p)
         at_hand, timing = self.mempool.__contains__, config.timing.timing()
         self.replica = consensus.Replica(agreement(genesis), key, at_hand, timing, self._opens_seed)
@@ -165,6 +165,9 @@ class Agreement:
                 self.intake.repeat(link.validator)
 
     # What replica and driver ask for
+
+    def _ordered_by(self, envelope: bytes) -> int | None:
+        return self.replica.ordered_by(envelope)
 
     def _opens_seed(self, block: consensus.Block) -> bool:
         # An epoch's first block may come before the news of it.

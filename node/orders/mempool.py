@@ -57,9 +57,14 @@ class MempoolStatistics:
 
 
 class Mempool:
-    """All envelopes at hand, by id."""
+    """All envelopes at hand, by id.
 
-    def __init__(self) -> None:
+    If an envelope has its place already, `ordered_by` gives a height at or above that of its block.
+    """
+
+    def __init__(self, ordered_by: Callable[[bytes], int | None] = lambda _: None) -> None:
+        self._ordered_by = ordered_by
+        self._late: deque[tuple[int, bytes]] = deque()
         self._held: dict[bytes, Held] = {}
         self._executed: deque[tuple[int, bytes]] = deque()
         self._arrived: deque[tuple[int, bytes]] = deque()
@@ -69,7 +74,7 @@ class Mempool:
         self._bytes = 0
         self._expired = 0
         self.passed: Passed = _unheard
-        """Hears of each block's batch, and of the envelopes that were dropped with it."""
+        """Hears of each block's batch, and of the other envelopes that wait no longer."""
 
     def __contains__(self, envelope: bytes) -> bool:
         return envelope in self._held
@@ -89,6 +94,8 @@ class Mempool:
             return None
         held = self._held[verdict.id] = Held(wire, verdict, height, sender)
         self._arrived.append((height, verdict.id))
+        if (ordered := self._ordered_by(verdict.id)) is not None:
+            self._late.append((ordered, verdict.id))
         self._bytes += len(wire)
         self._count(held, 1)
         return held
@@ -126,7 +133,10 @@ class Mempool:
 
     def executed(self, envelopes: Collection[bytes], height: int) -> list[bytes]:
         """Note what the block at `height` executed; the ids of those dropped now."""
-        for envelope in envelopes:
+        late = []  # came after their blocks, as from a validator that is behind
+        while self._late and self._late[0][0] <= height:
+            late.append(self._late.popleft()[1])
+        for envelope in (*envelopes, *late):
             if envelope in self._held and envelope not in self._done:
                 self._done.add(envelope)
                 self._count(self._held[envelope], -1)
@@ -151,7 +161,7 @@ class Mempool:
                 self._expired += 1
                 self._count(self._held[envelope], -1)
                 dropped += self._drop(envelope)
-        self.passed(envelopes, dropped)
+        self.passed(envelopes, dropped + late)
         return dropped
 
     def statistics(self) -> MempoolStatistics:

@@ -117,3 +117,16 @@ def test_who_has_how_much_under_way_is_known_at_any_time(steps):
         for account in range(3):
             mine = [n for n in waiting if n % 3 == account]
             assert mempool.sealed_by(bytes([account]) * 20) == len(mine)
+
+
+def test_an_envelope_that_comes_after_its_block_waits_only_until_that_is_executed():
+    late, new, gone = b"l" * 32, b"n" * 32, []
+    mempool = Mempool({late: 12}.get)
+    mempool.passed = lambda _batch, others: gone.extend(others)
+    for name in (late, new):
+        mempool.add(name, Refused(name, "E101"), 10)
+    mempool.executed([], 11)
+    assert (mempool.waiting(9), gone) == ([late, new], [])
+    mempool.executed([], 12)
+    assert (mempool.waiting(9), gone) == ([new], [late])
+    assert mempool.pushed_by(None) == 1
