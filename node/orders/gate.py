@@ -148,7 +148,7 @@ class Gate:
     def executed(
         self, batch: Collection[bytes], gone: Collection[bytes]
     ) -> tuple[tuple[bytes, ...], tuple[bytes, ...]]:
-        """Note what a block has executed, and what is at hand no more; the ids of those that are to
+        """Note what a block has executed, and what else waits no more; the ids of those that are to
         be reported now, and which of them are shut."""
         now_ms = self._now_ms()
         passed = self._backlog.executed(batch, now_ms, gone)
