@@ -51,6 +51,7 @@ EARLY_BYTES_MAX = 8 << 20  # of one validator for blocks that are not final here
 RELEASED_HEIGHTS_MAX = 1_024  # shares are repeated for so many of the last blocks
 KEPT_BYTES_MAX = 32 << 20  # of own shares, and again of everybody's; likewise
 PROOFS_BYTES_MAX = 512 << 10  # of a batch that waits for its turn; likewise
+REQUESTS_AHEAD_MAX = 2  # for a batch's shares before its turn: the first may find no link up
 PATIENCE_MS = 300  # then shares are asked for again, and others for what they have opened
 FOLLOWER_PATIENCE_MS = 40  # of a node that hears of no shares
 _MESSAGE_BYTES, _ITEM_BYTES = 512, 64  # that an object costs beside what it holds
@@ -115,14 +116,14 @@ class _Batch:
 
     early       messages that came before it was known who can open all of it
     proofs      of a peer that has executed it, by name; not checked yet
-    is_asked    whether validators were asked to repeat their shares
+    requests    how often validators were asked to repeat their shares before its turn
     """
 
     epoch: int
     items: dict[bytes, _Sealed]
     early: dict[int, list[bytes]]
     proofs: Mapping[bytes, bytes] = field(default_factory=dict)
-    is_asked: bool = False
+    requests: int = 0
     is_fetched: bool = False
 
     @property
@@ -373,7 +374,7 @@ class Unsealing:
             await self._wait(height, batch)
         self._known.keep(height, batch.shares())
         del self._batches[height]
-        if not batch.is_fetched:  # who was away has not heard what the others said
+        if not (batch.is_fetched or batch.requests):  # who was away has not heard the others
             self._punctuality.opened(height, _now_ms())
         return {name: item.opening for name, item in batch.items.items() if item.opening}
 
@@ -402,17 +403,21 @@ class Unsealing:
         A node that was away lacks the shares of the later batches, too. If it waited for each of
         them, it would execute fewer blocks than the network makes.
         """
+        self._request_shares(height)
+        for waiting_height, waiting in self._unopened():
+            if waiting is not batch and waiting.requests < REQUESTS_AHEAD_MAX:
+                waiting.requests += 1
+                self._request_shares(waiting_height)
         while True:
-            for waiting_height, waiting in self._unopened():
-                if waiting is batch or not waiting.is_asked:
-                    waiting.is_asked = True
-                    wanted = codec.encode(SharesWanted(waiting_height))
-                    self._network.broadcast(NodeKind.SHARES_WANTED, wanted)
             if self.elsewhere is not None and (proofs := await self.elsewhere.fetch_proofs(height)):
                 self._believe(batch, proofs)
                 for waiting_height, waiting in self._unopened():
                     self._keep_proofs(waiting_height, waiting)
             await trio.sleep(patience_ms / 1_000)
+            self._request_shares(height)
+
+    def _request_shares(self, height: int) -> None:
+        self._network.broadcast(NodeKind.SHARES_WANTED, codec.encode(SharesWanted(height)))
 
     def _unopened(self) -> list[tuple[int, _Batch]]:
         """The batches in which an item has no opening, with their heights."""

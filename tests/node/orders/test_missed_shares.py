@@ -5,6 +5,7 @@ import trio
 
 from outcry.node.execution.executor import sealed_in
 from outcry.node.orders.groups import Groups
+from outcry.node.orders.punctuality import GRACE_MS
 from outcry.node.orders.unsealing import PATIENCE_MS
 from outcry.node.sync.wire import NodeKind
 from tests.node.orders.test_unsealing import COUNT, EVERYBODY, Elsewhere, Hall, openings
@@ -69,3 +70,27 @@ async def test_only_the_request_for_the_oldest_batch_is_repeated(autojump_clock)
         await openings(late, HEIGHTS[0])
     kinds = [kind for kind, _ in late._network.said]
     assert kinds.count(NodeKind.SHARES_WANTED) == len(HEIGHTS) + 2
+
+
+async def test_requests_that_were_lost_are_repeated_together(autojump_clock):
+    hall = Hall()
+    late, _ = await missed(hall)
+    hall.mute.add(0)  # its links are not up yet
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(openings, late, HEIGHTS[0])
+        await trio.sleep_until(autojump_clock.current_time() + 1.5 * PATIENCE_MS / 1_000)
+        hall.mute.clear()
+    await openings(late, HEIGHTS[1])
+    assert all(map(late.is_open, HEIGHTS))
+
+
+async def test_one_lost_answer_does_not_count_against_a_validator_in_every_batch(autojump_clock):
+    hall = Hall()
+    late, _ = await missed(hall)
+    hall.mute.add(4)  # its link to the late one is not up yet
+    await openings(late, HEIGHTS[0])
+    hall.mute.clear()
+    for height in HEIGHTS[1:]:
+        await openings(late, height)
+    autojump_clock.jump(2 * GRACE_MS / 1_000)
+    assert [item.withheld for item in late.judged() if item.withheld] == [1 << 4]
