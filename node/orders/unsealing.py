@@ -403,6 +403,7 @@ class Unsealing:
         A node that was away lacks the shares of the later batches, too. If it waited for each of
         them, it would execute fewer blocks than the network makes.
         """
+        batch.requests = 0  # validators that hold up this one are judged for it
         self._request_shares(height)
         for waiting_height, waiting in self._unopened():
             if waiting is not batch and waiting.requests < REQUESTS_AHEAD_MAX:

@@ -5,9 +5,10 @@ import trio
 
 from outcry.node.execution.executor import sealed_in
 from outcry.node.orders.groups import Groups
-from outcry.node.orders.punctuality import GRACE_MS
+from outcry.node.orders.punctuality import GRACE_MS, STALLED_MS
 from outcry.node.orders.unsealing import PATIENCE_MS
-from outcry.node.sync.wire import NodeKind
+from outcry.node.sync.wire import NodeKind, SharesWanted
+from outcry.primitives import codec
 from tests.node.orders.test_unsealing import COUNT, EVERYBODY, Elsewhere, Hall, openings
 
 HEIGHTS = range(7, 12)
@@ -94,3 +95,17 @@ async def test_one_lost_answer_does_not_count_against_a_validator_in_every_batch
         await openings(late, height)
     autojump_clock.jump(2 * GRACE_MS / 1_000)
     assert [item.withheld for item in late.judged() if item.withheld] == [1 << 4]
+
+
+async def test_validators_that_hold_up_one_batch_after_another_are_named_in_each(autojump_clock):
+    hall = Hall()
+    late, _ = await missed(hall)
+    hall.mute.add(0)  # nobody answers its requests
+    for height in HEIGHTS:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(openings, late, height)
+            await trio.sleep(STALLED_MS / 1_000 + 1)
+            for one in hall.everybody[1:]:
+                one.on_wanted(codec.encode(SharesWanted(height)), 0)
+    autojump_clock.jump(2 * GRACE_MS / 1_000)
+    assert [item.withheld for item in late.judged()] == [0b11110] * len(HEIGHTS)
