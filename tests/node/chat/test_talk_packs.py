@@ -11,6 +11,7 @@ from outcry.chat._rates import POSTS_BURST_MAX
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.node.agreement.members import Members
+from outcry.node.chat import service
 from outcry.node.chat.service import ChatNode
 from outcry.node.execution.feed import Feed
 from outcry.node.keys import create_keys
@@ -48,7 +49,7 @@ class Place:
                     self.talk.on_pack(payload)
 
     def sign(self, text):
-        now_ms = time.time_ns() // 1_000_000
+        now_ms = service._now_ms()
         return sign_message(KEY, self.talk._network_id, ROOM, ALICE, now_ms, [], Say(text))
 
     async def say(self, text):
@@ -125,11 +126,14 @@ async def test_what_is_said_anywhere_is_passed_on_to_all(tmp_path):
 
 
 @pytest.mark.usefixtures("unsynchronised")
-async def test_gossip_of_who_has_said_enough_is_not_passed_on(tmp_path):
+async def test_gossip_of_who_has_said_enough_is_not_passed_on(tmp_path, monkeypatch):
+    now_ms = time.time_ns() // 1_000_000
+    monkeypatch.setattr(service, "_now_ms", lambda: now_ms)  # no bucket refills
     async with open_places(tmp_path, validators=1, gateways=2) as (middle, hostile, other):
         wires = [hostile.sign(str(number)) for number in range(POSTS_BURST_MAX + 2)]
         await hostile.network.publish(TOPIC_CHAT, codec.encode(wires[:POSTS_BURST_MAX]))
-        await until(lambda: len(other.heard()) == POSTS_BURST_MAX)
+        # A node forwards a pack before it stores the posts and counts them.
+        await until(lambda: len(middle.heard()) == len(other.heard()) == POSTS_BURST_MAX)
         for wire in wires[POSTS_BURST_MAX:]:
             await hostile.network.publish(TOPIC_CHAT, codec.encode([wire]))
         await until(lambda: middle.network.statistics().gossip.useless == 2)
