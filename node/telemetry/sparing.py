@@ -21,7 +21,11 @@ from typing import IO, Any, Final
 from outcry.node.telemetry import repetition
 from outcry.node.telemetry.repetition import KINDS_ITEMS_MAX, SUMMARY_S_MIN
 
-_ALWAYS_WRITTEN: Final = ("block_failed", "block_recovered")  # each names another defect
+_ALWAYS_WRITTEN: Final = (
+    "block_failed",  # each names another defect
+    "block_recovered",
+    "signer_away",  # once per absence; if held back, it would follow its `signer_is_back`
+)
 
 
 class _Kind:

@@ -93,3 +93,13 @@ def test_what_was_only_counted_is_told_at_the_end(written):
         log.warning("disk_slow")
     written.handler.close()
     assert written.lines() == [("disk_slow", 0), ("disk_slow", 1)]
+
+
+def test_a_signer_that_is_away_again_soon_is_not_last_logged_as_back():
+    stream = io.StringIO()
+    handler = SparingHandler(stream, clock=lambda: 0.0)
+    away = {"levelno": logging.WARNING, "msg": {"event": "signer_away", "code": "E321"}}
+    back = {"levelno": logging.INFO, "msg": {"event": "signer_is_back"}}
+    for line in (away, back, away):
+        handler.handle(logging.makeLogRecord(line))
+    assert stream.getvalue().splitlines() == [str(line["msg"]) for line in (away, back, away)]
