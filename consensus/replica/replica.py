@@ -376,6 +376,11 @@ class Replica:
         """Whether this validator expects no block at present."""
         return self._rest.is_resting
 
+    def height_of(self, block: bytes) -> int:
+        """The height of a block that is held above the committed tip, or else that of the tip."""
+        tree = self._state.tree
+        return (tree.get(block) or tree.tip).height
+
     def ordered_by(self, envelope: bytes) -> int | None:
         """The committed height, if a batch up to it has held this envelope."""
         return self.height if self._state.sequencer.is_sequenced(envelope) else None
@@ -1104,6 +1109,7 @@ class Replica:
         if high_qc.epoch == state.committee.epoch:
             check_quorum(high_qc, state.committee, state.beginning.cid, state.votes.knows)
             self._adopt(high_qc, now_ms)
+            self._commit_by(high_qc, now_ms)  # the block of the highest one may still be missing
             self._commit_by(state.safety.high_qc, now_ms)
         effects = self._retry_orphans(now_ms)
         if newest is None:

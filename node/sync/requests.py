@@ -189,24 +189,30 @@ class Sync:
 
     async def _catch_up(self, peer: int | None, only: str = "") -> None:
         """Fetch until no peer has more. A silent peer is passed over, and so is one whose answer
-        brought nothing although there must be something. With `only` no other peer is asked."""
+        brought nothing although there must be something. With `only` no other peer is asked.
+
+        If a full answer commits nothing, the next request begins after its last block. After a
+        miss it begins at the committed tip again: the next peer may be on another branch.
+        """
+        replica = self._replica
         misses_max = 1 if peer is None and not only else CHAIN_MISSES_MAX
-        misses = 0
+        misses, above = 0, replica.height
         while misses < misses_max and self.driver is not None:
-            height = self._replica.height
-            answer = await self._ask_chain(peer, height, only)
+            committed = replica.height
+            answer = await self._ask_chain(peer, above, only)
             if answer is None:
                 return
             self._counts["blocks"] += len(answer.blocks)
             self.driver.post(ChainArrived(tuple(answer.blocks), answer.high_qc, answer.more))
             await trio.sleep(CHAIN_PAUSE_MS / 1_000)
-            if self._replica.height > height:
-                misses = 0
+            if replica.height > committed:
                 if not answer.more:
                     return
+                misses, above = 0, replica.height
+            elif answer.more and (held := replica.height_of(answer.high_qc.block)) > above:
+                above = held
             else:
-                misses += 1
-                peer = None
+                misses, above, peer = misses + 1, replica.height, None
 
     async def _ask_chain(self, peer: int | None, height: int, only: str) -> ChainAnswer | None:
         self._counts["chain_requests"] += 1

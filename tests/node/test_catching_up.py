@@ -1,0 +1,97 @@
+"""A validator that is behind catches up, however few blocks one answer holds."""
+
+from types import SimpleNamespace
+
+import pytest
+import trio
+
+from outcry.consensus import ChainArrived, FetchChain, Kind, Timing, decode_block
+from outcry.node.sync import requests
+from outcry.node.sync.wire import ChainAnswer, ChainWanted
+from outcry.primitives import codec
+from tests.consensus.world import NETWORK, World
+
+QUICK = Timing(block_interval_ms=5, idle_interval_ms=5, round_timeout_ms=40, resend_ms=30)
+LATE = 3  # the validator that is behind
+
+
+def answer_of(wires, above, count):
+    blocks = wires[above:-1][:count]
+    following = above + len(blocks)
+    qc = decode_block(wires[following], NETWORK).qc
+    return ChainAnswer(blocks, qc, more=following < len(wires) - 1)
+
+
+async def catch_up(world, answer):
+    """Fetch blocks from a peer that gives `answer(height)`; the heights that it was asked for."""
+    replica, asked = world.members[LATE].replica, []
+
+    async def request(_peer, _protocol, payload, **_limits):
+        asked.append(codec.decode(ChainWanted, payload, bytes_max=len(payload)).height)
+        return codec.encode(answer(asked[-1]))
+
+    peer = SimpleNamespace(connected=True, validator=0, peer_id="0")
+    network = SimpleNamespace(request=request, peers=lambda: [peer])
+    members = SimpleNamespace(is_member=True, peer_id=str)
+    sync = requests.Sync(network, replica, None, None, members, None, NETWORK)
+    sync.driver = SimpleNamespace(post=lambda event: replica.handle(event, world.now))
+    sync.want_chain(FetchChain(0, replica.height))
+    with trio.move_on_after(requests.QUIET_MS_MAX / 1_000):
+        await sync.run()
+    return asked
+
+
+def with_journal_ahead():
+    """It has agreed on 15 blocks and stored 2, and has heard a certificate of a later block."""
+    world = World(4, timing=QUICK, delay_ms=(1, 2))
+    world.run_until(lambda: world.height() > 15)
+    world.crash(LATE)
+    world.run_until(lambda: world.height() > 20)
+    del world.members[LATE].stored[2:]
+    world.drop = lambda _sender, to, kind: (to, kind) == (LATE, "chain")
+    world.start(LATE)
+    world.run_until(lambda: world.members[LATE].replica.statistics().high_qc_round > 20)
+    assert world.members[LATE].replica.height == 2
+    return world
+
+
+def with_rounds_apart():
+    """While it was away, 12 blocks were certified of which no two have consecutive rounds."""
+    world = World(4, timing=QUICK, delay_ms=(1, 2))
+    world.crash(LATE)
+    send = world.send
+
+    def only_after_timeouts(sender, to, kind, payload):
+        if kind != Kind.PROPOSAL or decode_block(payload, NETWORK).tc is not None:
+            send(sender, to, kind, payload)
+
+    world.send = only_after_timeouts
+    world.run_until(lambda: len(world.members[0].replica.tail(0)[0]) >= 12)
+    assert world.height() == 0
+    world.send = send
+    world.run_until(lambda: world.height() > 20)
+    world.start(LATE)
+    return world
+
+
+@pytest.mark.parametrize("count", [2, 8])
+@pytest.mark.parametrize("behind", [with_journal_ahead, with_rounds_apart])
+@pytest.mark.usefixtures("autojump_clock")
+async def test_a_validator_catches_up_by_short_answers(behind, count):
+    world = behind()
+    await catch_up(world, lambda above: answer_of(world.members[0].stored, above, count))
+    assert world.members[LATE].replica.height > 16
+
+
+def test_an_answer_commits_blocks_that_the_journal_had_already():
+    world = with_journal_ahead()
+    replica, answer = world.members[LATE].replica, answer_of(world.members[0].stored, 2, 8)
+    replica.handle(ChainArrived(tuple(answer.blocks), answer.high_qc, more=True), world.now)
+    assert replica.height == 9
+
+
+@pytest.mark.usefixtures("autojump_clock")
+async def test_a_peer_that_promises_more_and_repeats_itself_is_given_up():
+    world = with_rounds_apart()
+    asked = await catch_up(world, lambda _above: answer_of(world.members[0].stored, 0, 4))
+    assert asked == [0, 4] * requests.CHAIN_MISSES_MAX
