@@ -11,6 +11,8 @@ from typing import Any, TypeVar
 import structlog
 import trio
 
+from outcry.cli._ctrl_c import ctrl_c_between_steps
+
 T = TypeVar("T")
 
 
@@ -73,10 +75,11 @@ class _Sigterm:
 
 async def _until_sigterm(work: Callable[[], Awaitable[T]], sigterm: _Sigterm) -> T:
     """The result of `work`. A signal handler could raise inside the event loop; a task cannot."""
-    async with trio.open_nursery() as nursery:
-        await nursery.start(_interrupt_on_sigterm, sigterm)
-        result = await work()
-        nursery.cancel_scope.cancel()
+    with ctrl_c_between_steps():
+        async with trio.open_nursery() as nursery:
+            await nursery.start(_interrupt_on_sigterm, sigterm)
+            result = await work()
+            nursery.cancel_scope.cancel()
     return result
 
 

@@ -135,3 +135,49 @@ except ValueError as error:
 """
     )
     assert (code, lines, complaints) == (0, ["result", "mine"], "")
+
+
+def test_ctrl_c_between_two_steps_of_a_library_leaves_its_cancel_scopes_whole() -> None:
+    code, lines, complaints = outcome(
+        """
+async def entering():
+    with trio.CancelScope(), contextlib.ExitStack() as stack:
+        scope = trio.CancelScope().__enter__()
+        signal.raise_signal(signal.SIGINT)
+        stack.push(scope)
+        await busy()
+
+try:
+    run(entering)
+except KeyboardInterrupt:
+    print("interrupted", signal.getsignal(signal.SIGINT).__name__)
+"""
+    )
+    assert (code, lines, complaints) == (0, ["closed", "interrupted", "default_int_handler"], "")
+
+
+@pytest.mark.parametrize(
+    "work",
+    ["os.read(os.pipe()[0], 1)", "while True: pass", "signal.raise_signal(signal.SIGINT)", "pass"],
+    ids=["a prompt", "a computation", "twice", "at the end"],
+)
+def test_ctrl_c_interrupts_work_that_never_returns_to_the_loop(work: str) -> None:
+    code, lines, complaints = outcome(
+        f"""
+async def blocking():
+    try:
+        signal.raise_signal(signal.SIGINT)
+        {work}
+    except KeyboardInterrupt:
+        await trio.sleep(0.01)
+        print("closed")
+        raise
+
+try:
+    run(blocking)
+except KeyboardInterrupt:
+    print("interrupted", signal.getitimer(signal.ITIMER_REAL)[0])
+"""
+    )
+    closed = [] if work == "pass" else ["closed"]
+    assert (code, lines, complaints) == (0, [*closed, "interrupted", "0.0"], "")
