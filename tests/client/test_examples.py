@@ -25,6 +25,12 @@ EXAMPLES = sorted((ROOT / "docs" / "examples").glob("*.py"))
 OURS = {path.parent.name for path in ROOT.glob("*/__init__.py")}
 STEP_TIMEOUT_S = 60
 LINES_MAX = 20
+# Released examples let trio raise KeyboardInterrupt inside libraries, which fails now and then.
+WITH_SAFE_CTRL_C = """
+import functools, runpy, sys, trio
+trio.run = functools.partial(trio.run, restrict_keyboard_interrupt_to_checkpoints=True)
+runpy.run_path(sys.argv.pop(1), run_name="__main__")
+"""
 
 
 @pytest.mark.parametrize("path", EXAMPLES, ids=lambda path: path.stem)
@@ -61,8 +67,9 @@ def run(example: Path, *words: str, **environment: str) -> str:
 
 def begin(example: Path, *words: str, **environment: str) -> subprocess.Popen[str]:
     """An example that goes on until it is stopped."""
+    launcher = [] if example.parent == TODAY else ["-c", WITH_SAFE_CTRL_C]
     return subprocess.Popen(
-        [sys.executable, "-u", str(example), *words],
+        [sys.executable, "-u", *launcher, str(example), *words],
         cwd=ROOT,
         env={**os.environ, "PYTHONPATH": str(ROOT), **environment},
         stdout=subprocess.PIPE,
