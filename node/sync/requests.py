@@ -57,6 +57,7 @@ POLL_MS = 200  # how often a node that is no validator asks for new blocks
 QUIET_MS_MAX = 2_000  # a validator to which nothing became final for so long asks, too
 FALLBACK_PEERS_MAX = 8  # peers that are no validators, asked when the others brought nothing
 CHAIN_PAUSE_MS = 50  # between two requests for blocks
+CHAIN_TURN_MS_MAX = 5_000  # one peer is asked so long; after the next commit, another one
 CHAIN_MISSES_MAX = 3  # answers in a row that brought no block forward; then a new cause is awaited
 RETRY_PAUSE_MS = 250  # after a request that brought nothing
 REQUESTS_PER_SECOND = 200.0  # of one peer and protocol; more are refused
@@ -191,17 +192,25 @@ class Sync:
         """Fetch until no peer has more. A silent peer is passed over, and so is one whose answer
         brought nothing although there must be something. With `only` no other peer is asked.
 
-        If a full answer commits nothing, the next request begins after its last block. After a
-        miss it begins at the committed tip again: the next peer may be on another branch.
+        If a full answer commits nothing, the same peer is asked for what follows it. After a miss
+        the request begins at the committed tip again: the next peer may be on another branch.
         """
         replica = self._replica
         misses_max = 1 if peer is None and not only else CHAIN_MISSES_MAX
-        misses, above = 0, replica.height
+        first = [] if peer is None else [peer]
+        misses, above, source, turn_ends = 0, replica.height, "", 0.0
         while misses < misses_max and self.driver is not None:
-            committed = replica.height
-            answer = await self._ask_chain(peer, above, only)
-            if answer is None:
-                return
+            committed, targets = replica.height, [source]
+            if not source:
+                targets, first = [only] if only else self._targets(first), []
+                turn_ends = trio.current_time() + CHAIN_TURN_MS_MAX / 1_000
+            found = await self._ask_chain(targets, above)
+            if found is None:
+                if not source:
+                    return
+                misses, above, source = misses + 1, replica.height, ""
+                continue
+            source, answer = found
             self._counts["blocks"] += len(answer.blocks)
             self.driver.post(ChainArrived(tuple(answer.blocks), answer.high_qc, answer.more))
             await trio.sleep(CHAIN_PAUSE_MS / 1_000)
@@ -209,18 +218,21 @@ class Sync:
                 if not answer.more:
                     return
                 misses, above = 0, replica.height
+                if trio.current_time() > turn_ends:
+                    source = ""
             elif answer.more and (held := replica.height_of(answer.high_qc.block)) > above:
                 above = held
             else:
-                misses, above, peer = misses + 1, replica.height, None
+                misses, above, source = misses + 1, replica.height, ""
 
-    async def _ask_chain(self, peer: int | None, height: int, only: str) -> ChainAnswer | None:
+    async def _ask_chain(self, targets: list[str], height: int) -> tuple[str, ChainAnswer] | None:
+        """The first of these peers that answers, and its answer."""
         self._counts["chain_requests"] += 1
         wire = codec.encode(ChainWanted(height))
-        for target in [only] if only else self._targets([] if peer is None else [peer]):
+        for target in targets:
             answer: ChainAnswer | None = await self._ask(target, PROTOCOL_CHAIN, wire, ChainAnswer)
             if answer is not None:
-                return answer
+                return target, answer
         return None
 
     async def _serve_chain(self, peer: str, request: bytes) -> bytes:

@@ -1,5 +1,6 @@
 """A validator that is behind catches up, however few blocks one answer holds."""
 
+from functools import partial
 from types import SimpleNamespace
 
 import pytest
@@ -22,21 +23,26 @@ def answer_of(wires, above, count):
     return ChainAnswer(blocks, qc, more=following < len(wires) - 1)
 
 
-async def catch_up(world, answer):
-    """Fetch blocks from a peer that gives `answer(height)`; the heights that it was asked for."""
+async def catch_up(world, *answers, first_ms=0, ms=requests.QUIET_MS_MAX):
+    """Fetch blocks for `ms` from peers that each give `answer(height)`; the heights asked for.
+
+    The request names the first peer, whose answers take `first_ms`.
+    """
     replica, asked = world.members[LATE].replica, []
 
-    async def request(_peer, _protocol, payload, **_limits):
+    async def request(peer, _protocol, payload, **_limits):
         asked.append(codec.decode(ChainWanted, payload, bytes_max=len(payload)).height)
-        return codec.encode(answer(asked[-1]))
+        await trio.sleep(first_ms / 1_000 if peer == "0" else 0)
+        return codec.encode(answers[int(peer)](asked[-1]))
 
-    peer = SimpleNamespace(connected=True, validator=0, peer_id="0")
-    network = SimpleNamespace(request=request, peers=lambda: [peer])
+    places = range(len(answers))
+    peers = [SimpleNamespace(connected=True, validator=at, peer_id=str(at)) for at in places]
+    network = SimpleNamespace(request=request, peers=lambda: peers)
     members = SimpleNamespace(is_member=True, peer_id=str)
     sync = requests.Sync(network, replica, None, None, members, None, NETWORK)
     sync.driver = SimpleNamespace(post=lambda event: replica.handle(event, world.now))
     sync.want_chain(FetchChain(0, replica.height))
-    with trio.move_on_after(requests.QUIET_MS_MAX / 1_000):
+    with trio.move_on_after(ms / 1_000):
         await sync.run()
     return asked
 
@@ -95,3 +101,20 @@ async def test_a_peer_that_promises_more_and_repeats_itself_is_given_up():
     world = with_rounds_apart()
     asked = await catch_up(world, lambda _above: answer_of(world.members[0].stored, 0, 4))
     assert asked == [0, 4] * requests.CHAIN_MISSES_MAX
+
+
+@pytest.mark.usefixtures("autojump_clock")
+async def test_a_peer_without_blocks_does_not_undo_what_the_others_have_sent():
+    world = with_rounds_apart()
+    honest = partial(answer_of, world.members[0].stored, count=2)
+    empty = ChainAnswer([], honest(0).high_qc, more=False)
+    await catch_up(world, lambda _above: empty, honest, honest, ms=20_000)
+    assert world.members[LATE].replica.height > 16
+
+
+@pytest.mark.usefixtures("autojump_clock")
+async def test_a_peer_that_sends_few_blocks_slowly_loses_its_turn():
+    world = with_journal_ahead()
+    answer = partial(answer_of, world.members[0].stored, count=2)
+    await catch_up(world, answer, answer, answer, first_ms=4_000, ms=20_000)
+    assert world.members[LATE].replica.height > 16
