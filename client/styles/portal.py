@@ -9,15 +9,60 @@
 There is one thread for all who need it, for as long as they do.
 """
 
-from contextlib import AbstractAsyncContextManager
+from collections.abc import Awaitable, Callable
+from concurrent.futures import CancelledError
+from contextlib import AbstractAsyncContextManager, suppress
+from threading import Lock
 from typing import Final, Generic, TypeVar
 
 import trio
-from anyio.from_thread import BlockingPortalProvider
+from anyio.from_thread import BlockingPortal, BlockingPortalProvider
 
 T = TypeVar("T")
 
+SLEEP_MS_MAX = 200  # a signal that comes just before a thread sleeps is noticed only afterwards
+
 PORTALS: Final = BlockingPortalProvider(backend="trio")
+
+
+class BlockingCall(Generic[T]):
+    """A call in the SDK's thread, whose caller may get Ctrl-C at any moment.
+
+    Inside `Future.result`, Ctrl-C can leave a lock held that the SDK's thread then waits for.
+    """
+
+    def __init__(self, work: Callable[[], Awaitable[T]]) -> None:
+        self._work = work
+        self._scope = trio.CancelScope()
+        self._values: list[T] = []
+        self._fault: BaseException = CancelledError()
+        self._running = Lock()
+
+    def result(self, portal: BlockingPortal) -> T:
+        """Start the work and wait for it; an interruption cancels it. Errors: those of the work."""
+        self._running.acquire()
+        try:
+            portal.start_task_soon(self._run)
+            while not self._running.acquire(timeout=SLEEP_MS_MAX / 1_000):
+                pass
+        except BaseException:
+            with suppress(RuntimeError):  # the portal has stopped
+                portal.start_task_soon(self._scope.cancel)
+            raise
+        if not self._values:
+            raise self._fault
+        return self._values[0]
+
+    async def _run(self) -> None:
+        try:
+            with self._scope:
+                self._values.append(await self._work())
+        except trio.Cancelled:
+            raise
+        except BaseException as fault:  # noqa: BLE001 # guard: raised again by `result`
+            self._fault = fault
+        finally:
+            self._running.release()
 
 
 class Body(Generic[T]):

@@ -28,7 +28,7 @@ from anyio.from_thread import BlockingPortal
 from outcry.client._features import Alias, NamespaceAttribute
 from outcry.client.aliases import TraderAliases
 from outcry.client.namespace import Namespace
-from outcry.client.styles.portal import PORTALS, Body
+from outcry.client.styles.portal import PORTALS, BlockingCall, Body
 
 Work = Callable[[], Awaitable[Any]]
 """A function that is called in the SDK's thread, and its result awaited there."""
@@ -87,12 +87,7 @@ class Blocking(Style):
             yield connected
 
     def wait(self, work: Work) -> Any:
-        done = self.portal.start_task_soon(work)
-        try:
-            return self.show(done.result())
-        except BaseException:
-            done.cancel()
-            raise
+        return self.show(BlockingCall(work).result(self.portal))
 
     @contextmanager
     def hold(self, manager: AbstractAsyncContextManager[Any]) -> Iterator[Any]:

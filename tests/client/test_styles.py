@@ -198,3 +198,41 @@ async def test_ctrl_c_ends_a_waiting_program_at_once(serve_node: Serve, source: 
     told = await trio.to_thread.run_sync(partial(program.communicate, timeout=STEP_TIMEOUT_S))
     assert told == ("stopped\n", "")
     assert program.returncode == 0
+
+
+AT_EVERY_CALL = """
+import itertools, sys, trio
+from outcry.client.styles.portal import PORTALS
+from outcry.client.styles.wrappers import Blocking
+def interrupt(_frame, event, _function):
+    if event in ("call", "c_return") and next(calls) == moment:
+        raise KeyboardInterrupt
+for moment in itertools.count():
+    calls = itertools.count()
+    with PORTALS as portal:
+        try:
+            sys.setprofile(interrupt)
+            Blocking(portal).wait(lambda: trio.sleep(0.005))
+            sys.setprofile(None)
+            break
+        except KeyboardInterrupt:
+            pass
+"""
+# `interrupt_main` wakes nobody, like a signal that comes just before the thread falls asleep.
+WITHOUT_WAKING = """
+import _thread, contextlib, trio
+from outcry.client.styles.portal import PORTALS
+from outcry.client.styles.wrappers import Blocking
+async def work():
+    await trio.sleep(0.05)
+    _thread.interrupt_main()
+    await trio.sleep_forever()
+with PORTALS as portal, contextlib.suppress(KeyboardInterrupt):
+    Blocking(portal).wait(work)
+"""
+
+
+@pytest.mark.parametrize("source", [AT_EVERY_CALL, WITHOUT_WAKING], ids=["calls", "asleep"])
+@pytest.mark.process
+def test_ctrl_c_ends_a_blocking_call_at_any_moment(source: str) -> None:
+    subprocess.run([sys.executable, "-c", source], cwd=ROOT, timeout=STEP_TIMEOUT_S, check=True)
