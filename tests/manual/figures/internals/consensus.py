@@ -36,6 +36,7 @@ from outcry.node.agreement.pace import (
 from outcry.node.orders.mempool import WAITING_HEIGHTS_MAX
 from outcry.node.rest import LAG_MS, MISSING_MS
 from outcry.node.sync.requests import CHAIN_TURN_MS_MAX, QUIET_MS_MAX
+from outcry.node.sync.wire import CHAIN_BLOCKS_ITEMS_MAX, CHAIN_BYTES_MAX
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import CID_BYTES
 
@@ -50,6 +51,7 @@ _LARGEST = len(codec.encode(Evidence(Slot.VOTE, 2**63 - 1, 2**63 - 1, 31, _SAID,
 
 FIGURES = [
     f"another gateway every {QUIET_MS_MAX // 1_000} s",
+    f"at most {CHAIN_BLOCKS_ITEMS_MAX} blocks or {CHAIN_BYTES_MAX // 2**20} MiB",
     f"the first commit after {CHAIN_TURN_MS_MAX // 1_000} s",
     f"more than {SKIPPED_AHEAD_MS_MAX // 3_600_000} hours beyond",
     f"at most the next {UNSETTLED_ITEMS_MAX + 1}, and one more",
