@@ -67,16 +67,22 @@ class Screen:
         If it is cancelled, the terminal is restored.
         """
         ended = trio.Event()
-        async with trio.open_nursery() as nursery:
-            nursery.start_soon(self._end_if_cancelled, ended)
+        line: str | None = None
+
+        async def read() -> None:
+            nonlocal line
             try:
-                return await trio.to_thread.run_sync(
-                    partial(self._session.prompt, handle_sigint=False), prompt
-                )
-            except (EOFError, KeyboardInterrupt):
-                return None
+                with suppress(EOFError, KeyboardInterrupt):
+                    line = await trio.to_thread.run_sync(
+                        partial(self._session.prompt, handle_sigint=False), prompt
+                    )
             finally:
                 ended.set()
+
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(read)  # SIGINT cannot reach a main task that waits for a thread
+            await self._end_if_cancelled(ended)
+        return line
 
     async def _end_if_cancelled(self, ended: trio.Event) -> None:
         try:
